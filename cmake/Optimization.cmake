@@ -27,8 +27,9 @@ set(CC_HOT_FILES base/* documents/formats/* model/* monitoring/request_stats net
   server/service/response_key server/service/secrets/content_encryption server/service/secrets/secret_access
   server/service/secrets/secret_visibility server/service/watch store/consensus/* store/encryption/*
   store/state/apply/apply store/state/apply/apply_configs store/state/apply/apply_context store/state/apply/apply_state
-  store/state/apply/apply_keyring store/state/apply/audit_quotas store/state/apply/change_log
-  store/state/apply/change_rules store/state/apply/conflicts store/state/apply/idempotency_store
+  store/state/apply/apply_keyring store/state/apply/audit_quotas store/state/apply/conflicts
+  store/state/apply/idempotency_store store/state/changes/publish store/state/changes/change_rows
+  store/state/changes/policy_cache
   store/state/cluster_clock store/state/commands/leader_time store/state/schemas/apply_schemas
   store/state/sqlite/checksum store/state/sqlite/database store/state/sqlite/deferred_writes
   store/state/sqlite/page_checksums store/state/state store/state/tables/compressed_contents

@@ -25,7 +25,7 @@ const defaultSteps: Plugin = {
   load(id) {
     if (id !== "\0default-steps") return null;
     const api = JSON.parse(readFileSync(join(import.meta.dirname, "../src/contract/openapi.json"), "utf8"));
-    return `export default ${JSON.stringify(api.components.schemas.Environment.properties.steps["x-default"])}`;
+    return `export default ${JSON.stringify(api.components.schemas.EnvironmentChange.properties.steps["x-default"])}`;
   },
 };
 

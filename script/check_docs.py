@@ -36,17 +36,22 @@ RETIRED_TERMS = {
     r'(?<![/"\w])(?<!Values: )([Uu]n)?[Ss]eal(s|ed|ing)?\b': "encrypt, decrypt, encrypted",
     r"(published|based on|back to) versions?\b|versions? of (a|the) config\b|version \S+,? +revision": "release",
     r"\bapplication application\b(?!\.)": "the shared application",
+    r"[Cc]hange requests?\b": "change, or review",
+    r"\bgray (start|change|promote|abandon|list)\b|\bchange withdraw\b|--then-promote|--gray\b": "the change commands",
+    r"\brollout-\d+": "the number of the change",
+    r"\b[Aa]bandon(s|ed|ing)?\b": "stop",
     # Each thing has one Chinese name; most are in docs/zh/users/concepts.md. 公共命名空间 is Apollo's own term.
     r"公共配置": "共享配置",
     r"公共应用": "共享应用",
     r"修订(?!号)": "修订号",
-    r"变更请求": "变更申请",
+    r"变更(请求|申请)": "变更",
+    r"放弃灰度": "停止",
     r"审阅|审核": "评审",
     r"冻结(期|时段|时间)": "封网时间",
     r"紧急变更": "紧急发布",
     r"灰度版本": "灰度发布",
     r"晋级": "同步",
-    r"守卫": "外部检查",
+    r"守卫|推进条件检查": "外部检查",
     r"特性开关": "功能开关",
     r"观察者": "观察节点",
     r"领导者": "leader",
@@ -237,6 +242,7 @@ def user_facing_texts():
 
 
 def find_retired_terms(text):
+    text = re.sub(r"^.* <!-- 1\.x -->$", "", text, flags=re.M)  # Such a line explains an upgrade, in the old words.
     for pattern, replacement in RETIRED_TERMS.items():
         for found in re.finditer(pattern, text):
             yield f'it says "{found[0]}"; write: {replacement}'

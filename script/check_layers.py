@@ -33,9 +33,7 @@ UNGUARDED_ALLOWLIST = (
     "src/server/service/reads/flat_config_cache.cc",  # parses for all callers; get_or_parse() authorizes each
     "src/server/service/history/explain.cc",  # one value, after authorize_secret_reveal()
     "src/server/service/configs/drafts.cc",  # checksums for a list, which masks them
-    "src/server/service/gray/rollouts.cc",  # the contents of a command, for comparisons
-    "src/server/service/change_requests/",  # the same
-    "src/server/service/gray/gray_guard.cc",  # the address of a health check, for the leader
+    "src/server/service/changes/",  # the contents of a command, for comparisons, and guards, for the leader
 )
 
 # An error with a sentence of its own would stay English. The command line translates its own, clients of other

@@ -79,7 +79,7 @@ test("menus, lists and dialogs that are open", async (t) => {
     "/instances",
     "/access",
     "/settings?tab=environments",
-    "/changes/1",
+    "/changes/12",
     "/nodes",
     "/",
   ].entries()) {

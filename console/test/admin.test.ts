@@ -299,6 +299,8 @@ test("a team gets a member, a role, an application and a rule on its page", asyn
 test("an auditor is led to who has access, and not to configs", async () => {
   await console.node.addUser("auditor", password, { role: "auditor" });
   const page = await console.open("/", { username: "auditor", password });
+  await page.getByRole("navigation").getByRole("link", { name: "Applications" }).click();
+  await page.getByRole("heading", { name: "Applications" }).waitFor();
   await page.getByRole("main").getByRole("link", { name: "shop", exact: true }).first().click();
   await page.getByRole("button", { name: "Export as CSV" }).waitFor();
   assert.equal(await page.getByRole("tab").count(), 2);

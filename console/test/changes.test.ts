@@ -1,4 +1,4 @@
-// Change requests: what an environment asks for is offered, and keeps what is published as it is until then.
+// Reviews: what an environment asks for is offered, and keeps what is published as it is until then.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
@@ -19,6 +19,7 @@ const { node } = console;
 
 const key = "prod/shop/default/application.yaml";
 const as = (username: string) => ({ username, password: `a password of ${username}` });
+const ownChange = /another user/;
 const live = () => node.request<string>("GET", `configs/${key}`);
 
 test("one proposes, another comments on a line, sends back, approves and publishes", async () => {
@@ -29,13 +30,13 @@ test("one proposes, another comments on a line, sends back, approves and publish
   await annas.getByRole("button", { name: "Propose change" }).click();
   await annas.getByText("Changes in prod need 1 approval.").waitFor();
   await annas.getByRole("textbox", { name: "Title" }).fill("Raise pool size");
-  await annas.getByRole("button", { name: "Open a change request" }).click();
+  await annas.getByRole("button", { name: "Request a review" }).click();
   await annas.getByRole("heading", { level: 1, name: "Raise pool size" }).waitFor();
-  await annas.getByText("another user must approve it").waitFor();
+  await annas.getByText(ownChange).waitFor();
   assert.equal(await annas.getByRole("button", { name: "Approve" }).count(), 0);
   assert.match(await live(), /size: 10\n/);
 
-  const bens = await console.open("/changes?show=review", as("ben"));
+  const bens = await console.open("/?show=waiting", as("ben"));
   await bens.getByRole("link", { name: "Raise pool size" }).click();
   await bens.locator(".cm-merge-b .cm-lineNumbers .cm-gutterElement", { hasText: "2" }).click();
   await bens.getByRole("textbox", { name: "Comment on application.yaml" }).and(bens.locator(":focus")).waitFor();
@@ -57,16 +58,17 @@ test("one proposes, another comments on a line, sends back, approves and publish
 
   await bens.getByRole("button", { name: "Approve" }).waitFor();
   const editor = await console.open("/apps/shop/prod/default/application.yaml", as("ben"));
-  await editor.getByText("by anna changes this config").waitFor();
+  await editor.getByRole("status").getByRole("link", { name: "Raise pool size" }).waitFor();
   await waitForIdle(editor);
-  assert.equal(await editor.getByText("has a draft").count(), 0, "the request and its draft are one notice");
+  assert.equal(await editor.getByText("has a draft").count(), 0, "the change and its draft are one notice");
 
+  await bens.getByRole("button", { name: "Reviewed" }).click(); // It has changed while his page was open.
   await bens.getByRole("button", { name: "Approve" }).click();
   await bens.getByText("1 of 1 approved").waitFor();
   await bens.getByRole("button", { name: "Publish" }).click();
   await bens.getByRole("dialog").getByRole("button", { name: "Publish" }).click();
   await eventually("it is live", async () => /size: 50\n/.test(await live()));
-  await bens.getByText("Published", { exact: true }).waitFor();
+  await bens.getByText("Published", { exact: true }).first().waitFor();
   await bens.getByRole("article").getByText("why 100?").waitFor();
   await eventually("equal lines below the comment are side by side", async () => {
     const lines = await bens.locator(".cm-line", { hasText: "wait: 5" }).all();
@@ -77,27 +79,26 @@ test("one proposes, another comments on a line, sends back, approves and publish
   await bens.getByRole("dialog").getByText("pool.size").first().waitFor();
 });
 
-test("an approved request is published for some instances first, then for all", async () => {
-  const { number } = await node.request<{ number: number }>("POST", "change-requests", {
+test("an approved change is published for some instances first, then for all", async () => {
+  const { number } = await node.request<{ number: number }>("POST", "changes", {
     title: "Larger pool",
-    configs: [{ address: key, content: "pool:\n  size: 60\n  wait: 5\n" }],
+    edits: [{ address: key, content: "pool:\n  size: 60\n  wait: 5\n" }],
   });
   const page = await console.open(`/changes/${number}`, as("ben"));
   await page.getByRole("button", { name: "Approve" }).click();
   await page.getByText("1 of 1 approved").waitFor();
   const dialog = page.getByRole("dialog");
-  await page.getByRole("button", { name: "Publish" }).click();
-  await dialog.getByText("Some instances", { exact: true }).click();
+  await page.getByRole("button", { name: "Start a gray release" }).click();
   await dialog.getByRole("textbox", { name: "Percentage of instances" }).fill("50");
   assert.deepEqual(await findViolations(page), []);
-  await dialog.getByRole("button", { name: "Publish" }).click();
-  await page.getByRole("region", { name: "Gray release canary" }).getByText("50% of instances").waitFor();
+  await dialog.getByRole("button", { name: "Start a gray release" }).click();
+  await page.getByRole("region", { name: "Deployment" }).getByText("50% of instances").waitFor();
   assert.doesNotMatch(await live(), /size: 60\n/);
 
   await page.getByRole("button", { name: "Publish" }).click();
   await dialog.getByRole("button", { name: "Publish" }).click();
   await eventually("all instances have it", async () => /size: 60\n/.test(await live()));
-  await page.getByText("Published", { exact: true }).waitFor();
+  await page.getByText("Published", { exact: true }).first().waitFor();
   await page.getByText("pool.size 50 → 60").waitFor();
   await page.locator(".cm-merge-a").getByText("size: 50").waitFor();
 });
@@ -120,21 +121,21 @@ test("a rollback and a deletion of several configs are proposed where changes ne
   const page = await console.open("/apps/shop/prod/default/application.yaml", as("anna"));
   await page.getByRole("button", { name: "Roll back", exact: true }).click();
   await page.getByRole("textbox", { name: "Title" }).fill("Back to the smaller pool");
-  await page.getByRole("button", { name: "Open a change request" }).click();
+  await page.getByRole("button", { name: "Request a review" }).click();
   await page.getByRole("heading", { level: 1, name: "Back to the smaller pool" }).waitFor();
 
   const table = await console.open("/apps/shop", as("anna"));
   await table.getByRole("checkbox", { name: "Select application.yaml" }).check();
   await table.getByRole("button", { name: "Delete" }).click();
   await table.getByRole("dialog").getByRole("checkbox", { name: "prod" }).check();
-  await table.getByRole("button", { name: "Open a change request" }).click();
+  await table.getByRole("button", { name: "Request a review" }).click();
   await table.getByRole("heading", { level: 1, name: "Delete configs: application.yaml" }).waitFor();
   assert.match(await live(), /size/, "nothing was published");
 });
 
 test("an edit does not replace contents that another user has saved meanwhile, and stays on the page", async () => {
-  const contents = (size: number) => ({ configs: [{ address: key, content: `pool:\n  size: ${size}\n  wait: 5\n` }] });
-  const { number } = await node.request<{ number: number }>("POST", "change-requests", {
+  const contents = (size: number) => ({ edits: [{ address: key, content: `pool:\n  size: ${size}\n  wait: 5\n` }] });
+  const { number } = await node.request<{ number: number }>("POST", "changes", {
     title: "Pool",
     ...contents(70),
   });
@@ -143,20 +144,20 @@ test("an edit does not replace contents that another user has saved meanwhile, a
   await page.locator(".cm-line", { hasText: "wait: 5" }).click();
   await page.keyboard.press("End");
   await page.keyboard.type("5");
-  await node.request("PUT", `change-requests/${number}`, { title: "Larger pool", ...contents(80) });
+  await node.request("PUT", `changes/${number}`, { title: "Larger pool", ...contents(80) });
   await page.getByRole("heading", { level: 1, name: "Larger pool" }).waitFor();
   await page.getByRole("button", { name: "Save" }).click();
-  await page.getByRole("alert").getByText("has changed since revision").waitFor();
+  await page.getByRole("alert").getByText("has been edited since revision").waitFor();
   await page.locator(".cm-line", { hasText: "wait: 55" }).waitFor();
-  const now = await node.request<{ configs: { content: string }[] }>("GET", `change-requests/${number}`);
-  assert.equal(now.configs[0]?.content, contents(80).configs[0]?.content);
+  const now = await node.request<{ edits: { content: string }[] }>("GET", `changes/${number}`);
+  assert.equal(now.edits[0]?.content, contents(80).edits[0]?.content);
 });
 
 test("the diff comes first, and the only main button is the next step", async (t) => {
   const fleet = await new Fleet(node, key).start(1);
   t.after(() => fleet.stop());
-  const configs = [{ address: key, content: "pool:\n  size: 90\n" }];
-  const { number } = await node.request<{ number: number }>("POST", "change-requests", { title: "Steps", configs });
+  const edits = [{ address: key, content: "pool:\n  size: 90\n" }];
+  const { number } = await node.request<{ number: number }>("POST", "changes", { title: "Steps", edits });
   const page = await console.open(`/changes/${number}`, as("ben"));
   const main = page.locator("main .mantine-Button-root:is([data-variant=filled], :not([data-variant]))");
   const mainIs = async (label: string) => {
@@ -164,7 +165,7 @@ test("the diff comes first, and the only main button is the next step", async (t
     assert.deepEqual(await main.allInnerTexts(), [label]);
   };
 
-  await page.getByText("Needs 1 approval").waitFor();
+  await page.getByText("Needs 1 more approval").waitFor();
   await mainIs("Approve");
   const [diff, button] = [await page.locator(".cm-merge-b").boundingBox(), await main.boundingBox()];
   assert.ok(diff && button && diff.y + diff.height < button.y);
@@ -172,17 +173,19 @@ test("the diff comes first, and the only main button is the next step", async (t
   await page.getByRole("textbox", { name: "Review", exact: true }).fill("Why?");
   await page.getByRole("button", { name: "Request changes" }).click();
   await mainIs("Request another review");
-  await node.request("PUT", `change-requests/${number}`, {});
+  await node.request("PUT", `changes/${number}`, {});
   await page.getByRole("button", { name: "Approve" }).click();
   await mainIs("Publish");
 
-  await node.request("POST", `change-requests/${number}/publish`, { gray: { name: "canary", percent: 100 } });
+  await node.request("POST", `changes/${number}/publish`, { targeting: { percent: 100 } });
   await mainIs("Publish to all");
-  assert.equal(await page.getByRole("button", { name: "Promote to all" }).count(), 0);
   await main.getByText("Publish to all").click();
   await page.getByRole("dialog").getByRole("button", { name: "Publish" }).click();
-  await page.getByText("Published", { exact: true }).waitFor();
-  assert.deepEqual((await node.request<{ items: object[] }>("GET", `gray?address=${key}`)).items, []);
+  await page.getByText("Published", { exact: true }).first().waitFor();
+  assert.deepEqual(
+    (await node.activeChanges(key)).filter(({ audience }) => audience),
+    [],
+  );
 });
 
 test("the user who created a pipeline's access key is told why that rules out approving", async () => {
@@ -192,41 +195,76 @@ test("the user who created a pipeline's access key is told why that rules out ap
     role: "publisher",
     name: "shop-ci",
   });
-  const request = { title: "From Git", configs: [{ address: key, content: "pool:\n  size: 95\n" }] };
-  const { number } = await node.request<{ number: number }>("POST", "change-requests", request, pipeline.key);
+  const request = { title: "From Git", edits: [{ address: key, content: "pool:\n  size: 95\n" }] };
+  const { number } = await node.request<{ number: number }>("POST", "changes", request, pipeline.key);
   const page = await console.open(`/changes/${number}`);
   await page.getByText("You created the access key that submitted this change").waitFor();
+  await page.getByText("shop-ci", { exact: true }).first().waitFor();
+  assert.doesNotMatch(await page.getByRole("main").innerText(), /ck_/);
 });
 
-test("older closed requests are loaded with Show more", async () => {
-  for (let count = 0; count <= 100; count++) {
-    const configs = [{ address: "prod/shop/default/closed.txt", content: String(count), format: "text" }];
-    const opened = { title: `Closed ${count}`, configs };
-    const { number } = await node.request<{ number: number }>("POST", "change-requests", opened);
-    await node.request("POST", `change-requests/${number}/reviews`, { verdict: "withdraw" });
+test("older changes are loaded on request", async () => {
+  for (let count = 0; count <= 20; count++) {
+    const edits = [{ address: "prod/shop/default/closed.txt", content: String(count), format: "text" }];
+    const opened = { title: `Closed ${count}`, edits };
+    const { number } = await node.request<{ number: number }>("POST", "changes", opened);
+    await node.request("POST", `changes/${number}/reviews`, { verdict: "close" });
   }
-  const page = await console.open("/changes?show=closed");
+  const page = await console.open("/?config=prod/shop/default/closed.txt");
   const oldest = page.getByRole("link", { name: "Closed 0", exact: true });
-  await page.getByRole("link", { name: "Closed 100" }).waitFor();
+  await page.getByRole("link", { name: "Closed 20" }).waitFor();
   assert.equal(await oldest.count(), 0);
-  await page.getByRole("button", { name: "Show more" }).click();
+  await page.getByRole("button", { name: "Show older changes" }).click();
   await oldest.waitFor();
-  assert.equal(await page.getByRole("button", { name: "Show more" }).count(), 0);
+  assert.equal(await page.getByRole("button", { name: "Show older changes" }).count(), 0);
 });
 
-test("a request that needs no approval and has none is not shown as approved", async () => {
+test("a change that needs no approval and has none is not shown as approved", async () => {
   await node.request("PUT", "environments/dev", { approvals: 0 });
-  const configs = [{ address: "dev/shop/default/optional.yaml", content: "a: 1\n" }];
-  await node.request("POST", "change-requests", { title: "Unreviewed", configs });
-  const page = await console.open("/changes");
-  await page.getByRole("row", { name: "Unreviewed" }).getByText("Review optional").waitFor();
+  const edits = [{ address: "dev/shop/default/optional.yaml", content: "a: 1\n" }];
+  await node.request("POST", "changes", { title: "Unreviewed", edits });
+  const page = await console.open("/?show=open");
+  await page.getByRole("listitem").filter({ hasText: "Unreviewed" }).getByText("Open", { exact: true }).waitFor();
 });
 
 test("the author is not told to wait for an approval that is not needed", async () => {
-  const configs = [{ address: "dev/free/default/a.yaml", content: "pool: 6\n" }];
+  const edits = [{ address: "dev/free/default/a.yaml", content: "pool: 6\n" }];
   await node.publish("dev/free/default/a.yaml", "pool: 5\n");
-  const { number } = await node.request<{ number: number }>("POST", "change-requests", { title: "Optional", configs });
+  const { number } = await node.request<{ number: number }>("POST", "changes", { title: "Optional", edits });
   const page = await console.open(`/changes/${number}`);
   await page.getByRole("textbox", { name: "Review", exact: true }).waitFor();
-  assert.equal(await page.getByText("another user must approve it").count(), 0);
+  assert.equal(await page.getByText(ownChange).count(), 0);
+});
+
+test("a change is scheduled during a freeze time, the schedule is canceled, and it is closed and opened again", async (t) => {
+  const number = await node.openChange(key, "pool:\n  size: 11\n", { title: "Tonight" });
+  const page = await console.open(`/changes/${number}`, as("anna"));
+  const dialog = page.getByRole("dialog");
+  await page.getByRole("button", { name: "Approve" }).click();
+  await page.getByText("1 of 1 approved").waitFor();
+  const until = new Date(Date.now() + 3_600_000).toISOString();
+  await node.request("PUT", "environments/prod", { freezes: [{ from: "2020-01-01T00:00:00Z", until }] });
+  t.after(() => node.request("PUT", "environments/prod", { freezes: [] }));
+  await page.getByText("prod is frozen until").waitFor();
+  await page.getByRole("button", { name: "Publish" }).click();
+  await dialog.getByLabel("Time").fill(`${new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 10)}T03:00`);
+  await dialog.getByRole("button", { name: "Publish" }).click();
+  await page.getByText(/^Scheduled for .* by anna$/).waitFor();
+  await page.getByRole("button", { name: "Cancel publish" }).click();
+  await page.getByText(/^Scheduled for/).waitFor({ state: "detached" });
+  await page.getByRole("button", { name: "Close", exact: true }).click();
+  await dialog.getByRole("button", { name: "Close" }).click();
+  await page.getByRole("button", { name: "Try again" }).click();
+  await page.getByRole("heading", { level: 1, name: `Tonight #${number + 1}` }).waitFor();
+});
+
+test("an open change that lacks its approval is published in an emergency, with a reason", async () => {
+  const number = await node.openChange(key, "pool:\n  size: 12\n", { title: "Urgent" });
+  const page = await console.open(`/changes/${number}`);
+  await page.getByRole("button", { name: "Emergency" }).click();
+  await page.getByRole("menuitem", { name: "Publish" }).click();
+  await page.getByRole("textbox", { name: "Why is this an emergency?" }).fill("the shop is down");
+  await page.getByRole("button", { name: "Emergency publish" }).click();
+  await page.getByText("Published", { exact: true }).waitFor();
+  assert.match(await live(), /size: 12\n/);
 });

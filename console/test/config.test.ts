@@ -359,7 +359,7 @@ test("a document of 1 MiB is quick to type in", async () => {
 
 test("the editor offers each action once, and its tabs fit in one row beside a panel", async () => {
   await console.node.publish("dev/once/default/a.yaml", "pool: 1\n");
-  await console.node.request("PUT", "gray/dev/once/default/a.yaml?gray=canary", { content: "pool: 2\n", percent: 50 });
+  await console.node.openChange("dev/once/default/a.yaml", "pool: 2\n", { targeting: { percent: 50 } });
   await console.node.addUser("olga", "a password of olga", { role: "developer" });
   const page = await console.open("/apps/once/dev/default/a.yaml", {
     username: "olga",

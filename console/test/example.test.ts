@@ -12,7 +12,7 @@ const { node } = console;
 
 const list = async (path: string) => (await node.request<{ items: Record<string, unknown>[] }>("GET", path)).items;
 const contents = () =>
-  Promise.all(["applications", "configs", "drafts", "gray", "schemas", "change-requests"].map(list)).then((all) =>
+  Promise.all(["applications", "configs", "drafts", "schemas", "changes?state=active"].map(list)).then((all) =>
     all.flat(),
   );
 
@@ -48,8 +48,10 @@ test("the example changes only its own applications, and can be removed", async 
   const page = await console.open("/");
   await load(page);
   await page.getByRole("dialog").waitFor({ state: "detached" });
-  await page.getByText("canary").first().waitFor();
-  await page.getByRole("link", { name: "Change requests" }).click();
+  await page
+    .getByText(/^Gray release · /)
+    .first()
+    .waitFor();
   await page.getByText("Let owners book visits online").waitFor();
   assert.deepEqual(await others(), before);
   for (const { application } of await list("configs")) assert.match(String(application), /^petclinic-/);

@@ -12,19 +12,25 @@ const { node } = console;
 const getRevision = async (key: string, content: string) =>
   (await node.request<{ revision: number }>("PUT", `configs/${key}`, content)).revision;
 
-test("the content of an abandoned gray release is one click from the start page", async () => {
+test("the content of a stopped gray release is one click from the start page", async () => {
   const key = "dev/cart/default/a.yaml";
   await node.publish(key, "timeout: 3000\n");
-  await node.request("PUT", `gray/${key}?gray=canary`, { content: "timeout: 11\n", percent: 50 });
-  await node.request("DELETE", `gray/${key}?gray=canary`);
+  const number = await node.openChange(key, "timeout: 11\n", { targeting: { name: "canary", percent: 50 } });
+  await node.request("POST", `changes/${number}/stop`, {});
   const page = await console.open("/?application=cart");
   await page
     .getByRole("listitem")
     .filter({ hasText: "timeout 3000 → 11" })
-    .getByRole("link", { name: "a.yaml" })
+    .getByRole("link", { name: "canary" })
     .click();
-  await page.getByRole("button", { name: "Gray release canary abandoned" }).waitFor();
+  await page.getByText("Stopped: admin asked for it").waitFor();
   await page.locator(".cm-merge-b").getByText("timeout: 11").waitFor();
+  await page.getByRole("link", { name: "a.yaml", exact: true }).click();
+  await page.getByRole("tab", { name: "History" }).click();
+  await page
+    .getByRole("list", { name: "Releases" })
+    .getByRole("link", { name: `Change #${number}` })
+    .waitFor();
 });
 
 test("each release of an imported history can be chosen, although they share one revision", async () => {
@@ -70,22 +76,26 @@ test("a rollback warns of an old password, and shows the result with the current
   assert.equal(await node.request("GET", `configs/${key}`), "timeout: 3000\npassword: new-hunter3\n");
 });
 
-test("going back abandons a newer gray release, and names the shared config that stays", async () => {
+test("going back stops a newer gray release, and names the shared config that stays", async () => {
   const key = "dev/mail/default/a.yaml";
   const revision = await getRevision(key, "timeout: 3000\n");
   await node.publish("dev/application/default/application.yaml", "level: debug\n");
-  await node.request("PUT", `gray/${key}?gray=canary`, { content: "timeout: 11\n", percent: 50 });
+  const number = await node.openChange(key, "timeout: 11\n", { targeting: { name: "canary", percent: 50 } });
   const page = await console.open("/?environment=dev&application=mail");
   await page.getByRole("button", { name: "Restore to a point in time" }).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByText("Revision", { exact: true }).click();
   await dialog.getByRole("textbox", { name: "Revision" }).fill(String(revision));
-  for (const text of ["timeout 11 → 3000", "This abandons the gray release canary.", "also read dev/application"])
+  for (const text of [
+    "timeout 11 → 3000",
+    `This stops these changes in progress: #${number}.`,
+    "also read dev/application",
+  ])
     await dialog.getByText(text).waitFor();
   assert.deepEqual(await findViolations(page), []);
   await dialog.getByRole("button", { name: "Roll back 1 config" }).click();
   await page.getByText("1 config was rolled back").waitFor();
-  assert.deepEqual((await node.request<{ items: unknown[] }>("GET", `gray?address=${key}`)).items, []);
+  assert.deepEqual(await node.activeChanges(key), []);
 });
 
 test("a password in clear text leads to its config, which says that it comes from Git", async () => {

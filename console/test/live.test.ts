@@ -38,7 +38,7 @@ test("data is requested again after a commit during its first request", async (t
 
 test("a commit repeats the queries that depend on it", async (t) => {
   const ofShop = dependsOn(["config"], { app: "shop" });
-  const listed = dependsOnListed<string[]>("gray", (keys) => keys);
+  const listed = dependsOnListed<string[]>("change", (keys) => keys);
   const cases: [QueryMeta | undefined, ChangeEvent[] | undefined, boolean][] = [
     [ofShop, publishIn("shop"), true],
     [ofShop, publishIn("other"), false],

@@ -105,6 +105,18 @@ export abstract class Server {
     await this.request("PUT", `configs/${address}${query && `?${query}`}`, content);
   }
 
+  // Opens a change of one config and returns its number. With `targeting`, it starts as a gray release.
+  async openChange(address: string, content: string, more: { title?: string; targeting?: object }, token?: string) {
+    return (
+      await this.request<{ number: number }>("POST", "changes", { ...more, edits: [{ address, content }] }, token)
+    ).number;
+  }
+
+  async activeChanges(config: string) {
+    type Item = { number: number; audience?: { percent: number; members?: string[] } };
+    return (await this.request<{ items: Item[] }>("GET", `changes?state=active&config=${config}`)).items;
+  }
+
   async addUser(name: string, password: string, ...grants: object[]) {
     await this.request("PUT", `users/${name}`, { password });
     for (const grant of grants) await this.request("POST", `users/${name}/grants`, grant);

@@ -4,10 +4,9 @@ import type { Server } from "./node.ts";
 export const emptyPages = [
   "/",
   "/apps",
-  "/changes",
+  "/?show=in_progress",
   "/compare",
   "/search",
-  "/gray",
   "/instances",
   "/audit",
   "/access",
@@ -39,9 +38,11 @@ export const seededPages = [
   "/apps/shop/prod/default/passwords.yaml",
   `${config}?tab=history`,
   `${config}?tab=instances`,
-  `${config}?tab=gray`,
   `${config}?tab=schema`,
-  "/changes/1",
+  "/changes/10", // published
+  "/changes/11", // a gray release
+  "/changes/12", // open
+  "/changes/13", // stopped
   "/compare?from=staging&to=prod",
   "/nothing-here",
 ];
@@ -82,10 +83,13 @@ export async function seed(node: Server) {
   await node.read(item); // an instance that will be outdated
   await node.publish(item, "server:\n  port: 81\n", "comment=c1");
   await node.request("PUT", `drafts/${item}`, "server:\n  port: 82\n");
-  await node.request("PUT", `gray/${item}?gray=canary`, { content: "server:\n  port: 83\n", percent: 50 });
+  await node.openChange(item, "server:\n  port: 83\n", { targeting: { name: "canary", percent: 50 } });
   await node.request("PUT", "schemas/*/shop/*/application.yaml", { type: "object" });
-  const change = { address: "staging/shop/default/features.properties", content: "a=2\n" };
-  await node.request("POST", "change-requests", { title: "t1", configs: [change] });
+  await node.openChange("staging/shop/default/features.properties", "a=2\n", { title: "t1" });
+  const stopped = await node.openChange("dev/shop/default/features.properties", "a=3\n", {
+    targeting: { steps: { percents: [10, 50], interval: "1h" } },
+  });
+  await node.request("POST", `changes/${stopped}/stop`, {});
   await node.request("PUT", "notifications/subscriptions/team", { address: "http://192.0.2.1/" });
   await node.addUser("lin", "a-long-password-1", { role: "developer", application: "shop" });
 }

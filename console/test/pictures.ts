@@ -45,7 +45,8 @@ async function seed(node: Server, text: Words, setMinutesAgo: (minutes: number) 
   const user = async (name: string, ...grants: object[]) => {
     await node.addUser(name, "a password of pictures", ...grants);
     const token = await node.logIn(name, "a password of pictures");
-    return (method: string, path: string, body: string | object) => node.request(method, path, body, token);
+    return (method: string, path: string, body: string | object) =>
+      node.request<{ number: number }>(method, path, body, token);
   };
   await node.addApplication("petclinic", { team: "samples", parsers: ["spring-boot"] });
   await node.addApplication("shop", { team: "retail" });
@@ -76,10 +77,12 @@ async function seed(node: Server, text: Words, setMinutesAgo: (minutes: number) 
   await anna("PUT", `configs/dev/petclinic/default/api-gateway.yml?${comment(text.taken)}`, gateway);
   await node.request("PUT", "drafts/staging/petclinic/default/api-gateway.yml", gateway);
   setMinutesAgo(47);
-  const gray = { content: "orders:\n  per-minute: 900\n", comment: text.sale };
   const limits = "prod/shop/default/limits.yaml";
-  const steps = { percents: [50, 100], every: "1h", then_promote: true };
-  await lilei("PUT", `gray/${limits}?gray=canary`, { ...gray, percent: 25, steps });
+  const gray = await lilei("POST", "changes", {
+    title: text.sale,
+    edits: [{ address: limits, content: "orders:\n  per-minute: 900\n" }],
+    targeting: { percent: 25, steps: { percents: [50, 100], interval: "1h", then_publish: true } },
+  });
   setMinutesAgo(26);
   await lilei(
     "PUT",
@@ -88,13 +91,16 @@ async function seed(node: Server, text: Words, setMinutesAgo: (minutes: number) 
   );
   setMinutesAgo(12);
   await node.request("PUT", "environments/prod", { approvals: 1 });
-  await anna("POST", "change-requests", {
+  const review = await anna("POST", "changes", {
     title: text.smaller,
     description: text.why,
-    configs: [{ address: "prod/shop/default/application.yaml", content: shop("prod", { pool: 3, timeout: 500 }) }],
+    edits: [{ address: "prod/shop/default/application.yaml", content: shop("prod", { pool: 3, timeout: 500 }) }],
   });
   setMinutesAgo(0);
-  return Promise.all([limits, "prod/shop/default/application.yaml"].map((key) => new Fleet(node, key).start(10)));
+  const fleets = await Promise.all(
+    [limits, "prod/shop/default/application.yaml"].map((key) => new Fleet(node, key).start(10)),
+  );
+  return { fleets, gray: gray.number, review: review.number };
 }
 
 requireFonts();
@@ -103,7 +109,7 @@ for (const language of ["en", "zh"] as const) {
   const sample = new ConsoleFixture();
   const clock = createFakeClock(7 * DAY);
   await sample.start({ ...clock.environment, CONFIG_CENTER_SECURITY_JWT_EXPIRATION: "8d" });
-  const fleets = await seed(sample.node, text, clock.setMinutesAgo);
+  const { fleets, gray, review } = await seed(sample.node, text, clock.setMinutesAgo);
   await eventually(
     "the node knows all instances",
     async () => !(await sample.node.request<{ filling?: boolean }>("GET", "instances?limit=1")).filling,
@@ -128,14 +134,14 @@ for (const language of ["en", "zh"] as const) {
   };
   const press = (name: string | RegExp) => (page: Page) => page.getByRole("button", { name }).first().click();
 
-  await take("start", 566, "/", "8090");
+  await take("start", 624, "/", "8090");
   await take("rollback", 560, "/", "8090", press(text.rollBack));
   await take("application", 720, "/apps/shop", "per-minute");
   await take("publish", 800, "/apps/petclinic/staging/default/api-gateway.yml", "8090", (page) =>
     page.keyboard.press("Control+Enter"),
   );
-  await take("review", 816, "/changes/1", "pool.size");
-  await take("gray", 538, "/apps/shop/prod/default/limits.yaml?tab=gray", "shop-10");
+  await take("review", 760, `/changes/${review}`, "pool.size");
+  await take("gray", 900, `/changes/${gray}`, "shop-10");
   await take("promote", 620, "/compare?from=staging/shop&to=prod/shop", "application.yaml", press(text.promote));
   await take("compare", 500, "/compare?from=staging/shop&to=prod/shop", "application.yaml");
   await take("secret", 500, "/apps/shop/prod/default/tokens.properties", "tokens.properties");

@@ -12,6 +12,7 @@ const words = {
   en: {
     cell: "Edit petclinic.retries in staging",
     publish: "Publish to staging",
+    deployment: "Deployment",
     published: "1. Someone publishes a bad value: retries = -1",
     reached: "2. It goes to one instance out of 20",
     stopped: "3. That instance refuses it. The rollout stops, and the other 19 never see it",
@@ -19,6 +20,7 @@ const words = {
   zh: {
     cell: "修改 staging 环境的 petclinic.retries",
     publish: "发布到 staging",
+    deployment: "发布进度",
     published: "1. 有人发布了错误的值：retries = -1",
     reached: "2. 变更先下发给 20 个实例中的一个",
     stopped: "3. 该实例拒绝了变更，发布自动停止，其余 19 个实例不受影响",
@@ -81,14 +83,14 @@ for (const language of ["en", "zh"] as const) {
 
   // The rollout is over within a second, too soon for a picture. So the instances are paused until its page is open (the
   // node is another process), and the page is kept at the first response in which one of them has the change.
-  const rollout = page.getByRole("region", { name: /^rollout-/ });
+  const rollout = page.getByRole("region", { name: text.deployment });
   demo.kill("SIGSTOP");
   await page.getByRole("button", { name: text.publish }).click();
   await rollout.locator("[data-new]").waitFor();
   await waitForIdle(page);
   const taken = rollout
     .locator("[data-new]")
-    .getByText("stg-gateway-")
+    .getByRole("img")
     .waitFor()
     .then(() => shoot(text.reached, 3000));
   await page.route(/\/v1\//, (route) => taken.then(() => route.continue()));
@@ -98,14 +100,14 @@ for (const language of ["en", "zh"] as const) {
       demo.kill("SIGCONT");
       const response = await eventually("an instance has the change", async () => {
         const listed = await route.fetch();
-        return (await listed.text()).includes('"rollout-') && listed;
+        return (await listed.text()).includes('"has_change":true') && listed;
       });
       await route.fulfill({ response });
     },
     { times: 1 },
   );
   await taken;
-  await rollout.waitFor({ state: "detached" });
+  await rollout.locator("[data-new]").waitFor({ state: "detached" });
   await page.getByText("must not be negative").first().waitFor();
   await frame(text.stopped, 5000);
 

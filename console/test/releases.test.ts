@@ -32,13 +32,13 @@ test("a changed text goes to some instances first, and then to all", async () =>
   await opened.keyboard.type("0");
   await opened.getByRole("button", { name: "Publish", exact: true }).click();
   await opened.getByRole("button", { name: "To some instances first" }).click();
-  const form = opened.getByRole("form", { name: "Start a gray release" });
+  const form = opened.getByRole("dialog", { name: "Start a gray release" });
   await form.getByRole("textbox", { name: "Percentage of instances" }).fill("100");
   await form.getByRole("combobox", { name: "Labels" }).fill("blue");
   await opened.keyboard.press("Enter");
   await form.getByRole("button", { name: "Start a gray release" }).click();
 
-  const canary = opened.getByRole("region", { name: "canary" });
+  const canary = opened.getByRole("region", { name: "Deployment" });
   await canary.getByText("blue").waitFor();
   assert.deepEqual(await findViolations(opened), []);
   const { key: access } = await node.request<{ key: string }>("POST", "keys", { application: "shop" });
@@ -48,31 +48,26 @@ test("a changed text goes to some instances first, and then to all", async () =>
     await live({ ...authorization, "X-Config-Instance": "shop-1", "X-Config-Labels": "blue" }),
     /size: 100\n/,
   );
-  await opened.getByRole("tab", { name: "Instances" }).click();
+  await opened.goto(`${console.url}/console${page}?tab=instances`);
   await opened
     .getByRole("row", { name: /shop-1/ })
-    .getByText("canary")
-    .waitFor();
-
-  await opened.getByRole("tab", { name: /Gray releases/ }).click();
-  await canary.getByRole("button", { name: "Promote to all" }).click();
-  await opened.getByRole("dialog").getByRole("button", { name: "Promote to all" }).click();
+    .getByRole("link", { name: /^#\d/ })
+    .click();
+  await opened.getByRole("button", { name: "Publish to all" }).click();
+  await opened.getByRole("dialog").getByRole("button", { name: "Publish" }).click();
   await eventually("all have it", async () => /size: 100\n/.test(await live(authorization)));
 });
 
 test("what is typed in a form stays when another user changes the gray release or the schema", async () => {
-  await node.request("PUT", `gray/${key}?gray=blue`, { percent: 10, content: "pool:\n  size: 20\n" });
-  const grays = await console.open(`${page}?tab=gray`);
-  const blue = grays.getByRole("region", { name: "blue" });
-  await blue.getByRole("button", { name: "Change", exact: true }).click();
-  const comment = blue.getByRole("textbox", { name: "Comment" });
-  await comment.fill("after the sale");
-  await node.request("PUT", `gray/${key}?gray=blue`, { percent: 30 });
-  await blue.getByText("30% of instances").waitFor();
-  await blue.getByRole("button", { name: "Save" }).click();
-  await blue.getByRole("alert").getByText("has changed since revision").waitFor();
-  assert.equal(await comment.inputValue(), "after the sale");
-  await node.request("DELETE", `gray/${key}?gray=blue`);
+  const number = await node.openChange(key, "pool:\n  size: 20\n", { targeting: { percent: 10 } });
+  const gray = await console.open(`/changes/${number}`);
+  await gray.getByRole("button", { name: "Select instances" }).click();
+  const percent = gray.getByRole("textbox", { name: "Percentage of instances" });
+  await percent.fill("40");
+  await node.request("POST", `changes/${number}/publish`, { targeting: { percent: 30 } });
+  await gray.getByText("30% of instances", { exact: true }).waitFor();
+  assert.equal(await percent.inputValue(), "40");
+  await node.request("POST", `changes/${number}/stop`, {});
 
   const pattern = "*/typed/*/a.yaml";
   await node.publish("prod/typed/default/a.yaml", "port: 80\n");
@@ -87,32 +82,6 @@ test("what is typed in a form stays when another user changes the gray release o
   await node.request("PUT", `schemas/${pattern}`, { properties: { port: { maximum: 200 } } }, ben);
   await schema.getByText("Saved by ben").waitFor();
   assert.match((await schema.locator(".cm-content").textContent()) ?? "", /typed/);
-});
-
-test("the form of a gray release stays while one edits the config, and does not start an old text", async () => {
-  await node.publish("prod/grays/default/a.txt", "first\n");
-  const opened = await console.open("/apps/grays/prod/default/a.txt?tab=gray");
-  await opened.getByRole("button", { name: "Start a gray release" }).click();
-  const form = opened.getByRole("form", { name: "Start a gray release" });
-  const comment = form.getByRole("textbox", { name: "Comment" });
-  await comment.fill("after the sale");
-  const changeConfig = async (typed: string) => {
-    await opened.getByRole("tab", { name: "Text" }).click();
-    await opened.getByRole("tabpanel", { name: "Text" }).locator(".cm-content").click();
-    await opened.keyboard.type(typed);
-    await opened.getByRole("tab", { name: /Gray releases/ }).click();
-  };
-  await changeConfig("second");
-  await form.locator(".cm-line", { hasText: "second" }).waitFor();
-  assert.equal(await comment.inputValue(), "after the sale");
-
-  await form.locator(".cm-content").click();
-  await opened.keyboard.type("mine");
-  await changeConfig("third");
-  await form.getByText("The config’s text has changed").waitFor();
-  await form.locator(".cm-line", { hasText: "mine" }).waitFor();
-  await form.getByRole("button", { name: "Use the new text" }).click();
-  await form.locator(".cm-line", { hasText: "third" }).waitFor();
 });
 
 test("a schema is proposed, completes keys, and stops what does not satisfy it", async () => {
@@ -196,7 +165,7 @@ test("what is promoted can be reviewed first", async () => {
   await node.publish("prod/till/default/a.yaml", "a: 1\n");
   const opened = await console.open("/compare?from=staging/till&to=prod/till");
   await opened.getByRole("button", { name: "Promote to prod" }).click();
-  await opened.getByRole("dialog").getByRole("button", { name: "Open a change request" }).click();
+  await opened.getByRole("dialog").getByRole("button", { name: "Open a change for review" }).click();
   await opened.getByRole("textbox", { name: "Title" }).fill("Raise a");
   await opened.getByRole("textbox", { name: "Reason" }).fill("One is too few");
   await opened.getByRole("button", { name: "Request a review" }).click();
@@ -225,6 +194,28 @@ test("a subscription is tested, and shows what was sent", async () => {
   } finally {
     receiver.close();
   }
+});
+
+test("a subscription and an access key are for all applications of a team", async () => {
+  await node.addApplication("orders", { team: "retail" });
+  const opened = await console.open("/settings?tab=notifications");
+  const dialog = opened.getByRole("dialog");
+  const selectTeam = async () => {
+    await dialog.getByRole("combobox", { name: /^Application/ }).fill("retail");
+    await opened.getByRole("option", { name: "All of team retail" }).click();
+  };
+  await opened.getByRole("button", { name: "New subscription" }).click();
+  await dialog.getByRole("textbox", { name: "Name" }).fill("retail-chat");
+  await dialog.getByRole("textbox", { name: "Address" }).fill("http://127.0.0.1:1/hook");
+  await selectTeam();
+  await dialog.getByRole("button", { name: "Add", exact: true }).click();
+  await opened.getByRole("row", { name: /retail-chat.*All of team retail/ }).waitFor();
+
+  await opened.goto(`${console.url}/console/access?tab=keys`);
+  await opened.getByRole("button", { name: "New access key" }).click();
+  await selectTeam();
+  await dialog.locator("[type=submit]").click();
+  await opened.getByRole("row", { name: /All of team retail/ }).waitFor();
 });
 
 test("a new subscription does not replace one with the same name", async () => {

@@ -1,4 +1,4 @@
-// The page of a change request, on three nodes: the summary, reviewers, and comments at their lines.
+// The page of a change, on three nodes: the summary, reviewers, and comments at their lines.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
@@ -15,27 +15,30 @@ const console = setUpConsole({
 const { node } = console;
 
 const as = (username: string) => ({ username, password: `a password of ${username}` });
-const makeAddress = (number: number) => `prod/unit-${String(number).padStart(3, "0")}/default/service.yaml`;
 
+// Publishes a config, and returns an edit of it.
 async function raised(number: number, timeout = 500) {
-  const key = makeAddress(number);
-  return {
-    address: key,
-    content: (await node.request<string>("GET", `configs/${key}`)).replace("200", String(timeout)),
-  };
+  const address = `prod/shop/default/service-${number}.yaml`;
+  const text = (value: number) => `pool:\n  size: 10\nredis:\n  timeout: ${value}\n`;
+  await node.request("PUT", "environments/prod", { approvals: 0 });
+  await node.publish(address, text(200));
+  await node.request("PUT", "environments/prod", { approvals: 1 });
+  return { address, content: text(timeout) };
 }
 
-const open = async (configs: object[]) =>
-  (await node.request<{ number: number }>("POST", "change-requests", { title: "Wait longer", configs })).number;
+const open = async (edits: object[]) =>
+  (await node.request<{ number: number }>("POST", "changes", { title: "Wait longer", edits })).number;
 
-test("a request of 15 configs has a summary and reviewers, and Approve is one click away", async () => {
-  const number = await open(await Promise.all(Array.from({ length: 15 }, (_, index) => raised(index + 1))));
+test("a change of 15 configs has a summary and reviewers, and Approve is one click away", async () => {
+  const edits = [];
+  for (let count = 1; count <= 15; count++) edits.push(await raised(count));
+  const number = await open(edits);
   const page = await console.open(`/changes/${number}`, as("ben"));
   await page.getByText("redis.timeout 200 → 500 in 15 configs").waitFor();
   await page.getByText("Can approve: anna, ben").waitFor();
   const approve = page.getByRole("button", { name: "Approve" });
   await page.getByRole("button", { name: "Approve", disabled: false }).waitFor();
-  await page.getByRole("button", { name: "Jump to review" }).click();
+  await page.getByRole("button", { name: "Jump to actions" }).click();
   assert.ok(((await approve.boundingBox())?.y ?? Infinity) < 780);
 
   await page.getByRole("button", { name: "Choose" }).click();
@@ -49,7 +52,7 @@ test("a request of 15 configs has a summary and reviewers, and Approve is one cl
   await page.getByRole("button", { name: "Request changes" }).click();
   await page.getByRole("status").getByText("ben requested changes").waitFor();
 
-  const authors = await console.open("/changes?show=review");
+  const authors = await console.open("/?show=waiting");
   await authors.getByRole("link", { name: "Wait longer" }).click();
   await authors.getByRole("textbox", { name: "Response" }).fill("It is Monday");
   await authors.getByRole("button", { name: "Request another review" }).click();
@@ -59,11 +62,11 @@ test("a request of 15 configs has a summary and reviewers, and Approve is one cl
 
 test("the summary names the config of a change that only one has", async () => {
   const page = await console.open(`/changes/${await open([await raised(16), await raised(17, 900)])}`);
-  await page.getByText("redis.timeout 200 → 900 in unit-017 / service.yaml").waitFor();
+  await page.getByText("redis.timeout 200 → 900 in service-17.yaml").waitFor();
 });
 
 test("Approve waits for the difference", async () => {
-  const page = await console.open("/changes", as("ben"));
+  const page = await console.open("/", as("ben"));
   let release!: () => void;
   const released = new Promise<void>((resolve) => (release = resolve));
   await page.route(/DiffView.*\.(js|tsx)/, (route) => released.then(() => route.continue()));
@@ -76,12 +79,11 @@ test("Approve waits for the difference", async () => {
 test("a thread stands at its line, moves with it, and is outdated when the line changes", async () => {
   const { address, content } = await raised(30);
   const number = await open([{ address, content }]);
-  const correct = (text: string) =>
-    node.request("PUT", `change-requests/${number}`, { configs: [{ address, content: text }] });
+  const correct = (text: string) => node.request("PUT", `changes/${number}`, { edits: [{ address, content: text }] });
   const page = await console.open(`/changes/${number}`, as("ben"));
   const line = content.split("\n").findIndex((item) => item.includes("500")) + 1;
   await page.locator(".cm-merge-b .cm-lineNumbers .cm-gutterElement", { hasText: String(line) }).click();
-  await page.getByRole("textbox", { name: "Comment on service.yaml" }).and(page.locator(":focus")).waitFor();
+  await page.getByRole("textbox", { name: "Comment on service-30.yaml" }).and(page.locator(":focus")).waitFor();
   await page.keyboard.type("why 500?");
   await page.keyboard.press("Control+Enter");
   const atLine = page.locator(".cm-line:has-text('timeout: 500') + .cm-note").getByRole("article");

@@ -1,5 +1,8 @@
 // A change is watched: the picture of its steps and instances, the form that selects them, and the ends.
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { test, type TestContext } from "node:test";
 import type { Locator, Page } from "playwright-core";
 
@@ -8,7 +11,7 @@ import { setUpConsole } from "./console.ts";
 import { Fleet, refusalReason } from "./fleet.ts";
 import { eventually } from "./node.ts";
 
-const console = setUpConsole();
+const console = setUpConsole({ settings: { CONFIG_CENTER_NOTIFICATIONS_RECEIVERS: "any" } });
 const { node } = console;
 
 // A config with "pool: 5", and its instances.
@@ -27,7 +30,7 @@ async function running(
   return { key, fleet, path: `/apps/${app}/${environment}/default/${name}` };
 }
 
-const requireSteps = (every: string) => node.request("PUT", "environments/staging", { steps: { every } });
+const requireSteps = (interval: string) => node.request("PUT", "environments/staging", { steps: { interval } });
 
 async function publish(page: Page, pool: number) {
   await page.locator(".cm-line", { hasText: "pool" }).click();
@@ -43,36 +46,37 @@ test("Publish leads to the picture of the steps, with the instance that has the 
   const page = await console.open(path);
   await publish(page, 6);
 
-  const picture = page.getByRole("region", { name: /^rollout-/ });
+  const picture = page.getByRole("region", { name: "Deployment" });
   await picture
-    .getByRole("group", { name: "New content" })
+    .getByRole("group", { name: "With this change" })
     .getByRole("img", { name: /^shop-\d: applied$/ })
     .waitFor();
-  assert.equal(await picture.getByRole("group", { name: "Others" }).getByRole("img").count(), 2);
+  assert.equal(await picture.getByRole("group", { name: "Without it" }).getByRole("img").count(), 2);
   const steps = picture.getByRole("list", { name: "Steps" });
   await steps.locator("[aria-current=step]", { hasText: /^1 instance [\d:]+ left$/ }).waitFor();
   const all = await steps.getByRole("listitem").allTextContents();
   assert.deepEqual(
     all.slice(1).map((text) => text.trim()),
-    ["10%", "50%", "100%", "Published"],
+    ["10%", "50%", "100%", "Publish"],
   );
-  assert.equal(await picture.getByRole("button", { name: /^(Promote to all|Change)$/ }).count(), 0);
+  assert.equal(await page.getByRole("button", { name: "Edit" }).count(), 0);
   assert.deepEqual(await findViolations(page), []);
 
-  await picture.getByRole("button", { name: "Pause" }).click();
+  await page.getByRole("button", { name: "Pause" }).click();
   await steps.getByText("Paused").waitFor();
 });
 
-test("Pause and Abandon stop a rollout that has changed since the page showed it", async (t) => {
+test("Pause and Stop end a rollout that has changed since the page showed it", async (t) => {
   await requireSteps("1h");
   const { key, path } = await running(t, "staging", "brake", 3);
   const page = await console.open(path);
   await publish(page, 6);
-  const picture = page.getByRole("region", { name: /^rollout-/ });
-  const stops = new RegExp(`/v1/gray/${key}\\?gray=`);
+  const picture = page.getByRole("region", { name: "Deployment" });
+  const stops = /\/v1\/changes\/\d+\/(pause|stop)/;
   await page.route(stops, async (route) => {
-    const { search } = new URL(route.request().url());
-    for (const held of [true, false]) await node.request("PUT", `gray/${key}${search}`, { held });
+    const [change] = await node.activeChanges(key);
+    for (const action of route.request().url().endsWith("pause") ? ["pause", "resume"] : ["resume", "pause"])
+      await node.request("POST", `changes/${change?.number}/${action}`, {});
     await route.continue();
   });
   async function succeeds(button: Locator) {
@@ -80,22 +84,22 @@ test("Pause and Abandon stop a rollout that has changed since the page showed it
     assert.ok(response.ok(), `${response.request().method()}: ${response.status()}`);
   }
 
-  await succeeds(picture.getByRole("button", { name: "Pause" }));
+  await succeeds(page.getByRole("button", { name: "Pause" }));
   await picture.getByRole("list", { name: "Steps" }).getByText("Paused").waitFor();
-  await picture.getByRole("button", { name: "Abandon" }).click();
-  await succeeds(page.getByRole("dialog").getByRole("button", { name: "Abandon" }));
-  await picture.waitFor({ state: "detached" });
+  await page.getByRole("button", { name: "Stop" }).click();
+  await succeeds(page.getByRole("dialog").getByRole("button", { name: "Stop" }));
+  await picture.getByRole("list", { name: "Steps" }).getByText("Stopped").waitFor();
 });
 
-test("Roll back during a rollout abandons it, and keeps the published release", async (t) => {
+test("Roll back during a rollout stops it, and keeps the published release", async (t) => {
   await requireSteps("1h");
   const { path } = await running(t, "staging", "till", 3);
   const page = await console.open(path);
   await publish(page, 6);
-  await page.getByRole("region", { name: /^rollout-/ }).waitFor();
-  await page.getByRole("tab", { name: "Text" }).click();
+  await page.getByRole("region", { name: "Deployment" }).waitFor();
+  await page.goBack();
   await page.getByRole("button", { name: "Roll back", exact: true }).click();
-  await page.getByText(/^This abandons rollout-/).waitFor();
+  await page.getByText(/^This stops these changes in progress: #\d/).waitFor();
   await page.getByRole("button", { name: "Roll back staging to release 1" }).click();
   await page.getByText("All instances return to release 1.").waitFor();
   await page.getByRole("button", { name: "Roll back", exact: true }).waitFor({ state: "detached" });
@@ -106,28 +110,42 @@ test("a bad text stops by itself, the pages say why, and the mended text reaches
   const { path } = await running(t, "staging", "cart", 3);
   const page = await console.open(path);
   await publish(page, 0);
-  await page.getByText(/^rollout-\d+ was stopped automatically$/).waitFor();
+  const outcome = page.getByRole("status").filter({ hasText: /Stopped: cart-\d refused/ });
+  await outcome.getByText(refusalReason).waitFor(); // as text, with its tags
+  await outcome.getByText("2 instances never got it.").waitFor();
+  await page.getByRole("button", { name: "Try again" }).waitFor();
+  assert.equal(await page.getByRole("button", { name: /^Roll back/ }).count(), 0);
+  assert.deepEqual(await findViolations(page), []);
+  const name = /cart-\d/.exec(await outcome.innerText())![0];
+  const chinese = await console.open(new URL(page.url()).pathname.replace("/console", ""), { language: "zh" });
+  await chinese.getByText(new RegExp(`^已停止：.*${name}.*拒绝`)).waitFor();
+  await chinese.close();
 
   const later = await console.open(`${path}?tab=instances`, { width: 390 });
-  const refusals = later.getByRole("list", { name: "Refused and lost instances" });
-  await refusals.getByText(refusalReason).waitFor(); // as text, with its tags
-  const name = /cart-\d/.exec(await refusals.innerText())![0];
+  await later.getByText(`Stopped: ${name} refused`).waitFor();
   await later.getByRole("row", { name: new RegExp(`${name}.*applied`) }).waitFor();
   await later.getByRole("table").getByText(refusalReason).waitFor();
   assert.deepEqual(await findViolations(later), []);
   await later.goto(`${console.url}/console/`);
-  await later.getByText(new RegExp(`Stopped automatically:.*${name}`)).waitFor();
+  const row = later.getByRole("listitem").filter({ hasText: `Stopped: ${name} refused` });
+  await row.getByText("pool 5 → 0").waitFor();
+  assert.equal(await row.getByRole("button").count(), 0);
+  await later.goto(`${console.url}/console/apps/cart`);
+  await later.getByRole("link", { name: /^#\d+ Stopped$/ }).waitFor();
   await later.close();
 
-  await page.getByRole("tab", { name: "Text" }).click();
+  await page.goBack();
+  await page.getByText("These are your earlier edits").waitFor();
   await page.locator(".cm-line", { hasText: "pool: 0" }).waitFor();
   await publish(page, 7);
-  await page.getByText("The last gray release was promoted to all instances").waitFor();
+  await page.getByText("Published", { exact: true }).waitFor();
   await page.getByText("Live on 3 of 3 instances").waitFor();
-  assert.equal(await page.getByText("was stopped automatically").count(), 0);
+  await page.goBack();
+  await page.getByText("Release 2", { exact: false }).first().waitFor();
+  await page.getByText(/^Stopped: /).waitFor({ state: "detached" });
 });
 
-test("drafts and change requests are rolled out too, and lead to the picture", async (t) => {
+test("drafts and open changes are rolled out too, and lead to the picture", async (t) => {
   await requireSteps("1h");
   const { key } = await running(t, "staging", "news", 2);
   await node.request("PUT", `drafts/${key}`, "pool: 6\n");
@@ -137,33 +155,45 @@ test("drafts and change requests are rolled out too, and lead to the picture", a
     await dialog.getByText("staging publishes changes in steps").waitFor();
     await dialog.getByRole("button", { name: /^Publish/ }).click();
     await page
-      .getByRole("group", { name: "New content" })
+      .getByRole("group", { name: "With this change" })
       .getByRole("img", { name: /^news-\d: applied$/ })
       .waitFor();
   };
   await page.getByRole("button", { name: "1 draft" }).click();
   await confirm();
 
-  const configs = [{ address: (await running(t, "staging", "news", 2, { name: "b.yaml" })).key, content: "pool: 7\n" }];
-  const { number } = await node.request<{ number: number }>("POST", "change-requests", { title: "More", configs });
+  const other = await running(t, "staging", "news", 2, { name: "b.yaml" });
+  const number = await node.openChange(other.key, "pool: 7\n", { title: "More" });
   await page.goto(`${console.url}/console/changes/${number}`);
   await page.getByRole("button", { name: "Publish" }).click();
   await confirm();
 });
 
-test("a rollout that the leader has paused shows its problem, and offers the three decisions", async (t) => {
-  await requireSteps("1h");
-  const { key, path } = await running(t, "staging", "wiki", 1);
-  await node.publish(key, "pool: 6\n");
-  const page = await console.open("/apps");
-  // The leader needs a lost instance for this, which takes many seconds.
-  await page.route(/v1\/gray\?address/, async (route) => {
-    const { items } = await node.request<{ items: object[] }>("GET", `gray?address=${key}`);
-    await route.fulfill({ json: { items: items.map((item) => ({ ...item, held: true, problem: "wiki-1 is lost" })) } });
-  });
-  await page.goto(`${console.url}/console${path}?tab=gray`);
-  await page.getByRole("alert").getByText("wiki-1 is lost").waitFor();
-  for (const name of ["Resume", "Promote to all", "Abandon"]) await page.getByRole("button", { name }).waitFor();
+test("a rollout that its guard has paused says why, and can be resumed or stopped", async (t) => {
+  const guard = createServer((_, response) => response.writeHead(409).end("too many errors")).listen(0, "127.0.0.1");
+  await once(guard, "listening");
+  t.after(() => guard.close());
+  const webhook_url = `http://127.0.0.1:${(guard.address() as AddressInfo).port}/`;
+  await node.request("PUT", "environments/staging", { steps: { interval: "1s", guard: { webhook_url } } });
+  const { key } = await running(t, "staging", "wiki", 1);
+  const { changes } = await node.request<{ changes: { number: number }[] }>("PUT", `configs/${key}`, "pool: 6\n");
+  const page = await console.open(`/changes/${changes[0]?.number}`);
+  await page.getByText(/^Paused: its guard failed/).waitFor();
+  for (const name of ["Resume", "Stop"]) await page.getByRole("button", { name }).waitFor();
+});
+
+test("a program is one row, however many configs it reads, and a long name keeps its end", async () => {
+  const pod = "orders-service-7d9f8b6c5-with-a-long-name-x2k4q";
+  for (const name of ["a", "b"]) {
+    await node.publish(`dev/orders/default/${name}.yaml`, "pool: 5\n");
+    await node.read(`dev/orders/default/${name}.yaml`, pod);
+  }
+  const page = await console.open("/instances?application=orders", { width: 1360 });
+  const row = page.getByRole("row").filter({ hasText: "x2k4q" });
+  await row.getByText("+1").waitFor();
+  const tail = row.getByText("x2k4q").and(page.locator(":visible"));
+  const [end, cell] = [await tail.boundingBox(), await row.getByRole("cell").nth(1).boundingBox()];
+  assert.ok(end && cell && end.x + end.width <= cell.x + cell.width);
 });
 
 test("a config without instances is published at once, and says so", async () => {
@@ -171,14 +201,17 @@ test("a config without instances is published at once, and says so", async () =>
   await node.publish("staging/idle/default/a.yaml", "pool: 5\n");
   const page = await console.open("/apps/idle/staging/default/a.yaml");
   await publish(page, 6);
-  await page.getByText("Published immediately (no instances): a.yaml.").waitFor();
+  await page.getByText("Published without steps, because no instances read it.").waitFor();
 });
 
 test("the form shows whom the rule selects, warns at none, and starts with the ticked instance", async (t) => {
   const { key, path } = await running(t, "dev", "mail", 4);
-  const page = await console.open(`${path}?tab=gray`);
-  await page.getByRole("button", { name: "Start a gray release" }).click();
-  const form = page.getByRole("form", { name: "Start a gray release" });
+  const page = await console.open(path);
+  await page.locator(".cm-content").click();
+  await page.keyboard.type("wait: 1");
+  await page.getByRole("button", { name: "Publish", exact: true }).click();
+  await page.getByRole("button", { name: "To some instances first" }).click();
+  const form = page.getByRole("dialog", { name: "Start a gray release" });
   await form.getByText("Starts with 1 of 4 instances.").waitFor();
   const share = form.getByRole("textbox", { name: "Percentage of instances" });
   await share.fill("0.01");
@@ -188,36 +221,27 @@ test("the form shows whom the rule selects, warns at none, and starts with the t
   await form.getByText("Selects 1 of 4 instances.").waitFor();
   assert.deepEqual(await findViolations(page), []);
   await form.getByRole("textbox", { name: "Time per step" }).fill("1h");
-  await form.locator(".cm-content").click();
-  await page.keyboard.type("wait: 1");
   await form.getByRole("button", { name: "Start a gray release" }).click();
-  await page.getByRole("group", { name: "New content" }).getByRole("img", { name: "mail-3: applied" }).waitFor();
-  const { items } = await node.request<{ items: { percent: number; members: string[] }[] }>(
-    "GET",
-    `gray?address=${key}`,
-  );
-  assert.deepEqual([items[0]?.percent, items[0]?.members], [0, ["mail-3"]]);
+  await page.getByRole("group", { name: "With this change" }).getByRole("img", { name: "mail-3: applied" }).waitFor();
+  const [change] = await node.activeChanges(key);
+  assert.deepEqual([change?.audience?.percent, change?.audience?.members], [0, ["mail-3"]]);
 });
 
 test("the preview names the instances that then get the content, also beside other gray releases", async (t) => {
   const { key, fleet } = await running(t, "dev", "bank", 20, { waits: false });
-  await node.request("PUT", `gray/${key}?gray=first`, { content: "pool: 1\n", percent: 30 });
-  await node.request("PUT", `gray/${key}?gray=named`, {
-    content: "pool: 2\n",
-    members: ["bank-1", "bank-2", "bank-3"],
-  });
-  const preview = await node.request<{ items: { name: string; selected: boolean }[] }>("POST", "gray/preview", {
+  await node.openChange(key, "pool: 1\n", { targeting: { percent: 30 } });
+  await node.openChange(key, "pool: 2\n", { targeting: { members: ["bank-1", "bank-2", "bank-3"] } });
+  const preview = await node.request<{ items: { name: string; selected: boolean }[] }>("POST", "changes/audience", {
     configs: [key],
-    name: "second",
-    percent: 70,
+    targeting: { percent: 70 },
   });
-  await node.request("PUT", `gray/${key}?gray=second`, { content: "pool: 3\n", percent: 70 });
+  const second = await node.openChange(key, "pool: 3\n", { targeting: { percent: 70 } });
   for (const { name } of preview.items) await fleet.fetchAndReport(name);
-  const { items } = await node.request<{ items: { instance: string; gray: string }[] }>(
+  const { items } = await node.request<{ items: { instance: string; change?: number }[] }>(
     "GET",
     `instances?address=${key}`,
   );
-  const got = items.filter(({ gray }) => gray === "second").map(({ instance }) => instance);
+  const got = items.filter(({ change }) => change === second).map(({ instance }) => instance);
   assert.ok(got.length >= 10, `${got.length} instances`);
   assert.deepEqual(
     preview.items
@@ -232,19 +256,18 @@ test("steps whose instances only read are marked as not watched", async () => {
   const key = "dev/cron/default/a.yaml";
   await node.publish(key, "pool: 5\n");
   await node.read(key);
-  await node.request("PUT", `gray/${key}?gray=canary`, {
-    content: "pool: 6\n",
-    steps: { percents: [50, 100], every: "1h" },
+  const number = await node.openChange(key, "pool: 6\n", {
+    targeting: { steps: { percents: [50, 100], interval: "1h" } },
   });
-  const page = await console.open("/apps/cron/dev/default/a.yaml?tab=gray");
-  await page.getByRole("region", { name: "canary" }).getByText("Not monitored").waitFor();
+  const page = await console.open(`/changes/${number}`);
+  await page.getByRole("region", { name: "Deployment" }).getByText("Not monitored").waitFor();
 });
 
 test("a change for all that instances refuse is red on the start page, and one click rolls it back", async (t) => {
   const { key } = await running(t, "dev", "bill", 3);
   const page = await console.open("/?application=bill");
   await node.publish(key, "pool: 0\n");
-  const row = page.getByRole("listitem").filter({ hasText: "Failing on instances" });
+  const row = page.getByRole("listitem").filter({ hasText: "Failing" });
   await row.getByText("3 refused", { exact: true }).waitFor();
   assert.equal(await row.getAttribute("data-harmful"), "true");
   assert.deepEqual(await findViolations(page), []);
@@ -253,7 +276,7 @@ test("a change for all that instances refuse is red on the start page, and one c
   await page.locator("[data-harmful]").waitFor({ state: "detached" });
 });
 
-test("the form of an environment sets the steps and the exempt applications, and removes them", async () => {
+test("the form of an environment sets the steps, the guard and the exempt applications, and removes them", async () => {
   await node.addApplication("legacy");
   const page = await console.open("/settings");
   const dialog = page.getByRole("dialog");
@@ -271,8 +294,21 @@ test("the form of an environment sets the steps and the exempt applications, and
   await dialog.getByRole("combobox", { name: "Exempt applications" }).fill("legacy");
   await page.getByRole("option", { name: "legacy" }).click();
   await dialog.getByRole("textbox", { name: "Time per step" }).fill("5m");
+  await dialog.getByRole("textbox", { name: "Bake time" }).fill("30m");
+  await dialog.getByRole("combobox", { name: "Guard" }).selectOption("webhook");
+  await dialog.getByRole("textbox", { name: "Webhook URL" }).fill("http://127.0.0.1:1");
   await dialog.getByRole("button", { name: "Save" }).click();
-  assert.deepEqual(await prod(), { steps: { instances: 1, percents: [10, 50, 100], every: "5m" }, exempt: ["legacy"] });
+  assert.deepEqual(await prod(), {
+    steps: {
+      instances: 1,
+      percents: [10, 50, 100],
+      interval: "5m",
+      bake_time: "30m",
+      then_publish: true,
+      guards: [{ webhook_url: "http://127.0.0.1:1", on_failure: "pause" }],
+    },
+    exempt: ["legacy"],
+  });
 
   await page.getByRole("button", { name: "Steps for prod" }).getByText("in steps").click();
   await dialog.getByRole("switch", { name: "Roll out each change in steps" }).uncheck();

@@ -1,4 +1,4 @@
-// The start page, Recent changes, and the ways back from there.
+// The start page, the list of changes, and the ways back from there.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Page } from "playwright-core";
@@ -23,16 +23,18 @@ const makeAddress = (environment: string, application: string) => `${environment
 const live = (key: string) => node.request<string>("GET", `configs/${key}`);
 const sizeIn = async (key: string) => Number(/size: (\d+)/.exec(await live(key))?.[1]);
 
-// In one revision, which it returns.
+// In one revision. Returns it, and the numbers of its changes, one for each application.
 async function setSize(keys: string[], size: number, comment = "") {
   const configs = await Promise.all(
     keys.map(async (key) => ({ address: key, content: (await live(key)).replace(/size: \d+/, `size: ${size}`) })),
   );
-  return (await node.request<{ revision: number }>("POST", `configs?comment=${comment}`, { configs })).revision;
+  type Commit = { revision: number; published: { address: string; change: number }[] };
+  const { revision, published } = await node.request<Commit>("POST", `configs?comment=${comment}`, { configs });
+  return { revision, numbers: keys.map((key) => published.find(({ address }) => address === key)?.change) };
 }
 
-const rowOf = (page: Page, revision: number) =>
-  page.getByRole("listitem", { name: `Revision ${revision}`, exact: true });
+const rowOf = (page: Page, number: number | undefined) =>
+  page.getByRole("listitem", { name: `Change #${number}`, exact: true });
 
 // As the page itself sees them.
 async function countClicks(page: Page) {
@@ -47,39 +49,39 @@ async function countClicks(page: Page) {
 for (const width of [1280, 390]) {
   test(`a revision of 15 configs is rolled back with at most 3 clicks, at ${width} pixels`, async () => {
     const keys = manyApplications.slice(0, 15).map((application) => makeAddress("prod", application));
-    const revision = await setSize(keys, 3, "smaller%20pools");
+    const { numbers } = await setSize(keys, 3, "smaller%20pools");
     const page = await console.open("/", { ...as("anna"), width });
     const clicks = await countClicks(page);
-    const row = rowOf(page, revision);
-    for (const text of ["admin", "prod", "15 configs", "smaller pools", "pool.size 10 → 3"])
+    const row = rowOf(page, numbers[0]);
+    for (const text of ["admin", "prod", "service.yaml", "smaller pools", "pool.size 10 → 3"])
       await row.getByText(text, { exact: true }).waitFor();
 
     await row.getByRole("button", { name: "Roll back" }).click();
+    await page.getByRole("checkbox", { name: "Also roll back the changes that were published with it" }).check();
+    await page.getByRole("dialog").getByText("15 configs", { exact: true }).waitFor();
     await page.getByRole("dialog").getByText("pool.size 3 → 10").waitFor();
     assert.deepEqual(await findViolations(page, "[role=dialog]"), []);
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
     await page.getByRole("button", { name: "Roll back 15 configs" }).click();
-    await rowOf(page, revision + 1)
-      .getByText("rollback", { exact: true })
-      .waitFor();
+    await page.getByText("15 configs were rolled back").waitFor();
 
     assert.deepEqual(await Promise.all(keys.map(sizeIn)), Array(15).fill(10));
-    assert.equal(await clicks(), 2);
+    assert.equal(await clicks(), 3);
   });
 }
 
 test("a rollback undoes no later change that the user has not seen and accepted", async () => {
   const key = makeAddress("dev", "unit-020");
-  const revision = await setSize([key], 4);
+  const [number] = (await setSize([key], 4)).numbers;
   const page = await console.open("/?application=unit-020", as("anna"));
   const dialog = page.getByRole("dialog");
-  await rowOf(page, revision).getByRole("button", { name: "Roll back" }).click();
+  await rowOf(page, number).getByRole("button", { name: "Roll back" }).click();
   await dialog.getByText("pool.size 4 → 10").waitFor();
   await setSize([key], 5);
   await dialog.getByRole("button", { name: "Roll back 1 config" }).click();
   await dialog.getByText("Another change was published in the meantime.").waitFor();
   assert.equal(await sizeIn(key), 5);
-  await page.locator("main").getByText("Superseded").first().waitFor();
+  await page.locator("main").getByText("Changed again since").first().waitFor();
 
   await dialog.getByRole("checkbox", { name: "Also undo these later changes" }).check();
   await dialog.getByText("pool.size 5 → 10").waitFor();
@@ -88,9 +90,32 @@ test("a rollback undoes no later change that the user has not seen and accepted"
   assert.equal(await sizeIn(key), 10);
 });
 
+test("a rollback that another user has just made is not repeated", async () => {
+  const key = makeAddress("dev", "unit-025");
+  const [number] = (await setSize([key], 4)).numbers;
+  const page = await console.open("/?application=unit-025", as("anna"));
+  await page.route(/\/v1\/rollback\?/, async (route) => {
+    await node.request("POST", `rollback?change=${number}`);
+    await route.continue();
+  });
+  await rowOf(page, number).getByRole("button", { name: "Roll back" }).click();
+  await page
+    .getByRole("dialog")
+    .getByText(/nothing to undo/i)
+    .waitFor();
+  assert.equal(
+    await page
+      .getByRole("dialog")
+      .getByRole("button", { name: /^Roll back/ })
+      .count(),
+    0,
+  );
+  assert.equal(await sizeIn(key), 10);
+});
+
 test("an application goes back to a revision, and the others stay", async () => {
   const [mine, other] = [makeAddress("dev", "unit-030"), makeAddress("dev", "unit-031")];
-  const good = await setSize([mine], 6);
+  const good = (await setSize([mine], 6)).revision;
   await setSize([mine, other], 7);
   await node.publish("dev/unit-030/default/new.properties", "a=1\n");
   const page = await console.open("/?environment=dev&application=unit-030", as("anna"));
@@ -109,22 +134,18 @@ test("an application goes back to a revision, and the others stay", async () => 
 
 test("rows and counts have nothing that the user may not read", async () => {
   const keys = ["unit-101", "unit-102", "unit-103"].map((application) => makeAddress("dev", application));
-  const shared = await setSize([...keys, makeAddress("prod", "unit-102")], 8);
-  const hidden = await setSize([makeAddress("prod", "unit-102")], 9, "confidential");
+  const [read, readable] = (await setSize([...keys, makeAddress("prod", "unit-102")], 8)).numbers;
+  const [hidden] = (await setSize([makeAddress("prod", "unit-102")], 9, "confidential")).numbers;
   await node.read(makeAddress("dev", "unit-101"));
-  await node.request("PUT", `gray/${makeAddress("dev", "unit-103")}?gray=confidential`, {
-    content: "a: 1\n",
-    percent: 10,
-  });
+  await node.openChange(makeAddress("dev", "unit-103"), "a: 1\n", { targeting: { name: "confidential", percent: 10 } });
   const admins = await console.open("/");
-  await rowOf(admins, shared).getByText("4 configs").waitFor();
-  await rowOf(admins, shared).getByText("Live on 1 of 1 instance").waitFor();
+  await rowOf(admins, read).getByText("Live on 1 of 1 instance").waitFor();
   await rowOf(admins, hidden).getByText("confidential").waitFor();
 
   const page = await console.open("/", as("vera"));
-  await rowOf(page, shared).getByText("pool.size 10 → 8").waitFor();
+  await rowOf(page, readable).getByText("pool.size 10 → 8").waitFor();
   await waitForIdle(page);
-  assert.equal(await page.getByRole("listitem", { name: /^Revision/ }).count(), 2, "this one, and the first version");
+  assert.equal(await page.getByRole("listitem", { name: /^Change #/ }).count(), 2, "this one, and the first version");
   const visible = await page.getByRole("main").innerText();
   assert.doesNotMatch(visible, /unit-(?!102)|prod|confidential|\d+ configs|\+\d|instance|Roll back/);
 });
@@ -163,35 +184,36 @@ test("on a phone, the panel of a rollback comes into view; the header then names
   await page.getByText("rollback to release 1", { exact: true }).waitFor();
 });
 
-test("with approvals, a rollback is a change request that waits for others, or an emergency", async () => {
+test("with approvals, a rollback is an open change that waits for others, or an emergency", async () => {
   const key = makeAddress("prod", "unit-060");
-  const revision = await setSize([key], 1);
+  const [number] = (await setSize([key], 1)).numbers;
   await node.request("PUT", "environments/prod", { approvals: 1 });
   const annas = await console.open("/", as("anna"));
-  await rowOf(annas, revision).getByRole("button", { name: "Roll back" }).click();
-  await annas.getByRole("button", { name: "Open a change request" }).click();
-  const title = `Roll back revision ${revision}`;
+  await rowOf(annas, number).getByRole("button", { name: "Roll back" }).click();
+  await annas.getByRole("button", { name: "Request a review" }).click();
+  const title = `Roll back change #${number}`;
   await annas.getByRole("heading", { level: 1, name: title }).waitFor();
   assert.equal(await sizeIn(key), 1);
 
   const freeze = { from: "2020-01-01T00:00:00Z", until: "2099-01-01T00:00:00Z", reason: "stocktaking" };
   await node.request("PUT", "environments/prod", { freezes: [freeze] });
   const page = await console.open("/");
-  await page.getByRole("region", { name: "Waiting for you" }).getByRole("link", { name: title }).waitFor();
-  await page.getByRole("link", { name: "Change requests 1" }).waitFor();
+  await page.getByRole("radio", { name: "Waiting for me 1" }).waitFor({ state: "attached" });
+  await page.getByRole("link", { name: title }).waitFor();
+  await page.getByRole("link", { name: "Changes 1" }).waitFor();
   await page.getByRole("region", { name: "Active freeze times" }).getByText("stocktaking").waitFor();
-  assert.equal(await annas.getByRole("link", { name: "Change requests 1" }).count(), 0);
+  assert.equal(await annas.getByRole("link", { name: "Changes 1" }).count(), 0);
 
-  await rowOf(page, revision).getByRole("button", { name: "Roll back" }).click();
+  await rowOf(page, number).getByRole("button", { name: "Roll back" }).click();
   await page.getByRole("button", { name: "Emergency publish" }).click();
   await page.getByRole("textbox", { name: "Why is this an emergency?" }).fill("the shop is down");
   await page.keyboard.press("Enter");
   await page.getByText("1 config was rolled back").waitFor();
   await page.getByRole("checkbox", { name: "Emergencies only" }).click();
   await page.waitForURL(/only=emergencies/);
-  await rowOf(page, revision).waitFor({ state: "detached" });
+  await rowOf(page, number).waitFor({ state: "detached" });
   await page
-    .getByRole("listitem", { name: /^Revision/ })
+    .getByRole("listitem", { name: /^Change #/ })
     .getByText("the shop is down")
     .waitFor();
   assert.equal(await sizeIn(key), 10);

@@ -1,27 +1,21 @@
-// The steps of a gray release in its picture and in its form, without a browser.
+// The steps of a change in its picture and in its form, without a browser.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import api from "../../src/contract/openapi.json" with { type: "json" };
-import type { GrayRelease } from "../src/api/gray.ts";
-import { formatCountdown, listSteps, timeLeft } from "../src/components/gray/progress.ts";
-import { toRuleForm, toChange, type RuleForm } from "../src/pages/config/gray/rule.ts";
+import type { Change } from "../src/api/changes.ts";
+import { toTargeting, toTargetingForm, type TargetingForm } from "../src/components/audience/form.ts";
+import { formatCountdown, listSteps, timeLeft } from "../src/components/changes/steps.ts";
 
-const steps = { instances: 1, percents: [100], every: "1m", then_promote: true, on_failure: "hold" as const };
-const gray = {
-  name: "canary",
-  percent: 50,
-  labels: [],
-  addresses: [],
-  steps: { ...steps, passed: [10] },
-} as unknown as GrayRelease;
+const steps = { instances: 1, percents: [10, 50, 100], interval: "1m", then_publish: true };
+const gray = { state: "rolling_out", name: "canary", audience: { percent: 50 }, steps } as Change;
 
-const defaultSteps = api.components.schemas.Environment.properties.steps["x-default"];
+const defaultSteps = api.components.schemas.EnvironmentChange.properties.steps["x-default"];
 
 // As the node gets it.
-const sent = (changed: Partial<RuleForm>, of?: GrayRelease) =>
-  JSON.parse(JSON.stringify(toChange({ ...toRuleForm(of, defaultSteps), ...changed }, of))) as ReturnType<
-    typeof toChange
+const sent = (changed: Partial<TargetingForm>, of?: Change) =>
+  JSON.parse(JSON.stringify(toTargeting({ ...toTargetingForm(of, defaultSteps), ...changed }, of))) as ReturnType<
+    typeof toTargeting
   >;
 
 test("the steps are the passed ones, the present one, and those to come", () => {
@@ -30,15 +24,17 @@ test("the steps are the passed ones, the present one, and those to come", () => 
     { percent: 10, phase: "passed" },
     { percent: 50, phase: "present" },
     { percent: 100, phase: "coming" },
-    { promotion: true, phase: "coming" },
+    { publish: true, phase: "coming" },
   ]);
-  assert.deepEqual(listSteps({ percent: 0, steps })[0], { instances: 1, phase: "present" });
-  assert.deepEqual(listSteps({ percent: 20 }), []);
+  assert.deepEqual(listSteps({ ...gray, audience: { percent: 0 } })[0], { instances: 1, phase: "present" });
+  assert.deepEqual(listSteps({ state: "rolling_out", audience: { percent: 20 } }), []);
 });
 
 test("the time left is within the step, also if the browser's clock is wrong", () => {
   const due = "2026-01-02T03:04:05Z";
-  const before = (seconds: number) => timeLeft({ due, every: "1m30s" }, Date.parse(due) - 1000 * seconds);
+  const change = { ...gray, step_due_at: due, steps: { ...steps, interval: "1m30s", bake_time: "10m" } };
+  assert.equal(timeLeft({ ...change, audience: { percent: 100 } }, 0)?.seconds, 600, "the last step bakes");
+  const before = (seconds: number) => timeLeft(change, Date.parse(due) - 1000 * seconds);
   assert.deepEqual(before(45), { seconds: 45, fraction: 0.5 });
   assert.deepEqual(before(600), { seconds: 90, fraction: 1 });
   assert.deepEqual(before(-5), { seconds: 0, fraction: 0 });
@@ -46,21 +42,21 @@ test("the time left is within the step, also if the browser's clock is wrong", (
 });
 
 test("the form proposes the default steps, and no share", () => {
-  assert.deepEqual(sent({}), { labels: [], addresses: [], members: [], steps: { ...steps, percents: [10, 50, 100] } });
+  assert.deepEqual(sent({}), { labels: [], ip_ranges: [], members: [], steps });
 });
 
 test("a share or ticked instances replace the first steps", () => {
   const later: Partial<typeof steps> = { ...steps };
   delete later.instances;
-  assert.deepEqual(sent({ percent: 50 }).steps, later);
-  assert.deepEqual(sent({ members: ["shop-1"] }).steps, { ...later, percents: [10, 50, 100] });
+  assert.deepEqual(sent({ percent: 50 }).steps, { ...later, percents: [100] });
+  assert.deepEqual(sent({ members: ["shop-1"] }).steps, later);
 });
 
-test("a text for a label reaches all its instances, and is not promoted unasked", () => {
+test("a text for a label reaches all its instances, and is not published unasked", () => {
   assert.deepEqual(sent({ labels: ["blue"] }), {
     percent: 100,
     labels: ["blue"],
-    addresses: [],
+    ip_ranges: [],
     members: [],
     steps: null,
   });
@@ -68,5 +64,5 @@ test("a text for a label reaches all its instances, and is not promoted unasked"
 
 test("of a running gray release only the changed part is sent", () => {
   assert.deepEqual(sent({}, gray), {});
-  assert.deepEqual(sent({ percent: 60 }, gray), { percent: 60, labels: [], addresses: [], members: [] });
+  assert.deepEqual(sent({ percent: 60 }, gray), { percent: 60, labels: [], ip_ranges: [], members: [] });
 });

@@ -54,21 +54,20 @@ test("differences, missing keys, drafts and gray releases are marked, and the fi
   await node.publish("dev/shop/default/a.yaml", "port: 80\npool: 5\ndebug: true\n");
   await node.publish("prod/shop/default/a.yaml", "pool: 20 # busy\nport: 80\n");
   await node.request("PUT", "drafts/dev/shop/default/a.yaml", "port: 81\npool: 5\ndebug: true\n");
-  await node.request("PUT", "gray/prod/shop/default/a.yaml?gray=canary", {
-    content: "pool: 30\nport: 80\n",
-    percent: 10,
+  const gray = await node.openChange("prod/shop/default/a.yaml", "pool: 30\nport: 80\n", {
+    targeting: { percent: 10 },
   });
   const page = await console.open("/apps/shop");
   await button(page, "Edit pool in prod: 20 Differs from dev").waitFor();
   await button(page, "Add debug in prod: missing").waitFor();
   await row(page, "port").getByText("→ 81 draft").waitFor();
-  await row(page, "pool").getByText("→ 30 canary").waitFor();
+  await row(page, "pool").getByText(`→ 30 #${gray}`).waitFor();
   assert.deepEqual(await findViolations(page), []);
   assert.deepEqual((await node.request<{ items: [] }>("GET", "instances")).items, [], "the console is not an instance");
 
   for (const [filter, ...keys] of [
     ["Drafts", "port"],
-    ["Rolling out", "pool"],
+    ["In progress", "pool"],
     ["Differences", "pool", "debug"],
   ] as const) {
     await page.getByRole("radiogroup").getByText(filter).click();
@@ -222,7 +221,7 @@ test("a config that became secret while a value was being typed is not copied in
   assert.doesNotMatch(await page.content(), /hunter/);
 });
 
-test("with approvals, an edit becomes a change request, which the table and the list link to", async () => {
+test("with approvals, an edit becomes an open change, which the table and the list link to", async () => {
   const key = "prod/bank/default/a.yaml";
   await node.publish(key, "pool: 5\n");
   await node.request("PUT", "environments/prod", { approvals: 1 });
@@ -233,10 +232,10 @@ test("with approvals, an edit becomes a change request, which the table and the 
   await page.getByRole("heading", { level: 1, name: "Larger pool" }).waitFor();
   assert.equal(await published(key), "pool: 5\n");
   await page.goBack();
-  await page.getByRole("link", { name: "Change request #1" }).waitFor();
+  await page.getByRole("link", { name: /^#\d+ 0 of 1 approved/ }).waitFor();
   await button(page, "Edit pool in prod: 5").waitFor();
   await goTo(page, "/apps?q=bank");
-  await page.getByRole("row", { name: "bank" }).getByRole("link", { name: "#1" }).waitFor();
+  await page.getByRole("row", { name: "bank" }).getByRole("link", { name: "0 of 1 approved" }).waitFor();
 });
 
 test("during a freeze time, an edit is published only as an emergency, with a reason", async (t) => {
@@ -248,7 +247,7 @@ test("during a freeze time, an edit is published only as an emergency, with a re
   const page = await console.open("/apps/cold");
   const dialog = await change(page, "Edit pool in dev", "6");
   await dialog.getByText(/dev is frozen until .* stocktaking/).waitFor();
-  await button(page, "Open a change request").waitFor();
+  await button(page, "Request a review").waitFor();
   assert.equal(await dialog.getByRole("button", { name: /^Publish/ }).count(), 0);
   await button(page, "Emergency publish").click();
   await dialog.getByRole("textbox", { name: "Why is this an emergency?" }).fill("The pool is exhausted");
@@ -260,21 +259,22 @@ test("during a freeze time, an edit is published only as an emergency, with a re
 test("with required steps, an edit becomes a rollout, whose progress the table and the list show", async (t) => {
   const key = "staging/fleet/default/a.yaml";
   await node.publish(key, "pool: 5\n");
-  await node.request("PUT", "environments/staging", { steps: { every: "1h" } });
+  await node.request("PUT", "environments/staging", { steps: { interval: "1h" } });
   const fleet = await new Fleet(node, key).start(3);
   t.after(() => fleet.stop());
   const page = await console.open("/apps/fleet");
   await change(page, "Edit pool in staging", "6");
   await handleSubmit(page, "Publish to staging");
-  await page.getByRole("region", { name: /^rollout-/ }).waitFor();
+  await page.getByRole("region", { name: "Deployment" }).waitFor();
   await page.goBack();
   await button(page, "Edit pool in staging: 5").waitFor();
   await row(page, "pool")
-    .getByText(/→ 6 rollout-/)
+    .getByText(/→ 6 #\d/)
     .waitFor();
   await page.getByRole("img", { name: "Step 1 of 5" }).waitFor();
   await goTo(page, "/apps?q=fleet");
-  for (const name of ["3 instances", "staging · 1 instance"]) await page.getByRole("link", { name }).waitFor();
+  for (const name of ["3 instances", "staging · Rolling out · 1 instance"])
+    await page.getByRole("link", { name }).waitFor();
 });
 
 test("the list does not show an incomplete count of instances as exact, or as zero", async () => {

@@ -36,7 +36,7 @@ test("blame names the author of each line, also while one types, and leads to th
   await page.keyboard.press("ArrowUp");
   await note.getByText("This line is not published.").waitFor();
   await page.locator(".cm-blame").getByText("lin").click();
-  await note.getByText(/release 2 · “fewer”/).waitFor();
+  await note.getByText(/release 2 · Change #\d+ · “fewer”/).waitFor();
   assert.match(await page.locator(".cm-activeLine").innerText(), /size: 3/);
 
   await page.getByRole("button", { name: "Explain", exact: true }).click();

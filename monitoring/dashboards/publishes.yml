@@ -2,6 +2,24 @@ name: Publishes and audit
 description: Changes, logins and refused requests
 jobs: config_center_info
 panels:
+  - title: Changes by outcome
+    description: "Changes that have ended; each node counts all of them"
+    type: graph
+    query: 'sum by (outcome) (max by (environment, outcome) (increase(config_center_changes_total{$on}[$__rate_interval])))'
+    legend: "{{outcome}}"
+    unit: short
+  - title: Active changes
+    description: "Changes that are open or in progress, by state"
+    type: graph
+    query: 'sum by (state) (max by (environment, state) (config_center_changes{$on}))'
+    legend: "{{state}}"
+    unit: short
+  - title: Instances by state
+    description: "Programs of all nodes, as counted by the leader"
+    type: graph
+    query: 'max by (state) (config_center_instances{$on})'
+    legend: "{{state}}"
+    unit: short
   - title: Publishes
     description: "By environment; each node counts all of them"
     type: graph

@@ -12,7 +12,7 @@
 
 namespace cc::agent {
 
-// A cache entry is specific to a set of selectors and to the instance's name and labels, which select gray releases.
+// A cache entry is specific to a set of selectors and to the instance's name and labels, which select changes.
 // The object is an immutable handle; save() and load() block on file I/O.
 class DiskCache {
  public:

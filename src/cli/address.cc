@@ -13,7 +13,7 @@ namespace cc::cli {
 namespace {
 
 bool is_release_ref(std::string_view text) {
-  if (text.starts_with('@')) return parse_uint(text.substr(1), "a revision").has_value();  // of a gray release
+  if (text.starts_with('#')) return parse_uint(text.substr(1), "a change").has_value();
   return text == "draft" || text == "published" || parse_uint(text, "").value_or(0) > 0;
 }
 

@@ -23,10 +23,12 @@ constexpr CommandSpec kConfigCommands[] = {
     {"secret", add_secret_command, "Encrypt and decrypt individual values"},
 };
 
+constexpr CommandSpec kChangeCommands[] = {
+    {"change", add_change_command, "Review, roll out and stop changes"},
+};
+
 constexpr CommandSpec kReleaseCommands[] = {
     {"draft", add_draft_command, "Save changes without publishing them"},
-    {"change", add_change_request_command, "Open and review change requests"},
-    {"gray", add_gray_command, "Publish to some instances first"},
     {"promote", add_promote_command, "Copy configs to another environment"},
     {"apply", add_apply_command, "Publish a directory, or import configs"},
     {"export", add_export_command, "Write configs to a directory or zip file"},
@@ -63,8 +65,11 @@ constexpr CommandSpec kServerCommands[] = {
 };
 
 constexpr CommandGroup kCommandGroups[] = {
-    {"Configs", kConfigCommands}, {"Releases", kReleaseCommands},
-    {"Clients", kClientCommands}, {"Administration", kAdministrationCommands},
+    {"Configs", kConfigCommands},
+    {"Changes", kChangeCommands},
+    {"Releases", kReleaseCommands},
+    {"Clients", kClientCommands},
+    {"Administration", kAdministrationCommands},
     {"Servers", kServerCommands},
 };
 

@@ -9,12 +9,12 @@
 #include <fmt/format.h>
 
 #include "base/text/table.h"
+#include "cli/changes/change_wait.h"
 #include "cli/completion.h"
 #include "cli/help_formatter.h"
 #include "cli/i18n.h"
 #include "cli/option_advice.h"
 #include "cli/option_validators.h"
-#include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "cli/usage_errors.h"
@@ -87,7 +87,7 @@ int run_selected_command(const CLI::App& command, Session& session, const Progra
     fmt::print(stderr, "{}: {}{}\n", command_path(command),
                escape_lines_for_terminal(localize_error(with_cli_flag_hint(status.error()))),
                format_verb_order_hint(command));
-  if (is_rollout_stopped_error(status.error())) return 3;
+  if (is_change_stopped_error(status.error())) return 3;
   return is_usage ? 2 : 1;
 }
 
@@ -135,7 +135,8 @@ int run_cli(int argc, char** argv, const ProgramSpec& program) {
   add_commands(root, session, program, argc > 1 ? argv[1] : "");
   add_verb_aliases(root);
   forbid_empty_option_values(root);
-  root.footer(program.options_footer + "Exit status: 0 success, 1 failure, 2 usage error, 3 a rollout was stopped.");
+  root.footer(program.options_footer +
+              "Exit status: 0 success, 1 failure, 2 usage error, 3 a change was stopped or paused.");
   if (argc == 1) {
     fmt::print(stderr, "{}", root.help());
     return 2;

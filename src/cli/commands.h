@@ -28,8 +28,7 @@ void add_secret_command(CLI::App& root, Session& session);
 
 // releases/
 void add_draft_command(CLI::App& root, Session& session);
-void add_change_request_command(CLI::App& root, Session& session);
-void add_gray_command(CLI::App& root, Session& session);
+void add_change_command(CLI::App& root, Session& session);
 void add_promote_command(CLI::App& root, Session& session);
 void add_apply_command(CLI::App& root, Session& session);
 void add_export_command(CLI::App& root, Session& session);

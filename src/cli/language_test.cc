@@ -50,7 +50,7 @@ TEST_F(Chinese, UsesOnePluralForm) {
 }
 
 TEST_F(Chinese, TranslatesAWordByItsContext) {
-  EXPECT_EQ(translate_term("status", "open"), "评审中");
+  EXPECT_EQ(translate_term("change", "open"), "待发布");
   EXPECT_EQ(translate_term("event", "open"), "提交");
   EXPECT_EQ(translate_term("event", "unknown"), "unknown");
 }

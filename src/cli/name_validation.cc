@@ -14,7 +14,6 @@
 #include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/suggestion.h"
-#include "contract/gray/gray.h"
 #include "contract/identity/access_keys.h"
 #include "contract/identity/login.h"
 #include "contract/identity/teams.h"
@@ -58,12 +57,6 @@ KnownNames fetch_user_names(Session& session) {
 KnownNames fetch_config_names(Session& session, const AddressFilter& filter) {
   return extract_names(session.list_all(contract::kListConfigs, {.filter = filter}),
                        [](const contract::ConfigInfo& item) { return cc::split_config_address(item.address).name; });
-}
-
-KnownNames fetch_gray_release_names(Session& session) {
-  auto response = session.call(contract::kListGrayReleases);
-  if (!response) return std::nullopt;
-  return extract_names(Result<std::vector<contract::GrayReleaseResponse>>(std::move(response->items)), kGetItemName);
 }
 
 bool is_unknown_name(const KnownNames& known, const std::string& name) {
@@ -146,7 +139,7 @@ std::optional<UnknownName> find_unknown_segment(Session& session, const std::str
   return find_unknown_config(session, *filter, depth).transform(with_full_path);
 }
 
-enum class NameKind { other, scope, prefix, application, user, team, access_key, subscription, schema, gray_release };
+enum class NameKind { other, scope, prefix, application, user, team, access_key, subscription, schema };
 
 NameKind classify_option(const CLI::App& command, const CLI::Option& option) {
   const std::string type = option_value_name(option), group = command.get_parent()->get_name();
@@ -159,7 +152,6 @@ NameKind classify_option(const CLI::App& command, const CLI::Option& option) {
   if (type == "ID" && group == "key") return NameKind::access_key;
   if (type == "PATTERN" && group == "schema") return NameKind::schema;
   if (type == "NAME" && group == "notify") return NameKind::subscription;
-  if (type == "NAME" && (group == "gray" || option.check_lname("gray"))) return NameKind::gray_release;
   return NameKind::other;
 }
 
@@ -203,8 +195,6 @@ std::string suggest_for_arg(Session& session, const NameArg& arg, const Error& e
       return suggest_from(extract_names(session.list_all(contract::kListSubscriptions), kGetItemName));
     case NameKind::schema:
       return suggest_from(extract_names(session.list_all(contract::kListSchemas), &contract::SchemaInfo::pattern));
-    case NameKind::gray_release:
-      return suggest_from(fetch_gray_release_names(session));
     default:
       return "";
   }

@@ -20,11 +20,10 @@ struct OptionAdvice {
 
 std::vector<OptionAdvice> option_advice_table() {
   return {
-      {errors::AddChangeRequestOption{}, {"change_request_required", "propose_instead_advice"}},
+      {errors::AddChangeRequestOption{}, {"review_required", "propose_instead_advice"}},
       {errors::AddEmergencyOption{},
-       {"change_request_required", "environment_frozen", "mapping_needs_emergency", "empty_cluster_needs_approvals",
-        "rollout_in_progress", "steps_cannot_delete", "rollout_keeps_its_steps", "gray_promotion_needs_steps",
-        "gray_reaches_too_many"}},
+       {"review_required", "environment_frozen", "mapping_needs_emergency", "empty_cluster_needs_approvals",
+        "cannot_delete_last_config", "rollout_keeps_its_steps", "gray_reaches_too_many"}},
       {errors::AddExcludeOption{}, {"import_overwrites_local_changes"}},
       {errors::AddForceOption{},
        {"import_mixes_sources", "import_overwrites_local_changes", "import_changed_since_export", "import_files_blank",

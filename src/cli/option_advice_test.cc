@@ -7,7 +7,7 @@ namespace {
 
 TEST(WithOptionAdvice, FollowsTheReasonInBothLanguages) {
   const Error sent =
-      error_from_fields(Code::permission_denied, "change_request_required", {{"environment", "prod"}, {"needed", 1}});
+      error_from_fields(Code::permission_denied, "review_required", {{"environment", "prod"}, {"needed", 1}});
   const Error advised = with_cli_flag_hint(sent);
   for (const MessageLanguage language : {MessageLanguage::english, MessageLanguage::chinese}) {
     EXPECT_THAT(format_message(sent, language), testing::Not(testing::HasSubstr("--")));

@@ -19,9 +19,9 @@
 #include "cli/structured_output.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
+#include "contract/changes/change_status.h"
 #include "contract/configs/check.h"
 #include "contract/configs/watch.h"
-#include "contract/gray/rollouts.h"
 #include "contract/identity/login.h"
 #include "model/errors.h"
 #include "model/release_provenance.h"
@@ -336,9 +336,9 @@ Error Session::to_error(const http::ClientResponse& response) {
 Result<http::ClientResponse> Session::call(http::ClientRequest request) {
   TRY(http::ClientResponse response, send(std::move(request)));
   if (response.status >= 400) return fail(to_error(response));
-  if (const std::string names(response.header(contract::kAbandonedHeader)); !names.empty()) {
-    for (const std::string_view name : split(names, ','))
-      add_notice(tr("abandoned the gray release {}", trim(name)));
+  if (const std::string numbers(response.header(contract::kSupersededHeader)); !numbers.empty()) {
+    for (const std::string_view number : split(numbers, ','))
+      add_notice(tr("this supersedes change {}", trim(number)));
   }
   return response;
 }
@@ -353,11 +353,11 @@ void Session::warn_if_login_overridden() {
     if (getenv_non_empty(name) != nullptr) warn(name);
 }
 
-void Session::warn_about_gray_release(const std::string& address, const std::string& gray_name) {
+void Session::warn_about_gray_release(const std::string& address, ChangeNumber number) {
   add_notice(
-      tr("warning: instances with the gray release {} of {} do not get this change; to end it: config-center "
-         "gray abandon {} {}",
-         gray_name, address, address, gray_name));
+      tr("warning: the instances of a gray release (change {1}) do not get this content of {0}; to stop it: "
+         "config-center change stop {1}",
+         address, number));
 }
 
 Result<> Session::send_dry_run(http::ClientRequest request) {
@@ -365,12 +365,13 @@ Result<> Session::send_dry_run(http::ClientRequest request) {
   TRY(const http::ClientResponse response, call(std::move(request)));
   if (!response.header(contract::kRolloutHeader).empty())
     add_notice(tr("the environment requires steps: this change would be rolled out"));
-  constexpr std::string_view kGray = "?gray=";
+  constexpr std::string_view kChangeParameter = "?change=";
   for (const std::string_view entry : split(response.header("X-Config-Gray-Releases"), ',')) {
-    const std::size_t pos = entry.find(kGray);
+    const std::size_t pos = entry.find(kChangeParameter);
     if (pos == std::string_view::npos) continue;
     TRY(const std::string address, percent_decode(trim(entry.substr(0, pos))));
-    warn_about_gray_release(address, std::string(entry.substr(pos + kGray.size())));
+    TRY(const ChangeNumber number, parse_uint(entry.substr(pos + kChangeParameter.size()), "change"));
+    warn_about_gray_release(address, number);
   }
   return {};
 }

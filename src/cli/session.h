@@ -20,6 +20,7 @@
 #include "cli/table_output.h"
 #include "contract/common.h"
 #include "model/page.h"
+#include "model/types.h"
 #include "net/http/client/client.h"
 
 namespace CLI {
@@ -62,7 +63,7 @@ class Session {
   std::string notice_text;  // printed to standard error after the command
   void add_notice(std::string_view line) { notice_text.append(notice_text.empty() ? "" : "\n").append(line); }
   // Adds the notice that a change of the config `address` does not reach the instances of this gray release.
-  void warn_about_gray_release(const std::string& address, const std::string& gray_name);
+  void warn_about_gray_release(const std::string& address, ChangeNumber number);
   // Adds a notice for each environment variable that would override the saved login in later commands.
   void warn_if_login_overridden();
 
@@ -100,8 +101,8 @@ class Session {
   // Passes the body of a response with a status below 400 to `on_chunk`, until it returns false.
   Result<http::ClientResponse> send_streaming(http::ClientRequest request,
                                               const std::function<bool(std::string_view)>& on_chunk);
-  // Like send(), but returns a status >= 400 as an error with advice. Adds a notice for each rollout that a change has
-  // abandoned.
+  // Like send(), but returns a status >= 400 as an error with advice. Adds a notice for each change that the request
+  // has superseded.
   Result<http::ClientResponse> call(http::ClientRequest request);
   // For --dry-run: returns the error that the change would cause. The server checks it by the same rules and changes
   // nothing. Warns of the gray releases that would keep the change from instances.

@@ -30,8 +30,9 @@ constexpr Synonyms kSynonyms[] = {
     {"rollback", "revert undo"},
     {"history", "log releases versions"},
     {"search", "find grep"},
-    {"change", "review reviews"},
-    {"gray", "beta canary grey"},
+    {"change", "review reviews changes gray grey beta canary rollout rollouts"},
+    {"change close", "withdraw"},
+    {"change stop", "abandon"},
     {"key", "keys token tokens"},
     {"notify", "webhook webhooks subscription subscriptions"},
     {"diff", "compare"},
@@ -50,6 +51,7 @@ constexpr Synonyms kSynonyms[] = {
     {"deploy check", "check"},
     {"deploy maintenance", "maintenance"},
     {"deploy start", "start"},
+    {"deploy stop", "stop"},
     {"deploy verify", "verify"},
 };
 
@@ -151,6 +153,8 @@ std::string format_ambiguity_hint(const std::string& word) {
     line = tr("This command is for an installation on hosts. For one node: config-center node maintenance");
   if (word == "start")
     line = tr("This command is for an installation on hosts. To run a node here: config-center serve");
+  if (word == "stop")
+    line = tr("This command is for an installation on hosts. For a change in progress: config-center change stop");
   return line.empty() ? line : "\n" + line;
 }
 

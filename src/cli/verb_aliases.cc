@@ -22,7 +22,6 @@ constexpr VerbAliases kSubcommandAliases[] = {
     {"save", "add create new put set"},
     {"set", "update put add create new"},
     {"update", "set"},
-    {"change", "set update"},
     {"list", "ls"},
     {"show", "get describe"},
     {"delete", "remove rm revoke"},

@@ -73,7 +73,7 @@ json::object build_success_response(const OperationInfo& operation, const Respon
   json::object headers;
   std::string names = "X-Request-Id ";
   if ((operation.features & kAcceptsIdempotencyKey) != 0) names += "X-Config-Repeated ";
-  if ((operation.features & kAcceptsEmergencyHeader) != 0) names += "X-Config-Abandoned ";
+  if ((operation.features & kAcceptsEmergencyHeader) != 0) names += "X-Config-Superseded ";
   if ((operation.features & kAcceptsConsistency) != 0 || operation.stale_policy == StaleNodePolicy::serve_stale)
     names += "X-Config-Stale ";
   names += success.header_names;

@@ -13,7 +13,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "importers/errors.h"
-#include "model/gray.h"
+#include "model/changes/change.h"
 
 namespace cc::importers {
 namespace {
@@ -192,7 +192,7 @@ class NacosConfigReader {
       TRY(std::optional<std::string> content,
           client_.try_get(fmt::format("/v1/cs/configs?{}&tag={}", query, percent_encode(tag)), kNacosLoginAdvice));
       if (!content) continue;
-      grays.push_back({.name = "tag-" + (validate_gray_name("tag-" + tag) ? tag : md5_hex(tag)),
+      grays.push_back({.name = "tag-" + (validate_change_name("tag-" + tag) ? tag : md5_hex(tag)),
                        .content = *std::move(content),
                        .labels = {"Vipserver-Tag=" + tag}});
     }

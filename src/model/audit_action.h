@@ -22,30 +22,28 @@ namespace cc {
   ACTION(import_mark, "import.mark") \
   ACTION(config_restore, "config.restore") \
   ACTION(config_reveal, "config.reveal") \
-  ACTION(release_fail, "release.fail") \
   ACTION(draft_save, "draft.save") \
   ACTION(draft_discard, "draft.discard") \
   ACTION(draft_promote, "draft.promote") \
-  ACTION(change_request_open, "change_request.open") \
-  ACTION(change_request_update, "change_request.update") \
-  ACTION(change_request_comment, "change_request.comment") \
-  ACTION(change_request_resolve, "change_request.resolve") \
-  ACTION(change_request_unresolve, "change_request.unresolve") \
-  ACTION(change_request_approve, "change_request.approve") \
-  ACTION(change_request_send_back, "change_request.send_back") \
-  ACTION(change_request_withdraw, "change_request.withdraw") \
-  ACTION(change_request_schedule, "change_request.schedule") \
-  ACTION(change_request_unschedule, "change_request.unschedule") \
-  ACTION(change_request_fail, "change_request.fail") \
-  ACTION(change_request_gray, "change_request.gray") \
-  ACTION(change_request_publish, "change_request.publish") \
-  ACTION(change_request_gray_hold, "change_request.gray_hold") \
-  ACTION(change_request_gray_abandon, "change_request.gray_abandon") \
-  ACTION(gray_wait, "gray.wait") \
-  ACTION(gray_start, "gray.start") \
-  ACTION(gray_change, "gray.change") \
-  ACTION(gray_promote, "gray.promote") \
-  ACTION(gray_abandon, "gray.abandon") \
+  ACTION(change_open, "change.open") \
+  ACTION(change_update, "change.update") \
+  ACTION(change_comment, "change.comment") \
+  ACTION(change_resolve, "change.resolve") \
+  ACTION(change_unresolve, "change.unresolve") \
+  ACTION(change_approve, "change.approve") \
+  ACTION(change_send_back, "change.send_back") \
+  ACTION(change_close, "change.close") \
+  ACTION(change_schedule, "change.schedule") \
+  ACTION(change_unschedule, "change.unschedule") \
+  ACTION(change_start, "change.start") \
+  ACTION(change_step, "change.step") \
+  ACTION(change_wait, "change.wait") \
+  ACTION(change_pause, "change.pause") \
+  ACTION(change_resume, "change.resume") \
+  ACTION(change_stop, "change.stop") \
+  ACTION(change_publish, "change.publish") \
+  ACTION(change_fail, "change.fail") \
+  ACTION(change_roll_back, "change.roll_back") \
   ACTION(schema_put, "schema.put") \
   ACTION(schema_delete, "schema.delete") \
   ACTION(mapping_put, "mapping.put") \
@@ -115,9 +113,8 @@ namespace cc {
   ACTION(revision_watch, "revision.watch") \
   ACTION(draft_read, "draft.read") \
   ACTION(draft_list, "draft.list") \
-  ACTION(change_request_read, "change_request.read") \
-  ACTION(change_request_list, "change_request.list") \
-  ACTION(gray_list, "gray.list") \
+  ACTION(change_read, "change.read") \
+  ACTION(change_list, "change.list") \
   ACTION(schema_read, "schema.read") \
   ACTION(schema_list, "schema.list") \
   ACTION(schema_propose, "schema.propose") \
@@ -187,7 +184,7 @@ constexpr std::optional<AuditAction> find_audit_action(std::string_view name) no
   return std::nullopt;
 }
 
-// Returns the part of the name after the dot, such as "approve". Change request events and review verdicts use it.
+// Returns the part of the name after the dot, such as "approve". The events of a change and review verdicts use it.
 constexpr std::string_view audit_action_verb(AuditAction action) noexcept {
   const std::string_view name = to_string(action);
   return name.substr(name.find('.') + 1);
@@ -196,8 +193,8 @@ constexpr std::string_view audit_action_verb(AuditAction action) noexcept {
 // Returns the action that records a review with this verdict, or nullopt if the verdict is unknown.
 constexpr std::optional<AuditAction> verdict_to_audit_action(std::string_view verdict) noexcept {
   using enum AuditAction;
-  for (const AuditAction action : {change_request_comment, change_request_approve, change_request_send_back,
-                                   change_request_withdraw, change_request_resolve, change_request_unresolve}) {
+  for (const AuditAction action :
+       {change_comment, change_approve, change_send_back, change_close, change_resolve, change_unresolve}) {
     if (audit_action_verb(action) == verdict) return action;
   }
   return std::nullopt;

@@ -1,8 +1,9 @@
 #include "model/audit_filter.h"
 
 #include <algorithm>
+#include <array>
 
-#include "model/change_request.h"
+#include "model/audit_action.h"
 
 namespace cc {
 
@@ -11,14 +12,6 @@ std::string AuditFilter::target_prefix() const {
   const bool complete =
       target.empty() || target.ends_with('/') || std::ranges::count(target, '/') >= kSlashesBeforeName;
   return complete ? target : target + "/";
-}
-
-AuditFilter::ApplicationScope AuditFilter::application_scope() const {
-  const std::string prefix = target_prefix();
-  if (std::ranges::count(prefix, '/') != 2) return {};
-  const ConfigAddressParts parts = split_config_address(prefix);
-  if (parts.environment.empty() || parts.application.empty()) return {};
-  return {.environment = std::string(parts.environment), .application = std::string(parts.application)};
 }
 
 bool AuditFilter::matches(const AuditRecord& record) const {
@@ -32,10 +25,7 @@ bool AuditFilter::matches(const AuditRecord& record) const {
   if ((emergencies_only && !is_emergency_change(record)) || (config_changes_only && !is_config_change(record)) ||
       (team_changes_only && !is_team_change(record)))
     return false;
-  if (field_matches(target, record.target) || record.target.starts_with(target_prefix())) return true;
-  const ApplicationScope scope = application_scope();
-  return !scope.application.empty() && split_config_address(record.target).environment == scope.environment &&
-         affected_applications(record).contains(scope.application);
+  return field_matches(target, record.target) || record.target.starts_with(target_prefix());
 }
 
 bool is_emergency_change(const AuditRecord& record) {
@@ -43,16 +33,16 @@ bool is_emergency_change(const AuditRecord& record) {
 }
 
 bool is_config_change(const AuditRecord& record) {
-  return record.revision != 0 && (record.action.starts_with("config.") || record.action.starts_with("gray."));
+  using enum AuditAction;
+  const auto is_action = [&](AuditAction action) { return record.action == action; };
+  return record.revision != 0 &&
+         (record.action.starts_with("config.") ||
+          std::ranges::any_of(std::array{change_start, change_step, change_pause, change_resume, change_stop},
+                              is_action));
 }
 
 bool is_team_change(const AuditRecord& record) {
   return record.action.starts_with("team.");
-}
-
-std::set<std::string> affected_applications(const AuditRecord& record) {
-  if (!record.action.starts_with("change_request.")) return {};
-  return parse_event_applications(record.after_json);
 }
 
 }  // namespace cc

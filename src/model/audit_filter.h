@@ -2,7 +2,6 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <string>
 
 #include "base/clock.h"
@@ -14,18 +13,12 @@ struct AuditFilter {
   std::string actor, action, target, outcome;     // Empty matches anything. A target also matches everything under it.
   std::optional<Timestamp> start_time, end_time;  // Matches start_time <= time < end_time.
   bool emergencies_only = false;
-  bool config_changes_only = false;  // Includes changes to gray releases.
+  bool config_changes_only = false;  // Includes the start, the steps and the end of changes in progress.
   bool team_changes_only = false;    // Matches the "team.*" actions.
 
   // Returns the prefix shared by all targets under `target`. "dev/shop" becomes "dev/shop/", which excludes dev/shop2.
   // A partial config name such as "dev/shop/default/app" is used as it is.
   std::string target_prefix() const;
-  // The two parts of a target of the form "environment/application"; both are empty for other targets. Such a target
-  // also matches change requests that touch the application, although their own targets look like "prod/12".
-  struct ApplicationScope {
-    std::string environment{}, application{};
-  };
-  ApplicationScope application_scope() const;
 
   bool matches(const AuditRecord& record) const;
 };
@@ -34,7 +27,5 @@ struct AuditFilter {
 bool is_emergency_change(const AuditRecord& record);
 bool is_config_change(const AuditRecord& record);
 bool is_team_change(const AuditRecord& record);
-// Returns the applications touched by the change request that `record` is about. Empty for other kinds of records.
-std::set<std::string> affected_applications(const AuditRecord& record);
 
 }  // namespace cc

@@ -6,10 +6,10 @@
 
 namespace cc {
 
-// A committed change to one config: a new release, a deletion, or a change to its gray releases. Views, watchers and
+// A committed change to one config: a new release, a deletion, or a new overlay. Views, watchers and
 // projections receive these events in revision order.
 struct ConfigChangeEvent {
-  Revision revision = 0;  // The commit's revision. Exceeds the release's if only gray releases changed.
+  Revision revision = 0;  // The commit's revision. Exceeds the release's if only the overlay changed.
   ReleasePtr release;     // A deletion is a tombstone, which has `deleted` set.
 };
 

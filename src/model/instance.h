@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "model/gray.h"
+#include "model/changes/audience.h"
 #include "model/types.h"
 
 namespace cc {
@@ -63,7 +63,7 @@ struct ClientInstance {
   // These fields describe the latest content that the instance received.
   ReleaseNumber release_number = 0;
   Revision revision = 0;
-  std::string gray_name{};  // Empty if it received the published release.
+  ChangeNumber change = 0;  // The change in progress that it belongs to, or 0 for the published release.
   Revision content_id = 0;  // See content_id(). 0 if unknown.
   Timestamp received_at{};  // When it first received this content.
 
@@ -87,8 +87,10 @@ struct ClientInstance {
   ReportedApplyState reported_state = ReportedApplyState::none;
   InstanceState state = InstanceState::unknown;
 
-  // Returns the name by which a GrayRule refers to this instance.
+  // Returns the name by which an Audience refers to this instance.
   const std::string& name_or_ip() const { return name.empty() ? ip : name; }
+  // Returns what the instances of one program have in common.
+  std::string program_key() const { return name_or_ip() + '\n' + principal_name + '\n' + identity.application; }
 };
 
 }  // namespace cc

@@ -150,18 +150,18 @@ std::vector<Permission> permissions_to_create_access_key(Role role, bool can_rea
 bool is_access_key_creation_denied(const AccessKey& key,
                                    const std::function<bool(Permission, const AccessScope&)>& is_denied) {
   const std::vector<Permission> needed = permissions_to_create_access_key(key.role, key.can_read_secrets);
-  return std::ranges::any_of(access_key_scopes(key.environment, key.applications), [&](const AccessScope& scope) {
+  return std::ranges::any_of(access_key_scopes(key), [&](const AccessScope& scope) {
     return std::ranges::any_of(needed, [&](Permission permission) { return is_denied(permission, scope); });
   });
 }
 
-std::vector<AccessScope> access_key_scopes(const std::string& environment,
-                                           const std::vector<std::string>& applications) {
-  if (applications.empty()) return {AccessScope{.environment = environment, .application = {}, .team = {}}};
+std::vector<AccessScope> access_key_scopes(const AccessKey& key) {
+  if (key.applications.empty())
+    return {AccessScope{.environment = key.environment, .application = {}, .team = key.team}};
   std::vector<AccessScope> scopes;
-  scopes.reserve(applications.size());
-  for (const std::string& application : applications)
-    scopes.push_back({.environment = environment, .application = application, .team = {}});
+  scopes.reserve(key.applications.size());
+  for (const std::string& application : key.applications)
+    scopes.push_back({.environment = key.environment, .application = application, .team = {}});
   return scopes;
 }
 

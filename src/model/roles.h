@@ -114,7 +114,7 @@ struct AccessKey {
   std::string secret_hash;  // The hex SHA-256 of `token`, or an encoded rule (model/workload_rule.h).
   std::string token;        // The full credential, stored encrypted. Empty if this node cannot decrypt it.
   std::string description;
-  std::vector<std::string> applications;  // Sorted. Empty means all, which requires `environment` to be set.
+  std::vector<std::string> applications;  // Sorted. Empty means those of `team`, or else all of `environment`.
   std::string environment;                // Empty means all environments.
   std::vector<std::string> allowed_ips;   // CIDR ranges or single addresses. Empty allows any.
   std::optional<Timestamp> expires_at;
@@ -130,6 +130,7 @@ struct AccessKey {
   // Whether the creator could reveal the shared application's secrets. If not, `can_read_secrets` extends to them only
   // through Application::shared_secret_environments. For a delegated key, the creator's current permission counts.
   bool can_read_shared_secrets = true;
+  std::string team{};  // In place of `applications`, selects those that the team has at the time of each request.
 
   // Returns true if the access key works only while its creator would still be allowed to create it.
   bool requires_creator_permissions() const { return delegated || role != Role::viewer; }
@@ -154,8 +155,7 @@ std::vector<Permission> permissions_to_create_access_key(Role role, bool can_rea
 bool is_access_key_creation_denied(const AccessKey& key,
                                    const std::function<bool(Permission, const AccessScope&)>& is_denied);
 
-// Returns one scope per application, or a single environment-wide scope if `applications` is empty.
-std::vector<AccessScope> access_key_scopes(const std::string& environment,
-                                           const std::vector<std::string>& applications);
+// Returns one scope per application, or a single one for the key's team or its whole environment.
+std::vector<AccessScope> access_key_scopes(const AccessKey& key);
 
 }  // namespace cc

@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
+#include "model/roles.h"
 #include "model/types.h"
 
 namespace cc {
@@ -61,7 +62,13 @@ struct Subscription {
   // True while the user who set the receiver's address lacks permission to manage the subscription. Changes are
   // skipped.
   bool paused = false;
-  std::string team{};  // The team of `application`, if it has one.
+  std::string team{};  // In place of `application`, selects the applications that this team has.
+
+  // These follow from the applications, and are not stored.
+  std::vector<std::string> team_applications{};  // Those of `team`, sorted.
+  std::string application_team{};                // The team of `application`, if it has one.
+
+  AccessScope scope() const { return {.environment = environment, .application = application, .team = team}; }
 };
 
 // The delivery record of one message.

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "model/changes/steps.h"
 #include "model/freeze.h"
 #include "model/roles.h"
-#include "model/rollout.h"
 #include "model/types.h"
 
 namespace cc {
@@ -29,7 +29,7 @@ struct TeamRules {
   std::string environment;
   std::uint32_t approvals = 0;
   std::vector<FreezeWindow> freezes{};
-  std::optional<RequiredRolloutSteps> steps{};
+  std::optional<Steps> steps{};
   bool operator==(const TeamRules&) const = default;
 };
 

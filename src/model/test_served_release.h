@@ -6,12 +6,12 @@
 #include <tuple>
 #include <vector>
 
-#include "model/gray.h"
+#include "model/changes/overlay.h"
 #include "model/types.h"
 
 namespace cc {
 
-// Instances that differ in name, label and address, so that most rules select some of them.
+// Instances that differ in name, label and address, so that most audiences select some of them.
 inline const std::vector<InstanceIdentity>& sample_instances() {
   static const std::vector<InstanceIdentity> kInstances = [] {
     std::vector<InstanceIdentity> instances;
@@ -24,7 +24,7 @@ inline const std::vector<InstanceIdentity>& sample_instances() {
   return kInstances;
 }
 
-// Names the first thing in which the releases differ, including their gray releases, or returns "" if there is none.
+// Names the first thing in which the releases differ, including their overlays, or returns "" if there is none.
 // A release that could not be loaded differs from all others.
 inline std::string find_served_difference(const ReleasePtr& a, const ReleasePtr& b) {
   if (!a || !b) return a == b ? "" : "only one exists";
@@ -32,21 +32,22 @@ inline std::string find_served_difference(const ReleasePtr& a, const ReleasePtr&
   if (static_cast<const ReleaseInfo&>(*a) != static_cast<const ReleaseInfo&>(*b)) return "their ReleaseInfo";
   if (a->content.unchecked_bytes() != b->content.unchecked_bytes()) return "their contents";
   const auto attributes = [](const Release& release) {
-    return std::tie(release.address, release.etag, release.create_revision, release.consul_flags, release.gray_name);
+    return std::tie(release.address, release.etag, release.create_revision, release.consul_flags, release.is_candidate,
+                    release.change_name);
   };
-  if (attributes(*a) != attributes(*b)) return "address, etag, create_revision, consul_flags or gray_name";
+  if (attributes(*a) != attributes(*b)) return "address, etag, create_revision, consul_flags or their change";
   if (const std::string found = find_served_difference(a->revealed_copy, b->revealed_copy); !found.empty())
     return "revealed copies: " + found;
-  const GrayReleases *const gray_a = a->gray_releases.get(), *const gray_b = b->gray_releases.get();
-  if (gray_a == nullptr || gray_b == nullptr) return gray_a == gray_b ? "" : "only one has gray releases";
-  if (gray_a->contents().size() != gray_b->contents().size()) return "the number of gray releases";
-  if (gray_a->last_change_revision() != gray_b->last_change_revision()) return "the last change of a gray release";
-  for (std::size_t i = 0; i < gray_a->contents().size(); ++i) {
-    if (const std::string found = find_served_difference(gray_a->contents()[i], gray_b->contents()[i]); !found.empty())
-      return "gray release " + gray_a->contents()[i]->gray_name + ": " + found;
+  if (!a->overlay || !b->overlay) return a->overlay == b->overlay ? "" : "only one has an overlay";
+  const Overlay &first = *a->overlay, &second = *b->overlay;
+  if (first.changes() != second.changes()) return "the changes in progress";
+  if (first.last_change_revision() != second.last_change_revision()) return "the revision of the overlay";
+  for (const ChangeNumber change : first.changes()) {
+    if (const std::string found = find_served_difference(first.find(change), second.find(change)); !found.empty())
+      return "change " + std::to_string(change) + ": " + found;
   }
   for (const InstanceIdentity& instance : sample_instances()) {
-    if (gray_a->select_release(a, instance)->etag != gray_b->select_release(b, instance)->etag)
+    if (first.select_release(a, instance)->etag != second.select_release(b, instance)->etag)
       return "the release for " + to_string(instance.ip);
   }
   return "";

@@ -219,7 +219,7 @@ void mark_unloadable(Release& release, std::string_view cause) {
   release.content = "";
   release.size_bytes = 0;
   release.revealed_copy = nullptr;
-  release.gray_releases = nullptr;
+  release.overlay = nullptr;
 }
 
 }  // namespace cc

@@ -13,14 +13,15 @@
 
 #include "base/clock.h"
 #include "base/result.h"
+#include "model/changes/steps.h"
 #include "model/content.h"
 #include "model/freeze.h"
-#include "model/rollout.h"
 
 namespace cc {
 
 using Revision = std::uint64_t;       // The cluster-wide sequence number of a commit. 0 precedes the first.
 using ReleaseNumber = std::uint64_t;  // The sequence number of a release within its config, starting at 1.
+using ChangeNumber = std::uint64_t;   // The cluster-wide sequence number of a change, starting at 1.
 
 enum class ConfigFormat { properties, yaml, json, toml, xml, text, env };
 
@@ -73,7 +74,7 @@ Result<> validate(const ConfigAddress& address);
 // characters.
 Result<> validate_display_text(std::string_view text, std::string_view field_name);
 
-class GrayReleases;  // model/gray.h
+class Overlay;  // model/changes/overlay.h
 
 // The ReleaseInfo::declared_type of a config migrated from an Apollo namespace. Such a config is served only for that
 // namespace.
@@ -95,11 +96,11 @@ struct ReleaseInfo {
   std::string author, comment;
   Timestamp published_at{};
   std::optional<ReleaseNumber> rolled_back_from;
-  std::string draft_author{};   // Set only if `author` published another user's draft.
-  std::string warnings_json{};  // Warnings accepted on publish: a JSON array of {"code","line","column"}, or empty.
-  std::uint64_t change_request_id = 0;  // The change request that published it, or 0.
-  std::string emergency_reason{};       // Why approvals and freezes were bypassed. Empty unless they were.
-  std::string provenance_json{};        // The pipeline that published it (model/release_provenance.h), or empty.
+  std::string draft_author{};      // Set only if `author` published another user's draft.
+  std::string warnings_json{};     // Warnings accepted on publish: a JSON array of {"code","line","column"}, or empty.
+  ChangeNumber change_number = 0;  // The change that it belongs to. 0 for imported history.
+  std::string emergency_reason{};  // Why approvals and freezes were bypassed. Empty unless they were.
+  std::string provenance_json{};   // The pipeline that published it (model/release_provenance.h), or empty.
   // The type reported to Nacos clients if it differs from `format`, or kApolloNamespaceConfigType, or empty. Later
   // releases inherit it.
   std::string declared_type{};
@@ -121,11 +122,14 @@ struct Release : ReleaseInfo {
   bool is_revealed = false;  // True if this is another release's `revealed_copy`.
   // True if a value is still "SEALED(…)" after decryption, for example because it was encrypted twice.
   bool has_undecryptable_values = false;
-  // The gray releases of the config, which some instances get instead. Null if there are none.
-  std::shared_ptr<const GrayReleases> gray_releases = nullptr;
-  std::string gray_name{};  // The gray release that this content belongs to, or empty.
-  // Set if the node could not load the config. It then has no content and no gray releases, and reading it fails with
-  // this error until a new release repairs it.
+  // The changes in progress, whose edits some instances get instead. A tombstone can have them too, and has revision 0
+  // if the config has never existed. Null if all instances get this release at its own revision.
+  std::shared_ptr<const Overlay> overlay = nullptr;
+  // True if this is the edit of a change in progress. Its number is then that of the release that it is based on.
+  bool is_candidate = false;
+  std::string change_name{};  // Change::name of a candidate.
+  // Set if the node could not load the config. It then has no content and no overlay, and reading it fails with this
+  // error until a new release repairs it.
   std::shared_ptr<const Error> load_error = nullptr;
   // Returns true if reading `content` requires Permission::reveal.
   bool requires_reveal_permission() const { return (is_secret || is_revealed) && !deleted; }
@@ -160,13 +164,13 @@ struct Environment {
   std::vector<std::string> refuse_warnings{};
   std::uint32_t approvals = 0;  // The number of approvals required to change a published config.
   std::vector<FreezeWindow> freezes{};
-  std::optional<RequiredRolloutSteps> steps{};  // If set, changes to published configs roll out in these steps.
+  std::optional<Steps> steps{};  // If set, changes to published configs roll out in these steps.
   // Applications whose writes through other products' protocols skip `steps` and take effect immediately.
   std::vector<std::string> exempt_applications{};
   bool operator==(const Environment&) const = default;
 };
-struct RolloutStepsUpdate {
-  std::optional<RequiredRolloutSteps> value{};  // nullopt removes the rule
+struct StepsUpdate {
+  std::optional<Steps> value{};  // nullopt removes the rule
 };
 // A partial update of an Environment. Fields that are nullopt are left unchanged.
 struct EnvironmentUpdate {
@@ -179,7 +183,7 @@ struct EnvironmentUpdate {
   std::optional<std::uint64_t> approvals{};
   std::optional<std::vector<FreezeWindow>> freezes{};  // Replaces the whole list. UTC offsets are not set yet.
   std::vector<FreezeWindow> added_freezes{};
-  std::optional<RolloutStepsUpdate> steps{};
+  std::optional<StepsUpdate> steps{};
   std::optional<std::vector<std::string>> exempt_applications{};  // Replaces the whole list.
 };
 // Maps a config name, in any cluster, to the team that owns the config.

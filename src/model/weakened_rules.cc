@@ -31,7 +31,16 @@ std::vector<std::string> find_weakened_rules(const Environment& before, const En
   const auto is_new = [&](const std::string& application) {
     return std::ranges::find(before.exempt_applications, application) == before.exempt_applications.end();
   };
-  if (!after.steps || !satisfies_required_steps(*after.steps, *before.steps)) rules.emplace_back("steps");
+  const auto is_kept = [&](const Guard& guard) {
+    return std::ranges::any_of(after.steps->guards, [&](Guard remaining) {
+      remaining.stop_on_failure =
+          remaining.stop_on_failure && guard.stop_on_failure;  // Stopping is stricter than pausing.
+      return remaining == guard;
+    });
+  };
+  if (!after.steps || !satisfies_required_steps(*after.steps, *before.steps) ||
+      !std::ranges::all_of(before.steps->guards, is_kept))
+    rules.emplace_back("steps");
   if (after.steps && std::ranges::any_of(after.exempt_applications, is_new)) rules.emplace_back("exempt");
   return rules;
 }

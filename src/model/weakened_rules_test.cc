@@ -21,6 +21,17 @@ TEST(WeakenedRules, AreThoseThatPermitMore) {
   EXPECT_THAT(find_weakened_rules(strict, strict, kRulesChangedAt), IsEmpty());
 }
 
+TEST(WeakenedRules, IncludeStepsThatLoseTheirGuard) {
+  const Environment unguarded{.steps = Steps::defaults()};
+  Environment pausing = unguarded;
+  pausing.steps->guards.push_back({.webhook_url = "https://monitor"});
+  Environment stopping = pausing;
+  stopping.steps->guards.front().stop_on_failure = true;
+  EXPECT_THAT(find_weakened_rules(pausing, unguarded, kRulesChangedAt), ElementsAre("steps"));
+  EXPECT_THAT(find_weakened_rules(stopping, pausing, kRulesChangedAt), ElementsAre("steps"));
+  EXPECT_THAT(find_weakened_rules(pausing, stopping, kRulesChangedAt), IsEmpty());
+}
+
 TEST(WeakenedRules, IgnoreReasonsAndFreezeTimesThatAreOver) {
   const Timestamp end = kRulesChangedAt + std::chrono::hours(1);
   const Environment frozen{.freezes = {{.starts_at = kRulesChangedAt, .ends_at = end, .reason = "sale"}}};

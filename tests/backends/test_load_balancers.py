@@ -212,8 +212,8 @@ def test_client_cannot_send_its_own_proxy_header(site):
 def test_gray_release_by_address_reaches_that_client_in_each_protocol(site):
     address = "dev/gray/default/application.properties"
     site.request("PUT", f"/v1/configs/{address}", "color=plain")
-    gray = {"content": "color=special", "addresses": [ANN]}
-    site.request("PUT", f"/v1/gray/{address}?gray=ann", json.dumps(gray))
+    gray = {"edits": [{"address": address, "content": "color=special"}], "targeting": {"ip_ranges": [ANN]}}
+    site.request("POST", "/v1/changes", json.dumps(gray))
     token = json.loads(site.request("POST", "/v1/keys", json.dumps({"application": "gray", "environment": "dev"})))[
         "key"
     ]

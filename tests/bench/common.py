@@ -107,7 +107,7 @@ def use_binary(path):
 
 def parameter_name(admin, name):
     """Returns the name under which a node knows a query parameter. --against can be a 1.x build, which has others."""
-    probe = admin.get("/v1/gray", query={"address": "dev/bench/default/probe.txt"}, expect=(200, 400))
+    probe = admin.get("/v1/instances", query={"address": "dev/bench/default/probe.txt"}, expect=(200, 400))
     return name if probe.status == 200 else {"address": "key", "release": "version", "scope": "place"}[name]
 
 

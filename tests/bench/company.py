@@ -106,6 +106,11 @@ class Company:
         separator = ": " if kind == "yaml" else "="
         return body + "".join(f"{setting}{separator}{value}\n" for setting, value in own.items())
 
+    def next_edits(self, environment, application, name):
+        """The next content, as the field `edits` of a change has it."""
+        content = self.next_content(environment, application, name)
+        return [{"address": config_address(environment, application, name), "content": content}]
+
     def next_configs(self, environments, application, names):
         """The next contents, as the field `configs` of a request has them."""
         return [
@@ -193,7 +198,7 @@ class Builder:
             self.add_schemas,
             self.add_configs,
             self.add_history,
-            self.add_change_requests,
+            self.add_reviewed_changes,
             self.add_drafts_and_gray_releases,
             self.add_keys_and_subscriptions,
         ):
@@ -275,24 +280,24 @@ class Builder:
                 )
             self.send(self.later_releases(len(self.applications) * 8))
 
-    def open_change_requests(self, environment, applications):
+    def open_changes(self, environment, applications):
         def proposal(application):
-            configs = self.company.next_configs([environment], application, [ROUTES])
-            body = {"title": f"Routes of {application}", "configs": configs}
-            return Request("POST", "/v1/change-requests", body, self.rng.choice(self.tokens[1:]))
+            edits = self.company.next_edits(environment, application, ROUTES)
+            body = {"title": f"Routes of {application}", "edits": edits}
+            return Request("POST", "/v1/changes", body, self.rng.choice(self.tokens[1:]))
 
         return [json.loads(body) for body in self.send(map(proposal, applications))]
 
-    def add_change_requests(self):
+    def add_reviewed_changes(self):
         for first in range(0, len(self.applications), 1000):  # an author can have 200 open ones
             reviews, publishes = [], []
-            for opened in self.open_change_requests("prod", self.applications[first : first + 1000 : 2]):
-                path, seen = f"/v1/change-requests/{opened['number']}", {"If-Match": f'"{opened["revision"]}"'}
+            for opened in self.open_changes("prod", self.applications[first : first + 1000 : 2]):
+                path, seen = f"/v1/changes/{opened['number']}", {"If-Match": f'"{opened["revision"]}"'}
                 reviews.append(Request("POST", f"{path}/reviews", {"verdict": "approve"}, self.tokens[0], seen))
                 publishes.append(Request("POST", f"{path}/publish", {}))
             self.send(reviews)
             self.send(publishes)
-        self.facts["change_request"] = self.open_change_requests("staging", self.applications[:10000:10])[0]["number"]
+        self.facts["open_change"] = self.open_changes("staging", self.applications[:10000:10])[0]["number"]
 
     def add_drafts_and_gray_releases(self):
         def save_draft(application):
@@ -302,8 +307,9 @@ class Builder:
             )
 
         def begin_gray(application):
-            body = {"content": self.company.next_content("prod", application, FLAGS), "percent": 10}
-            return Request("PUT", f"/v1/gray/{config_address('prod', application, FLAGS)}?gray=canary", body)
+            content = self.company.next_content("prod", application, FLAGS)
+            edit = {"address": config_address("prod", application, FLAGS), "content": content}
+            return Request("POST", "/v1/changes", {"edits": [edit], "targeting": {"percent": 10}})
 
         self.send(map(save_draft, self.applications[1::3]))
         self.send(map(begin_gray, self.applications[::15]))

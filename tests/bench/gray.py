@@ -8,6 +8,7 @@ import statistics
 import time
 
 from common import CONTENT, Measurement, format_rate, log_progress, ratio, wrk
+from harness.changes import start_gray
 from harness.client import Client, config_path, log_in
 from harness.node import Node, wait_until
 from scraping import cpu_time
@@ -17,7 +18,7 @@ RELEASES = 10
 
 
 def start(admin, key, name, percent, content):
-    admin.put("/v1/gray/" + key, {"content": content, "percent": percent}, query={"gray": name}, expect=(200, 201))
+    start_gray(admin, key, content, name=name, percent=percent)
 
 
 def measure_reads(directory, options):

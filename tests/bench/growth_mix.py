@@ -23,6 +23,7 @@ from company import (
     forwarded_for,
 )
 from harness.accounts import make_key
+from harness.changes import change_path, start_gray
 from harness.client import Client, config_path, draft_path, log_in, releases_path
 from harness.nacos_grpc import NacosGrpc
 from harness.node import ADMIN_PASSWORD
@@ -44,7 +45,7 @@ PERIODS = {
     "secret": 10,
     "save_draft": 10,
     "gray_release": 10,
-    "change_request": 10,
+    "reviewed_change": 10,
     "search": 10,
     "audit": 10,
     "import_configs": 20,
@@ -125,15 +126,14 @@ class MixedWorkload:
 
     def gray_release(self):
         key, content = self._next(FLAGS)
-        path = f"/v1/gray/{key}?gray=canary"
-        self.admin.put(path, {"content": content, "percent": 10}, expect=SUCCESS_STATUSES)
-        self.admin.send(self.rng.choice(("POST", "DELETE")), path, expect=SUCCESS_STATUSES)  # promotes or abandons it
+        change = start_gray(self.admin, key, content, percent=10)
+        self.admin.post(change_path(change, self.rng.choice(("publish", "stop"))), {}, expect=SUCCESS_STATUSES)
 
-    def change_request(self):
-        body = {"title": "Routes", "configs": self.company.next_configs([self.env], self.app, [ROUTES])}
+    def reviewed_change(self):
+        body = {"title": "Routes", "edits": self.company.next_edits(self.env, self.app, ROUTES)}
         author = {"Authorization": f"Bearer {self._author}"}
-        opened = self.admin.post("/v1/change-requests", body, headers=author, expect=201).json()
-        path, seen = f"/v1/change-requests/{opened['number']}", {"If-Match": f'"{opened["revision"]}"'}
+        opened = self.admin.post("/v1/changes", body, headers=author, expect=201).json()
+        path, seen = f"/v1/changes/{opened['number']}", {"If-Match": f'"{opened["revision"]}"'}
         self.admin.post(f"{path}/reviews", {"verdict": "approve"}, headers=seen, expect=200)
         self.admin.post(f"{path}/publish", {}, expect=200)
 

@@ -1,4 +1,4 @@
-"""Gray releases with the default steps, for simulated fleets behind HAProxy. Bad contents must stop, and harmless ones
+"""Changes with the default steps, for simulated fleets behind HAProxy. Bad contents must stop, and harmless ones
 must not. Who got a content is known from the records of the fleets, and what a node serves from requests to it."""
 
 import collections
@@ -128,18 +128,18 @@ def try_bad_content(installation, fleet, description, value):
             probe(False)
             time.sleep(0.25)
     seconds = time.time() - steps.started_at
-    probe(outcome != "abandoned")
-    if outcome == "abandoned":
+    probe(outcome != "stopped")
+    if outcome == "stopped":
         wait_until(lambda: installation.all_serve(fleet, "old"), "the old content is published")
         probe(True)
     elif outcome == "published":
         retry_request(installation.admin, "PUT", config_path(fleet.config_address), content("old"))
     else:
-        steps.abandon()
+        steps.stop()
     trial = Trial(
         description,
         is_refusal,
-        outcome == "abandoned",
+        outcome == "stopped",
         len(fleet.recipients(value)),
         fleet.max_concurrent.get(value, 0),
         max(delays.values(), default=0),
@@ -164,7 +164,7 @@ def summarize_trials(fleets, trials):
     seconds = [trial.seconds for trial in trials]
     return [
         Measurement(
-            f"{fleets}: of {len(trials)} bad contents, not abandoned",
+            f"{fleets}: of {len(trials)} bad contents, not stopped",
             f"after {statistics.median(seconds):.0f} s (median), {max(seconds):.0f} s at most",
             "",
             sum(not trial.is_stopped for trial in trials),
@@ -315,7 +315,7 @@ def try_harmless_content(installation, faults, fleet, size, value):
     steps, states = installation.steps(fleet, value), []
     while not (outcome := steps.outcome()) and time.time() < installation.deadline(steps):
         if displayed := steps.last_status:
-            state = f"{displayed['percent']} %, {displayed.get('members')}: {displayed.get('problem')}"
+            state = f"{displayed['audience']}: {displayed.get('problem')}"
             if not states or states[-1][1] != state:
                 states.append((time.time(), state))
         time.sleep(1)
@@ -332,8 +332,8 @@ def try_harmless_content(installation, faults, fleet, size, value):
         )
     if outcome == "published":
         wait_until(lambda: installation.all_serve(fleet, value), f"all nodes have {value}")
-    elif outcome != "abandoned":
-        steps.abandon()
+    elif outcome != "stopped":
+        steps.stop()
     operating.result()
     return elapsed if outcome == "published" else None
 

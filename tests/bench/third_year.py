@@ -436,9 +436,9 @@ def other_reads(installation):
         "rollback of an application: preview": f"/v1/rollback?{scope}=prod/{app}&to={halfway}",
         "export of an application": f"/v1/export/prod/{app}",
         "search in an application": f"/v1/configs?application={app}&in=all&q=no.such.key",
-        "a change request": f"/v1/change-requests/{installation.facts['change_request']}",
-        "change requests of an application": f"/v1/change-requests?application={app}&status=all",
-        "gray releases of an application": f"/v1/gray?prefix=prod/{app}/",
+        "an open change": f"/v1/changes/{installation.facts['open_change']}",
+        "open changes of an application": f"/v1/changes?application={app}&state=open",
+        "changes in progress of an application": f"/v1/changes?application={app}&state=in_progress",
         "status of the cluster": "/v1/cluster",
         "recent changes": changes,
         "recent changes of an application": f"{changes}&application={app}",
@@ -451,7 +451,7 @@ def other_reads(installation):
     }
     developer_reads = {
         "applications of a developer": "/v1/applications?limit=1000",
-        "change requests that wait for a developer": "/v1/change-requests?waiting=true&limit=1000",
+        "changes that wait for a developer": "/v1/changes?waiting=true&limit=1000",
         "search by a developer of one application": "/v1/configs?in=all&q=no.such.key",
         "audit log: the latest refusal, as the page Connect asks": f"/v1/audit?target=prod/{app}&{rejections}",
     }

@@ -1,4 +1,4 @@
-"""Gray releases with the default steps, for fleets of real clients. Each is a process with an address of its own."""
+"""Changes with the default steps, for fleets of real clients. Each is a process with an address of its own."""
 
 import contextlib
 import os
@@ -102,7 +102,7 @@ class RealFleet:
     def check_bad_change(self):
         before = self.instances[0].values[-1]
         outcome, reason = self.roll_out("bad", "1h")
-        assert outcome == "abandoned", reason
+        assert outcome == "stopped", reason
         self.wait_all_run_with(before)
         affected = [instance.address for instance in self.instances if "bad" in instance.values]
         print(f"{len(affected)} got it: {reason}")

@@ -158,14 +158,14 @@ def test_same_name_does_not_give_access_to_another_user(node, provider, admin):
 def test_renamed_account_stays_one_user_and_cannot_approve_its_own_change(node, provider, provider_port, admin):
     before, after = Browser(), Browser()
     before.sign_on(node, "mei")
-    change = {"title": "t", "configs": [{"address": "dev/shop/default/a.txt", "content": "x"}]}
-    request = before.client(node).post("/v1/change-requests", change, expect=201).json()
+    change = {"title": "t", "edits": [{"address": "dev/shop/default/a.txt", "content": "x"}]}
+    request = before.client(node).post("/v1/changes", change, expect=201).json()
 
     assert Browser().open(f"http://127.0.0.1:{provider_port}/rename?account=mei&to=mei.lin")[1] == "renamed"
     after.sign_on(node, "mei")
     assert (after.user(node)["name"], after.user(node)["display_name"]) == ("mei", "mei.lin Example")
     admin.get("/v1/users/mei.lin", expect=404)
-    reviews, seen = f"/v1/change-requests/{request['number']}/reviews", {"If-Match": f'"{request["revision"]}"'}
+    reviews, seen = f"/v1/changes/{request['number']}/reviews", {"If-Match": f'"{request["revision"]}"'}
     after.client(node).post(reviews, {"verdict": "approve"}, headers=seen, expect=403)
 
 

@@ -2,6 +2,7 @@
 
 import pytest
 
+from harness.changes import change_path, start_gray
 from harness.client import Client, config_path
 from harness.command import Command
 from harness.node import wait_until
@@ -52,8 +53,7 @@ def test_each_node_answers_for_all_and_names_those_that_are_missing(make_cluster
     for item, instance in enumerate(INSTANCES):
         read(cluster, item % 4 + 1, instance)
     publish(cluster, b"a: 2\n")
-    gray = {"content": "a: 3\n", "labels": ["blue"]}
-    cluster.client(1).put("/v1/gray/" + ADDRESS, gray, query={"gray": "canary"}, expect=201)
+    change = start_gray(cluster.client(1), ADDRESS, "a: 3\n", labels=["blue"])
     cluster.wait_caught_up()
     last_node = {instance: (entry + 1) % 4 + 1 for entry, instance in enumerate(INSTANCES)}
     for instance, number in last_node.items():
@@ -68,10 +68,10 @@ def test_each_node_answers_for_all_and_names_those_that_are_missing(make_cluster
         assert [entry["instance"] for entry in listed if entry.get("site") == "east"] == ["shop-2"]
         assert not any(entry["behind"] for entry in listed)
         counts = complete(cluster, number, "/v1/instances/counts", address=ADDRESS)["items"]
-        assert {count["gray"]: count["instances"] for count in counts} == {"": 4, "canary": 2}
+        assert {count.get("change"): count["instances"] for count in counts} == {None: 4, change["number"]: 2}
         assert complete(cluster, number, "/v1/metrics/recent")["nodes"] == [1, 2, 3, 4]
     wait_until(
-        lambda: get(cluster, 4, "/v1/gray", address=ADDRESS)["items"][0]["instances"] == 2, "the gray release has two"
+        lambda: get(cluster, 4, change_path(change))["instances"]["updated_instances"] == 2, "the gray release has two"
     )
     assert complete(cluster, 1, "/v1/metrics/recent", node=4)["nodes"] == [4]
 
@@ -83,9 +83,8 @@ def test_each_node_answers_for_all_and_names_those_that_are_missing(make_cluster
     for path in ("/v1/instances", "/v1/instances/counts"):
         assert 4 in get(cluster, follower, path, address=ADDRESS)["missing_nodes"]
     assert 4 in get(cluster, follower, "/v1/metrics/recent")["missing_nodes"]
-    assert 4 in get(cluster, follower, "/v1/gray", address=ADDRESS)["items"][0]["missing_nodes"]
-    for command in (["instances", ADDRESS], ["gray", "list", ADDRESS]):
-        assert "incomplete: node" in cli(follower, *command).stderr
+    assert get(cluster, follower, "/v1/changes", config=ADDRESS)["items"][0]["instances"]["incomplete"]
+    assert "incomplete: node" in cli(follower, "instances", ADDRESS).stderr
 
 
 @pytest.mark.root

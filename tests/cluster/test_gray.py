@@ -1,11 +1,11 @@
 """Gray releases in a cluster: all nodes return the same release to an instance, and the next leader continues the
 steps."""
 
+from harness.changes import read, start_gray, target
 from harness.client import Client, config_path
 from harness.node import wait_until
 
 ADDRESS = "dev/shop/default/application.yaml"
-GRAY = "/v1/gray/" + ADDRESS
 
 
 def read_contents(cluster, number, access_key):
@@ -25,12 +25,14 @@ def test_all_nodes_return_the_same_release_to_an_instance(make_cluster):
     access_key = admin.post("/v1/keys", {"application": "shop"}, expect=201).json()["key"]
     cluster.wait_caught_up()
     had = {}
-    for number, change in enumerate(
-        [{"content": "a: 2\n", "percent": 20}, {"percent": 50}, {"content": "a: 3\n"}, {"percent": 30}], 1
+    for number, (content, targeting) in enumerate(
+        [("a: 2\n", {"percent": 20}), (None, {"percent": 50}), ("a: 3\n", {}), (None, {"percent": 30})], 1
     ):
-        Client(cluster[number % 3 + 1], cluster.token, validate=False).put(
-            GRAY, change, query={"gray": "canary"}, expect=(200, 201)
-        )
+        client = Client(cluster[number % 3 + 1], cluster.token, validate=False)
+        if content:
+            change = start_gray(client, ADDRESS, content, name="canary", **targeting)
+        else:
+            target(client, change, **targeting)
         cluster.wait_caught_up()
         first, *others = (read_contents(cluster, node, access_key) for node in cluster.nodes)
         assert all(other == first for other in others)
@@ -54,15 +56,13 @@ def test_next_leader_continues_the_steps(make_cluster):
     cluster = make_cluster()
     Client(cluster[1], cluster.token, validate=False).publish(ADDRESS, b"a: 1\n")
     leader = cluster.wait_leader()
-    steps = {"percents": [50, 100], "every": "2s", "then_promote": True}
-    cluster.client(leader).put(
-        GRAY, {"content": "a: 2\n", "percent": 10, "steps": steps}, query={"gray": "canary"}, expect=201
-    )
+    steps = {"percents": [10, 50, 100], "interval": "2s", "then_publish": True}
+    change = start_gray(cluster.client(leader), ADDRESS, "a: 2\n", steps=steps)
     cluster[leader].kill()
     cluster.wait_leader(other_than=leader)
     other = cluster.client(next(number for number in cluster.nodes if number != leader))
     wait_until(lambda: other.get(config_path(ADDRESS)).body == b"a: 2\n", "it is published")
-    wait_until(lambda: not other.get("/v1/gray", expect=200).json()["items"], "it is promoted")
+    wait_until(lambda: read(other, change)["state"] == "published", "it has ended")
     assert other.read(ADDRESS).body == b"a: 2\n"
     assert other.read(ADDRESS).release_number == 2
     cluster[leader].start()
@@ -79,8 +79,8 @@ def test_instance_with_an_event_stream_keeps_its_gray_release_when_the_node_of_i
     cluster.wait_caught_up()
     streaming, reading = (Client(cluster[number], access_key, validate=False) for number in (1, 2))
     with streaming.events(config_path(ADDRESS), query={"after": revision}) as events:
-        admin.put(GRAY, {"content": "a: 2\n", "members": ["127.0.0.1"]}, query={"gray": "canary"}, expect=201)
+        change = start_gray(admin, ADDRESS, "a: 2\n", members=["127.0.0.1"])
         assert reading.read(ADDRESS, min_revision=events.next()["id"]).body == b"a: 2\n"
         cluster[2].restart()
         cluster.wait_caught_up()
-        assert [instance.get("gray") for instance in admin.items("/v1/instances", address=ADDRESS)] == ["canary"]
+        assert [item.get("change") for item in admin.items("/v1/instances", address=ADDRESS)] == [change["number"]]

@@ -1,6 +1,7 @@
 """A rollback to a time on three nodes behind HAProxy."""
 
 from harness.accounts import make_key
+from harness.changes import start_gray
 from harness.client import Client, config_path
 from harness.load_balancer import LoadBalancer
 
@@ -14,9 +15,7 @@ def test_all_nodes_end_a_gray_release_by_a_rollback_after_a_change_of_leader(mak
         admin = Client(balancer.start(), cluster.token, validate=False)
         earlier = admin.publish(ADDRESS, b"a: good\n")["revision"]
         token = make_key(admin, "shop")["key"]
-        admin.put(
-            "/v1/gray/" + ADDRESS, {"content": "a: bad\n", "labels": ["blue"]}, query={"gray": "blue"}, expect=201
-        )
+        gray = start_gray(admin, ADDRESS, "a: bad\n", labels=["blue"])
 
         def contents():
             cluster.wait_caught_up()
@@ -26,7 +25,7 @@ def test_all_nodes_end_a_gray_release_by_a_rollback_after_a_change_of_leader(mak
         assert contents() == {b"a: bad\n"}
         target = {"scope": "prod/shop", "to": earlier}
         seen = admin.get("/v1/rollback", query=target, expect=200).json()
-        assert seen["abandons"] == [{"address": ADDRESS, "name": "blue"}]
+        assert [(change["number"], change["configs"]) for change in seen["stops"]] == [(gray["number"], [ADDRESS])]
         cluster[cluster.wait_leader()].restart()
         cluster.wait_caught_up()
         admin.post("/v1/rollback", query=target | {"previewed": seen["revision"]}, expect=200)

@@ -1,4 +1,4 @@
-"""Gray releases with steps, for simulated fleets behind HAProxy, while nodes restart and leaders change."""
+"""Changes with steps, for simulated fleets behind HAProxy, while nodes restart and leaders change."""
 
 import asyncio
 import contextlib
@@ -70,7 +70,7 @@ def test_next_leader_stops_a_bad_content(make_shop):
     steps = SteppedRollout(shop.admin, ADDRESS, "bad", "1h")
     shop.wait_for_value("bad")
     shop.kill_leader()
-    steps.expect("abandoned", shop.fleet)
+    steps.expect("stopped", shop.fleet)
     assert len(shop.fleet.recipients("bad")) <= 3  # the first loss may be forgotten with the node that has seen it
     shop.fleet.wait_all_have("old")
 
@@ -79,7 +79,7 @@ def test_bad_content_is_stopped_right_after_a_restart_of_all_nodes(make_shop):
     shop = make_shop(24)
     shop.fleet.on_bad = Crash(after=(0.3, 0.3))
     shop.restart_nodes()
-    SteppedRollout(shop.admin, ADDRESS, "bad", "1h").expect("abandoned", shop.fleet)
+    SteppedRollout(shop.admin, ADDRESS, "bad", "1h").expect("stopped", shop.fleet)
     assert len(shop.fleet.recipients("bad")) <= 2
     shop.fleet.wait_all_have("old")
 
@@ -100,7 +100,7 @@ def test_harmless_content_is_published_through_restarts_and_a_deployment(make_sh
 
 @pytest.mark.parametrize("lost", ["request", "response"])
 def test_read_that_the_load_balancer_interrupts_is_no_crash(make_shop, lost):
-    """Otherwise one deployment would be the second end of that instance, and the content would be abandoned."""
+    """Otherwise one deployment would be the second end of that instance, and the content would be stopped."""
 
     class Interrupted(EventStream):
         async def read(self):

@@ -1,7 +1,8 @@
-"""A scheduled change request is published once, by the current leader."""
+"""A scheduled change is published once, by the current leader."""
 
 import datetime
 
+from harness.changes import change_path, open_change
 from harness.client import log_in
 from harness.node import wait_until
 
@@ -12,11 +13,9 @@ def test_next_leader_publishes_a_scheduled_change(make_cluster):
     cluster = make_cluster(clocks=True)
     admin = log_in(cluster[1], validate=False)
     admin.publish(ADDRESS, b"a: 1\n")
-    request = admin.post(
-        "/v1/change-requests", {"title": "Raise a", "configs": [{"address": ADDRESS, "content": "a: 2\n"}]}, expect=201
-    ).json()
+    change = open_change(admin, ADDRESS)
     at = (datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=1)).strftime("%Y-%m-%dT%H:%M:%SZ")
-    admin.post(f"/v1/change-requests/{request['number']}/publish", {"at": at}, expect=202)
+    admin.post(change_path(change, "publish"), {"publish_at": at}, expect=202)
     cluster.wait_converged()
 
     cluster[cluster.wait_leader()].kill()

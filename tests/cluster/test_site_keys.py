@@ -3,7 +3,7 @@
 import pytest
 
 from harness.apollo import signature
-from harness.change_requests import REQUESTS, open_request
+from harness.changes import CHANGES, open_change
 from harness.client import Client, config_path, draft_path
 from harness.cluster.cluster import SECRETS
 from harness.cluster.members import add_observer
@@ -107,14 +107,14 @@ def test_an_observer_follows_a_rotation_and_the_setting_of_the_voters(cluster):
 
 def test_what_is_not_served_is_never_shown_as_empty_or_masked(cluster):
     admin, site = cluster.client(1), Client(cluster[2], cluster.token, validate=False)
-    served, other = (open_request(admin, f"{scope}/shop/default/new.yaml", "evil: 1\n") for scope in ("dev", "prod"))
+    served, other = (open_change(admin, f"{scope}/shop/default/new.yaml", "evil: 1\n") for scope in ("dev", "prod"))
     admin.put(draft_path(OTHER), b"a=1\n", expect=200)
-    response = site.get(f"{REQUESTS}/{served['number']}", query={"consistency": "strong"}, expect=200)
+    response = site.get(f"{CHANGES}/{served['number']}", query={"consistency": "strong"}, expect=200)
     assert "evil: 1" in response.text
-    for path in (f"{REQUESTS}/{other['number']}", "/v1/export/prod/shop"):
+    for path in (f"{CHANGES}/{other['number']}", "/v1/export/prod/shop"):
         assert has_reason(site.get(path, expect=403).text, "secret_not_served_here", environment="prod"), path
     site.get("/v1/export/dev/shop", expect=200)
-    site.get(REQUESTS, expect=200)
+    site.get(CHANGES, expect=200)
     assert not site.get("/v1/drafts", expect=200).json()["items"][0].get("md5")
     assert SERVED in site.get("/v1/configs", query={"q": "horse", "in": "content"}, expect=200).text
 

@@ -149,7 +149,7 @@ def test_follower_whose_syncs_fail_leaves_the_load_balancer_and_comes_back(three
 
 
 def test_node_that_is_behind_does_not_judge_changes_by_its_old_data(three_nodes):
-    """It lacks a change request, an access key and a revision. Its old data would answer 404, 401 and 404."""
+    """It lacks a change, an access key and a revision. Its old data would answer 404, 401 and 404."""
     cluster, leader, behind, _ = three_nodes()
     admin = cluster.client(leader.number)
     reviewer = {"username": "reviewer", "password": "password of the reviewer"}
@@ -159,14 +159,14 @@ def test_node_that_is_behind_does_not_judge_changes_by_its_old_data(three_nodes)
     cluster.wait_converged()
 
     behind.faulty_disk.hang()
-    proposed = {"title": "more", "configs": [{"address": ADDRESS, "content": "reviewed"}]}
-    request = admin.post("/v1/change-requests", proposed, expect=201).json()
+    proposed = {"title": "more", "edits": [{"address": ADDRESS, "content": "reviewed"}]}
+    request = admin.post("/v1/changes", proposed, expect=201).json()
     key = admin.post("/v1/keys", {"application": "shop", "environment": "dev", "role": "publisher"}, expect=201).json()
     revision = publish(cluster, leader.number, "to be rolled back", key="dev/shop/default/b")
 
     def statuses():
         review = Client(behind, token, validate=False).post(
-            f"/v1/change-requests/{request['number']}/reviews",
+            f"/v1/changes/{request['number']}/reviews",
             {"verdict": "approve"},
             headers={"If-Match": f'"{request["revision"]}"'},
         )

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from harness.changes import change_path, start_gray, stop
 from harness.client import Client
 from harness.conformance.application import Application
 from harness.conformance.stub_proxy import response
@@ -137,15 +138,14 @@ def test_gray_release_reaches_only_the_selected_instances(start, shop, selected_
     shop.publish("hello")
     others = start(shop).get("hello")
     canaries = start(shop, instance="{name}-canary", labels="zone=a,blue").get("hello")
-    rule = (
+    audience = (
         {"labels": ["blue"]}
         if selected_by == "label"
         else {"members": [f"{canary.name}-canary" for canary in canaries]}
     )
-    gray = f"/v1/gray/{shop.config}"
-    shop.admin.put(gray, {"content": "greeting: gray\n", **rule}, query={"gray": "canary"}, expect=201)
+    change = start_gray(shop.admin, shop.config, "greeting: gray\n", **audience)
     canaries.get("gray")
-    shop.admin.delete(gray, query={"gray": "canary"}, expect=(200, 204))
+    stop(shop.admin, change)
     canaries.get("hello")
     shop.publish("bye")
     others.get("bye")
@@ -153,9 +153,13 @@ def test_gray_release_reaches_only_the_selected_instances(start, shop, selected_
 
 def test_rollout_of_a_refused_content_is_stopped_and_ends_no_instance(start, cluster, closing, tmp_path):
     def roll_out(*content, every, **kwargs):
-        admin.put("/v1/environments/prod", {"steps": {"instances": 1, "percents": [100], "every": every}}, expect=200)
-        path = f"/v1/rollouts/{shop.publish(*content, **kwargs)['rollout']['name']}"
-        return wait_until(lambda: (now := admin.get(path).json())["status"] != "rolling out" and now, "it ends")
+        admin.put(
+            "/v1/environments/prod", {"steps": {"instances": 1, "percents": [100], "interval": every}}, expect=200
+        )
+        path = change_path(shop.publish(*content, **kwargs)["changes"][0])
+        return wait_until(
+            lambda: (now := admin.get(path).json())["state"] not in ("rolling_out", "baking") and now, "it ends"
+        )
 
     balancer = closing(LoadBalancer(tmp_path / "haproxy", [node.port for node in cluster])).start()
     admin = Client(balancer, cluster.token, validate=False)
@@ -165,12 +169,12 @@ def test_rollout_of_a_refused_content_is_stopped_and_ends_no_instance(start, clu
     shop.wait_state(programs, "applied")
 
     rollout = roll_out("bad", size=0, every="1h")
-    assert rollout["status"] == "abandoned", rollout
+    assert rollout["state"] == "stopped", rollout
     listed = shop.wait_state(programs, "applied")
     [reason] = [item["refusal"]["reason"] for item in listed.values() if item.get("refusal")]
     assert POSITIVE in reason
     programs.assert_values_unchanged()
 
     rollout = roll_out("good", every="2s")
-    assert rollout["status"] == "published", rollout
+    assert rollout["state"] == "published", rollout
     programs.get("good")

@@ -181,7 +181,7 @@ def test_walkthrough_stops_a_bad_change_shows_why_and_publishes_the_fix(user, la
 
         found = user.runs(find_out)
         assert "a very warm welcome" in found and reason in found
-        assert re.search(r"\[rollout-\d+ abandoned]", found) and "gray release" not in found
+        assert "stopped" in found and "gray release" not in found
 
         user.runs(fix)
         printed = prints("greeting: welcome")

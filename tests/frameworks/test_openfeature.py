@@ -102,11 +102,11 @@ def test_page(center, start, flagd, python, npm, tmp_path):
     others, canaries = start_readers(""), start_readers("canary")
     change_to(others + canaries, FOR_GOLD)
 
-    run("gray start")
+    run("change open")
     change_to(canaries, FOR_ALL)
     before = center.requests("/v1/configs", 304)
     wait_until(lambda: center.requests("/v1/configs", 304) > before + 10, "flagd asks again, and nothing has changed")
-    run("gray abandon")
+    run("change stop")
     change_to(canaries, FOR_GOLD)
 
     run("state=DISABLED")

@@ -30,12 +30,11 @@
 #include "server/identity/token.h"
 #include "server/node/backup/stored_backup_catalog.h"
 #include "server/node/io_thread.h"
-#include "server/node/leader/gray_steps.h"
+#include "server/node/leader/changes/stepper.h"
 #include "server/node/leader/history_retention.h"
 #include "server/node/raft_future.h"
 #include "server/service/instances/instance_queries.h"
 #include "server/service/test_node.h"
-#include "store/state/gray/gray_order.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/sqlite/reader_pool.h"
 #include "store/state/tables/environment_rows.h"
@@ -50,7 +49,7 @@ constexpr auto kClientIp = "10.0.0.1";
 // What a node that starts now would have.
 struct Restarted {
   node::StateUpdatePtr state;
-  std::vector<GrayRelease> gray_releases;  // as the API lists them, by precedence
+  std::vector<Change> changes;  // those in progress
 };
 
 void compare_configs(const view::ConfigView& live, const Restarted& restarted) {
@@ -64,15 +63,27 @@ void compare_configs(const view::ConfigView& live, const Restarted& restarted) {
       require(difference.empty(), fmt::format("a restart changes nothing about {}: {}", config->address(), difference));
     }
   }
-  // Both views come from gray_history, so both are wrong alike if that does not follow the gray releases.
-  for (const auto& config : live.list_by_prefix("", "", 100'000)) {
+  // Both views come from the table `overlay`, so both are wrong alike if that does not follow the changes.
+  for (const auto& config : live.list_by_prefix("", "", 100'000, view::TombstonePolicy::include)) {
+    const ConfigAddress address = ConfigAddress::from_parts(split_config_address(config->address()));
     for (const InstanceIdentity& instance : sample_instances()) {
-      const auto listed = std::ranges::find_if(restarted.gray_releases, [&](const GrayRelease& gray) {
-        return gray.address == config->address() && GrayMatcher(gray.rule, gray.address).matches(instance);
-      });
-      require(live.find(config->address(), instance)->gray_name ==
-                  (listed == restarted.gray_releases.end() ? "" : listed->name),
-              fmt::format("instances of {} get the gray releases that are listed", config->address()));
+      const auto includes = [&](const Change& change) {
+        return AudienceMatcher(change.audience).matches(instance) ||
+               (change.pinned_audience && AudienceMatcher(*change.pinned_audience).matches(instance));
+      };
+      const ReleasePtr served = live.find(config->address(), instance);
+      const ChangeNumber number = served && served->is_candidate ? served->change_number : 0;
+      bool is_listed = number == 0;
+      for (const Change& change : restarted.changes) {
+        if (change.find_edit(address) == nullptr || !includes(change)) continue;
+        is_listed = is_listed || change.number == number;
+        const bool has_rival = std::ranges::any_of(restarted.changes, [&](const Change& other) {
+          return other.number != change.number && other.overlaps(change) && includes(other);
+        });
+        require(change.number == number || has_rival || change.find_edit(address)->remove,
+                fmt::format("the audience of change {} gets {}", change.number, config->address()));
+      }
+      require(is_listed, fmt::format("only the audience of change {} gets {}", number, config->address()));
     }
   }
 }
@@ -85,7 +96,7 @@ void compare_access(const identity::UserDirectory& live, const identity::UserDir
     return std::tie(it.id, it.revision, it.revoked, it.paused, it.token, it.applications, it.environment);
   };
   const auto rules = [](const identity::ConfigPublishRules& it) {
-    return std::tie(it.parsers_by_application, it.refused_warnings_by_environment, it.rollout_teams_by_environment);
+    return std::tie(it.parsers_by_application, it.refused_warnings_by_environment, it.step_teams_by_environment);
   };
   require(std::ranges::equal(live.users(), fresh.users(), {}, user, user), "a restart changes no user");
   require(std::ranges::equal(live.access_keys(), fresh.access_keys(), {}, key, key), "a restart changes no access key");
@@ -225,8 +236,8 @@ class CheckedNode::Impl {
     const Result<> loaded = fresh.start_serving(
         [&](node::StateUpdatePtr update, std::move_only_function<void()>) { restarted.state = std::move(update); });
     require(loaded.has_value(), loaded ? "" : "the state can be loaded: " + loaded.error().message);
-    restarted.gray_releases = committed_queries_.list_gray_releases("", true, {}).value();
-    state::sort_by_precedence(restarted.gray_releases);
+    restarted.changes = committed_queries_.list_active_changes().value();
+    std::erase_if(restarted.changes, [](const Change& change) { return !is_in_progress(change.state); });
     for (const std::string& reference : state::find_dangling_references(*database_))
       require(false, "what a row refers to exists: " + reference);
     return restarted;
@@ -405,10 +416,10 @@ class CheckedNode::Impl {
         stepper_.run_once();
         stepper_.wait_for_guards();
       }
-      const auto all_due = queries_.list_due_change_requests(clock_.wall_time()).value();
-      for (const state::DueChangeRequest& due : all_due) {
+      const auto all_due = queries_.list_due_changes(clock_.wall_time()).value();
+      for (const state::DueChange& due : all_due) {
         node::RaftFuture<void> published;
-        thread_.publish_scheduled_change(due, published.make_completion_callback());
+        thread_.publish_due_change(due.number, published.make_completion_callback());
         static_cast<void>(published.get({}));
       }
     });
@@ -492,25 +503,27 @@ class CheckedNode::Impl {
                                                 std::make_shared<const api::nacos::NameMapping>(services())};
 
   // A guard reports a problem if its host is named so.
-  const node::GrayStepperDependencies stepper_dependencies_{
+  const node::StepperDependencies stepper_dependencies_{
       .log = *log_,
       .queries = queries_,
       .clock = clock_,
-      .query_guard = [](const GrayRelease& release) -> Result<node::GuardVerdict> {
-        return node::GuardVerdict{.unhealthy = release.steps.webhook_url.contains("unhealthy"), .reason = "a test"};
+      .query_guard = [](const Change& change) -> Result<node::GuardVerdict> {
+        return node::GuardVerdict{.unhealthy = serialize(*change.steps).contains("unhealthy"), .reason = "a test"};
       },
       .check_step =
-          [this](const GrayRelease& release) {
+          [this](ChangeNumber number) {
             node::RaftFuture<Revision> checked;
-            thread_.check_gray_step(release.address, release.name, checked.make_completion_callback());
+            thread_.check_change_step(number, checked.make_completion_callback());
             return checked.get({});
           },
       .query_config_instances =
-          [this](const std::string& address) { return service::query_config_instances(fan_out_sources(), address); },
+          [this](const std::string& address, std::optional<ConfigFormat> created_format) {
+            return service::query_config_instances(fan_out_sources(), address, created_format);
+          },
       .changed_configs = [this] { return service::query_recently_changed_configs(fan_out_sources()); },
       .shared_application = settings_.security.shared_application};
   const std::stop_token never_stopped_;
-  node::GrayStepper stepper_{stepper_dependencies_, never_stopped_};
+  node::Stepper stepper_{stepper_dependencies_, never_stopped_};
 };
 
 CheckedNode::CheckedNode() : impl_(std::make_unique<Impl>()) {}

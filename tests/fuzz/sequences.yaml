@@ -55,11 +55,11 @@ setup:
 
 scenario_all: [$scenario_releases, $scenario_reviews, $scenario_rollbacks, $scenario_protocols, $scenario_secrets, $scenario_access]
 scenario_releases: [4 * $publish, $delete, $draft, 6 * $gray_release, 2 * $rollback, $policy, 2 * $instance, 3 * $time, $transfer]
-scenario_reviews: [2 * $publish, 2 * $gray_release, 10 * $change_request, $steps_policy, $instance, <$policy|$time|$rollback>]
-scenario_rollbacks: [2 * $publish, 2 * $gray_release, 2 * $open_rollback, 3 * $edit_request, 2 * $publish_request, 2 * $steps_policy, <$instance|$rollback>]
+scenario_reviews: [2 * $publish, 2 * $gray_release, 10 * $reviewed_change, $steps_policy, $instance, <$policy|$time|$rollback>]
+scenario_rollbacks: [2 * $publish, 2 * $gray_release, 2 * $open_rollback, 3 * $edit_change, 2 * $publish_change, 2 * $steps_policy, <$instance|$rollback>]
 scenario_protocols: [6 * $nacos, 3 * $consul, 3 * $apollo, $spring, $publish, $gray_release, <$mapping|$policy|$instance>]
-scenario_secrets: [5 * $secret, 2 * $publish, 2 * $draft, 3 * $gray_release, 2 * $rollback, 3 * $change_request, $transfer, $time]
-scenario_access: [4 * $team, 4 * $account, 3 * $scope, 2 * $publish, $change_request, $gray_release, $schema, $subscription, $mapping, $time]
+scenario_secrets: [5 * $secret, 2 * $publish, 2 * $draft, 3 * $gray_release, 2 * $rollback, 3 * $reviewed_change, $transfer, $time]
+scenario_access: [4 * $team, 4 * $account, 3 * $scope, 2 * $publish, $reviewed_change, $gray_release, $schema, $subscription, $mapping, $time]
 
 # --- values ---
 
@@ -90,9 +90,9 @@ idempotency_key: [first, second]
 
 config: admin GET /v1/configs
 saved: admin GET /v1/drafts
-gray: admin GET /v1/gray
-change: admin GET /v1/change-requests?limit=1  # the latest: most older ones are outdated
-past: admin GET /v1/changes?limit=10
+gray: admin GET /v1/changes?state=in_progress
+change: admin GET /v1/changes?state=open&limit=1  # the latest: most older ones are outdated
+past: admin GET /v1/changes?state=published&limit=10
 access_key: admin GET /v1/keys
 ciphertext: "admin POST /v1/encrypt/prod/shop\n\ncorrect horse"
 
@@ -140,8 +140,9 @@ draft:
 
 rollback:
   - $user POST /v1/releases/$config.address?rollback=$release_number&$comment$headers
-  - $user POST /v1/revisions/$past.revision/rollback?force=$flag&$comment$headers
-  - 2 * $user POST /v1/rollback?scope=$scope_path&to=$past.revision&keep_passwords=$flag&$comment$headers
+  - $user POST /v1/revisions/$past.published_revision/rollback?force=$flag&$comment$headers
+  - $user POST /v1/rollback?change=$past.number&$comment$headers
+  - 2 * $user POST /v1/rollback?scope=$scope_path&to=$past.published_revision&keep_passwords=$flag&$comment$headers
 
 transfer:
   - |-
@@ -173,13 +174,13 @@ secret:
 
     password: $ciphertext.encrypted
   - |-
-    admin PUT /v1/gray/$config.address?gray=$gray_name
+    admin POST /v1/changes
 
-    {"content": "password: $ciphertext.encrypted", "percent": 10}
+    {"edits": [{"address": "$config.address", "content": "password: $ciphertext.encrypted"}], "targeting": {"percent": 10}}
   - |-
-    admin POST /v1/change-requests
+    admin POST /v1/changes
 
-    {"title": "$text", "configs": [{"address": "$address", "content": "$content", "secret": $flag}]}
+    {"title": "$text", "edits": [{"address": "$address", "content": "$content", "secret": $flag}]}
   - <admin|program> GET /v1/configs/$config.address
   - admin POST /v1/encryption/rotate
 
@@ -190,66 +191,67 @@ schema:
     {"properties": {"pool": {"maximum": $release_number}}, "title": "$text"}
   - admin DELETE /v1/schemas/<*|$env>/$app/*/$name
 
-# --- gray releases, change requests and policies ---
+# --- changes and policies ---
 
 gray_release:
   - |-
-    5 * $user PUT /v1/gray/<prod/shop/default/application.yaml|$config.address>?gray=$gray_name$headers
+    5 * $user POST /v1/changes$headers
 
-    {"content": "$content", $audience<||, "comment": "$text">}
+    {"edits": [$edit<||, $other_edit>], "targeting": {<|"name": "$gray_name", >$audience}<||, "title": "$text">}
   - |-
-    2 * $user PUT /v1/gray/$gray.address?gray=$gray.name$headers
+    3 * $user POST /v1/changes/$gray.number/publish$headers
 
-    {<$audience|"content": "$content"|"held": $flag>}
-  - $user POST /v1/gray/$gray.address?gray=$gray.name&$comment$headers
-  - $user DELETE /v1/gray/$gray.address?gray=$gray.name&$comment$headers
+    {<"targeting": {$audience}|"targeting": {$audience}|>}
+  - |-
+    2 * $user POST /v1/changes/$gray.number/<pause|resume|stop>$headers
+
+    {}
 audience:
   - '2 * "percent": $percent'
   - '2 * "labels": ["$label"]<|, "percent": $percent>'
   - '"addresses": ["$ip_range"<|, "$ip">]'
   - '"members": ["$instance_name"]'
-  - '2 * "steps": {$steps, "then_promote": $flag<||, "webhook": "https://<healthy|unhealthy>.example/$text", "on_failure": "<hold|abandon>">}'
-steps: ['<|"instances": 1, >"percents": [<10, |10, 50, >100], "every": "$duration"']
+  - '2 * "steps": {$steps, "then_publish": $flag<||, "guard": {"webhook_url": "https://<healthy|unhealthy>.example/$text", "on_failure": "<pause|stop>"}>}'
+steps: ['<|"instances": 1, >"percents": [<10, |10, 50, >100], "interval": "$duration"<||, "bake_time": "$duration">']
 
-change_request: [2 * $open_request, 2 * $open_rollback, 3 * $edit_request, 3 * $review, 3 * $publish_request, 3 * $publish_later]
-open_request:
+reviewed_change: [2 * $open_change, 2 * $open_rollback, 3 * $edit_change, 3 * $review, 3 * $publish_change, 3 * $publish_later]
+open_change:
   - |-
-    $user POST /v1/change-requests
+    $user POST /v1/changes
 
-    {"title": "$text", "configs": [$edit<|, $other_edit>]<||, "reviewers": ["$person"], "description": "$text">}
+    {"title": "$text", "edits": [$edit<|, $other_edit>]<||, "reviewers": ["$person"], "description": "$text">}
 open_rollback:
   - |-
-    $user POST /v1/rollback/change-request?scope=$scope_path&to=$past.revision
-
-    {"title": "$text"}
-edit_request:
+    $user POST /v1/rollback?<scope=$scope_path&to=$past.published_revision|change=$past.number>&title=$text
+edit_change:
   - |-
-    $change.author PUT /v1/change-requests/$change.number
+    $change.author PUT /v1/changes/$change.number
     If-Match: "$change.revision"
 
-    {"configs": [<{"address": "$change.configs.address", "keep": true}|{"address": "$change.configs.address", "keep": true}|$edit><|, $other_edit|, $other_edit>]}
+    {"edits": [<{"address": "$change.edits.address", "keep": true}|{"address": "$change.edits.address", "keep": true}|$edit><|, $other_edit|, $other_edit>]}
 review:
   - |-
-    2 * $user POST /v1/change-requests/$change.number/reviews
+    2 * $user POST /v1/changes/$change.number/reviews
     If-Match: "$change.revision"
 
-    {"verdict": "<approve|approve|approve|send_back|withdraw>", "text": "$text"}
+    {"verdict": "<approve|approve|approve|send_back|close>", "text": "$text"}
   - |-
-    $user POST /v1/change-requests/$change.number/reviews
+    $user POST /v1/changes/$change.number/reviews
     If-Match: "$change.revision"
 
-    {"verdict": <"comment", "text": "$text", "address": "$change.configs.address", "line": $release_number|"<comment|resolve>", "text": "$text", "thread": $release_number>}
-publish_request:
+    {"verdict": <"comment", "text": "$text", "address": "$change.edits.address", "line": $release_number|"<comment|resolve>", "text": "$text", "thread": $release_number>}
+publish_change:
   - |-
-    $user POST /v1/change-requests/$change.number/publish?$comment$headers
+    $user POST /v1/changes/$change.number/publish$headers
 
     {}
 publish_later:
   - |-
-    2 * $user POST /v1/change-requests/$change.number/publish$headers
+    2 * $user POST /v1/changes/$change.number/publish$headers
 
-    {<"at": "$date"|"gray": {"name": "$gray_name", $audience}|"gray": {"name": "$gray_name", $audience}>}
-  - <$user DELETE /v1/change-requests/$change.number/publish|$user GET /v1/change-requests/$change.number>
+    {<"publish_at": "$date"|"targeting": {"name": "$gray_name", $audience}|"targeting": {"name": "$gray_name", $audience}>}
+  - "$user POST /v1/changes/$change.number/pause\n\n{}"
+  - $user GET /v1/changes/<$change.number|$gray.number|$past.number>
 
 steps_policy:
   - |-
@@ -283,7 +285,7 @@ instance:
     2 * program POST /v1/instances/reports
     X-Config-Instance: $instance_name
 
-    {"state": <"applied"|"refused", "reason": "$text">, "configs": [{"address": "$gray.address", "revision": $gray.revision}]}
+    {"state": <"applied"|"refused", "reason": "$text">, "configs": [{"address": "$gray.edits.address", "revision": $gray.start_revision}]}
   - $user GET /v1/instances?address=$config.address
 
 time: [4 * wait $duration, wait 2h, purge]
@@ -362,7 +364,7 @@ apollo:
     3 * $user POST $apollo_namespace/releases$headers
 
     {"releaseTitle": "$text", "releaseComment": "$text", "isEmergencyPublish": <false|false|true>}
-  - $user PUT /openapi/v1/envs/$env/releases/$past.revision/rollback
+  - $user PUT /openapi/v1/envs/$env/releases/$past.published_revision/rollback
   - 2 * <program|$user> GET /apollo/$env/<configs|configfiles/json>/$app/$cluster/application?ip=$ip&label=$label
 
 spring:

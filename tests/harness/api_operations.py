@@ -3,7 +3,7 @@
 import json
 
 from harness import ROOT
-from harness.change_requests import review
+from harness.changes import pause, review, start_gray
 from harness.contract import METHODS
 from harness.node import ADMIN_PASSWORD
 from harness.zip_files import make_zip
@@ -61,17 +61,6 @@ def publish_revision(admin, n):
     return admin.publish(fill(CONFIG, n), b"a: 1\n")["revision"]
 
 
-def make_abandoned_rollout(admin, n):
-    address = fill(CONFIG, n)
-    publish(admin, n)
-    admin.get("/v1/configs/" + address, headers={"X-Config-Instance": "reader"}, expect=200)
-    admin.put("/v1/environments/dev", {"steps": {}}, expect=200)
-    name = admin.publish(address, b"a: 2\n", expect=202)["rollout"]["name"]
-    admin.put("/v1/environments/dev", {"steps": None}, expect=200)
-    admin.delete("/v1/gray/" + address, query={"gray": name}, expect=200)
-    return name
-
-
 FULL_ROLLBACK = {
     "query": {"scope": "dev/app{n}", "to": "1"},
     "prepare": publish,
@@ -127,8 +116,8 @@ def make_cluster(admin, n):
 
 
 def open_change(admin, n):
-    body = {"title": "Raise a", "configs": [{"address": fill(CONFIG, n), "content": "a: 3\n"}]}
-    return admin.post("/v1/change-requests", body, expect=201).json()["number"]
+    body = {"title": "Raise a", "edits": [{"address": fill(CONFIG, n), "content": "a: 3\n"}]}
+    return admin.post("/v1/changes", body, expect=201).json()["number"]
 
 
 def make_key(admin, n):
@@ -138,7 +127,11 @@ def make_key(admin, n):
 
 def start_gray_release(admin, n):
     publish(admin, n)
-    admin.put("/v1/gray/" + fill(CONFIG, n), {"content": "a: 2\n"}, query={"gray": "canary"}, expect=201)
+    return start_gray(admin, fill(CONFIG, n), "a: 2\n", steps={"percents": [90, 100], "interval": "1h"})["number"]
+
+
+def pause_gray_release(admin, n):
+    return pause(admin, start_gray_release(admin, n)).json()["number"]
 
 
 # The node resolves this name to an address to which it sends nothing.
@@ -235,54 +228,48 @@ SAMPLE_REQUESTS = {
     ("DELETE", f"/v1/drafts/{NAME}"): Operation(
         "/v1/drafts/" + CONFIG, prepare=save_draft, absent="/v1/drafts/" + ABSENT
     ),
-    ("GET", "/v1/change-requests"): Operation("/v1/change-requests"),
-    ("POST", "/v1/change-requests"): Operation(
-        "/v1/change-requests",
-        {"title": "x", "configs": [{"address": CONFIG, "content": "a: 3\n"}]},
-        absent={"body": {"title": "x", "configs": [{"address": "nowhere/a/b/c.txt", "content": "x"}]}},
-        again=lambda admin, request: review(admin, request, "send_back", text="no"),
+    ("GET", "/v1/changes"): Operation("/v1/changes", prepare=publish),
+    ("POST", "/v1/changes"): Operation(
+        "/v1/changes",
+        {"title": "x", "edits": [{"address": CONFIG, "content": "a: 3\n"}]},
+        absent={"body": {"title": "x", "edits": [{"address": "nowhere/a/b/c.txt", "content": "x"}]}},
+        again=lambda admin, change: review(admin, change, "send_back", text="no"),
     ),
-    ("GET", "/v1/change-requests/{number}"): Operation(
-        "/v1/change-requests/{prepared}", prepare=open_change, absent="/v1/change-requests/1000000"
+    ("GET", "/v1/changes/{number}"): Operation(
+        "/v1/changes/{prepared}", prepare=open_change, absent="/v1/changes/1000000"
     ),
-    ("PUT", "/v1/change-requests/{number}"): Operation(
-        "/v1/change-requests/{prepared}", {"title": "x"}, prepare=open_change, absent="/v1/change-requests/1000000"
+    ("PUT", "/v1/changes/{number}"): Operation(
+        "/v1/changes/{prepared}", {"title": "x"}, prepare=open_change, absent="/v1/changes/1000000"
     ),
-    ("POST", "/v1/change-requests/{number}/reviews"): Operation(
-        "/v1/change-requests/{prepared}/reviews",
+    ("POST", "/v1/changes/{number}/reviews"): Operation(
+        "/v1/changes/{prepared}/reviews",
         {"verdict": "comment", "text": "x"},
         prepare=open_change,
-        absent="/v1/change-requests/1000000/reviews",
+        absent="/v1/changes/1000000/reviews",
     ),
-    ("POST", "/v1/change-requests/{number}/publish"): Operation(
-        "/v1/change-requests/{prepared}/publish", {}, prepare=open_change, absent="/v1/change-requests/1000000/publish"
+    ("POST", "/v1/changes/{number}/publish"): Operation(
+        "/v1/changes/{prepared}/publish", {}, prepare=open_change, absent="/v1/changes/1000000/publish"
     ),
-    ("DELETE", "/v1/change-requests/{number}/publish"): Operation(
-        "/v1/change-requests/{prepared}/publish", prepare=open_change, absent="/v1/change-requests/1000000/publish"
+    **{
+        ("POST", f"/v1/changes/{{number}}/{action}"): Operation(
+            f"/v1/changes/{{prepared}}/{action}", {}, prepare=prepare, absent=f"/v1/changes/1000000/{action}"
+        )
+        for action, prepare in (
+            ("pause", start_gray_release),
+            ("resume", pause_gray_release),
+            ("stop", start_gray_release),
+        )
+    },
+    ("POST", "/v1/changes/audience"): Operation(
+        "/v1/changes/audience",
+        {"configs": [CONFIG], "targeting": {"percent": 20}},
+        absent={"body": {"change": 1000000, "targeting": {}}},
     ),
     ("GET", f"/v1/releases/{NAME}"): Operation(
         "/v1/releases/" + CONFIG, prepare=publish, absent="/v1/releases/" + ABSENT
     ),
     ("POST", f"/v1/releases/{NAME}"): Operation(
         "/v1/releases/" + CONFIG, query={"rollback": "1"}, prepare=publish, absent="/v1/releases/" + ABSENT
-    ),
-    ("GET", "/v1/gray"): Operation("/v1/gray"),
-    ("GET", "/v1/rollouts/{rollout}"): Operation(
-        "/v1/rollouts/{prepared}", prepare=make_abandoned_rollout, absent="/v1/rollouts/rollout-1"
-    ),
-    ("POST", "/v1/gray/preview"): Operation("/v1/gray/preview", {"configs": [CONFIG], "percent": 20}),
-    ("PUT", f"/v1/gray/{NAME}"): Operation(
-        "/v1/gray/" + CONFIG,
-        {"content": "a: 2\n"},
-        query={"gray": "canary"},
-        prepare=publish,
-        absent="/v1/gray/" + ABSENT,
-    ),
-    ("POST", f"/v1/gray/{NAME}"): Operation(
-        "/v1/gray/" + CONFIG, query={"gray": "canary"}, prepare=start_gray_release, absent="/v1/gray/" + ABSENT
-    ),
-    ("DELETE", f"/v1/gray/{NAME}"): Operation(
-        "/v1/gray/" + CONFIG, query={"gray": "canary"}, prepare=start_gray_release, absent="/v1/gray/" + ABSENT
     ),
     ("GET", "/v1/revisions"): Operation("/v1/revisions"),
     ("GET", "/v1/revisions/{revision}"): Operation(
@@ -291,12 +278,8 @@ SAMPLE_REQUESTS = {
     ("POST", "/v1/revisions/{revision}/rollback"): Operation(
         "/v1/revisions/{prepared}/rollback", b"", prepare=publish_revision, absent="/v1/revisions/1000000/rollback"
     ),
-    ("GET", "/v1/changes"): Operation("/v1/changes", prepare=publish),
     ("GET", "/v1/rollback"): Operation("/v1/rollback", **FULL_ROLLBACK),
     ("POST", "/v1/rollback"): Operation("/v1/rollback", b"", **FULL_ROLLBACK),
-    ("POST", "/v1/rollback/change-request"): Operation(
-        "/v1/rollback/change-request", {"title": "Back"}, **FULL_ROLLBACK
-    ),
     ("GET", "/v1/instances"): Operation("/v1/instances"),
     ("GET", "/v1/instances/counts"): Operation("/v1/instances/counts", query={"address": "dev/shop/default/a.yaml"}),
     ("POST", "/v1/instances/reports"): Operation(
@@ -460,7 +443,7 @@ READ_ONLY_PATHS = (
     "/v1/merged/{env}/{app}/{cluster}",
     "/v1/instances/reports",
     "/v1/check",
-    "/v1/gray/preview",
+    "/v1/changes/audience",
     "/v1/schemas/propose",
     "/v1/encrypt/{env}/{app}",
     "/v1/decrypt/{env}/{app}",

@@ -4,8 +4,8 @@ import dataclasses
 import hashlib
 
 TIME = """to_char(time AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') AS time"""
-RELEASES = f"""SELECT id, key, version, revision, deleted, format, secret, size, md5, sha256, author, comment, {TIME}, rolled_back_from, content
-               FROM config_center.release ORDER BY id"""
+RELEASES = f"""SELECT id, key, version, revision, deleted, format, secret, size, md5, sha256, author, comment, {TIME}, rolled_back_from, content,
+               NULLIF(change, 0) AS change FROM config_center.release ORDER BY id"""
 AUDIT = f"""SELECT id, {TIME}, actor, address, request_id, action, target, outcome, message, before::text, after::text, revision, count, node
             FROM config_center.audit ORDER BY id"""
 LATEST = "SELECT key, version, revision, deleted, release FROM config_center.config ORDER BY key"

@@ -20,6 +20,7 @@ def wait_until_keys_retired(admin):
 
 def query_state(node, sql):
     with contextlib.closing(sqlite3.connect(f"file:{node.data}/state.db?mode=ro", uri=True)) as state:
+        state.text_factory = lambda cell: cell.decode(errors="surrogateescape")  # A text can be encrypted.
         return state.execute(sql).fetchall()
 
 

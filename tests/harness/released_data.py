@@ -9,6 +9,7 @@ import tarfile
 import tempfile
 
 from harness import ROOT
+from harness.changes import pause, start_gray, stop
 from harness.client import config_path, draft_path, log_in, releases_path
 from harness.command import Command
 from harness.encryption import wait_until_keys_retired
@@ -19,6 +20,7 @@ RELEASE = RELEASES / "1.1.0"
 BACKUP = RELEASE / "backup.ccbackup"
 RENAMED_MEMBERS = {
     "key": "address",
+    "change_request": "change",
     "version": "release",
     "base_version": "base_release",
     "published_version": "published_release",
@@ -99,16 +101,11 @@ def add_configs(admin):
     admin.delete(config_path(DELETED), expect=200)
     admin.put(draft_path("dev/shop/default/next.toml"), "ready = false\n", expect=(200, 201))
     admin.publish(GRAY, '{"checkout": "old"}')
-    abandoned = {"content": '{"checkout": "broken"}', "labels": ["alpha"]}
-    admin.put(f"/v1/gray/{GRAY}", abandoned, query={"gray": "alpha"}, expect=(200, 201))
-    admin.delete(f"/v1/gray/{GRAY}", query={"gray": "alpha"}, expect=200)
-    gray = {"content": '{"checkout": "new"}', "labels": ["beta"]}
-    admin.put(f"/v1/gray/{GRAY}", gray, query={"gray": "beta"}, expect=(200, 201))
+    stop(admin, start_gray(admin, GRAY, '{"checkout": "broken"}', name="alpha", labels=["alpha"]))
+    start_gray(admin, GRAY, '{"checkout": "new"}', name="beta", labels=["beta"])
     admin.publish(IN_STEPS, "size: 1\n")
-    in_steps = {"content": "size: 2\n", "steps": {"percents": [1, 100], "every": "1h"}}
-    admin.put(f"/v1/gray/{IN_STEPS}", in_steps, query={"gray": "steps"}, expect=(200, 201))
-    # Otherwise its next step would be overdue at each restore.
-    admin.put(f"/v1/gray/{IN_STEPS}", {"held": True}, query={"gray": "steps"}, expect=200)
+    in_steps = start_gray(admin, IN_STEPS, "size: 2\n", name="steps", steps={"percents": [1, 100], "interval": "1h"})
+    pause(admin, in_steps)  # Otherwise its next step would be overdue at each restore.
 
 
 def add_secrets(admin):
@@ -131,30 +128,30 @@ def add_rules(admin):
     admin.put("/v1/environments/prod", {"production": True, "color": "red", "approvals": 1}, expect=200)
 
 
-def add_change_requests(author, reviewer):
-    """Number 1 is published, number 2 waits for an approval, and number 3 is scheduled."""
-    for number in (1, 2):
-        configs = [{"address": REVIEWED, "content": f"orders: {number + 1}\n"}]
-        author.post("/v1/change-requests", {"title": "More orders", "configs": configs}, expect=201)
+def add_reviews(author, reviewer):
+    """The first change is published, the second waits for an approval, and the third is scheduled."""
+    for orders in (2, 3):
+        edits = [{"address": REVIEWED, "content": f"orders: {orders}\n"}]
+        number = author.post("/v1/changes", {"title": "More orders", "edits": edits}, expect=201).json()["number"]
         comment = {"verdict": "comment", "text": "为什么？", "address": REVIEWED, "line": 1}
-        reviewer.post(f"/v1/change-requests/{number}/reviews", comment, expect=200)
-        if number == 1:
-            approve_and_publish(1, author, reviewer)
-    configs = [{"address": "prod/shop/default/sale.yaml", "content": "discount: 10\n"}]
-    author.post("/v1/change-requests", {"title": "Sale", "configs": configs}, expect=201)
-    approve(3, reviewer)
-    author.post("/v1/change-requests/3/publish", {"at": "2096-01-01T00:00:00Z"}, expect=202)
+        reviewer.post(f"/v1/changes/{number}/reviews", comment, expect=200)
+        if orders == 2:
+            approve_and_publish(number, author, reviewer)
+    edits = [{"address": "prod/shop/default/sale.yaml", "content": "discount: 10\n"}]
+    number = author.post("/v1/changes", {"title": "Sale", "edits": edits}, expect=201).json()["number"]
+    approve(number, reviewer)
+    author.post(f"/v1/changes/{number}/publish", {"publish_at": "2096-01-01T00:00:00Z"}, expect=202)
 
 
 def approve(number, reviewer):
-    path = f"/v1/change-requests/{number}"
+    path = f"/v1/changes/{number}"
     seen = {"If-Match": f'"{reviewer.get(path, expect=200).json()["revision"]}"'}
     reviewer.post(f"{path}/reviews", {"verdict": "approve"}, headers=seen, expect=200)
 
 
 def approve_and_publish(number, author, reviewer):
     approve(number, reviewer)
-    author.post(f"/v1/change-requests/{number}/publish", expect=200)
+    author.post(f"/v1/changes/{number}/publish", expect=200)
 
 
 def add_keys(admin):
@@ -175,18 +172,17 @@ def add_subscription(admin):
 
 def paths_to_record(admin):
     keys = [item["address"] for item in admin.items("/v1/configs")]
-    lists = "environments applications configs drafts gray changes change-requests schemas environment-keys mappings"
+    lists = "environments applications configs drafts changes schemas environment-keys mappings"
     lists += " teams teams/sales users keys encryption notifications/subscriptions"
     return [
         *(f"/v1/{name}" for name in lists.split()),
         *(f"/v1/users/{user['name']}" for user in admin.items("/v1/users")),
-        *(f"/v1/change-requests/{number}" for number in (1, 2, 3)),
+        *(f"/v1/changes/{change['number']}" for change in admin.items("/v1/changes")),
         *map(config_path, keys),
         *map(releases_path, [*keys, DELETED]),
         *(f"{config_path(address)}?release=1" for address in [*keys, DELETED]),
         "/v1/clusters?environment=prod&application=shop",
         draft_path("dev/shop/default/next.toml"),
-        f"{config_path(GRAY)}?gray=beta",
         f"/v1/schemas/{APPLICATION}",
     ]
 
@@ -210,7 +206,7 @@ def record_release(directory, work):
     add_configs(admin)
     add_secrets(admin)
     add_rules(admin)
-    add_change_requests(log_in(node, "zhang", passwords["zhang"]), log_in(node, "maria", passwords["maria"]))
+    add_reviews(log_in(node, "zhang", passwords["zhang"]), log_in(node, "maria", passwords["maria"]))
     keys = add_keys(admin)
     add_subscription(admin)
     recorded = {

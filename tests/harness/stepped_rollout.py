@@ -4,11 +4,9 @@ import http.client
 import time
 import uuid
 
-from harness.client import config_path
-from harness.fleet import content, parse_value
+from harness.changes import CHANGES, change_path
+from harness.fleet import content
 from harness.node import wait_until
-
-NAME = {"gray": "canary"}
 
 
 def retry_request(client, method, path, body=None, **query):
@@ -30,36 +28,31 @@ class SteppedRollout:
 
     def __init__(self, client, key, value, every, plan=None, **rule):
         self.client, self.config_address, self.value = client, key, value
-        self.reason = None  # why it was stopped
+        self.reason = None  # why it was stopped or paused, in English
         self.last_status = None
         self.started_at = time.time()
-        body = {"content": content(value), "steps": {"every": every, **(plan or {})}, **rule}
-        response = retry_request(client, "PUT", f"/v1/gray/{key}", body, **NAME)
+        targeting = {"name": "canary", "steps": {"interval": every, **(plan or {})}, **rule}
+        body = {"edits": [{"address": key, "content": content(value)}], "targeting": targeting}
+        response = retry_request(client, "POST", CHANGES, body)
         assert response.status == 201, response
-
-    def _get(self, path, **query):
-        response = retry_request(self.client, "GET", path, consistency="strong", **query)
-        assert response.status == 200, response
-        return response
+        self.number = response.json()["number"]
 
     def fetch_status(self):
-        """None after its end."""
-        self.last_status = next(iter(self._get("/v1/gray", address=self.config_address).json()["items"]), None)
-        return self.last_status
+        """The change, or None after its end. `last_status` has it in either case."""
+        response = retry_request(self.client, "GET", change_path(self.number), consistency="strong", brief="true")
+        assert response.status == 200, response
+        self.last_status = response.json()
+        return self.last_status if self.last_status["state"] in ("rolling_out", "paused", "baking") else None
 
     def outcome(self):
-        """One of "published", "abandoned" and "paused"; None while it runs."""
-        if status := self.fetch_status():
-            self.reason = status.get("problem")
-            return "paused" if status["held"] else None
-        if parse_value(self._get(config_path(self.config_address)).text) == self.value:
-            return "published"
-        changes = self._get("/v1/changes", application=self.config_address.split("/")[1]).json()["items"]
-        self.reason = next(change["comment"] for change in changes if change["action"] == "gray.abandon")
-        return "abandoned"
+        """One of "published", "stopped" and "paused"; None while it runs. A failure while it bakes is a stop too."""
+        self.fetch_status()
+        state, stop = self.last_status["state"], self.last_status.get("stop")
+        self.reason = stop["description"]["message"] if stop else self.last_status.get("problem")
+        return {"rolling_out": None, "baking": None, "rolled_back": "stopped"}.get(state, state)
 
-    def abandon(self):
-        retry_request(self.client, "DELETE", f"/v1/gray/{self.config_address}", **NAME)
+    def stop(self):
+        retry_request(self.client, "POST", change_path(self.number, "stop"), {})
 
     def expect(self, outcome, fleet, seconds=60):
         """Waits for its end."""

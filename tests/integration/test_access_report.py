@@ -4,7 +4,7 @@ import csv
 
 import pytest
 
-from harness.change_requests import open_request, read, review
+from harness.changes import open_change, read, review
 from harness.client import Client, config_path
 from harness.command import Command
 
@@ -23,14 +23,14 @@ def auditor(make_user):
     return make_user("auditor")
 
 
-def test_auditor_sees_a_change_request_without_its_contents(node, admin, auditor, address, app, tmp_path):
+def test_auditor_sees_a_change_without_its_contents(node, admin, auditor, address, app, tmp_path):
     admin.publish(address, b"pool: old-value\n")
-    request = open_request(admin, address, "pool: new-value\n")
+    request = open_change(admin, address, "pool: new-value\n")
     review(admin, request, "comment", text="why new-value?", address=address, line=1)
     current = read(auditor, request)
-    assert (current["title"], [config["address"] for config in current["configs"]]) == (request["title"], [address])
-    assert "-value" not in str(current) + str(auditor.items("/v1/change-requests"))
-    comments = {"target": f"dev/{app}", "action": "change_request.comment"}
+    assert (current["title"], [config["address"] for config in current["edits"]]) == (request["title"], [address])
+    assert "-value" not in str(current) + str(auditor.items("/v1/changes"))
+    comments = {"target": f"dev/{app}", "action": "change.comment"}
     assert "-value" in str(admin.items("/v1/audit", **comments))
     assert "-value" not in str(auditor.items("/v1/audit", **comments))
     cli = Command(tmp_path / "auditor", node, CONFIG_CENTER_TOKEN=auditor.token)
@@ -46,7 +46,7 @@ def test_auditor_sees_who_can_approve_and_cannot_confirm_a_guessed_content(admin
     assert md5 in str(admin.items("/v1/audit", target=address))
     assert md5 not in str(auditor.items("/v1/audit", target=address))
     approver = make_user("publisher", application=app)
-    assert approver.name in read(auditor, open_request(admin, address))["possible_approvers"]
+    assert approver.name in read(auditor, open_change(admin, address))["possible_approvers"]
 
 
 def test_report_has_a_group_whose_members_have_never_logged_in(cli, app):
@@ -59,9 +59,9 @@ def test_report_has_a_group_whose_members_have_never_logged_in(cli, app):
 
 def test_auditor_of_another_application_finds_nothing(admin, make_user, address, app):
     admin.publish(address, b"a: 1\n")
-    request, created = open_request(admin, address), add_key(admin, app)
+    request, created = open_change(admin, address), add_key(admin, app)
     other = make_user("auditor", application=app + "-other")
-    other.get(f"/v1/change-requests/{request['number']}", expect=404)
+    other.get(f"/v1/changes/{request['number']}", expect=404)
     other.get(f"/v1/applications/{app}/access", expect=403)
     assert created["id"] not in str(other.items("/v1/keys"))
 
@@ -126,7 +126,7 @@ def test_pipeline_appears_by_its_name_and_counts_for_its_creator(cli, node, admi
     pipeline.publish(address, b"a: 1\n")
     assert admin.items(f"/v1/releases/{address}")[0]["author"] == actor
     assert {record["actor"] for record in admin.items("/v1/audit", actor=f"key:{created['id']}")} == {actor}
-    assert open_request(pipeline, address)["authors"] == [actor, "admin"]
+    assert open_change(pipeline, address)["authors"] == [actor, "admin"]
 
 
 def test_keys_of_a_creator_who_has_left_work_and_are_listed_for_replacement(cli, node, admin, make_user, address, app):

@@ -190,7 +190,7 @@ def test_approvals_freeze_times_and_schemas_apply(node, admin, namespace, app):
     client.set("a", "3")
     freeze = {"from": "2026-01-01T00:00:00Z", "until": "2096-01-01T00:00:00Z"}
     for rules, reason in (
-        ({"approvals": 1}, "change_request_required"),
+        ({"approvals": 1}, "review_required"),
         ({"approvals": 0, "freezes": [freeze]}, "environment_frozen"),
     ):
         admin.put(path, rules, expect=200)

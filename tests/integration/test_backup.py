@@ -141,7 +141,7 @@ def test_restore_reports_lost_changes_and_watchers_get_the_differences(cli, node
 
     assert Client(node, admin.token).get("/v1/configs/" + same).status == 401, "sessions ended"
     admin = log_in(node)
-    assert admin.items("/v1/changes")[0]["action"] == "config.restore"
+    assert admin.items("/v1/changes")[0]["kind"] == "restore"
     lost = admin.get("/v1/rollback", query={"scope": "dev/shop", "to": seen[changed]}, expect=404)
     assert lost.json()["error"]["reason"] == "history_lost_by_restore"
     waiting = poll(node, admin, same, seen[same])

@@ -15,6 +15,7 @@ import urllib.parse
 import pytest
 
 from harness.accounts import make_key
+from harness.changes import start_gray
 from harness.client import Client, config_path, log_in
 from harness.command import Command
 from harness.errors import has_reason
@@ -215,8 +216,7 @@ def test_proxy_that_is_not_trusted_is_logged(node):
 @pytest.fixture
 def gray_for_one(tmp_path):
     with start(tmp_path, server_workers=1) as node:
-        rule = {"content": "a=gray\n", "addresses": ["10.0.0.1"]}
-        node.admin.put(f"/v1/gray/{ADDRESS}", rule, query={"gray": "one"}, expect=201)
+        start_gray(node.admin, ADDRESS, "a=gray\n", ip_ranges=["10.0.0.1"])
         yield node
 
 

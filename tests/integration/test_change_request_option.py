@@ -1,8 +1,10 @@
-"""--change-request TITLE: each command that publishes opens a change request instead."""
+"""--change-request TITLE: each command that publishes opens a change for review instead."""
+
+import re
 
 import pytest
 
-from harness.change_requests import REQUESTS, publish, read, review
+from harness.changes import CHANGES, publish, read, review, start_gray
 from harness.client import config_path
 from harness.command import Command
 from harness.errors import has_reason
@@ -16,7 +18,7 @@ def address(admin, app):
     address = f"{ENVIRONMENT}/{app}/default/a.yaml"
     admin.put(f"/v1/environments/{ENVIRONMENT}", {"approvals": 0}, expect=(200, 201))
     admin.publish(address, b"a: 1\nb: 1\n")
-    admin.put(f"/v1/gray/{address}", {"content": "a: 2\nb: 1\n", "percent": 1}, query={"gray": "old"}, expect=201)
+    start_gray(admin, address, "a: 2\nb: 1\n", name="old", percent=1)
     admin.put(f"/v1/environments/{ENVIRONMENT}", {"approvals": 1}, expect=200)
     return address
 
@@ -37,9 +39,6 @@ def author(node, make_user, tmp_path):
         "edit {key}",
         "delete {key} --yes",
         "apply {directory} --to {scope}",
-        "gray start {key} --name new --percent 5 --file {file}",
-        "gray change {key} old --percent 50 --file {file}",
-        "gray promote {key} old",
     ],
 )
 def test_the_rejection_names_the_option_that_opens_a_request(admin, author, address, app, tmp_path, words):
@@ -55,9 +54,11 @@ def test_the_rejection_names_the_option_that_opens_a_request(admin, author, addr
 
     arguments += ["--change-request", "Raise a", "-m", "It is slow.", "--reviewer", "admin"]
     if not words.startswith("edit"):
-        assert "would open a change request" in author(*arguments, "--dry-run").stdout
-        assert admin.items(REQUESTS, application=app) == []
+        assert re.search("would (open a change|ask for a review)", author(*arguments, "--dry-run").stdout)
+        assert admin.items(CHANGES, application=app, state="open") == []
     request = author.json(*arguments)
+    if words.startswith("apply"):
+        [request] = [read(admin, change) for change in request["changes"]]
     assert (request["title"], request["description"], request["reviewers"]) == ("Raise a", "It is slow.", ["admin"])
     assert admin.read(address).body == b"a: 1\nb: 1\n"
     review(admin, request)
@@ -77,14 +78,28 @@ def test_commands_with_the_same_title_build_one_request(admin, author, address):
     other = address.replace("a.yaml", "b.txt")
     author("publish", other, "--file", "-", "--change-request", "Tune", input="new\n")
     current = read(admin, request)
-    assert {config["address"]: config["content"] for config in current["configs"]} == {
+    assert {config["address"]: config["content"] for config in current["edits"]} == {
         address: "a: 2\nb: 2\n",
         other: "new\n",
     }
     assert (current["description"], current["reviewers"]) == ("It is slow.", ["admin"])
-    assert [config["address"] for config in run("set", address, "a=1", "b=1")["configs"]] == [other], (
+    assert [config["address"] for config in run("set", address, "a=1", "b=1")["edits"]] == [other], (
         "it is as published again"
     )
+
+
+def test_each_application_gets_its_own_change(admin, author, address, app):
+    other = address.replace(app, f"{app}-other")
+    admin.put(config_path(other), b"a: 1\n", headers={"X-Config-Emergency": "test"}, expect=201)
+    first, second = author.json("set", address, other, "a=2", "--change-request", "Both")["changes"]
+    assert (first["application"], second["application"]) == (app, f"{app}-other")
+    assert author.json("set", other, "a=1", "--change-request", "Both")["state"] == "closed"
+    assert read(admin, first)["state"] == "open"
+
+
+def test_a_gray_release_needs_its_review_too(author, address):
+    started = author("change", "open", address, "--file", "-", "--percent", "5", input="a: 3\n", expect=1)
+    assert "without its audience" in started.stderr and "--change-request" not in started.stderr
 
 
 def test_promote_names_reviewers(admin, author, address, app):
@@ -97,4 +112,4 @@ def test_an_empty_title_or_a_second_way_publishes_nothing(admin, author, address
     for extra in (["--change-request", ""], ["--change-request", "T", "--emergency", "now"], ["--reviewer", "admin"]):
         author("set", address, "a=2", *extra, expect=2)
     same = author("publish", address, "--file", "-", "--change-request", "T", input="a: 1\nb: 1\n")
-    assert "no change request is needed" in same.stdout
+    assert "no review is needed" in same.stdout

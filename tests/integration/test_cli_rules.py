@@ -148,7 +148,7 @@ def test_an_old_word_fails_and_names_the_new_command(tmp_path, language, hint):
         (f"get {ADDRESS} --sealed", 'did you mean "--encrypted"?'),
         ("list -limit 1", 'did you mean "--limit"?'),
         ("list -o jsno", 'did you mean "json"?'),
-        ("change list --status opne", 'did you mean "open"?'),
+        ("change list --state opne", 'did you mean "open"?'),
         ("app mapping delete nacos-gruop a --yes", 'did you mean "nacos-group"?'),
         ("get prod/shop/application.yaml", f'did you mean "{ADDRESS}"?'),
         ("diff prod/shop/application.yaml 1..2", f'did you mean "{ADDRESS}"?'),
@@ -390,7 +390,7 @@ def test_explain_names_the_nearest_key(run):
 
 
 def test_right_names_still_get_an_empty_response(run):
-    for words in ("list staging/shop/default", "list prod/shop/default/app -s nothing", f"gray list {ADDRESS}"):
+    for words in ("list staging/shop/default", "list prod/shop/default/app -s nothing", f"change list {ADDRESS}"):
         assert run.json(*words.split()) == []
     assert run.json("audit", "--action", "node.remove", "--outcome", "timeout", "--target", "staging") == []
 
@@ -492,12 +492,12 @@ def test_diff_without_a_draft_reports_how_to_compare_versions(run):
 
 def test_rollback_without_a_version_goes_to_the_previous_one(run, admin, address):
     admin.publish(address, b"a: 1\n")
-    assert "no earlier release" in run("rollback", address, expect=1).stderr
+    assert "deleted" in run("rollback", address, expect=2).stdout, "undoing its creation needs a confirmation"
     admin.publish(address, b"a: 2\n")
     admin.publish(address, b"a: 3\n")
-    assert "to release 2" in run("rollback", address, "--dry-run").stdout
+    assert "a 3 → 2" in run("rollback", address, "--dry-run").stdout
     run("rollback", address)
-    assert "admin has already rolled" in run("rollback", address, expect=1).stderr
+    assert "admin has already rolled" in run("rollback", address).stdout
     assert run("get", address, "a").stdout == "2\n"
     admin.delete(config_path(address), expect=200)
     run("rollback", address)

@@ -5,6 +5,7 @@ import signal
 
 import pytest
 
+from harness.changes import start_gray
 from harness.client import config_path, log_in
 from harness.command import Command
 from harness.errors import has_reason
@@ -41,7 +42,7 @@ def test_command_gets_the_content_that_applications_get(cli, admin, app, address
     admin.publish(address, f"password: {encrypted}\n".encode())
     cli(*watch)
     assert "correct-horse" in out.read_text() and "SEALED(" not in out.read_text()
-    admin.put("/v1/gray/" + address, {"content": "a: gray\n", "labels": ["blue"]}, query={"gray": "canary"}, expect=201)
+    start_gray(admin, address, "a: gray\n", labels=["blue"])
     cli.variables["CONFIG_CENTER_LABELS"] = "blue"
     cli(*watch)
     assert out.read_text() == "a: gray\n"

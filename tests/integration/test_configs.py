@@ -100,6 +100,7 @@ def test_publish_returns_key_version_revision_and_checksums(admin, address):
         "revision": first["revision"],
         "md5": hashlib.md5(b"a: 1\n").hexdigest(),
         "sha256": hashlib.sha256(b"a: 1\n").hexdigest(),
+        "change": first["change"],
     }
     second = admin.put(config_path(address), b"a: 2\n", expect=200).json()
     assert second["release"] == 2
@@ -342,8 +343,8 @@ def test_too_many_configs_are_no_reason_to_repeat_the_request(admin, app):
     items = [{"address": f"dev/{app}/default/{number}.txt", "content": "x"} for number in range(1001)]
     assert has_reason(admin.post("/v1/configs", {"configs": items}, expect=400), "transaction_too_long", max=1000)
     assert has_reason(
-        admin.post("/v1/change-requests", {"title": "many", "configs": items}, expect=400),
-        "change_request_too_many_configs",
+        admin.post("/v1/changes", {"title": "many", "edits": items}, expect=400),
+        "change_has_too_many_configs",
         limit=1000,
     )
     admin.post(f"/v1/encrypt/dev/{app}", b"x" * (16 * 1024 + 1), expect=413)

@@ -81,6 +81,7 @@ def test_idempotency_key_is_valid_for_one_change(admin, address):
 def test_unchanged_content_creates_no_release(admin, address):
     first = admin.put(config_path(address), b"a: 1\n", expect=201).json()
     again = admin.put(config_path(address), b"a: 1\n", expect=200).json()
+    del first["change"]  # No change was made.
     assert again == {**first, "unchanged": True}
     assert admin.put(config_path(address), b"a: 1\n", query={"force": "true"}, expect=200).json()["release"] == 2
 

@@ -10,6 +10,7 @@ import subprocess
 import pytest
 
 from harness.accounts import make_key
+from harness.changes import publish, start_gray, stop
 from harness.client import Client, config_path, log_in
 from harness.command import Command
 from harness.counting_proxy import CountingProxy
@@ -131,21 +132,19 @@ def test_sends_all_if_a_difference_does_not_pay(admin, application, address, fol
 
 def test_follows_a_gray_release_through_its_life(admin, application, address, follower):
     canary, other = follower(application, label="canary"), follower(application)
-    gray = {"path": "/v1/gray/" + address, "query": {"gray": "canary"}, "expect": (200, 201)}
 
     def give(line):
-        admin.put(body={"content": document(line), "labels": ["canary"]}, **gray)
+        change = start_gray(admin, address, document(line), name="canary", labels=["canary"])
         assert gets_delta(canary, document(line))
+        return change
 
     admin.publish(address, document("a=main"))
     canary.read(), other.read()
     give("a=gray")
-    give("b=corrected")
-    admin.delete(**gray)
+    stop(admin, give("b=corrected"))
     assert gets_delta(canary, document("a=main"))
-    give("c=promoted")
-    admin.post(**gray)
-    assert gets_delta(other, document("c=promoted"))
+    publish(admin, give("c=published"))
+    assert gets_delta(other, document("c=published"))
     admin.publish(address, document("d=next"))
     assert gets_delta(canary, document("d=next")) and gets_delta(other, document("d=next"))
 
@@ -237,10 +236,10 @@ def test_does_not_confirm_a_guess_of_what_the_caller_may_not_read(admin, applica
     admin.publish(address + ".other", document("b=another config"))
     assert not confirms(document("b=another config"), 1)
 
-    gray, canary = {"path": "/v1/gray/" + address, "query": {"gray": "canary"}}, {"X-Config-Labels": "canary"}
-    admin.put(body={"content": document("a=gray"), "labels": ["canary"]}, expect=201, **gray)
+    canary = {"X-Config-Labels": "canary"}
+    change = start_gray(admin, address, document("a=gray"), labels=["canary"])
     assert not confirms(document("a=gray"), 2)
-    admin.delete(expect=200, **gray)
+    stop(admin, change)
     assert confirms(document("a=gray"), 2, **canary)
     assert not confirms(document("a=gray"), 2)
 

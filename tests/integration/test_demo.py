@@ -87,21 +87,31 @@ def test_instances_follow_what_the_visitor_does(start):
     visits, gateway = (f"prod/petclinic-{name}/default/application.yml" for name in ("visits", "gateway"))
 
     [waiting] = demo.fetch("change", "list", "--waiting")
-    assert (waiting["author"], waiting["configs"][0]["address"]) == ("chen", visits)
+    assert (waiting["author"], waiting["edits"][0]["address"]) == ("chen", visits)
     assert demo.run("change", "publish", str(waiting["number"]), "--yes").returncode == 1
     demo.fetch("change", "approve", str(waiting["number"]), "--if-match", str(waiting["revision"]))
     demo.fetch("change", "publish", str(waiting["number"]), "--yes")
-    for number in (1, 2, 3):
-        demo.read_output(f"  visits-{number} has release 2 of {visits}")
+    pods = [item["instance"] for item in demo.fetch("instances", visits)]
+    assert len(pods) == 3 and all(re.fullmatch(r"petclinic-visits-\w{9}-\w{5}", pod) for pod in pods)
+    for pod in pods:
+        demo.read_output(f"  {pod} has release 2 of {visits}")
 
-    [canary] = [item["instance"] for item in demo.fetch("instances", gateway) if item.get("gray")]
-    demo.fetch("gray", "abandon", gateway, "canary")
+    [(canary, change)] = [(it["instance"], it["change"]) for it in demo.fetch("instances", gateway) if it.get("change")]
+    demo.fetch("change", "stop", str(change))
     demo.read_output(f"{canary} has release 1 of {gateway}")
 
     demo.fetch("rollback", visits, "1", "--change-request", "Not yet", "--yes")
-    number = re.search(r"maria has approved change request (\d+)", demo.read_output("maria has approved"))[1]
+    number = re.search(r"maria has approved change (\d+)", demo.read_output("maria has approved"))[1]
     demo.fetch("change", "publish", number, "--yes")
-    demo.read_output(f"  visits-1 has release 3 of {visits}")
+    demo.read_output(f"  {pods[0]} has release 3 of {visits}")
+
+
+def test_a_team_publishes_from_git(start):
+    demo = start("--port", "0")
+    assert demo.fetch("team", "show", "clinic")["applications"] == ["petclinic-vets", "petclinic-visits"]
+    latest = demo.fetch("change", "list", "prod/petclinic-vets", "--state", "published")[0]
+    shown = demo.run("change", "show", str(latest["number"])).stdout
+    assert "author: configs-ci\n" in shown and "github.com/petclinic/configs@" in shown and "by: maria" in shown
 
 
 def test_a_bad_value_is_stopped_at_one_instance_and_a_good_one_reaches_all(start, tmp_path):
@@ -113,9 +123,9 @@ def test_a_bad_value_is_stopped_at_one_instance_and_a_good_one_reaches_all(start
 
     changed.write_text(text.replace("retries: 2", "retries: -1"))
     stopped = demo.run("publish", address, "--file", str(changed))
-    assert stopped.returncode != 0
+    assert stopped.returncode == 3
     [name] = re.findall(r"(\S+) refuses the new content", demo.read_output("petclinic.retries must not be negative"))
-    assert name in stopped.stdout + stopped.stderr
+    assert name in stopped.stderr and "must not be negative" in stopped.stderr
     assert demo.run("get", address).stdout == text
 
     demo.fetch("env", "set", "staging", "--steps", "1,100%", "--every", "1s")
@@ -124,6 +134,12 @@ def test_a_bad_value_is_stopped_at_one_instance_and_a_good_one_reaches_all(start
     assert result.returncode == 0, result.stderr
     assert "retries: 3" in demo.run("get", address).stdout
     assert [item["state"] for item in demo.fetch("instances", address)] == ["applied"] * 20
+
+    # A new config and a deletion take the steps too.
+    new = address.replace("application.yml", "new.yml")
+    assert "first on" in demo.run("publish", new, "--file", str(changed)).stderr
+    deleted = demo.run("delete", new, "--yes")
+    assert "first on" in deleted.stderr and f"deleted {new}" in deleted.stdout
 
 
 def test_ignores_the_settings_of_real_nodes_and_a_taken_port(start, tmp_path):

@@ -4,6 +4,7 @@ import uuid
 
 import pytest
 
+from harness.changes import start_gray
 from harness.client import config_path, releases_path
 from harness.errors import has_reason
 from harness.node import wait_until
@@ -12,7 +13,7 @@ from harness.zip_files import make_zip
 ENVIRONMENT = "/v1/environments/prod"
 FREEZE = [{"from": "2026-01-01T00:00:00Z", "until": "2096-01-01T00:00:00Z", "reason": "party"}]
 RULES = {
-    "approvals": ({"approvals": 1}, "change_request_required"),
+    "approvals": ({"approvals": 1}, "review_required"),
     "freeze": ({"freezes": FREEZE}, "environment_frozen"),
 }
 NEW = "size: 3\n"
@@ -48,7 +49,7 @@ def commands(key, directory, revision):
         ("apply", directory, "--to", scope),
         ("draft", "publish", key),
         ("draft", "publish", f"{scope}/*/*", "--yes"),
-        ("gray", "start", key, "--name", "canary", "--file", "-", "--percent", "10"),
+        ("change", "open", key, "--file", "-", "--percent", "10"),
     ]
 
 
@@ -61,17 +62,21 @@ def test_applies_the_rules_of_the_environment(cli, admin, address, directory, ru
     before = cli.json("cluster", "status")["revision"]
     for command in commands(address, directory, revision):
         for extra in ((), ("--dry-run",)):
-            assert has_reason(cli(*command, *extra, input=NEW, expect=1).stderr, reason), (command, extra)
+            refusal = cli(*command, *extra, input=NEW, expect=1).stderr
+            if (command[0], rule) == ("change", "approvals"):  # It says how a gray release gets its approvals.
+                assert "this change needs approvals" in refusal
+            else:
+                assert has_reason(refusal, reason), (command, extra)
         cli(*command, "--dry-run", "--emergency", "the shop is down", input=NEW)
     assert cli.json("cluster", "status")["revision"] == before, "nothing was changed"
 
 
-def test_checks_a_directory_before_a_change_request_is_opened(cli, admin, address, directory):
+def test_checks_a_directory_before_a_change_is_opened(cli, admin, address, directory):
     admin.put(ENVIRONMENT, {"approvals": 1}, expect=200)
     scope = "/".join(address.split("/")[:2])
     planned = cli("apply", directory, "--to", scope, "--dry-run", "--change-request", "Release 2.1").stdout
-    assert "+size: 3" in planned and "would open a change request for 1 config" in planned
-    assert admin.items("/v1/change-requests", environment="prod") == []
+    assert "+size: 3" in planned and "would ask for a review of 1 config" in planned
+    assert admin.items("/v1/changes", environment="prod", state="active") == []
 
 
 def test_needs_the_permission_of_the_change(admin, make_user, address):
@@ -84,7 +89,7 @@ def test_needs_the_permission_of_the_change(admin, make_user, address):
         query={"dry_run": "true"},
         expect=200,
     )
-    assert planned.json()["refused"]["code"] == "permission_denied", "it may still become a change request"
+    assert planned.json()["refused"]["code"] == "permission_denied", "it may still be opened for review"
     assert (
         "refused"
         not in admin.post(
@@ -143,20 +148,17 @@ def test_returns_no_body_and_changes_nothing(admin, address):
     admin.delete(config_path(address), **dry)
     admin.post(releases_path(address), query={"dry_run": "true", "rollback": 1}, expect=204)
     admin.post("/v1/configs", {"configs": [{"address": address, "content": NEW}]}, **dry)
-    admin.put(f"/v1/gray/{address}", {"content": NEW}, query={"dry_run": "true", "gray": "canary"}, expect=204)
+    admin.post("/v1/changes", {"edits": [{"address": address, "content": NEW}], "targeting": {}}, **dry)
     admin.put(config_path(address), NEW.encode(), query={"dry_run": "true"}, headers={"If-Match": '"1"'}, expect=412)
     assert admin.read(address).revision == before
-    assert admin.get("/v1/gray", query={"address": address}, expect=200).json()["items"] == []
+    assert admin.items("/v1/changes", config=address, state="active") == []
 
 
 def test_rejects_a_gray_release_of_too_many_instances(cli, admin, address):
-    admin.put(f"/v1/gray/{address}", {"content": NEW, "percent": 60}, query={"gray": "first"}, expect=201)
-    second = ("gray", "start", address, "--name", "second", "--file", "-", "--percent", "50")
+    start_gray(admin, address, NEW, percent=60)
+    second = ("change", "open", address, "--file", "-", "--percent", "50")
     for extra in ((), ("--dry-run",)):
-        assert has_reason(cli(*second, *extra, input=NEW, expect=1).stderr, "gray_percent_unavailable", left=40)
-    assert has_reason(
-        cli("gray", "promote", address, "second", "--dry-run", expect=1).stderr, "gray_release_not_found", name="second"
-    )
+        assert has_reason(cli(*second, *extra, input=NEW, expect=1).stderr, "percent_unavailable", left=40)
 
 
 def test_changes_of_administrators_are_checked_too(admin, make_user, app):

@@ -6,7 +6,18 @@ import urllib.parse
 
 import pytest
 
-from harness.change_requests import ENVIRONMENT, address, clock, node, open_request, protected_config, publish
+from harness.changes import (
+    ENVIRONMENT,
+    address,
+    clock,
+    node,
+    open_change,
+    protected_config,
+    publish,
+    start_gray,
+    stop,
+    target,
+)
 from harness.client import Client, config_path, draft_path, log_in, releases_path
 from harness.errors import has_reason
 from harness.node import ADMIN_PASSWORD
@@ -78,7 +89,7 @@ def test_rules_apply_to_each_way_to_change_a_config(admin, protected_config, met
     """Also for administrators. Without rules, each way works."""
     rejected = WRITE_METHODS[method](admin, protected_config)
     assert rejected.status == 403, rejected
-    assert has_reason(rejected.text, "change_request_required") and "1 approval" in rejected.text
+    assert has_reason(rejected.text, "review_required") and "1 approval" in rejected.text
     assert admin.read(protected_config).body == b"a: 1\n"
 
     admin.put(
@@ -123,9 +134,9 @@ def test_emergency_bypasses_the_rules_and_is_recorded(admin, make_user, protecte
     )
     assert record["after"]["emergency"] is True and record["after"]["reason"] == "商店宕机"
 
-    request = open_request(li, protected_config)
-    publish(li, request, expect=403)
-    publish(li, request, headers=header)
+    change = open_change(li, protected_config)
+    publish(li, change, expect=403)
+    publish(li, change, headers=header)
     assert admin.read(protected_config).body == b"a: 2\n"
     admin.delete(config_path(protected_config), headers=header, expect=200)
     admin.post(releases_path(protected_config), query={"rollback": 1}, headers=header, expect=(200, 201))
@@ -148,13 +159,11 @@ def test_emergency_is_another_request_than_the_rejected_one(admin, app, protecte
 def test_rules_apply_to_gray_releases(admin, protected_config):
     """Also for a few instances. Returning to the published content is always allowed."""
     header = {"X-Config-Emergency": "shop is down"}
-    gray, canary = f"/v1/gray/{protected_config}", {"gray": "canary"}
-    rejected = admin.put(gray, {"content": "a: 2\n"}, query=canary, expect=403)
-    assert has_reason(rejected, "change_request_required")
-    admin.put(gray, {"content": "a: 2\n", "percent": 10}, query=canary, headers=header, expect=201)
-    admin.put(gray, {"percent": 50}, query=canary, expect=403)
-    admin.post(gray, query=canary, expect=403)
-    admin.delete(gray, query=canary, expect=200)
+    assert start_gray(admin, protected_config, "a: 2\n", expect=403)["error"]["reason"] == "review_required"
+    gray = start_gray(admin, protected_config, "a: 2\n", percent=10, headers=header)
+    target(admin, gray, percent=50, expect=403)
+    publish(admin, gray, expect=403)
+    stop(admin, gray)
 
 
 def test_freeze_times_follow_the_clock_of_the_cluster(admin, protected_config, clock):

@@ -2,10 +2,11 @@
 
 import itertools
 import random
+import re
 
 import pytest
 
-from harness.change_requests import open_request, publish, review
+from harness.changes import open_change, publish, review, start_gray
 from harness.client import Client, config_path, log_in, releases_path
 from harness.node import wait_until
 
@@ -26,10 +27,6 @@ def blame(client, key, **query):
 
 def overridden_values(found):
     return [(item["config"], item["line"], item.get("value"), item["overridden_by"]) for item in found["overridden"]]
-
-
-def start_gray(client, key, content, name="canary", **rule):
-    client.put(f"/v1/gray/{key}", {"content": content, **rule}, query={"gray": name}, expect=201)
 
 
 def encrypt(admin, scope, value):
@@ -81,7 +78,8 @@ def test_names_the_source_and_what_it_overrides(admin, cli, env, app, scope, add
     assert found["unread"] == []
 
     output = cli("explain", f"{env}/{app}/north", "pool.size", "--profiles", "eu").stdout
-    assert output.startswith("pool.size = 3\n") and f"{north}:4" in output and "release 2: fewer connections" in output
+    assert output.startswith("pool.size = 3\n") and f"{north}:4" in output
+    assert re.search(r"release 2, change \d+: fewer connections", output)
     assert "Similar:   pool.size" in cli("explain", f"{env}/{app}", "pool", expect=1).stdout
 
 
@@ -110,10 +108,9 @@ def test_value_is_the_one_that_the_instance_gets(node, admin, env, app, seed):
             contents[address, None] = random_content(chance, name)
             admin.publish(address, contents[address, None].encode())
             if chance.random() < 0.5:
-                contents[address, "canary"] = random_content(chance, name)
-                start_gray(
-                    admin, address, contents[address, "canary"], **chance.choice([{"percent": 50}, {"labels": ["x"]}])
-                )
+                content = random_content(chance, name)
+                change = start_gray(admin, address, content, **chance.choice([{"percent": 50}, {"labels": ["x"]}]))
+                contents[address, change["number"]] = content
 
     client, gray = make_instance(node, admin, env, app), 0
     for cluster, (instance, labels) in itertools.product(["default", "north"], [("p-1", "x"), ("p-2", "y")]):
@@ -137,9 +134,9 @@ def test_value_is_the_one_that_the_instance_gets(node, admin, env, app, seed):
             source = explain(admin, f"{env}/{app}/{cluster}", address, instance=instance, **query).get("source", {})
             assert source.get("value") == got.get(address), (cluster, instance, query, address)
             if source:
-                line = contents[source["config"], source.get("gray")].splitlines()[source["line"] - 1]
+                line = contents[source["config"], source.get("change")].splitlines()[source["line"] - 1]
                 assert line.replace(": ", "=") == f"{address}={source['value']}"
-                gray += "gray" in source
+                gray += "change" in source
     assert gray > 0
 
 
@@ -151,37 +148,38 @@ def test_item_of_a_replaced_list_has_no_value(admin, scope, address):
     assert explain(admin, scope, "poolSize", profiles="eu")["similar"] == ["pool-size"]
 
 
-def test_gray_release_while_it_runs_and_after_its_promotion(admin, make_user, scope, address):
+def test_gray_release_while_it_runs_and_after_it_is_published(admin, make_user, scope, address):
     li = make_user("publisher")
     admin.publish(address, b"a: 1\nb: 1\n")
-    start_gray(li, address, "a: 2\nb: 1\n", labels=["x"])
+    change = start_gray(li, address, "a: 2\nb: 1\n", labels=["x"])
     assert explain(admin, scope, "a")["source"]["value"] == "1"
     found = explain(admin, scope, "a", labels="x")
-    assert (found["changed"]["gray"], found["changed"]["author"], found["previous"]) == ("canary", li.name, "1")
-    assert overridden_values(found) == [(address, 1, "1", "gray")]
+    assert found["changed"].items() >= {"change": change["number"], "in_progress": True, "author": li.name}.items()
+    assert found["previous"] == "1"
+    assert overridden_values(found) == [(address, 1, "1", "change")]
     untouched = explain(admin, scope, "b", labels="x")["changed"]
-    assert (untouched["author"], untouched.get("gray")) == ("admin", None)
+    assert (untouched["author"], untouched.get("in_progress")) == ("admin", None)
 
-    admin.post(f"/v1/gray/{address}", query={"gray": "canary"}, expect=200)
+    publish(admin, change)
     changed = explain(admin, scope, "a")["changed"]
     assert (changed["release"], changed["author"], changed["draft_author"]) == (2, "admin", li.name)
 
 
-def test_change_request_and_rollbacks(admin, make_user, env, scope, address):
+def test_reviewed_change_and_rollbacks(admin, make_user, env, scope, address):
     li, zhang = make_user("publisher"), make_user("publisher")
     admin.publish(address, b"a: 1\n")
-    request = open_request(li, address)
+    request = open_change(li, address)
     review(zhang, request)
     publish(zhang, request)
     changed = explain(admin, scope, "a")["changed"]
     assert (changed["draft_author"], changed["author"]) == (li.name, zhang.name)
-    assert changed["change_request"] == request["number"]
+    assert changed["change"] == request["number"]
 
     for version in (1, 2, 1, 4):
         admin.post(releases_path(address), query={"rollback": version}, expect=200)
     found = explain(admin, scope, "a")
     assert (found["changed"]["release"], found["changed"]["rolled_back_from"]) == (6, 4)
-    assert (found["origin"]["release"], found["origin"]["change_request"]) == (2, request["number"])
+    assert (found["origin"]["release"], found["origin"]["change"]) == (2, request["number"])
 
 
 def test_blame_follows_values_and_compares_other_lines_as_text(admin, cli, scope, address):

@@ -80,7 +80,7 @@ def test_no_way_of_publishing_accepts_broken_flags(admin, cli, shop):
     for command in (
         ["publish", address, "--file", "flags.json"],
         ["publish", address, "--file", "flags.json", "--change-request", "Flags"],
-        ["gray", "start", address, "--name", "canary", "--label", "canary", "--file", "flags.json"],
+        ["change", "open", address, "--name", "canary", "--label", "canary", "--file", "flags.json"],
         ["set", address, "flags.page.defaultVariant=odl"],
     ):
         assert has_reason(cli(*command, expect=1).stderr, "flagd_unknown_default", name="odl", flag="page"), command

@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from harness.change_requests import REQUESTS, publish, read, review
+from harness.changes import CHANGES, publish, read, review, stop
 from harness.client import Client, config_path, log_in
 from harness.command import Command
 from harness.errors import has_reason
@@ -43,8 +43,8 @@ class Pipeline:
     def latest_release(self):
         return self.admin.items(f"/v1/releases/{self.config_address}")[0]
 
-    def request(self):
-        return self.admin.items(REQUESTS, environment=self.environment)[0]
+    def change(self):
+        return self.admin.items(CHANGES, environment=self.environment, state="active")[0]
 
 
 @pytest.fixture
@@ -130,8 +130,7 @@ def test_each_way_of_a_pipeline_stops_until_it_is_forced(job, cli):
 @pytest.mark.parametrize(
     "method",
     [
-        "gray start KEY --name canary --file FILE",
-        "gray start KEY --name canary --file FILE --change-request Release",
+        "change open KEY --name canary --percent 100 --file FILE",
         "draft publish KEY",
         "draft publish PATTERN --yes",
         "publish KEY --from-draft",
@@ -163,14 +162,14 @@ def test_a_job_that_publishes_a_draft_of_a_person_or_sets_a_value_leaves_the_rol
     assert has_reason(job.apply("pool: 0\nb: 3\n", expect=1), "pipeline_rolled_back")
 
 
-def test_a_gray_release_of_a_job_that_a_person_has_abandoned_does_not_start_again(job, cli):
+def test_a_gray_release_of_a_job_that_a_person_has_stopped_does_not_start_again(job, cli):
     job.apply("pool: 20\n")
     job.file.write_text("pool: 0\n")
-    start = ("gray", "start", job.config_address, "--name", "canary", "--file", job.file)
+    start = ("change", "open", job.config_address, "--name", "canary", "--percent", "100", "--file", job.file)
     for stopper in (job.cli, cli):
-        job.cli(*start)
-        stopper("gray", "abandon", job.config_address, "canary")
-    assert has_reason(job.cli(*start, expect=1).stderr, "pipeline_rollout_stopped", name="canary", author="admin")
+        number = job.cli.json(*start)["number"]
+        stopper("change", "stop", number)
+    assert has_reason(job.cli(*start, expect=1).stderr, "pipeline_change_stopped", number=number, author="admin")
 
 
 def test_a_change_by_hand_holds_until_git_has_it(job, admin):
@@ -237,13 +236,12 @@ def test_a_restore_does_not_forget_a_stopped_rollout(make_node, command, tmp_pat
     )
     job.rules(steps={"percents": [50, 100], "every": "1h"})
     job.apply("pool: 0\n", "--no-wait")
-    [rollout] = admin.items("/v1/gray", address=job.config_address)
-    admin.delete(f"/v1/gray/{job.config_address}", query={"gray": rollout["name"]}, expect=200)
+    stop(admin, job.change())
     node.stop()
     backup = command.json("backup", "create", tmp_path, "--data-dir", node.data)["file"]
     command("backup", "restore", backup, "--data-dir", node.data, "--replace", "--yes")
     node.start()
-    assert has_reason(job.apply("pool: 0\n", "--no-wait", expect=1), "pipeline_rollout_stopped", author="admin")
+    assert has_reason(job.apply("pool: 0\n", "--no-wait", expect=1), "pipeline_change_stopped", author="admin")
     job.apply("pool: 10\n", "--no-wait")
 
 
@@ -255,54 +253,53 @@ def test_a_stopped_rollout_does_not_start_again_and_a_finished_one_has_its_sourc
     )
     job.rules(steps={"percents": [50, 100], "every": "1h"})
     job.apply("pool: 0\n", "--no-wait")
-    [rollout] = admin.get("/v1/gray", query={"address": job.config_address}).json()["items"]
-    assert rollout["source"] == SOURCE
-    admin.delete(f"/v1/gray/{job.config_address}", query={"gray": rollout["name"]}, expect=200)
-    assert has_reason(job.apply("pool: 0\nb: 1\n", "--no-wait", expect=1), "pipeline_rollout_stopped", author="admin")
+    assert job.change()["source"] == SOURCE
+    stop(admin, job.change())
+    assert has_reason(job.apply("pool: 0\nb: 1\n", "--no-wait", expect=1), "pipeline_change_stopped", author="admin")
     job.rules(steps={"percents": [100], "every": "1s"})
     job.apply("pool: 10\n")
     assert (job.latest_release()["release"], job.latest_release()["source"]) == (2, SOURCE)
 
 
-def test_a_request_stays_sent_back_and_its_release_has_the_source(make_node, tmp_path):
+def test_a_change_stays_sent_back_and_its_release_has_the_source(make_node, tmp_path):
     node = make_node(security_encryption_key="an encryption key that is long enough")
     admin = log_in(node)
     cli = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
     job = Pipeline(node, admin, "live", tmp_path)
     admin.publish(job.config_address, "pool: 20\n", secret="true")
     job.apply("pool: 0\n", "--change-request", "Release")
-    review(admin, job.request(), "send_back", text="0 stops the shop")
+    first = review(admin, job.change(), "send_back", text="0 stops the shop").json()
     cli("cluster", "encryption", "rotate", "--yes")
     assert "stays sent back" in job.apply("pool: 0\n", "--change-request", "Release")
     assert "stays sent back" in job.apply("pool: 0\n", "--change-request", "Release 2")
-    assert (job.request()["number"], job.request()["status"]) == (1, "sent_back")
+    assert (job.change()["number"], job.change()["sent_back"]) == (first["number"], True)
     job.apply("pool: 10\n", "--change-request", "Release 2")
-    assert read(admin, job.request())["configs"][0]["source"] == SOURCE
-    publish(admin, job.request())
+    assert read(admin, job.change())["source"] == SOURCE
+    publish(admin, job.change())
     assert job.latest_release()["source"] == SOURCE
     for command in ("history", "explain"):
         assert "from Git: git.example/acme/configs@4ed1a48" in cli(command, job.config_address).stdout
 
 
-def test_a_run_with_another_title_and_the_same_contents_updates_its_request(job, admin):
+def test_a_run_with_another_title_updates_its_change(job, admin):
     job.apply("pool: 0\n", "--change-request", "Run 1")
-    review(admin, job.request(), "comment", text="why 0?")
+    review(admin, job.change(), "comment", text="why 0?")
     job.apply("pool: 0\n", "--change-request", "Run 2")
     job.apply("pool: 10\n", "--change-request", "Run 3")
-    assert [item["title"] for item in admin.items(REQUESTS, environment=job.environment)] == ["Run 3", "Run 2"]
+    assert [item["title"] for item in admin.items(CHANGES, environment=job.environment)] == ["Run 3"]
 
 
 def test_contents_that_were_sent_back_stay_so_for_others_but_confirm_no_guess(admin, make_user, address):
     configs = [{"address": address, "content": "pin: 1111\n"}, {"address": f"{address}.yaml", "content": "b: 1\n"}]
-    first = admin.post(REQUESTS, {"title": "First", "configs": configs}, expect=201).json()
+    first = admin.post(CHANGES, {"title": "First", "edits": configs}, expect=201).json()
     review(admin, first, "send_back", text="no")
-    other, again = make_user("developer"), {"title": "Again", "configs": configs[::-1]}
-    same = other.post(REQUESTS, again, expect=200).json()
-    assert (same["number"], same["title"], same["status"]) == (first["number"], "First", "sent_back")
+    other, again = make_user("developer"), {"title": "Again", "edits": configs[::-1]}
+    same = other.post(CHANGES, again, expect=200).json()
+    assert (same["number"], same["title"], same["sent_back"]) == (first["number"], "First", True)
 
     configs = [{"address": address, "content": "pin: 2222\n", "secret": True}]
-    review(admin, admin.post(REQUESTS, {"title": "Pin", "configs": configs}, expect=201).json(), "send_back", text="no")
-    other.post(REQUESTS, {"title": "A guess", "configs": configs}, expect=201)
+    review(admin, admin.post(CHANGES, {"title": "Pin", "edits": configs}, expect=201).json(), "send_back", text="no")
+    other.post(CHANGES, {"title": "A guess", "edits": configs}, expect=201)
 
 
 def test_the_source_comes_from_git_without_credentials(job, cli):

@@ -10,6 +10,7 @@ import pytest
 
 from harness import ROOT
 from harness.api_operations import LOGOUT_OPERATIONS, OPERATIONS, RECEIVER, SAMPLE_REQUESTS
+from harness.changes import start_gray
 from harness.client import Client, log_in
 from harness.nacos_grpc import NacosGrpc
 from harness.node import Node, free_port
@@ -70,6 +71,11 @@ def request_variants(operation, number):
     queries += [{"app": "app1"}] if "app" in names else []
     queries += [{"application": "app1"}] if "application" in names else []
     variants = [{**first, "query": first["query"] | query} for query in queries]
+    if "{number}" in template:  # These changes are published, open and in progress.
+        variants += [SAMPLE_REQUESTS[operation].kwargs(1, other) for other in range(1, 8)]
+    if (method, template) == ("POST", "/v1/changes"):
+        variants += [{**first, "body": {"from": other}} for other in range(1, 8)]
+        variants += [{**first, "body": {**first["body"], "targeting": {"name": "canary"}}}]
     if method != "GET":
         variants += [{**first, "headers": {name: "*"}} for name in ("If-Match", "If-None-Match") if name in names]
     variants += [
@@ -88,7 +94,10 @@ EXTRA = {
         for kind, text in (("address", CONFIG), ("prefix", "dev/"), ("prefix", "dev/app"), ("prefix", PREFIX))
     ],
     "/v1/schemas/propose": [request("/v1/schemas/propose", {"configs": ["dev/*/*/a.yaml"]})],
-    "/v1/gray/preview": [request("/v1/gray/preview", {"configs": [CONFIG], "name": "canary", "percent": 100})],
+    "/v1/changes/audience": [
+        request("/v1/changes/audience", {"targeting": {"name": "canary", "percent": 100}, **subject})
+        for subject in ({"configs": [CONFIG]}, *({"change": number} for number in range(1, 8)))
+    ],
     "/v1/check": [request("/v1/check", {"address": SECRET, "content": "a: [\n"})],
 }
 
@@ -115,6 +124,7 @@ NAME_NO_OBJECT = LOGOUT_OPERATIONS | {
 def normalize(response, number):
     headers = {name: value for name, value in response.headers.items() if name.lower() not in VOLATILE_HEADERS}
     text = VOLATILE_MEMBERS.sub("", KEY_USAGE.sub("", response.content.decode("latin-1")))
+    text = re.sub(r'(change |"number":)[1-7]\b', r"\1N", text)  # The variants name these themselves.
     return response.status, headers, text if number is None else re.sub(rf"\b{number}\b", "N", text)
 
 
@@ -178,16 +188,16 @@ def create_objects(node, admin):
     admin.post("/v1/teams/team1/grants", {"role": "viewer", "team": "team1"}, expect=200)
     admin.put("/v1/schemas/" + CONFIG, {"type": "object"}, expect=201)
     admin.put("/v1/drafts/" + CONFIG, b"a: 2\n", expect=200)
-    change = {"title": "Raise a", "configs": [{"address": CONFIG, "content": "a: 3\n"}]}
-    number = admin.post("/v1/change-requests", change, expect=201).json()["number"]
-    admin.put("/v1/gray/" + CONFIG, {"content": "a: 2\n"}, query={"gray": "canary"}, expect=201)
+    change = {"title": "Raise a", "edits": [{"address": CONFIG, "content": "a: 3\n"}]}
+    number = admin.post("/v1/changes", change, expect=201).json()["number"]
+    start_gray(admin, CONFIG, "a: 2\n", name="canary")
     key = admin.post("/v1/keys", {"application": "app1", "environment": "dev"}, expect=201).json()
     Client(node, key["key"]).read(CONFIG)  # an instance
     Client(node, key["key"]).read(PREFIX + "application.yaml")
-    admin.put("/v1/environments/dev", {"steps": {"percents": [100], "every": "1h"}}, expect=200)
-    rollout = admin.publish(PREFIX + "application.yaml", "a: 2\n", expect=202)["rollout"]["name"]
+    admin.put("/v1/environments/dev", {"steps": {"percents": [100], "interval": "1h"}}, expect=200)
+    admin.publish(PREFIX + "application.yaml", "a: 2\n", expect=202)
     admin.put("/v1/environments/dev", {"steps": None}, expect=200)
-    return {"{revision}": revision, "{number}": number, "{id}": key["id"], "{rollout}": rollout}
+    return {"{revision}": revision, "{number}": number, "{id}": key["id"]}
 
 
 def by_operation(numbers):
@@ -201,7 +211,7 @@ def before_and_after(tmp_path_factory):
     ).start()
     admin = log_in(node)
     tokens = caller_tokens(node, admin)
-    absent = {"{revision}": ABSENT_NUMBER, "{number}": ABSENT_NUMBER, "{id}": "ck_none", "{rollout}": "rollout-9999"}
+    absent = {"{revision}": ABSENT_NUMBER, "{number}": ABSENT_NUMBER, "{id}": "ck_none"}
     before = responses(node, tokens, by_operation(absent))
     yield before, responses(node, tokens, by_operation(create_objects(node, admin)))
     node.stop()

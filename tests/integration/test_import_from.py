@@ -1,12 +1,12 @@
 """apply --from: configs of other products, from their exports and from running servers, which are simulated."""
 
 import base64
-import hashlib
 import json
 
 import pytest
 
 from harness import stub_servers
+from harness.changes import CHANGES, start_gray
 from harness.errors import has_reason
 from harness.fake_apollo import FakeApollo
 from harness.fake_nacos import FakeNacos
@@ -455,24 +455,24 @@ def test_a_beta_release_of_nacos_is_a_gray_release_while_it_runs(cli, admin, env
         assert "would start" in cli("apply", old.url, "--to", environment, "--from", "nacos", "--dry-run").stderr
         for _ in range(2):
             cli("apply", old.url, "--to", environment, "--from", "nacos")
-    [gray] = admin.get("/v1/gray", query={"prefix": f"{environment}/"}, expect=200).json()["items"]
-    assert (gray["address"], gray["name"], gray["addresses"]) == (address, "beta", ["10.0.0.7", "127.0.0.1"])
-    assert gray["md5"] == hashlib.md5(b"a: 2\n").hexdigest()
+    [gray] = admin.items(CHANGES, config=address, state="in_progress,stopped")
+    assert (gray["name"], gray["audience"]["ip_ranges"]) == ("beta", ["10.0.0.7", "127.0.0.1"])
+    assert admin.read(address, change=gray["number"]).text == "a: 2\n"
 
     with nacos(NACOS, version) as old:
-        assert "abandoned" in cli("apply", old.url, "--to", environment, "--from", "nacos").stderr
-    assert admin.get("/v1/gray", query={"address": address}, expect=200).json()["items"] == []
+        assert "stopped" in cli("apply", old.url, "--to", environment, "--from", "nacos").stderr
+    assert admin.items(CHANGES, config=address, state="in_progress") == []
 
 
 def test_a_beta_release_of_nacos_does_not_replace_one_that_was_started_here(cli, admin, environment):
     address = f"{environment}/ORDERS/default/shop.yml"
     with nacos(NACOS, 2) as old:
         cli("apply", old.url, "--to", environment, "--from", "nacos")
-    admin.put(f"/v1/gray/{address}", {"content": "a: 3\n", "percent": 5}, query={"gray": "beta"}, expect=201)
+    start_gray(admin, address, "a: 3\n", percent=5, name="beta")
     with nacos(NACOS, 2, betas={("ORDERS", "shop.yml"): ("10.0.0.7", "a: 2\n")}) as old:
         assert "was started here" in cli("apply", old.url, "--to", environment, "--from", "nacos", expect=1).stderr
-    [gray] = admin.get("/v1/gray", query={"address": address}, expect=200).json()["items"]
-    assert gray["md5"] == hashlib.md5(b"a: 3\n").hexdigest()
+    [gray] = admin.items(CHANGES, config=address, state="in_progress")
+    assert admin.read(address, change=gray["number"]).text == "a: 3\n"
 
 
 def test_invalid_content_of_nacos_is_imported_as_text(cli, environment):

@@ -12,6 +12,7 @@ import urllib.parse
 import pytest
 
 from harness import doc_examples
+from harness.changes import publish, start_gray
 from harness.client import Client, config_path, log_in
 from harness.command import Command
 from harness.nacos_grpc import NacosGrpc
@@ -130,11 +131,26 @@ def test_waiter_runs_with_the_release_that_it_names_and_is_lost_if_it_starts_aga
     connection.close()
 
 
+@pytest.mark.parametrize("wait", Program.WAITS, ids=lambda item: item.__name__)
+def test_waiter_runs_with_a_deletion_until_it_is_published(admin, program, wait):
+    with contextlib.closing(wait(program)):
+        wait_until(lambda: program.shows("state") == [("running",)], "it is listed")
+        body = {"edits": [{"address": program.config_address, "remove": True}], "targeting": {"percent": 100}}
+        change = admin.post("/v1/changes", body, expect=201).json()
+        program.revision, program.md5 = change["start_revision"], ""
+        if wait is Program.agollo:
+            with program.send(f"/apollo/dev/configs/{program.app}/default/application") as connection:
+                assert connection.read_response()[0] == 404
+        with contextlib.closing(wait(program)):
+            wait_until(lambda: program.shows("change", "behind") == [(change["number"], False)], "it has the deletion")
+            publish(admin, change)
+            assert program.listed() == []
+
+
 def test_only_the_first_to_try_a_gray_release_must_ask_again_soon(admin, program):
     other = f"dev/{program.app}/blue/application.properties"
     admin.publish(other, b"pool=1\n")
-    rule = {"content": "pool=9\n", "members": ["10.0.0.7", "127.0.0.1"]}
-    admin.put("/v1/gray/" + program.config_address, rule, query={"gray": "canary"}, expect=201)
+    start_gray(admin, program.config_address, "pool=9\n", members=["10.0.0.7", "127.0.0.1"])
     got = Client(program.node, program.token).get(
         config_path(program.config_address), headers={"X-Config-Instance": "10.0.0.7"}
     )
@@ -210,17 +226,12 @@ def test_reason_is_only_for_those_who_may_see_the_content(admin, make_user, prog
     program.read()
     program.report("refused", "pool=5")
     assert program.listed(viewer)[0]["refusal"]["reason"] == "pool=5"
-    admin.put(
-        "/v1/gray/" + program.config_address,
-        {"content": "pool=9\n", "percent": 100},
-        query={"gray": "canary"},
-        expect=201,
-    )
+    change = start_gray(admin, program.config_address, "pool=9\n", percent=100)
     program.read()
     program.report("refused", "pool=9")
     assert program.listed()[0]["refusal"]["reason"] == "pool=9"
     rejection = program.listed(viewer)[0]["refusal"]
-    assert rejection["gray"] == "canary" and "reason" not in rejection
+    assert rejection["change"] == change["number"] and "reason" not in rejection
 
 
 def test_reason_can_quote_an_encrypted_value_of_another_config(admin, make_user, program):
@@ -278,12 +289,11 @@ def test_list_reports_that_it_is_filling_after_a_restart(make_node, address):
     assert log_in(node).get("/v1/instances", expect=200).json()["filling"]
 
 
-def test_a_list_that_is_filling_does_not_show_that_a_rule_selects_no_instance(make_node, address):
+def test_a_list_that_is_filling_does_not_show_that_an_audience_selects_no_instance(make_node, address):
     def warns(name):
         admin = log_in(node)
         admin.get(f"/v1/configs/{address}", headers={"X-Config-Instance": "pod-1"}, expect=200)
-        rule = {"content": "a: 2\n", "labels": ["canray"], "percent": 50}
-        return "selects_no_instance" in admin.put(f"/v1/gray/{address}", rule, query={"gray": name}, expect=201).json()
+        return "selects_no_instance" in start_gray(admin, address, "a: 2\n", name=name, labels=["canray"], percent=50)
 
     node = make_node()
     log_in(node).publish(address, b"a: 1\n")

@@ -10,6 +10,7 @@ import types
 
 import pytest
 
+from harness.changes import start_gray
 from harness.client import Client, log_in
 from harness.command import Command
 from harness.errors import has_reason
@@ -107,11 +108,11 @@ def test_a_port_that_is_in_use_on_ipv4_is_an_error(make_node):
 
 @needs_ipv6
 @pytest.mark.parametrize(("own", "other"), [("127.0.0.7", "::1"), ("::1", "127.0.0.7")])
-def test_keys_gray_rules_instances_and_the_audit_log_see_the_plain_address(start_node, address, app, own, other):
+def test_keys_audiences_instances_and_the_audit_log_see_the_plain_address(start_node, address, app, own, other):
     node = start_node()
     admin = make_client(node, own, log_in(node).token)
     admin.publish(address, b"a: 1\n")
-    admin.put(f"/v1/gray/{address}", {"content": "a: 2\n", "addresses": [own]}, query={"gray": "a"}, expect=201)
+    start_gray(admin, address, "a: 2\n", ip_ranges=[own])
     token = admin.post("/v1/keys", {"application": app, "addresses": [own]}, expect=201).json()["key"]
     assert make_client(node, own, token).read(address).text == "a: 2\n"
     make_client(node, other, token).get("/v1/whoami", expect=401)

@@ -4,7 +4,7 @@ import base64
 import re
 import shutil
 
-from harness import change_requests
+from harness import changes
 from harness.apollo import signature
 from harness.client import Client, config_path, draft_path, log_in
 from harness.command import Command
@@ -18,18 +18,20 @@ HOOK = "https://hooks.example.org/with-a-token"
 
 
 def fill(admin):
-    """One of each kind of encrypted item. Returns an encrypted value, a change request and an access key."""
+    """One of each kind of encrypted item. Returns an encrypted value, a change and an access key."""
     value = admin.post("/v1/encrypt/dev/shop", b"correct-horse", expect=200).json()["encrypted"]
     for version in (1, 2):
         admin.publish(SECRET, f"{version} {value}", secret="true")
         admin.publish(VALUES, f"{PADDING}version={version}\npassword={value}\n")
     admin.put(draft_path(SECRET), f"draft {value}".encode(), expect=200)
-    steps = {"percents": [50, 100], "every": "1h", "webhook": HOOK}
+    steps = {"percents": [50, 100], "interval": "1h", "guard": {"webhook_url": HOOK}}
     for key, content in ((SECRET, "gray"), (VALUES, f"password={value}\n")):
-        body = {"content": content, "percent": 10, "steps": steps}
-        admin.put("/v1/gray/" + key, body, query={"gray": "canary"}, expect=201)
-    request = change_requests.open_request(admin, "dev/shop/default/new.txt", "proposed\n", secret=True)
-    change_requests.review(admin, request, "comment", text="why?", address="dev/shop/default/new.txt", line=1)
+        changes.start_gray(admin, key, content, percent=10, steps=steps)
+    admin.put("/v1/environments/staged", {"steps": steps}, expect=201)
+    admin.put("/v1/teams/sales", {}, expect=201)
+    admin.put("/v1/teams/sales/rules/staged", {"steps": steps}, expect=200)
+    request = changes.open_change(admin, "dev/shop/default/new.txt", "proposed\n", secret=True)
+    changes.review(admin, request, "comment", text="why?", address="dev/shop/default/new.txt", line=1)
     subscription = {"environment": "prod", "form": "webhook", "address": HOOK}
     admin.put("/v1/notifications/subscriptions/team", subscription, expect=201)
     return value, request, admin.post("/v1/keys", {"application": "shop", "environment": "dev"}, expect=201).json()
@@ -38,7 +40,8 @@ def fill(admin):
 def stored_cells(node):
     tables = [name for (name,) in query_state(node, "SELECT name FROM sqlite_schema WHERE type = 'table'")]
     cells = [cell for table in tables for row in query_state(node, f"SELECT * FROM {table}") for cell in row]
-    return [cell.encode() if isinstance(cell, str) else cell for cell in cells if isinstance(cell, str | bytes)]
+    texts = [cell.encode(errors="surrogateescape") for cell in cells if isinstance(cell, str)]
+    return texts + [cell for cell in cells if isinstance(cell, bytes)]
 
 
 def first_release(admin, address):
@@ -53,8 +56,8 @@ def test_nothing_needs_the_old_key_after_a_rotation(make_node, tmp_path):
     admin = log_in(node)
     value, request, access_key = fill(admin)
     (before,) = admin.get("/v1/encryption", expect=200).json()["uses"]
-    assert (before["contents"], before["values"], before["credentials"]) == (8, 4, 6)
-    current = change_requests.read(admin, request)
+    assert (before["contents"], before["values"], before["credentials"]) == (7, 3, 8)
+    current = changes.read(admin, request)
     ((*_, old_keyring),) = read_wrapped_keys(node)
     assert old_keyring in read_data_bytes(node)
 
@@ -85,9 +88,9 @@ def test_nothing_needs_the_old_key_after_a_rotation(make_node, tmp_path):
     assert first_release(admin, SECRET) == "1 correct-horse"
     assert first_release(admin, VALUES).endswith("version=1\npassword=correct-horse\n")
     assert renewed in admin.get(draft_path(SECRET), expect=200).text
-    assert change_requests.read(admin, request) == current
-    change_requests.publish(admin, request)
-    admin.post("/v1/gray/" + SECRET, {}, query={"gray": "canary"}, expect=200)
+    assert changes.read(admin, request) == current
+    changes.publish(admin, request)
+    changes.publish(admin, admin.items(changes.CHANGES, config=SECRET, state="in_progress")[0])
     assert admin.read(SECRET).text == "gray"
     target = "/apollo/dev/configs/shop/default/application"
     Client(node, validate=False).get(target, headers=signature(access_key["key"], target), expect=200)

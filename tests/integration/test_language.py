@@ -26,7 +26,7 @@ def test_help_is_in_chinese(chinese):
     assert usage.startswith("用文件或草稿发布配置的新版本\n用法：config-center publish [选项] CONFIG\n")
     assert "\n参数：\n" in usage and "\n选项：\n" in usage and "\n示例：\n" in usage
     assert "\n  config-center publish dev/shop/default/application.yaml --from-draft\n" in usage
-    examples = chinese("gray", "start", "--help").stdout + chinese("completion", "--help").stdout
+    examples = chinese("change", "open", "--help").stdout + chinese("completion", "--help").stdout
     assert "  当前 shell\n" in examples
     assert all(
         len(line.encode("gb18030")) <= 110 for line in usage.splitlines() if not line.startswith("  config-center")
@@ -88,8 +88,8 @@ def test_a_repeated_rejection_has_the_same_reason_and_values(admin, address):
 def test_words_of_the_api_are_translated_in_tables(chinese):
     chinese("publish", "dev/words/default/a.yaml", "--file", "-", input="a: 1\n")
     opened = chinese("change", "open", "dev/words/default/a.yaml", "--file", "-", "--title", "T", input="a: 2\n")
-    assert re.match(r"已提交变更申请 \d+（dev，1 个配置", opened.stdout)
-    assert " 评审中 " in chinese("change", "list", "dev").stdout
+    assert re.match(r"已提交变更 \d+（dev/words）：1 个配置", opened.stdout)
+    assert " 待发布 " in chinese("change", "list", "dev").stdout
     assert "拥有其范围内的全部权限" in chinese("user", "roles").stdout
 
 

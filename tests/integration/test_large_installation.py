@@ -6,6 +6,7 @@ import signal
 import pytest
 
 from harness.accounts import make_key
+from harness.changes import change_path, open_change, review
 from harness.client import Client, config_path, log_in, releases_path
 from harness.command import Command
 from harness.errors import has_reason
@@ -169,7 +170,8 @@ def test_commits_tell_what_they_have_touched(admin, make_user, app):
     assert touched_by(lambda: admin.publish(address, "a: 1\n")) == {"application", "cluster", f"config/dev/{app}"}
     assert touched_by(lambda: admin.publish(address, "a: 2\n"), stranger) == set()
     assert touched_by(lambda: admin.post(releases_path(address), query={"rollback": 1}, expect=200)) == {
-        f"config/dev/{app}"
+        f"config/dev/{app}",
+        f"change/dev/{app}",
     }
     assert touched_by(lambda: admin.post("/v1/keys", {"application": app}, expect=201)) == {"key"}
     assert touched_by(lambda: admin.post("/v1/keys", {"application": app}, expect=201), stranger) is None
@@ -225,30 +227,21 @@ def test_watcher_that_was_away_learns_of_a_purged_deletion(make_node, tmp_path):
             watcher.kill()
 
 
-def test_change_request_keeps_its_deleted_config_until_it_ends_itself(make_node):
+def test_change_keeps_its_deleted_config_until_it_ends_itself(make_node):
     admin = log_in(make_node(history_age="1s"))
     named, other, retained = (f"dev/shop/default/{name}.yaml" for name in ("named", "other", "kept"))
 
-    def withdrawn_request(address):
-        opened = admin.post(
-            "/v1/change-requests", {"title": "t", "configs": [{"address": address, "content": "a: 2\n"}]}
-        )
-        path = f"/v1/change-requests/{opened.json()['number']}"
-        admin.post(f"{path}/reviews", {"verdict": "withdraw"}, headers={"If-Match": "*"}, expect=200)
-        return path
-
     for address in (named, other):
         admin.publish(address, "a: 1\n")
-    request = withdrawn_request(named)  # the latest one is never deleted
+    change = open_change(admin, named)
     for address in (named, other):
         admin.delete(config_path(address), expect=200)
     admin.publish(retained, "a: 1\n")
     wait_until(lambda: admin.get(releases_path(other)).status == 404, "a config that was deleted later is forgotten")
     admin.get(releases_path(named), expect=200)
-    assert len(admin.items("/v1/change-requests", status="closed")) == 1
-    withdrawn_request(retained)
+    review(admin, change, "close")
     wait_until(lambda: admin.get(releases_path(named)).status == 404, "the config is forgotten")
-    admin.get(request, expect=404)
+    wait_until(lambda: admin.get(change_path(change)).status == 404, "the change is forgotten")
 
 
 def test_restore_reports_clients_of_a_config_that_was_purged_since_the_backup(make_node, tmp_path):

@@ -38,7 +38,7 @@ def test_repetition_adds_only_newer_releases_and_is_one_change_of_the_importing_
     second = migrate(admin, {address: make_history("a: 1", "a: 2", "a: 3", "a: 4")})["revision"]
     assert column(admin, address, "time") == [day(1), day(2), day(3), day(4)]
     changes = admin.items("/v1/changes", application=app)
-    assert [(change["author"], len(change["configs"])) for change in changes] == [("admin", 1)] * 2
+    assert [(change["author"], len(change["edits"])) for change in changes] == [("admin", 1)] * 2
     cli("rollback", "--revision", str(second), "--yes")
     assert read_content(admin, address) == "a: 2"
 
@@ -110,9 +110,10 @@ def test_history_does_not_pass_required_steps_and_a_rollout_from_here_goes_on(ad
     migrate(admin, dict.fromkeys(keys, make_history("a: 1")))
     for address in keys:
         admin.get(config_path(address), headers={"X-Config-Instance": "one"}, expect=200)
-    admin.publish(own, "a: 5", expect=202)
+    rollout = admin.publish(own, "a: 5", expect=202)["change"]
     result = migrate(admin, {moved: make_history("a: 1", "a: 2", "a: 3"), own: make_history("a: 1")}, expect=202)
-    assert (result["skipped_releases"], result["kept"]) == (1, [own])
+    assert result["skipped_releases"] == 1
+    assert admin.get(f"/v1/changes/{rollout}", expect=200).json()["state"] == "rolling_out"
     assert column(admin, moved, "release") == [1]
 
 

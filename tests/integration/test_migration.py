@@ -4,6 +4,7 @@ import itertools
 
 import pytest
 
+from harness.changes import CHANGES, stop
 from harness.client import draft_path, log_in, releases_path
 from harness.command import Command
 from harness.errors import format_message, has_reason
@@ -178,7 +179,7 @@ def test_a_repeated_move_takes_back_nothing_that_was_changed_here(cli, admin, pl
     cli("apply", plan)
     admin.publish("prod/shop/SHAJQ/application.properties", "db=hotfix\n")
     cli("delete", "prod/shop/default/broken.xml", "--yes")
-    admin.delete(f"/v1/gray/{SHOP}", query={"gray": "apollo"}, expect=200)
+    stop(admin, admin.items(CHANGES, config=SHOP, state="in_progress")[0])
     admin.delete(draft_path("prod/shop/default/planned.properties"), expect=200)
     admin.put(draft_path("prod/shop/default/rules.properties"), "mine=1", expect=200)
     cli("key", "delete", admin.items("/v1/keys")[0]["id"], "--yes")
@@ -310,7 +311,8 @@ def test_nacos_moves_with_two_commands_and_one_edit(cli, node, admin, plan, vers
     order = "prod/order/default/order-prod.yml"
     assert history(admin, order) == [("nacos/zhang", ""), ("nacos/li", ""), ("nacos/wang", "ask Wang")]
     assert [admin.read(order, release=number).text for number in (1, 2)] == ["size: 1\n", "size: 2\n"]
-    assert admin.read(order, gray="beta").text == "size: 9\n"
+    [beta] = admin.items(CHANGES, config=order, state="in_progress")
+    assert beta["name"] == "beta" and admin.read(order, change=beta["number"]).text == "size: 9\n"
 
 
 def test_the_administrator_of_nacos_gets_no_configs_that_were_here_before(cli, node, admin, plan):

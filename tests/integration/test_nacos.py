@@ -8,6 +8,7 @@ import urllib.parse
 
 import pytest
 
+from harness.changes import start_gray, stop
 from harness.client import Client, log_in
 from harness.errors import format_message, has_reason
 from harness.nacos_grpc import NacosGrpc
@@ -373,6 +374,17 @@ def test_fuzzy_watch_reports_created_and_deleted_configs_that_the_caller_may_rea
     ]
 
 
+def test_fuzzy_watch_reports_only_the_configs_that_a_change_creates_for_this_client(admin, grpc, app):
+    client = grpc(create_access_key(admin, app)["key"])
+    assert fuzzy_watch(client, "public>>*>>route-*")["success"]
+    start_gray(admin, f"dev/{app}/default/route-a", "1", ip_ranges=["10.0.0.7"])
+    change = start_gray(admin, f"dev/{app}/default/route-b", "1", percent=100)
+    assert client.push().items() >= {"groupKey": f"route-b+{app}+public", "changeType": "ADD_CONFIG"}.items()
+    assert client.request("ConfigQueryRequest", {"dataId": "route-b", "group": app})["content"] == "1"
+    stop(admin, change)
+    assert client.push().items() >= {"groupKey": f"route-b+{app}+public", "changeType": "DELETE_CONFIG"}.items()
+
+
 def test_fuzzy_watch_ends_with_its_key(admin, grpc, app):
     key = create_access_key(admin, app)
     client = grpc(key["key"])
@@ -527,8 +539,8 @@ def test_the_tag_of_a_client_is_a_label(admin, command, nacos, app, tmp_path):
     (tmp_path / "a").write_text("tagged")
     command.variables["CONFIG_CENTER_TOKEN"] = admin.token
     command(
-        "gray",
-        "start",
+        "change",
+        "open",
         f"dev/{app}/default/a",
         "--file",
         str(tmp_path / "a"),

@@ -11,7 +11,7 @@ import time
 import pytest
 
 from harness.certificates import CertificateAuthority
-from harness.change_requests import REQUESTS, open_request, review
+from harness.changes import CHANGES, open_change, publish, read, review, start_gray, stop, target
 from harness.client import config_path, log_in
 from harness.errors import format_message, has_reason
 from harness.node import wait_until
@@ -271,34 +271,19 @@ def test_weakened_rules_are_asked_about_and_sent_by_default(admin, cli, app, hoo
     assert hook.wait_for_count(1)[0].json()["data"]["details"]["weakened"] == ["approvals"]
 
 
-def test_reviews_are_sent_only_to_the_applications_of_the_change_request(admin, app, hook):
+def test_reviews_are_sent_only_to_the_application_of_the_change(admin, app, hook):
     admin.put(f"/v1/applications/{app}", {}, expect=201)
     admin.put(f"/v1/applications/{app}-other", {}, expect=201)
     subscribe(admin, app, hook.at("/"), application=app)
     for application in (f"{app}-other", app):
-        request = open_request(admin, f"dev/{application}/default/a.yaml")
+        request = open_change(admin, f"dev/{application}/default/a.yaml")
         review(admin, request, "comment", text=f"about {application}")
     deliveries = hook.wait_for_count(2)
     assert [posted.json()["data"]["action"] for posted in deliveries] == [
-        "change_request.open",
-        "change_request.comment",
+        "change.open",
+        "change.comment",
     ]
     assert deliveries[1].json()["data"]["details"]["text"] == f"about {app}"
-
-
-def test_a_subscription_gets_only_its_part_of_a_change_request(admin, app, hook):
-    admin.put(f"/v1/applications/{app}", {}, expect=201)
-    subscribe(admin, app, hook.at("/"), application=app)
-    configs = [
-        {"address": f"dev/{application}/default/a.yaml", "content": "a: 1\n"} for application in (app, f"{app}-other")
-    ]
-    request = admin.post(REQUESTS, {"title": "Change both", "configs": configs}, expect=201).json()
-    review(admin, request, "comment", text="for the others", address=configs[1]["address"])
-    review(admin, request, "comment", text="for all")
-    reported = [posted.json()["data"] for posted in hook.wait_for_count(2)]
-    assert [data["action"] for data in reported] == ["change_request.open", "change_request.comment"]
-    assert reported[0]["details"]["configs"] == [configs[0]["address"]] and reported[1]["details"]["text"] == "for all"
-    assert f"{app}-other" not in str(reported)
 
 
 def test_never_sends_secrets(admin, app, hook, node):
@@ -446,55 +431,51 @@ def test_a_chat_reports_what_is_to_be_reviewed(admin, make_user, app, hook):
         {"address": address, "content": "pool.size: 3\npassword: swordfish\n"},
         {"address": secret, "content": "hidden.size: 2\n"},
     ]
-    request = admin.post(REQUESTS, {"title": "Smaller pool", "description": "Too many", "configs": configs}).json()
+    request = admin.post(CHANGES, {"title": "Smaller pool", "description": "Too many", "edits": configs}).json()
     review(admin, request, "comment", text="why three?", address=address, line=1)
     review(make_user("admin"), request)
     opened, commented, approved = chat_messages(hook, "approved")
     for part in ("Smaller pool", "Too many", "pool.size: 10 → 3", "password: ***", f"{secret} (secret)", "/changes/"):
         assert part in opened
     assert not any(word in opened for word in ("sesame", "swordfish", "hidden.size"))
-    assert "why three?" in commented and f"{address}:1" in commented and f"applications: {app}" in commented
+    assert "why three?" in commented and f"{address}:1" in commented and f"{app}/{app}/#" in commented
     assert "approvals: 1 of 2" in approved
 
 
 @pytest.mark.parametrize(
     "status, on_failure, sentence, detail",
     [
-        (409, "hold", "system paused the gray release", "the webhook reports a problem"),
-        (409, "abandon", "system abandoned the gray release", "the webhook reports a problem"),
-        (500, "hold", "system cannot continue the gray release", "a valid response from its guard"),
+        (409, "pause", "system paused the change", "the webhook reports a problem"),
+        (409, "stop", "system stopped the change", "the webhook reports a problem"),
+        (500, "pause", "system is waiting to go on with the change", "a valid response from its guard"),
     ],
 )
-def test_a_chat_and_the_change_request_say_why_a_gray_release_stops(
-    admin, app, hook, status, on_failure, sentence, detail
-):
+def test_a_chat_and_the_change_say_why_it_stops(admin, app, hook, status, on_failure, sentence, detail):
     address = f"dev/{app}/default/a.yaml"
     admin.publish(address, "a: 1\n")
-    subscribe(admin, app, hook.at("/"), application=app, form="slack", events=["gray-release"])
-    path = f"{REQUESTS}/{open_request(admin, address)['number']}"
-    admin.post(f"{path}/publish", {"at": "2099-01-01T00:00:00Z"}, expect=202)
+    change = open_change(admin, address)
+    admin.post(f"{CHANGES}/{change['number']}/publish", {"publish_at": "2099-01-01T00:00:00Z"}, expect=202)
+    subscribe(admin, app, hook.at("/"), application=app, form="slack", events=["change"])
     with contextlib.closing(WebhookReceiver()) as guard:
         guard.status = status
-        steps = {"percents": [100], "every": "1h", "webhook": guard.at("/"), "on_failure": on_failure}
-        admin.post(f"{path}/publish", {"gray": {"name": "canary", "percent": 10, "steps": steps}}, expect=202)
+        steps = {"percents": [100], "interval": "1h", "guard": {"webhook_url": guard.at("/"), "on_failure": on_failure}}
+        target(admin, change, name="canary", percent=10, steps=steps)
         started, stopped = chat_messages(hook, sentence)
-    assert "percent: 10" in started and "canary" in stopped and detail in stopped
-    request = admin.get(path, expect=200).json()
-    events = [(event["what"], event.get("text")) for event in request["events"]]
-    assert ((f"gray_{on_failure}", f"canary: {detail}") in events) == (status == 409)
-    assert ("publish_at" in request) == (status != 409), "a content that has failed is not published for all"
-    admin.delete(f"/v1/gray/{address}", query={"gray": "canary"}, expect=(200, 404))
+    assert "percent: 10" in started and f"/changes/{change['number']}" in stopped and detail in stopped
+    change = read(admin, change)
+    assert (detail in change.get("stop", {}).get("text", "")) == (status == 409)
+    assert "publish_at" not in change, "a content that may fail is not published for all"
+    stop(admin, change)
 
 
 def test_each_new_version_is_one_publish_event(admin, app, hook):
-    address, canary = f"dev/{app}/default/a.yaml", {"gray": "canary"}
+    address = f"dev/{app}/default/a.yaml"
     admin.publish(address, "a: 1\n")
     subscribe(admin, app, hook.at("/"), application=app, events=["publish"])
-    admin.put(f"/v1/gray/{address}", {"content": "a: 2\n"}, query=canary, expect=201)
-    admin.post(f"/v1/gray/{address}", query=canary, expect=200)
-    path = f"{REQUESTS}/{open_request(admin, address, 'a: 3')['number']}/publish"
-    admin.post(path, {"gray": {"name": "canary", "percent": 10}}, expect=202)
-    admin.post(path, {}, expect=200)
+    publish(admin, start_gray(admin, address, "a: 2\n", percent=100))
+    change = open_change(admin, address, "a: 3")
+    target(admin, change, percent=10)
+    publish(admin, change)
     admin.publish(address, "a: 4\n")
     reported = [posted.json()["data"] for posted in hook.wait_for_count(3)]
     assert [data["version"] for data in reported] == [2, 3, 4]

@@ -155,13 +155,16 @@ class Sweep:
     def rolling_out(self):
         """The first change starts a rollout, and the others have the same content."""
         admin, address = self.admin, "stepped/shop/default/a.yaml"
-        admin.put("/v1/environments/stepped", {"steps": {"percents": [100], "every": "1h"}}, expect=201)
+        admin.put("/v1/environments/stepped", {"steps": {"percents": [100], "interval": "1h"}}, expect=201)
         admin.publish(address, b"a: 1\n")
         admin.get(f"/v1/configs/{address}", headers={"X-Config-Instance": "reader"}, expect=200)
         admin.publish(address, b"a: 2\n", expect=202)
         admin.post("/v1/configs", {"configs": [{"address": address, "content": "a: 2\n"}]}, expect=202)
         for scope in ("stepped", "stepped/shop"):
             admin.post(f"/v1/import/{scope}", make_zip({address.removeprefix(scope + "/"): "a: 2\n"}), expect=202)
+        admin.publish("stepped/shop/default/other.yaml", b"b: 1\n", headers={"X-Config-Emergency": "a test"})
+        admin.delete(f"/v1/configs/{address}", expect=202)
+        admin.post("/v1/rollback", query={"scope": "stepped/shop/default/other.yaml", "title": "Back"}, expect=202)
 
     def particular(self):
         """Statuses of single operations."""
@@ -179,16 +182,8 @@ class Sweep:
         merged = "/v1/merged/dev/particular/default"
         admin.post(merged, {"after": admin.post(merged, {}, expect=200).json()["cursor"], "wait": "1ms"}, expect=204)
         start_gray_release(admin, "particular")
-        admin.post("/v1/gray/preview", {"configs": [fill(CONFIG, "particular")], "percent": 1}, expect=412)
-        for method, body in (("PUT", {"percent": 20}), ("POST", b""), ("DELETE", b"")):
-            admin.send(
-                method,
-                "/v1/gray/" + fill(CONFIG, "particular"),
-                body,
-                query={"gray": "canary"},
-                headers={"If-Match": '"1"'},
-                expect=412,
-            )
+        crowded = {"configs": [fill(CONFIG, "particular")], "targeting": {"percent": 50}}
+        admin.post("/v1/changes/audience", crowded, expect=412)
         admin.put("/v1/users/drafter", {"password": "password of drafter"}, expect=201)
         admin.post("/v1/users/drafter/grants", {"role": "developer"}, expect=200)
         log_in(self.node, "drafter", "password of drafter").put(
@@ -217,7 +212,6 @@ class Sweep:
         for text in (b"password=first-old\npassword=second-old\n", b"password=the-new-one\npool=5\n"):
             admin.publish(ambiguous["scope"], text)
         admin.get("/v1/rollback", query=ambiguous, expect=412)
-        admin.post("/v1/rollback/change-request", {"title": "x"}, query={"revision": changed}, expect=412)
         admin.post(f"/v1/releases/{address}", query={"rollback": 1}, headers={"If-Match": '"1"'}, expect=412)
         admin.delete(f"/v1/configs/{address}", expect=200)
         admin.post(f"/v1/releases/{address}", query={"rollback": 1}, expect=200)
@@ -227,17 +221,18 @@ class Sweep:
         admin.get("/v1/audit", headers={"Accept": "application/x-ndjson"}, expect=200)
         admin.get("/v1/cluster", query={"checksum": "true"}, expect=200)
         self.stranger.get("/v1/cluster", query={"checksum": "true"}, expect=403)
-        request = f"/v1/change-requests/{open_change(admin, self.number())}"
+        change = f"/v1/changes/{open_change(admin, self.number())}"
         other = {"headers": {"If-Match": '"1"'}, "expect": 412}
-        admin.put(request, {"title": "x"}, **other)
-        admin.post(f"{request}/reviews", {"verdict": "approve"}, **other)
-        admin.post(f"{request}/publish", {}, **other)
-        admin.post(f"{request}/publish", {"at": "2096-01-01T00:00:00Z"}, expect=202)
-        admin.post(f"{request}/reviews", {"verdict": "withdraw"}, expect=200)
-        admin.delete(f"{request}/publish", expect=412)
+        admin.put(change, {"title": "x"}, **other)
+        admin.post(f"{change}/reviews", {"verdict": "approve"}, **other)
+        admin.post(f"{change}/publish", {}, **other)
+        admin.post(f"{change}/publish", {"publish_at": "2096-01-01T00:00:00Z"}, expect=202)
+        admin.post(f"{change}/reviews", {"verdict": "close"}, expect=200)
+        for action in ("pause", "resume", "stop"):
+            admin.post(f"{change}/{action}", {}, expect=412)
         admin.post(
-            "/v1/change-requests",
-            {"title": "x", "configs": [{"address": address, "content": "a: 9\n", "if_match": 1}]},
+            "/v1/changes",
+            {"title": "x", "edits": [{"address": address, "content": "a: 9\n", "expected_revision": 1}]},
             expect=412,
         )
         for path in ("/v1/environments/dev", "/v1/applications/particular", "/v1/clusters/dev/particular/default"):

@@ -65,28 +65,23 @@ PERMISSIONS = {
     ("HEAD", "/v1/drafts/{env}/{app}/{cluster}/{name}"): WRITERS,
     ("PUT", "/v1/drafts/{env}/{app}/{cluster}/{name}"): WRITERS,
     ("DELETE", "/v1/drafts/{env}/{app}/{cluster}/{name}"): WRITERS,
-    ("GET", "/v1/change-requests"): WRITERS_SOMEWHERE,
-    ("POST", "/v1/change-requests"): WRITERS,
-    ("GET", "/v1/change-requests/{number}"): WRITERS,
-    ("PUT", "/v1/change-requests/{number}"): WRITERS,
-    ("POST", "/v1/change-requests/{number}/reviews"): WRITERS,
-    ("POST", "/v1/change-requests/{number}/publish"): PUBLISHERS,
-    ("DELETE", "/v1/change-requests/{number}/publish"): PUBLISHERS,
+    ("GET", "/v1/changes"): READERS_SOMEWHERE,
+    ("POST", "/v1/changes"): WRITERS,
+    ("GET", "/v1/changes/{number}"): WRITERS,
+    ("PUT", "/v1/changes/{number}"): WRITERS,
+    ("POST", "/v1/changes/{number}/reviews"): WRITERS,
+    ("POST", "/v1/changes/{number}/publish"): PUBLISHERS,
+    ("POST", "/v1/changes/{number}/pause"): PUBLISHERS,
+    ("POST", "/v1/changes/{number}/resume"): PUBLISHERS,
+    ("POST", "/v1/changes/{number}/stop"): PUBLISHERS,
+    ("POST", "/v1/changes/audience"): READERS,
     ("GET", "/v1/releases/{env}/{app}/{cluster}/{name}"): READERS,
     ("POST", "/v1/releases/{env}/{app}/{cluster}/{name}"): PUBLISHERS,
-    ("GET", "/v1/gray"): READERS_SOMEWHERE,
-    ("GET", "/v1/rollouts/{rollout}"): READERS,
-    ("POST", "/v1/gray/preview"): READERS,
-    ("PUT", "/v1/gray/{env}/{app}/{cluster}/{name}"): PUBLISHERS,
-    ("POST", "/v1/gray/{env}/{app}/{cluster}/{name}"): PUBLISHERS,
-    ("DELETE", "/v1/gray/{env}/{app}/{cluster}/{name}"): PUBLISHERS,
     ("GET", "/v1/revisions"): LOGGED_IN,
     ("GET", "/v1/revisions/{revision}"): READERS_SOMEWHERE,
     ("POST", "/v1/revisions/{revision}/rollback"): PUBLISHERS,
-    ("GET", "/v1/changes"): READERS_SOMEWHERE,
     ("GET", "/v1/rollback"): READERS,
     ("POST", "/v1/rollback"): PUBLISHERS,
-    ("POST", "/v1/rollback/change-request"): WRITERS,
     ("GET", "/v1/instances"): READERS_SOMEWHERE,
     ("GET", "/v1/instances/counts"): READERS_SOMEWHERE,
     ("POST", "/v1/instances/reports"): READERS,
@@ -179,14 +174,14 @@ for path in (
     "/v1/environments/{env}",
     "/v1/applications/{app}",
     "/v1/applications/{app}/access",
-    "/v1/change-requests",
-    "/v1/change-requests/{number}",
+    "/v1/changes",
+    "/v1/changes/{number}",
     "/v1/audit",
 ):
     PERMISSIONS["GET", path] = PERMISSIONS["GET", path] | {"auditor"}
 
 # With the permission only for another application, the object seems not to exist.
-HIDING_OPERATIONS = ("/v1/change-requests/{number}", "/v1/revisions/{revision}/rollback", "/v1/rollouts/", SUBSCRIPTION)
+HIDING_OPERATIONS = ("/v1/changes/{number}", "/v1/revisions/{revision}/rollback", SUBSCRIPTION)
 
 _numbers = itertools.count(50_000)
 

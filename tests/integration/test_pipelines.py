@@ -2,6 +2,7 @@
 
 import pytest
 
+from harness.changes import CHANGES, read
 from harness.client import config_path
 from harness.command import Command
 from harness.errors import has_reason
@@ -20,7 +21,9 @@ def test_apply_makes_an_application_match_a_directory(pipeline, admin, app, tmp_
     (directory / "default").mkdir(parents=True)
     (directory / "default" / "a.yaml").write_text("a: 1\n")
     old = f"dev/{app}/default/old.yaml"
-    admin.publish(old, b"x: 1\n")
+    (directory / "default" / "old.yaml").write_text("x: 1\n")
+    pipeline("apply", directory, "--to", f"dev/{app}", "--include", "old.yaml")
+    (directory / "default" / "old.yaml").unlink()
     planned = pipeline("apply", directory, "--to", f"dev/{app}", "--prune", "--dry-run").stdout
     assert "+a: 1" in planned and "deleted" in planned and "nothing was changed" in planned
     admin.get(config_path(old), expect=200)
@@ -94,21 +97,18 @@ def test_stored_output_contains_no_secrets(pipeline, cli, admin, app, address, t
     assert admin.read(f"dev/{app}/default/other.yaml").release_number == 1, "what is no secret is not published again"
 
 
-# --- change requests ---
+# --- reviews ---
 
 
-def change_requests(admin, app):
-    """The contents of the open requests, by their titles."""
+def open_changes(admin, app):
+    """The contents of the open changes, by their titles."""
     return {
-        request["title"]: {
-            config["address"]: config.get("content")
-            for config in admin.get(f"/v1/change-requests/{request['number']}").json()["configs"]
-        }
-        for request in admin.items("/v1/change-requests", application=app)
+        change["title"]: {config["address"]: config.get("content") for config in read(admin, change)["edits"]}
+        for change in admin.items(CHANGES, application=app, state="open")
     }
 
 
-def test_directories_with_the_same_title_share_a_change_request(pipeline, admin, app, tmp_path):
+def test_directories_with_the_same_title_share_a_change(pipeline, admin, app, tmp_path):
     def apply(cluster, content):
         (tmp_path / cluster).mkdir(exist_ok=True)
         (tmp_path / cluster / "a.yaml").write_text(content)
@@ -119,15 +119,15 @@ def test_directories_with_the_same_title_share_a_change_request(pipeline, admin,
         admin.publish(address, b"a: 1\n")
     apply("beijing", "a: 2\n")
     apply("default", "a: 3\n")
-    assert change_requests(admin, app) == {"Release 2.1": dict(zip(keys, ["a: 2\n", "a: 3\n"]))}
+    assert open_changes(admin, app) == {"Release 2.1": dict(zip(keys, ["a: 2\n", "a: 3\n"]))}
     apply("beijing", "a: 1\n")
-    assert change_requests(admin, app) == {"Release 2.1": {keys[1]: "a: 3\n"}}
+    assert open_changes(admin, app) == {"Release 2.1": {keys[1]: "a: 3\n"}}
     apply("beijing", "a: 1\n")
-    assert "withdrew" in apply("default", "a: 1\n").stdout
-    assert change_requests(admin, app) == {}
+    assert "supersedes change" in apply("default", "a: 1\n").stderr
+    assert open_changes(admin, app) == {}
 
 
-def test_dry_run_of_a_change_request_fails_for_the_same_reason(pipeline, admin, app, address, tmp_path):
+def test_dry_run_of_a_change_fails_for_the_same_reason(pipeline, admin, app, address, tmp_path):
     admin.publish(address, b"a: 1\n")
     directory = tmp_path / "shop"
     directory.mkdir()
@@ -136,11 +136,11 @@ def test_dry_run_of_a_change_request_fails_for_the_same_reason(pipeline, admin, 
         rejected = pipeline(
             "apply", directory, "--to", f"dev/{app}/default", "--change-request", "x" * 300, *extra, expect=1
         )
-        assert has_reason(rejected.stderr, "change_request_title_too_long", size=300)
-    assert change_requests(admin, app) == {}
+        assert has_reason(rejected.stderr, "change_title_too_long", size=300)
+    assert open_changes(admin, app) == {}
 
 
-@pytest.mark.parametrize("method", ["change request", "drafts"])
+@pytest.mark.parametrize("method", ["review", "drafts"])
 def test_published_changes_of_an_exported_directory_are_no_conflict(
     cli, admin, make_user, app, address, tmp_path, method
 ):
@@ -160,8 +160,8 @@ def test_published_changes_of_an_exported_directory_are_no_conflict(
         if method == "drafts":
             other.put(config_path(address), query={"from": "draft"}, expect=200)
         else:
-            [request] = admin.items("/v1/change-requests", application=app)
-            other.post(f"/v1/change-requests/{request['number']}/publish", {}, expect=200)
+            [change] = admin.items(CHANGES, application=app, state="open")
+            other.post(f"/v1/changes/{change['number']}/publish", {}, expect=200)
 
     for content in ("a: 2\n", "a: 3\n"):
         propose(content)

@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from harness.change_requests import REQUESTS, open_request, read
+from harness.changes import CHANGES, change_path, open_change, read, start_gray, stop, target
 from harness.client import config_path, log_in, releases_path
 from harness.command import Command
 from harness.errors import has_reason
@@ -27,17 +27,16 @@ def node(tmp_path_factory):
     node.check_log()
 
 
-def put_gray(admin, key, name, content):
-    body = {"content": content, "labels": [name], "force": True}
-    return admin.put("/v1/gray/" + key, body, query={"gray": name}, expect=(200, 201)).json()
+def put_gray(admin, address, name, content):
+    return start_gray(admin, address, content, name=name, labels=[name])
 
 
 def active_gray_releases(admin, address):
-    return [item["name"] for item in admin.items("/v1/gray", address=address)]
+    return [item["name"] for item in admin.items(CHANGES, config=address, state="in_progress")]
 
 
-def preview(admin, **target):
-    return admin.get("/v1/rollback", query=target, expect=200).json()
+def preview(admin, **query):
+    return admin.get("/v1/rollback", query=query, expect=200).json()
 
 
 def tomorrow():
@@ -48,7 +47,7 @@ def reasons(seen):
     return [item["reason"].removeprefix("rollback_leaves_") for item in seen.get("not_undone", [])]
 
 
-def test_abandons_the_gray_releases_that_have_begun_since_in_the_same_revision(admin, cli, app):
+def test_stops_the_gray_releases_that_have_begun_since_in_the_same_revision(admin, cli, app):
     scope = f"prod/{app}"
     same, changed = f"{scope}/default/same.yaml", f"{scope}/default/changed.yaml"
     admin.publish(same, b"a: 1\n", secret="true")
@@ -63,7 +62,7 @@ def test_abandons_the_gray_releases_that_have_begun_since_in_the_same_revision(a
     assert "green" not in cli("rollback", scope, "--to", earlier, "--dry-run").stderr
     output = cli("rollback", scope, "--to", earlier, "--yes").stdout
     assert f"rolled back {same}" not in output
-    assert "abandons the gray release blue" in output and "abandons the gray release green" in output
+    assert output.count("stops change") == 2 and "(blue)" in output and "(green)" in output
     assert (active_gray_releases(admin, same), active_gray_releases(admin, changed)) == ([], ["old"])
     assert len(admin.items(releases_path(same))) == 1 and admin.read(changed).body == b"a: 1\n"
     assert "nothing to roll back" in cli("rollback", scope, "--to", earlier).stdout
@@ -75,10 +74,10 @@ def test_fails_if_it_can_only_name_differences(admin, cli, app):
     scope = f"{environment}/{app}"
     address = f"{scope}/default/a.yaml"
     admin.publish(address, b"a: 1\n")
-    put_gray(admin, address, "blue", "a: 2\n")
-    earlier = put_gray(admin, address, "green", "a: 3\n")["revision"]
-    put_gray(admin, address, "blue", "a: 4\n")
-    admin.delete("/v1/gray/" + address, query={"gray": "green"}, expect=200)
+    blue, green = put_gray(admin, address, "blue", "a: 2\n"), put_gray(admin, address, "green", "a: 3\n")
+    earlier = green["revision"]
+    stop(admin, green)
+    target(admin, blue, labels=["blue", "red"])
     admin.publish(f"{environment}/application/default/application.yaml", b"b: 1\n")
     admin.put(f"/v1/mappings/nacos-group/G{app}", {"target": app}, expect=201)
     admin.put(f"/v1/mappings/nacos-group/unrelated{app}", {"target": "application"}, expect=201)
@@ -107,34 +106,51 @@ def test_one_config_names_those_of_its_name_that_instances_also_read(admin, app)
     assert len(named) == 2 and all(other in str(item) for other, item in zip(others, named))
 
 
-def test_a_schedule_ends_with_its_gray_release_and_others_are_named(admin, cli, app):
+def test_names_the_scheduled_changes_that_will_still_be_published(admin, cli, app):
     scope = f"dev/{app}"
-    keys = [f"{scope}/default/{name}.yaml" for name in ("canary", "later", "outdated", "abandoned")]
+    keys = [f"{scope}/default/{name}.yaml" for name in ("later", "outdated")]
     for address in keys:
-        admin.publish(address, b"a: 1\n")
-    earlier = admin.items(releases_path(keys[-1]))[0]["revision"]
-    admin.publish(keys[2], b"a: 0\n")
-    canary, later, _, abandoned = requests = [open_request(admin, key) for key in keys]
-    for request in (canary, abandoned):
-        cli("change", "publish", request["number"], "--gray", "blue", "--label", "blue")
-    for request in requests:
-        admin.post(f"{REQUESTS}/{request['number']}/publish", {"at": tomorrow()}, expect=202)
-    cli("gray", "abandon", keys[3], "blue")
+        earlier = admin.publish(address, b"a: 1\n")["revision"]
+    admin.publish(keys[1], b"a: 0\n")
+    later, _ = changes = [open_change(admin, key) for key in keys]
+    for change in changes:
+        admin.post(change_path(change, "publish"), {"publish_at": tomorrow()}, expect=202)
 
-    assert reasons(preview(admin, scope=scope, to=earlier)) == ["schedule", "request"]
-    assert has_reason(
-        cli("rollback", scope, "--to", earlier, "--yes").stdout, "rollback_leaves_schedule", number=later["number"]
-    )
-    assert ["publish_at" in read(admin, item) for item in (canary, later, abandoned)] == [False, True, False]
+    assert reasons(preview(admin, scope=scope, to=earlier)) == ["schedule"]
+    output = cli("rollback", scope, "--to", earlier, "--yes").stdout
+    assert has_reason(output, "rollback_leaves_schedule", number=later["number"]) and "publish_at" in read(admin, later)
+    cli("change", "pause", later["number"])
+    assert "publish_at" not in read(admin, later)
 
 
-def test_a_plain_rollback_does_not_pass_over_a_newer_gray_release(admin, cli, address):
+def test_a_plain_rollback_stops_a_newer_gray_release_and_goes_no_further(admin, cli, address):
     for text in (b"a: 1\n", b"a: 2\n"):
         admin.publish(address, text)
-    put_gray(admin, address, "blue", "a: 3\n")
-    assert "gray release blue" in cli("rollback", address, expect=1).stderr
-    assert "abandoned blue" in cli("rollback", address, "--abandon-gray").stdout
+    put_gray(admin, address, "blue", "a: 4\n")
+    number = put_gray(admin, address, "blue", "a: 3\n")["number"]
+    assert "a 3 → 2" in cli("rollback", address, "--dry-run").stdout and active_gray_releases(admin, address)
+    assert f"stopped change {number}" in cli("rollback", address).stdout
+    output = cli("rollback", address).stdout
+    assert has_reason(output, "rollback_of_stopped_change", number=number) and f"rollback {address} 1" in output
     assert (active_gray_releases(admin, address), admin.read(address).body) == ([], b"a: 2\n")
+
+
+def test_an_older_gray_release_is_stopped_only_on_request(admin, cli, address):
+    admin.publish(address, b"a: 1\n")
+    number = put_gray(admin, address, "blue", "a: 3\n")["number"]
+    admin.publish(address, b"a: 2\n")
+    assert preview(admin, scope=address)["configs"][0]["overlays"] == [number]
+    cli("rollback", address, "--stop-gray")
+    assert (active_gray_releases(admin, address), admin.read(address).body) == ([], b"a: 1\n")
+
+
+def test_stops_a_change_that_creates_a_config(admin, cli, app, address):
+    earlier = admin.publish(address, b"a: 1\n")["revision"]
+    new = f"dev/{app}/default/new.yaml"
+    change = put_gray(admin, new, "blue", "a: 1\n")
+    cli("rollback", f"dev/{app}", "--to", earlier, "--yes")
+    assert read(admin, change)["state"] == "stopped"
+    admin.get(config_path(new), expect=404)
 
 
 def test_warns_of_old_passwords_and_keeps_the_current_ones(admin, cli, make_user, app):
@@ -195,22 +211,17 @@ def test_names_the_passwords_that_it_cannot_keep(admin, app):
     assert preview(admin, scope=address, release=2)["old_passwords"][0]["reason"] == "rollback_adds_password"
 
 
-def test_a_change_request_abandons_the_same_gray_releases(admin, cli, app):
+def test_a_reviewed_rollback_stops_the_same_gray_releases(admin, cli, app):
     scope = f"prod/{app}"
     same, changed = f"{scope}/default/same.yaml", f"{scope}/default/changed.yaml"
     for address in (same, changed):
         admin.publish(address, b"a: 1\n")
     earlier = put_gray(admin, changed, "old", "a: 7\n")["revision"]
     admin.publish(changed, b"a: 2\n")
-    put_gray(admin, changed, "blue", "a: 3\n")
-    put_gray(admin, same, "green", "a: 4\n")
+    later = [put_gray(admin, changed, "blue", "a: 3\n"), put_gray(admin, same, "green", "a: 4\n")]
     number = cli.json("rollback", scope, "--to", earlier, "--change-request", "back")["number"]
-    assert f"{same}: abandons the gray release green" in cli("change", "show", number).stdout
+    assert read(admin, number)["supersedes"] == [change["number"] for change in later]
     assert active_gray_releases(admin, same) == ["green"]
-    assert has_reason(
-        cli("change", "publish", number, "--gray", "try", "--percent", 5, expect=1).stderr,
-        "rollback_request_not_for_gray",
-    )
 
     cli("change", "publish", number)
     assert (active_gray_releases(admin, same), active_gray_releases(admin, changed)) == ([], ["old"])
@@ -229,22 +240,22 @@ def test_keeping_the_passwords_confirms_no_guess(admin, make_user, address, gues
 
 def test_a_revision_that_has_started_a_gray_release_is_undone(admin, cli, address):
     admin.publish(address, b"a: 1\n")
-    put_gray(admin, address, "blue", "a: 2\n")
+    blue = put_gray(admin, address, "blue", "a: 2\n")
     started = put_gray(admin, address, "green", "a: 3\n")["revision"]
-    assert "abandons the gray release green" in cli("rollback", "--revision", started, "--yes").stdout
+    assert "(green)" in cli("rollback", "--revision", started, "--yes").stdout
     assert active_gray_releases(admin, address) == ["blue"] and len(admin.items(releases_path(address))) == 1
 
-    changed = put_gray(admin, address, "blue", "a: 4\n")["revision"]
-    assert "gray abandon" in cli("rollback", "--revision", changed, "--yes", expect=1).stderr
+    widened = target(admin, blue, labels=["blue", "red"]).json()["state_revision"]
+    cli("rollback", "--revision", widened, "--yes", expect=1)
     assert active_gray_releases(admin, address) == ["blue"]
 
 
 def test_a_revision_names_what_does_not_come_back(admin, cli, app, address):
     admin.publish(address, b"a: 1\n")
-    put_gray(admin, address, "blue", "a: 2\n")
+    blue = put_gray(admin, address, "blue", "a: 2\n")
     deleted = admin.delete(f"/v1/applications/{app}", query={"with_configs": "true"}, expect=200).json()["revision"]
     output = cli("rollback", "--revision", deleted).stderr
-    assert has_reason(output, "rollback_leaves_ended_gray", name="blue")
+    assert has_reason(output, "rollback_leaves_ended_gray", number=blue["number"])
     assert has_reason(output, "rollback_leaves_deleted_application")
 
 
@@ -285,21 +296,22 @@ def test_instances_read_what_they_read_then_unless_the_preview_names_it(node, ad
 
     def change(number):
         address, label = f"{scope}/default/{chance.choice(names)}", chance.choice(LABELS[1:])
-        description = chance.choice(
-            ("publish", "publish", "gray", "gray", "gray", "abandon", "promote", "delete", "map")
-        )
+        description = chance.choice(("publish", "publish", "gray", "gray", "gray", "stop", "release", "delete", "map"))
         text = f"a={number}\n"
         # Refusals, such as the end of a gray release that does not run, change nothing.
         if description == "publish":
             admin.publish(address, text.encode())
         elif description == "gray":
-            admin.put("/v1/gray/" + address, {"content": text, "labels": [label]}, query={"gray": label})
+            edits = [{"address": address, "content": text}]
+            admin.post(CHANGES, {"edits": edits, "targeting": {"name": label, "labels": [label]}})
         elif description == "delete":
             admin.delete(config_path(address))
         elif description == "map":
             admin.put(f"/v1/mappings/nacos-group/G{app}", {"target": chance.choice((app, "application"))})
         else:
-            (admin.post if description == "promote" else admin.delete)("/v1/gray/" + address, query={"gray": label})
+            for gray in admin.items(CHANGES, config=address, state="in_progress"):
+                if gray["name"] == label:
+                    admin.post(change_path(gray, "stop" if description == "stop" else "publish"), {})
 
     def read_all():
         """By what the preview would have to name, and by request."""

@@ -124,7 +124,7 @@ def test_whole_config_replaces_an_outdated_draft(admin, cli, app, keys):
     assert admin.read(keys[1]).body == PROMOTED
 
 
-def test_promotion_can_open_a_change_request(admin, cli, app, keys):
+def test_promotion_can_open_a_change(admin, cli, app, keys):
     target_only = f"prod/{app}/default/old.yaml"
     admin.publish(target_only, b"a: 1\n")
     admin.put("/v1/environments/prod", {"approvals": 1}, expect=200)
@@ -132,37 +132,37 @@ def test_promotion_can_open_a_change_request(admin, cli, app, keys):
         assert f"config-center change open 'prod/{app}/*/*'" in cli("promote", f"staging/{app}", "prod").stdout
         title = ("--change-request", f"Release of {app}")
         assert "to be deleted" in cli("promote", f"staging/{app}", "prod", "--prune", *title, "--dry-run").stdout
-        assert "opened change request" in cli("promote", f"staging/{app}", "prod", "--prune", *title).stdout
+        assert "opened change" in cli("promote", f"staging/{app}", "prod", "--prune", *title).stdout
         request = cli.json("promote", f"staging/{app}", "prod", "--prune", *title)
-        assert {config["address"]: config.get("delete", False) for config in request["configs"]} == {
+        assert {config["address"]: config.get("remove", False) for config in request["edits"]} == {
             keys[1]: False,
             target_only: True,
         }
-        [request] = admin.items("/v1/change-requests", application=app)
+        [request] = admin.items("/v1/changes", application=app, state="open")
         assert request["title"] == f"Release of {app}", "it was updated, not opened again"
         assert "--change-request" in cli("promote", f"staging/{app}", "prod", "--prune", expect=2).stderr
     finally:
         admin.put("/v1/environments/prod", {"approvals": 0}, expect=200)
 
 
-def test_change_request_of_a_promotion_is_complete_or_rejected(admin, cli, app, keys):
+def test_change_of_a_promotion_is_complete_or_rejected(admin, cli, app, keys):
     """If it is refused, no drafts are left."""
     admin.put(f"/v1/schemas/{keys[1]}", {"properties": {"cache": {"const": "in-memory"}}}, expect=201)
     command = ("promote", f"staging/{app}", "prod", "--change-request", f"Release of {app}")
     for extra in (["--dry-run"], []):
         assert has_reason(cli(*command, *extra, expect=1).stderr, "violation_wrong_value", subject="cache")
-    assert admin.items("/v1/drafts", application=app) == admin.items("/v1/change-requests", application=app) == []
+    assert admin.items("/v1/drafts", application=app) == admin.items("/v1/changes", application=app, state="open") == []
 
 
-def test_change_request_is_withdrawn_when_the_source_is_reverted(admin, cli, app, keys):
+def test_change_is_closed_when_the_source_is_reverted(admin, cli, app, keys):
     command = ("promote", f"staging/{app}", "prod", "--change-request", f"Release of {app}")
     number = cli.json(*command)["number"]
     admin.publish(keys[0], TARGET)
-    assert "would be withdrawn" in cli(*command, "--dry-run").stderr
+    assert "would be closed" in cli(*command, "--dry-run").stderr
     result = cli(*command)
-    assert f"withdrew change request {number}" in result.stdout
-    assert f"older draft of {keys[1]}" in result.stderr, "drafts stay when a change request is withdrawn"
-    assert "no change request" in cli(*command).stdout
+    assert f"closed change {number}" in result.stdout
+    assert f"older draft of {keys[1]}" in result.stderr, "drafts stay when a change is closed"
+    assert "no change is needed" in cli(*command).stdout
 
 
 def test_next_step_publishes_only_what_was_promoted(admin, cli, app):
@@ -296,13 +296,11 @@ def test_secret_config_stays_secret_and_needs_the_permission(admin, make_user, a
     [seen] = admin.items("/v1/drafts", application=app)
     assert seen["secret"] is True
     assert developer.get(draft_path(seen["address"]), expect=200).body == b"***"
-    # Nor by way of a change request.
+    # Nor by way of an open change.
     desired = {"address": seen["address"], "draft_revision": seen["revision"]}
-    developer.post("/v1/change-requests", {"title": "pins", "configs": [{**desired, "secret": False}]}, expect=403)
-    request = developer.post("/v1/change-requests", {"title": "pins", "configs": [desired]}, expect=201).json()[
-        "number"
-    ]
-    assert "staging-pin" not in developer.get(f"/v1/change-requests/{request}", expect=200).text
+    developer.post("/v1/changes", {"title": "pins", "edits": [{**desired, "secret": False}]}, expect=403)
+    request = developer.post("/v1/changes", {"title": "pins", "edits": [desired]}, expect=201).json()["number"]
+    assert "staging-pin" not in developer.get(f"/v1/changes/{request}", expect=200).text
     publisher = make_user("publisher", application=app)
     publisher.put(config_path(seen["address"]), query={"from": "draft", "secret": "false"}, expect=403)
     publisher.put(config_path(seen["address"]), query={"from": "draft"}, expect=201)

@@ -9,14 +9,17 @@ import threading
 
 import pytest
 
+from harness import changes
 from harness.client import Client, config_path, log_in, releases_path
 from harness.command import Command
+from harness.encryption import wait_until_keys_retired
 from harness.node import StartError
 from harness.released_data import (
     APPLICATION,
     BACKUP,
     ENCRYPTED,
     GRAY,
+    IN_STEPS,
     MESSAGES,
     NO_EXPIRY_SETTINGS,
     RELEASE,
@@ -73,10 +76,56 @@ def follow_error_advice(node, _):
 
 
 def check_responses(admin, recorded):
+    wait_until_keys_retired(admin)  # A new node first checks its own files.
     for path, earlier in recorded["answers"].items():
+        if path.startswith(("/v1/gray", "/v1/change")) or "?gray=" in path:
+            continue  # check_changes() compares these.
+        for item in earlier.get("items", []) if isinstance(earlier, dict) else []:
+            item.pop("gray_contents", None)
+            if "events" in item:
+                item["events"] = ["change" if name == "gray-release" else name for name in item["events"]]
+                item["events"].remove("change-request")
         assert project_onto(fetch_body(admin, path), earlier) == earlier, path
     oldest = admin.items("/v1/audit")[-len(recorded["audit"]) :]
     assert project_onto(oldest, recorded["audit"]) == recorded["audit"]
+
+
+def check_changes(admin, answers):
+    """Change requests, gray releases and the history have become changes."""
+    for number in (1, 2, 3):
+        request, change = answers[f"/v1/change-requests/{number}"], changes.read(admin, number)
+        assert change["state"] == request["status"]
+        for name in ("title", "author", "authors", "approvals", "revision", "publish_at", "published_revision"):
+            assert (change.get(name) or None) == (request.get(name) or None), name
+        assert change.get("publisher") == request.get("scheduled_by")
+        for edit, config in zip(change["edits"], request["configs"], strict=True):
+            assert (edit["address"], edit["diff"]) == (config["address"], config["diff"])
+        for event, earlier in zip(change["events"], request["events"], strict=True):
+            assert event["action"] == earlier["what"]
+            assert all(event.get(name) == earlier.get(name) for name in ("id", "time", "user", "text", "line", "quote"))
+
+    listed = admin.items(changes.CHANGES)
+    grays = {change["name"]: change for change in listed if change.get("name")}
+    assert {name: change["state"] for name, change in grays.items()} == {
+        "alpha": "stopped",
+        "beta": "rolling_out",
+        "steps": "paused",
+    }
+    assert admin.read(GRAY, change=grays["alpha"]["number"]).json() == {"checkout": "broken"}
+    assert admin.get(config_path(GRAY), headers={"X-Config-Labels": "beta"}).json() == {"checkout": "new"}
+    assert admin.read(GRAY).json() == {"checkout": "old"}
+    assert admin.read(IN_STEPS, change=grays["steps"]["number"]).text == "size: 2\n"
+    assert (grays["steps"]["audience"]["percent"], grays["steps"]["steps"]["percents"]) == (1, [1, 100])
+
+    assert [
+        (change["published_revision"], change["author"], change["title"], change["edit_count"])
+        for change in listed
+        if change.get("published_revision")
+    ] == [
+        (item["revision"], item["author"], item["comment"], item["config_count"])
+        for item in answers["/v1/changes"]["items"]
+        if item["action"].startswith("config.")
+    ]
 
 
 def check_access(node, recorded):
@@ -93,12 +142,12 @@ def check_writes(author, reviewer):
     assert author.read(MESSAGES, release=2).text == messages(2)
     author.post(releases_path(MESSAGES), query={"rollback": 1}, expect=(200, 201))
     assert author.read(MESSAGES).text == messages(1)
-    author.post(f"/v1/gray/{GRAY}", query={"gray": "beta"}, expect=200)
+    changes.publish(author, author.items(changes.CHANGES, config=GRAY, state="in_progress")[0])
     assert author.read(GRAY).json() == {"checkout": "new"}
 
     assert "approval" in author.put(config_path(APPLICATION), "pool: 11\n", expect=403).text
-    invalid = {"title": "Not a number", "configs": [{"address": APPLICATION, "content": "pool: many\n"}]}
-    assert "must be an integer" in author.post("/v1/change-requests", invalid, expect=400).text
+    invalid = {"title": "Not a number", "edits": [{"address": APPLICATION, "content": "pool: many\n"}]}
+    assert "must be an integer" in author.post(changes.CHANGES, invalid, expect=400).text
     approve_and_publish(2, author, reviewer)
     assert author.read(REVIEWED).text == "orders: 3\n"
 
@@ -113,6 +162,7 @@ def test_backup_restores_with_nothing_lost(node, restore):
         return log_in(node, name, recorded["passwords"][name])
 
     check_responses(user("admin"), recorded)
+    check_changes(user("admin"), recorded["answers"])
     check_access(node, recorded)
     check_writes(user("zhang"), user("maria"))
 

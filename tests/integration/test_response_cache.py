@@ -6,6 +6,7 @@ import re
 
 import pytest
 
+from harness.changes import start_gray, stop
 from harness.client import Client, config_path
 from harness.nacos_grpc import NacosGrpc
 from harness.node import Node, free_port, wait_until
@@ -144,10 +145,10 @@ def test_source_that_appears_or_is_deleted_changes_the_response(admin, app, publ
 
 
 def test_instances_with_the_same_gray_release_share_a_response(node, admin, app, publish, new_key, fetch):
-    key, gray_path = new_key(), f"/v1/gray/dev/{app}/default/{OWN}"
+    key = new_key()
     publish("a=main-value")
     content = f"{FILLER}a=gray-value\nspring.config.import=optional:more.properties\n"
-    admin.put(gray_path, {"content": content, "labels": ["blue"]}, query={"gray": "canary"}, expect=201)
+    change = start_gray(admin, f"dev/{app}/default/{OWN}", content, labels=["blue"])
 
     def check(blue):
         for path in ALL:
@@ -161,7 +162,7 @@ def test_instances_with_the_same_gray_release_share_a_response(node, admin, app,
     for path in MERGING:
         assert "imported-value" not in decode_body(fetch(path, key)), path
         assert "imported-value" in decode_body(fetch(path, key, "blue")), path
-    admin.delete(gray_path, query={"gray": "canary"}, expect=200)
+    stop(admin, change)
     check("main-value")
 
 
@@ -205,8 +206,7 @@ def test_a_program_gets_the_plain_value_or_an_error(node, admin, app, publish, n
     address, shared, paths = f"dev/{app}/default/{OWN}", f"dev/application/default/{OWN}", ALL
     publish("password=none")
     if where == "gray release":
-        gray = {"content": "password=" + encrypt("hunter2"), "percent": 100}
-        admin.put("/v1/gray/" + address, gray, query={"gray": "canary"}, expect=201)
+        start_gray(admin, address, "password=" + encrypt("hunter2"), percent=100)
     elif where == "shared config":
         admin.publish(shared, "shared.password=" + encrypt("hunter2", "application"))
         paths = MERGING

@@ -1,14 +1,15 @@
-"""Reviews of change requests: reviewers, the summary by keys, threads of comments, and drafts."""
+"""Reviews of changes: reviewers, the summary by keys, threads of comments, and drafts."""
 
 import json
 
-from harness.change_requests import (
+from harness.changes import (
+    CHANGES,
     ENVIRONMENT,
-    REQUESTS,
     address,
+    change_path,
     clock,
     node,
-    open_request,
+    open_change,
     protected_config,
     publish,
     read,
@@ -23,47 +24,47 @@ __all__ = ["clock", "protected_config", "address", "node"]  # fixtures: pytest f
 EMERGENCY = {"X-Config-Emergency": "a%20test"}
 
 
-def update(client, request, expect=200, **body):
-    return client.put(f"{REQUESTS}/{request['number']}", body, expect=expect).json()
+def update(client, change, expect=200, **body):
+    return client.put(change_path(change), body, expect=expect).json()
 
 
-def correct(client, request, content):
-    return update(client, request, configs=[{"address": request["configs"][0]["address"], "content": content}])
+def correct(client, change, content):
+    return update(client, change, edits=[{"address": change["edits"][0]["address"], "content": content}])
 
 
-def comments(client, request):
-    return [event for event in read(client, request)["events"] if event["what"] == "comment"]
+def comments(client, change):
+    return [event for event in read(client, change)["events"] if event["action"] == "comment"]
 
 
 def pending_reviewers(app, *users):
-    return [user for user in users if user.items(REQUESTS, application=app, waiting="true")]
+    return [user for user in users if user.items(CHANGES, application=app, waiting="true")]
 
 
-def test_a_request_waits_for_its_reviewers_then_for_all_and_after_a_send_back_for_its_author(
+def test_a_change_waits_for_its_reviewers_then_for_all_and_after_a_send_back_for_its_author(
     admin, make_user, protected_config, app
 ):
     li, zhang, wang = (make_user("publisher", application=app) for _ in range(3))
     developer, stranger = make_user("developer"), make_user("publisher", application="another")
     users = li, zhang, wang, developer
     admin.put(f"/v1/environments/{ENVIRONMENT}", {"approvals": 2}, expect=200)
-    request = open_request(li, protected_config)
-    assert read(li, request)["possible_approvers"] == sorted(["admin", zhang.name, wang.name])
+    change = open_change(li, protected_config)
+    assert read(li, change)["possible_approvers"] == sorted(["admin", zhang.name, wang.name])
     assert pending_reviewers(app, *users) == [zhang, wang]
-    assert stranger.items(REQUESTS, waiting="true") == []
+    assert stranger.items(CHANGES, waiting="true") == []
 
     for name in (li.name, developer.name, stranger.name, "no-such-user"):
-        assert update(li, request, expect=400, reviewers=[name])["error"]["reason"] == "reviewer_cannot_approve"
-    assert update(li, request, reviewers=[zhang.name, zhang.name])["reviewers"] == [zhang.name]
+        assert update(li, change, expect=400, reviewers=[name])["error"]["reason"] == "reviewer_cannot_approve"
+    assert update(li, change, reviewers=[zhang.name, zhang.name])["reviewers"] == [zhang.name]
     assert pending_reviewers(app, *users) == [zhang]
-    review(zhang, request)
+    review(zhang, change)
     assert pending_reviewers(app, *users) == [wang], "one approval is still missing"
-    review(wang, request, "send_back", text="too much")
+    review(wang, change, "send_back", text="too much")
     assert pending_reviewers(app, *users) == [li]
-    update(li, request)
+    update(li, change)
     assert pending_reviewers(app, *users) == [zhang]
     admin.put(f"/v1/users/{zhang.name}", {"disabled": True}, expect=200)
     assert pending_reviewers(app, wang) == [wang], "the reviewer cannot approve any more"
-    events = [event["what"] for event in read(li, request)["events"]]
+    events = [event["action"] for event in read(li, change)["events"]]
     assert events == ["open", "reviewers", "approve", "send_back", "update"]
 
 
@@ -72,11 +73,11 @@ def test_summary_groups_the_keys_of_all_configs_also_after_the_publish(admin, ma
     for key in keys:
         secret = {"secret": "true"} if key == keys[-1] else {}
         admin.put(config_path(key), b"redis:\n  timeout: 200\n", query=secret, headers=EMERGENCY, expect=201)
-    configs = [{"address": item, "content": "redis:\n  timeout: 500\n"} for item in keys] + [
-        {"address": protected_config, "delete": True}
+    edits = [{"address": item, "content": "redis:\n  timeout: 500\n"} for item in keys] + [
+        {"address": protected_config, "remove": True}
     ]
     li, zhang = make_user("publisher"), make_user("publisher")
-    request = li.post(REQUESTS, {"title": "Wait longer", "configs": configs}, expect=201).json()
+    change = li.post(CHANGES, {"title": "Wait longer", "edits": edits}, expect=201).json()
     summary = {
         "keys": [
             {"key": "redis.timeout", "before": "200", "after": "500", "configs": 3},
@@ -85,63 +86,59 @@ def test_summary_groups_the_keys_of_all_configs_also_after_the_publish(admin, ma
         "more_keys": 0,
         "other_configs": 1,
     }
-    assert read(zhang, request)["summary"] == summary
-    review(admin, request)
-    revision = publish(li, request).json()["revision"]
-    closed = read(zhang, request)
+    assert read(zhang, change)["summary"] == summary
+    review(admin, change)
+    revision = publish(li, change).json()["published_revision"]
+    closed = read(zhang, change)
     assert (closed["summary"], closed["published_revision"]) == (summary, revision)
-    assert (
-        "-  timeout: 200\n+  timeout: 500\n" in closed["configs"][0]["diff"] and "-a: 1" in closed["configs"][4]["diff"]
-    )
-    assert closed["configs"][3]["masked"] and "diff" not in closed["configs"][3]
-    assert "+  timeout: 500" in read(admin, request)["configs"][3]["diff"]
+    assert "-  timeout: 200\n+  timeout: 500\n" in closed["edits"][0]["diff"] and "-a: 1" in closed["edits"][4]["diff"]
+    assert closed["edits"][3]["masked"] and "diff" not in closed["edits"][3]
+    assert "+  timeout: 500" in read(admin, change)["edits"][3]["diff"]
 
 
-def test_a_request_keeps_its_difference_and_its_comments_after_its_gray_release(
-    admin, cli, make_user, protected_config
-):
-    request = open_request(make_user("developer"), protected_config)
-    review(admin, request, "comment", text="why?", address=protected_config, line=1)
-    review(admin, request)
-    cli("change", "publish", request["number"], "--gray", "canary", "--percent", "20")
-    cli("gray", "promote", protected_config, "canary")
-    assert read(admin, request)["published_revision"] == admin.read(protected_config).revision
-    assert comments(admin, request)[0]["current_line"] == 1
-    assert "-a: 1\n+a: 2\n" in cli("change", "show", request["number"]).stdout
+def test_a_change_keeps_its_difference_and_its_comments_after_its_gray_release(admin, cli, make_user, protected_config):
+    change = open_change(make_user("developer"), protected_config)
+    review(admin, change, "comment", text="why?", address=protected_config, line=1)
+    review(admin, change)
+    cli("change", "publish", change["number"], "--percent", "20")
+    cli("change", "publish", change["number"])
+    assert read(admin, change)["published_revision"] == admin.read(protected_config).revision
+    assert comments(admin, change)[0]["current_line"] == 1
+    assert "-a: 1\n+a: 2\n" in cli("change", "show", change["number"]).stdout
 
 
 def test_comments_move_with_their_lines_or_become_outdated(make_user, protected_config):
     li, zhang = make_user("developer"), make_user("publisher")
-    request = open_request(li, protected_config, "a: 2\nb: 2\n")
+    change = open_change(li, protected_config, "a: 2\nb: 2\n")
     for line in (1, 2):
-        review(zhang, request, "comment", text="why?", address=protected_config, line=line)
+        review(zhang, change, "comment", text="why?", address=protected_config, line=line)
 
     def locations():
         return [
-            (comment["quote"], comment.get("current_line"), "outdated" in comment) for comment in comments(li, request)
+            (comment["quote"], comment.get("current_line"), "outdated" in comment) for comment in comments(li, change)
         ]
 
-    correct(li, request, "# new\na: 2\nb: 3\n")
+    correct(li, change, "# new\na: 2\nb: 3\n")
     assert locations() == [("a: 2", 2, False), ("b: 2", None, True)]
-    correct(li, request, "a: 2\nb: 2\n")
+    correct(li, change, "a: 2\nb: 2\n")
     assert locations() == [("a: 2", 1, False), ("b: 2", None, True)]
-    review(zhang, request, "comment", text="on the text that I saw", address=protected_config, line=2)
-    assert comments(li, request)[-1]["outdated"]
+    review(zhang, change, "comment", text="on the text that I saw", address=protected_config, line=2)
+    assert comments(li, change)[-1]["outdated"]
 
 
 def test_threads_by_command_line(node, cli, make_user, protected_config, tmp_path):
     li = make_user("developer")
     author = Command(tmp_path / "li", node, CONFIG_CENTER_TOKEN=li.token)
-    request = author.json(
+    change = author.json(
         "change", "open", protected_config, "-f", "-", "-t", "Raise a", "--reviewer", "admin", input="a: 2\n"
     )
-    number = request["number"]
+    number = change["number"]
     assert number in [item["number"] for item in cli.json("change", "list", "--waiting")]
     cli("change", "comment", number, "why 2?", "--on", f"{protected_config}:1")
-    first = comments(li, request)[0]["id"]
+    first = comments(li, change)[0]["id"]
     author("change", "comment", number, "It is slow.", "--reply-to", first)
     cli("change", "comment", number, "I see.", "--reply-to", first + 1)
-    assert [comment.get("thread") for comment in comments(li, request)] == [None, first, first]
+    assert [comment.get("thread") for comment in comments(li, change)] == [None, first, first]
     assert has_reason(cli("change", "resolve", number, 1, expect=1).stderr, "comment_not_found", id=1)
     author("change", "resolve", number, first)
     output = cli("change", "show", number).stdout
@@ -149,7 +146,7 @@ def test_threads_by_command_line(node, cli, make_user, protected_config, tmp_pat
     assert f"#{first} {protected_config}:1 (resolved by {li.name})\n  > a: 2\n" in output
     assert output.index("why 2?") < output.index("It is slow.") < output.index("I see.")
     cli("change", "resolve", number, first, "--undo")
-    assert "resolved_by" not in comments(li, request)[0]
+    assert "resolved_by" not in comments(li, change)[0]
     assert "reviewers" not in author.json("change", "update", number, "--without-reviewer", "admin")
 
 
@@ -158,24 +155,24 @@ def test_comments_on_a_secret_are_as_secret_as_its_content(node, admin, make_use
     admin.put(
         config_path(protected_config), b"password: old\n", query={"secret": "true"}, headers=EMERGENCY, expect=200
     )
-    request = open_request(li, protected_config, "password: correct-horse\n")
-    review(admin, request, "comment", text="correct-horse is weak", address=protected_config, line=1)
-    review(li, request, "comment", text="correct-horse is long", thread=comments(li, request)[0]["id"])
-    assert [comment["text"] for comment in comments(li, request)] == ["correct-horse is weak", "correct-horse is long"]
-    assert [comment["text"] for comment in comments(zhang, request)] == ["***", "***"]
+    change = open_change(li, protected_config, "password: correct-horse\n")
+    review(admin, change, "comment", text="correct-horse is weak", address=protected_config, line=1)
+    review(li, change, "comment", text="correct-horse is long", thread=comments(li, change)[0]["id"])
+    assert [comment["text"] for comment in comments(li, change)] == ["correct-horse is weak", "correct-horse is long"]
+    assert [comment["text"] for comment in comments(zhang, change)] == ["***", "***"]
 
     # Who replaces the content is its author, and may guess.
-    correct(zhang, request, "password: correct-horse\n")
-    assert "correct-horse" not in json.dumps(comments(zhang, request))
-    assert comments(zhang, request)[0]["outdated"], "a comment that keeps its line would confirm the guess"
+    correct(zhang, change, "password: correct-horse\n")
+    assert "correct-horse" not in json.dumps(comments(zhang, change))
+    assert comments(zhang, change)[0]["outdated"], "a comment that keeps its line would confirm the guess"
 
     admin.delete(f"/v1/users/{li.name}", expect=200)
     admin.put(f"/v1/users/{li.name}", {"password": "another good password"}, expect=201)
     admin.post(f"/v1/users/{li.name}/grants", {"role": "developer"}, expect=200)
-    assert "correct-horse" not in json.dumps(read(log_in(node, li.name, "another good password"), request))
+    assert "correct-horse" not in json.dumps(read(log_in(node, li.name, "another good password"), change))
 
-    assert comments(admin, request)[0]["quote"] == "password: correct-horse"
-    assert "correct-horse" not in json.dumps(admin.items("/v1/audit", action="change_request.comment"))
+    assert comments(admin, change)[0]["quote"] == "password: correct-horse"
+    assert "correct-horse" not in json.dumps(admin.items("/v1/audit", action="change.comment"))
     for file in node.data.rglob("*"):
         assert not file.is_file() or b"correct-horse" not in file.read_bytes(), file
 
@@ -184,51 +181,51 @@ def test_an_approval_without_reveal_publishes_nothing_after_the_config_has_becom
     admin, make_user, protected_config
 ):
     li, zhang = make_user("developer"), make_user("publisher")
-    request = open_request(li, protected_config, "a: 2\n")
+    change = open_change(li, protected_config, "a: 2\n")
     admin.put(config_path(protected_config), b"a: 1\n", query={"secret": "true"}, headers=EMERGENCY, expect=200)
-    review(zhang, request)
-    publish(admin, request, expect=412)
+    review(zhang, change)
+    assert has_reason(publish(admin, change, expect=403), "approvals_of_secrets_missing")
 
-    request = correct(li, request, "a: 2\n")
-    assert request["approvals"] == []
-    assert zhang.name not in read(li, request)["possible_approvers"]
-    review(zhang, request, expect=403)
+    change = correct(li, change, "a: 2\n")
+    assert "approvals" not in change
+    assert zhang.name not in read(li, change)["possible_approvers"]
+    review(zhang, change, expect=403)
     assert admin.read(protected_config).body == b"a: 1\n"
 
 
 def open_from_draft(client, config_address):
     client.put(draft_path(config_address), b"a: 50\n", expect=200)
-    configs = [{"address": config_address, "draft_revision": client.get(draft_path(config_address)).revision}]
-    return client.post(REQUESTS, {"title": "Raise a", "configs": configs}, expect=201).json()
+    edits = [{"address": config_address, "draft_revision": client.get(draft_path(config_address)).revision}]
+    return client.post(CHANGES, {"title": "Raise a", "edits": edits}, expect=201).json()
 
 
-def test_a_draft_follows_the_corrections_of_its_request(admin, make_user, protected_config):
+def test_a_draft_follows_the_corrections_of_its_change(admin, make_user, protected_config):
     li = make_user("publisher")
-    request = open_from_draft(li, protected_config)
+    change = open_from_draft(li, protected_config)
     for content in ("a: 20\n", "a: 10\n"):
-        request = correct(li, request, content)
+        change = correct(li, change, content)
         now = li.get(draft_path(protected_config), expect=200)
-        assert (now.text, now.revision) == (content, request["configs"][0]["draft_revision"])
-    review(admin, request)
-    publish(li, request)
+        assert (now.text, now.revision) == (content, change["edits"][0]["draft_revision"])
+    review(admin, change)
+    publish(li, change)
     li.get(draft_path(protected_config), expect=404)
 
 
 def test_a_draft_that_was_saved_again_is_kept(admin, make_user, protected_config):
     li = make_user("publisher")
-    request = open_from_draft(li, protected_config)
+    change = open_from_draft(li, protected_config)
     li.put(draft_path(protected_config), b"a: 99\n", expect=200)
-    review(admin, correct(li, request, "a: 10\n"))
-    publish(li, request)
+    review(admin, correct(li, change, "a: 10\n"))
+    publish(li, change)
     assert li.get(draft_path(protected_config), expect=200).text == "a: 99\n"
 
 
 def test_new_contents_cancel_the_schedule_and_say_so(admin, cli, make_user, protected_config):
-    request = open_request(make_user("developer"), protected_config)
-    review(admin, request)
-    cli("change", "publish", request["number"], "--at", "2096-01-01T00:00")
-    assert "scheduled" not in cli("change", "update", request["number"], "--title", "Better").stdout
-    output = cli("change", "update", request["number"], protected_config, "--file", "-", input="a: 3\n").stdout
+    change = open_change(make_user("developer"), protected_config)
+    review(admin, change)
+    cli("change", "publish", change["number"], "--at", "2096-01-01T00:00")
+    assert "scheduled" not in cli("change", "update", change["number"], "--title", "Better").stdout
+    output = cli("change", "update", change["number"], protected_config, "--file", "-", input="a: 3\n").stdout
     assert "canceled the publish that was scheduled" in output
-    last = read(admin, request)["events"][-1]
-    assert (last["what"], last["text"]) == ("unschedule", "the contents have changed")
+    last = read(admin, change)["events"][-1]
+    assert (last["action"], last["text"]) == ("unschedule", "the contents have changed")

@@ -1,4 +1,4 @@
-"""A bad config stops itself: gray releases with steps, for simulated fleets. Steps of a bad content are longer than any
+"""A bad config stops itself: changes with steps, for simulated fleets. Steps of a bad content are longer than any
 test, so only a verdict ends them."""
 
 import asyncio
@@ -19,7 +19,7 @@ from harness.stepped_rollout import SteppedRollout
 pytestmark = pytest.mark.long
 
 LONG, SHORT = "1h", "1s"
-ALL_AT_ONCE = {"percents": [100], "then_promote": True}
+ALL_AT_ONCE = {"percents": [100], "then_publish": True}
 
 
 @pytest.fixture(scope="module")
@@ -83,31 +83,32 @@ def first_recipient(fleet, value):
 # --- bad contents ---
 
 
-def test_refusal_abandons_and_no_message_carries_its_reason(node, admin, app, address, make_fleet):
+def test_refusal_stops_and_no_message_carries_its_reason(node, admin, app, address, make_fleet):
     fleet = make_fleet(10, [Reporter], RefuseConfig("password hunter2 is wrong"))
     with contextlib.closing(WebhookReceiver()) as hook:
         subscription = {"address": hook.at("/"), "application": app}
         admin.put(f"/v1/notifications/subscriptions/{app}", subscription, expect=201)
-        steps = SteppedRollout(admin, address, "bad", LONG).expect("abandoned", fleet)
+        steps = SteppedRollout(admin, address, "bad", LONG).expect("stopped", fleet)
         [member] = fleet.recipients("bad")
         assert member in steps.reason and "refused" in steps.reason
-        hook.wait_for(lambda item: b"gray.abandon" in item.body and member.encode() in item.body, "it is notified")
+        hook.wait_for(lambda item: b"change.stop" in item.body and member.encode() in item.body, "it is notified")
         texts = [request.body.decode() for request in hook.requests]
     fleet.wait_all_have("old")
-    texts += [admin.get(path, expect=200).text for path in ("/v1/changes", "/v1/audit")]
+    assert steps.last_status["stop"]["text"] == "password hunter2 is wrong"
+    texts.append(admin.get("/v1/audit", expect=200).text)
     assert not [text for text in [*texts, node.log()] if "hunter2" in text]
 
 
-def test_repeated_ends_abandon(admin, address, make_fleet):
+def test_repeated_ends_stop(admin, address, make_fleet):
     fleet = make_fleet(10, [LongPoll], Crash(after=(0.3, 0.3), restart=0.5))
-    steps = SteppedRollout(admin, address, "bad", LONG).expect("abandoned", fleet)
+    steps = SteppedRollout(admin, address, "bad", LONG).expect("stopped", fleet)
     assert 1 <= len(fleet.recipients("bad")) <= 2 and fleet.recipients("bad")[-1] in steps.reason
     fleet.wait_all_have("old")
 
 
 def test_bad_content_is_at_one_of_three_instances_at_a_time_and_reaches_two(admin, address, make_fleet):
     fleet = make_fleet(3, [NacosHttp, Consul], Crash(after=(0.3, 0.3), moves=True))
-    SteppedRollout(admin, address, "bad", LONG).expect("abandoned", fleet)
+    SteppedRollout(admin, address, "bad", LONG).expect("stopped", fleet)
     assert len(fleet.recipients("bad")) == 2 and fleet.max_concurrent["bad"] == 1
     fleet.wait_all_have("old")
 
@@ -141,8 +142,8 @@ def test_member_is_lost_also_behind_a_proxy_that_keeps_its_wait_open(node, admin
         fleet.start(3).wait_for(lambda: list(states(admin, address).values()) == ["running"] * 3, "all are listed")
         steps = SteppedRollout(admin, address, "bad", LONG)
         fleet.wait_for(lambda: len(fleet.recipients("bad")) == 2, "another instance is tried before the poll ends", 45)
-        assert steps.fetch_status()["steps"]["tried"] == fleet.recipients("bad")[:1]
-        steps.abandon()
+        assert steps.fetch_status()["tried_members"] == fleet.recipients("bad")[:1]
+        steps.stop()
     run_async(close(proxy)).result()
 
 
@@ -159,7 +160,7 @@ def test_after_a_single_loss_one_other_instance_gets_it_and_newcomers_do_not(nod
     assert read(Client(node, fleet.token), address, lost.name).text == content("old")
     [_, second] = fleet.recipients("new")
     assert second not in [newcomer.member for newcomer in newcomers]
-    assert steps.outcome() is None and steps.last_status["members"] == [second]
+    assert steps.outcome() is None and steps.last_status["audience"]["members"] == [second]
 
 
 def test_harmless_content_reaches_all_protocols_in_steps(admin, address, make_fleet):
@@ -173,8 +174,8 @@ def test_steps_go_by_time_if_all_instances_only_read(admin, address, make_fleet)
     fleet = make_fleet(3, [Reader])
     steps = SteppedRollout(admin, address, "new", LONG)
     first_recipient(fleet, "new")
-    assert not steps.fetch_status()["watched"] and set(states(admin, address).values()) == {"unknown"}
-    steps.abandon()
+    assert not steps.fetch_status()["instances"].get("watched") and set(states(admin, address).values()) == {"unknown"}
+    steps.stop()
     SteppedRollout(admin, address, "newer", SHORT).expect("published", fleet)
 
 
@@ -215,7 +216,7 @@ def test_key_cannot_outvote_a_refusal(node, admin, app, address):
     praise()
     report(honest, address, "shop-1", "refused")
     report(liar, address, "shop-1", "applied")
-    assert wait_until(steps.outcome, "the steps end") == "abandoned"
+    assert wait_until(steps.outcome, "the steps end") == "stopped"
     assert "shop-1 refused" in steps.reason
 
 
@@ -225,14 +226,14 @@ def test_anonymous_instances_can_only_pause(admin, address, make_fleet):
     assert fleet.recipients("bad")[0] in steps.reason
 
 
-def test_shared_config_is_paused_by_one_application_and_abandoned_by_two(admin, app, make_fleet):
+def test_shared_config_is_paused_by_one_application_and_stopped_by_two(admin, app, make_fleet):
     address = f"prod/application/default/{app}.properties"
     admin.publish(address, content("old"))
     one, other = (make_fleet(2, [Reporter], key=address, application=f"{app}-{name}") for name in ("one", "other"))
     one.on_bad = RefuseConfig()
-    SteppedRollout(admin, address, "bad", LONG, ALL_AT_ONCE).expect("paused", one).abandon()
+    SteppedRollout(admin, address, "bad", LONG, ALL_AT_ONCE).expect("paused", one).stop()
     for fleet in (one, other):
         fleet.wait_all_have("old")
     other.on_bad = RefuseConfig()
     steps = SteppedRollout(admin, address, "bad-for-both", LONG, ALL_AT_ONCE)
-    one.wait_for(lambda: steps.outcome() == "abandoned", "it is abandoned")
+    one.wait_for(lambda: steps.outcome() == "stopped", "it is stopped")

@@ -80,7 +80,7 @@ def test_apply_to_every_way_to_publish(node, admin, cli, app, address, tmp_path)
     admin.publish(address, GOOD + b"  host: a\n")
 
 
-@pytest.mark.parametrize("method", ["version", "revision", "change request", "gray release"])
+@pytest.mark.parametrize("method", ["version", "revision", "open change", "gray release"])
 def test_rejection_of_a_stored_secret_does_not_reveal_its_keys(admin, make_user, address, method):
     admin.publish(address, BAD, secret="true")
     admin.publish(address, GOOD)
@@ -88,13 +88,12 @@ def test_rejection_of_a_stored_secret_does_not_reveal_its_keys(admin, make_user,
         path, extra = f"/v1/releases/{address}", {"query": {"rollback": 1}}
     elif method == "revision":
         path, extra = f"/v1/revisions/{admin.read(address).revision}/rollback", {}
-    elif method == "change request":
-        request = {"title": "Another port", "configs": [{"address": address, "content": BAD.decode()}]}
-        number = admin.post("/v1/change-requests", request, expect=201).json()["number"]
-        path, extra = f"/v1/change-requests/{number}/publish", {"body": {}}
     else:
-        path, extra = f"/v1/gray/{address}", {"query": {"gray": "canary"}}
-        admin.put(path, {"content": BAD.decode(), "percent": 10}, expect=(200, 201), **extra)
+        body = {"title": "Another port", "edits": [{"address": address, "content": BAD.decode()}]}
+        if method == "gray release":
+            body["targeting"] = {"percent": 10}
+        number = admin.post("/v1/changes", body, expect=201).json()["number"]
+        path, extra = f"/v1/changes/{number}/publish", {"body": {}}
     put_schema(admin, address, SCHEMA)
 
     rejection = make_user("publisher").post(path, expect=400, **extra)

@@ -45,8 +45,8 @@ GUESS_MD5 = "e0ccdaf42c593022e15b18cc0e96d201"
 # Values for parameters of these names. Parameters that are boolean or have a list of values need none.
 VALUES = {
     "release": [1, 2],
-    "diff": ["1..2", "published..draft"],
-    "gray": ["canary"],
+    "diff": ["1..2", "published..draft", "1..#{gray}", "1..#{number}"],
+    "change": ["{gray}"],
     "after": [0],
     "from": ["draft"],
     "key": ["a", "b"],
@@ -67,15 +67,20 @@ EXTRA = {
         request("/v1/promote", {"from": "dev/app1", "to": "staging", "dry_run": True, **extra})
         for extra in ({}, {"keys": ["b"]})
     ],
-    ("PUT", "/v1/change-requests/{number}"): [
-        request("/v1/change-requests/{number}", {"configs": [{"address": CONFIG, "content": SECRETS[0][2]}]})
+    ("GET", "/v1/changes/{number}"): [request("/v1/changes/{gray}"), request("/v1/changes/{published}")],
+    ("PUT", "/v1/changes/{number}"): [
+        request("/v1/changes/{number}", {"edits": [{"address": CONFIG, "content": SECRETS[0][2]}]})
     ],
     ("POST", "/v1/watch"): [request("/v1/watch", {"items": [{"prefix": PREFIX, "revision": 0}]})],
     ("PUT", "/v1/schemas/{env}/{app}/{cluster}/{name}"): [
         request("/v1/schemas/" + CONFIG, {"additionalProperties": False}, dry_run="true")
     ],
     ("POST", "/v1/import/{env}/{app}"): [request("/v1/import/dev/app1", IMPORT, dry_run="true")],
-    ("GET", "/v1/rollback"): [request("/v1/rollback", scope=CONFIG, release=1)],
+    ("GET", "/v1/rollback"): [
+        request("/v1/rollback", scope=CONFIG, release=1),
+        request("/v1/rollback", scope=CONFIG),
+        request("/v1/rollback", change="{published}"),
+    ],
     ("GET", "/v1/audit"): [request("/v1/audit", target=CONFIG, action="config.publish")],
     ("POST", "/nacos/v1/cs/configs/listener"): [
         request("/nacos/v1/cs/configs/listener", f"Listening-Configs=a.yaml%02app1%02{GUESS_MD5}%02dev%01")
@@ -154,21 +159,26 @@ class Twin:
         address, secret = CONFIG.replace("app1", name), {"secret": "true"} if self.kind == "configs" else {}
         old, now, proposed = (self.content(f"dev/{name}", number) for number in range(3))
         admin.publish(address, old, **secret)
-        revision = admin.publish(address, now)["revision"]
+        published = admin.publish(address, now)
         admin.publish(address.replace("a.yaml", "application.yaml"), now, **secret)
         admin.publish(address.replace("dev/", "staging/"), self.content(f"staging/{name}", 0), **secret)
         admin.put("/v1/drafts/" + address, proposed, expect=200)
-        change = {"title": "x", "configs": [{"address": address, "content": proposed}]}
-        number = admin.post("/v1/change-requests", change, expect=201).json()["number"]
-        admin.put("/v1/gray/" + address, {"content": proposed}, query={"gray": "canary"}, expect=201)
+        change = {"title": "x", "edits": [{"address": address, "content": proposed}]}
+        number = admin.post("/v1/changes", change, expect=201).json()["number"]
+        gray = admin.post("/v1/changes", change | {"targeting": {"name": "canary"}}, expect=201).json()["number"]
         # Too late for the secrets, so that each check of one fails, and could name its keys.
         admin.put("/v1/schemas/" + address.replace("a.yaml", "application.yaml"), {"additionalProperties": False})
         if with_key:
             self.tokens["key"] = admin.post("/v1/keys", {"application": name}, expect=201).json()["key"]
-        self.names = {"app1": name, "{revision}": revision, "{number}": number, "{prepared}": now[3:].strip()}
+        self.names = {"app1": name, "{revision}": published["revision"], "{prepared}": now[3:].strip()}
+        self.names |= {"{number}": number, "{gray}": gray, "{published}": published["change"]}
 
     def revision(self):
         return self.admin.get("/v1/revisions", expect=200).json()["revision"]
+
+    def add_change(self):
+        """Returns its number. The callers cannot see it."""
+        return self.admin.publish("prod/padding/default/a.txt", str(next(self.paddings)))["change"]
 
     def catch_up(self, revision):
         for _ in range(revision - self.revision()):
@@ -239,6 +249,11 @@ def differences(twins):
         if may_have_changed or needs_key:
             revisions = [twin.revision() for twin in twins]
             if revisions != before or needs_key:  # each change meets untouched secrets
+                numbers = [twin.add_change() for twin in twins]
+                for twin, latest in zip(twins, numbers):
+                    for _ in range(max(numbers) - latest):
+                        twin.add_change()
+                revisions = [twin.revision() for twin in twins]
                 for twin in twins:
                     twin.catch_up(max(revisions))
                     twin.new_application(with_key=caller == "key")

@@ -10,6 +10,7 @@ import zipfile
 
 import pytest
 
+from harness.changes import start_gray
 from harness.client import Client, config_path, draft_path, log_in, releases_path
 from harness.command import Command
 from harness.errors import has_reason
@@ -114,7 +115,7 @@ def test_responses_do_not_confirm_a_guess(admin, make_user, app, secret):
     assert [release["unchanged"] for release in imported.json()["published"]] == [False]
 
 
-def test_change_request_does_not_confirm_a_guess(admin, make_user, app, secret):
+def test_change_does_not_confirm_a_guess(admin, make_user, app, secret):
     """A developer proposes the administrator's draft, and replaces it with guesses and back."""
     developer = make_user("developer", application=app)
     admin.put(draft_path(secret), b"password: new\n", expect=200)
@@ -122,21 +123,21 @@ def test_change_request_does_not_confirm_a_guess(admin, make_user, app, secret):
         "address": secret,
         "draft_revision": int(admin.get(draft_path(secret), expect=200).headers["X-Config-Revision"]),
     }
-    request = developer.post("/v1/change-requests", {"title": "x", "configs": [hidden]}, expect=201).json()
+    request = developer.post("/v1/changes", {"title": "x", "edits": [hidden]}, expect=201).json()
     for guess in ("password: old\n", "password: new\n"):
         for proposed in ({"address": secret, "content": guess, "secret": True}, hidden):
             before, request = (
                 request,
-                developer.put(f"/v1/change-requests/{request['number']}", {"configs": [proposed]}, expect=200).json(),
+                developer.put(f"/v1/changes/{request['number']}", {"edits": [proposed]}, expect=200).json(),
             )
             assert request["revision"] > before["revision"], guess
 
 
 def test_comparison_with_a_proposed_secret_is_a_reveal(admin, make_user, app, secret):
-    change = {"title": "x", "configs": [{"address": secret, "content": "password: new\n"}]}
-    before = admin.post("/v1/change-requests", change, expect=201).json()
+    change = {"title": "x", "edits": [{"address": secret, "content": "password: new\n"}]}
+    before = admin.post("/v1/changes", change, expect=201).json()
     other = make_user("admin", application=app)
-    after = other.put(f"/v1/change-requests/{before['number']}", change, expect=200).json()
+    after = other.put(f"/v1/changes/{before['number']}", change, expect=200).json()
     assert after["revision"] == before["revision"]
     wait_until(lambda: admin.items("/v1/audit", actor=other.name, action="config.reveal"), "the record")
 
@@ -312,15 +313,17 @@ def test_anonymous_callers_learn_no_name_of_a_secret_config(make_node):
         return admin.post("/v1/configs", {"configs": configs}).json()
 
     together = change_both(1)["revision"]
-    admin.put("/v1/environments/dev", {"steps": {"percents": [50, 100], "every": "1h"}}, expect=200)
-    rollout = change_both(2)["rollout"]["name"]
+    admin.put("/v1/environments/dev", {"steps": {"percents": [50, 100], "interval": "1h"}}, expect=200)
+    rollout = change_both(2)["changes"][0]["number"]
     for path in (
         "/v1/changes",
         f"/v1/revisions/{together}",
         f"/v1/rollback?revision={together}",
         f"/v1/rollback?scope=dev/shop&to={start}",
-        f"/v1/rollouts/{rollout}",
-        "/v1/gray?prefix=dev/",
+        "/v1/rollback?scope=dev/shop",
+        f"/v1/changes/{rollout}",
+        f"/v1/changes/{rollout}?brief=true",
+        "/v1/changes?state=in_progress",
         "/v1/instances",
     ):
         assert "root-keys" in admin.get(path, expect=200).text, path
@@ -331,11 +334,12 @@ def test_anonymous_callers_learn_no_name_of_a_secret_config(make_node):
     program.get(config_path("staging/shop/default/plain.yaml"), expect=200)
     first = stranger.get("/v1/instances?limit=1", expect=200).json()
     second = stranger.get("/v1/instances", query={"limit": 1, "cursor": first["next"]}, expect=200).json()
-    assert [item["address"] for item in second["items"]] == ["staging/shop/default/plain.yaml"]
+    addresses = sorted(item["address"] for item in first["items"] + second["items"])
+    assert addresses == [plain, "staging/shop/default/plain.yaml"]
     assert not second.get("next"), "a cursor would contain the address of the secret config"
     stranger.get(f"/v1/rollback?revision={alone}", expect=404)
-    changes = {change["revision"]: change for change in stranger.items("/v1/changes")}
-    assert alone not in changes and changes[together]["config_count"] == 1
+    changes = {change["state_revision"]: change for change in stranger.items("/v1/changes")}
+    assert alone not in changes and changes[together]["edit_count"] == 1
 
 
 # --- storage ---
@@ -455,8 +459,8 @@ def test_dry_runs_print_no_secret_into_the_log_of_a_pipeline(admin, cli, config_
     admin.publish(address, b"token: correct-horse\n", secret="true")
     admin.publish(address, b"pool: 30\n", secret="false")
     assert "secret, content not shown" in cli("rollback", address, 2, "--dry-run").stdout
-    admin.put(f"/v1/gray/{address}", {"content": encrypted, "percent": 1}, query={"gray": "canary"}, expect=201)
-    for words in (("rollback", address, 1), ("gray", "promote", address, "canary")):
+    gray = start_gray(admin, address, encrypted, percent=1)
+    for words in (("rollback", address, 1), ("change", "publish", gray["number"])):
         assert "".join(f"+{line}\n" for line in encrypted.splitlines()) in cli(*words, "--dry-run").stdout
 
 
@@ -493,7 +497,7 @@ def test_the_warnings_of_a_dry_run_quote_no_secret(admin, cli, app, secret):
         ("publish", secret, "--from-draft"),
         ("publish", secret, "--from-draft", "--not-secret"),
         ("publish", with_pin, "--file", "-"),
-        ("gray", "start", with_pin, "--name", "canary", "--percent", 1, "--file", "-"),
+        ("change", "open", with_pin, "--name", "canary", "--percent", 1, "--file", "-"),
     ):
         plan = cli(*words, "--dry-run", input=content)
         assert has_reason(plan.stderr, "hidden_content_problem"), words
@@ -504,21 +508,21 @@ def test_a_dry_run_checks_the_format_that_would_be_published(admin, cli, secret)
     no_yaml = "a: [\n"
     admin.put(draft_path(secret), no_yaml.encode(), query={"format": "text"}, expect=200)
     assert "(text, " in cli("publish", secret, "--from-draft", "--dry-run").stdout
-    start = "gray", "start", secret, "--name", "canary", "--percent", 1, "--file", "-", "--dry-run"
+    start = "change", "open", secret, "--name", "canary", "--percent", 1, "--file", "-", "--dry-run"
     cli(*start, "--format", "text", input=no_yaml)
 
 
 def test_the_dry_run_of_a_gray_change_compares_with_the_gray_content(admin, cli, config_with_secret):
     address, encrypted = config_with_secret, cli("get", config_with_secret, "--encrypted").stdout
     admin.publish(address, b"pool: 10\n")
-    admin.put(f"/v1/gray/{address}", {"content": encrypted, "percent": 1}, query={"gray": "canary"}, expect=201)
+    gray = start_gray(admin, address, encrypted, percent=1, name="canary")
 
     def plan(content):
-        return cli("gray", "change", address, "canary", "--file", "-", "--dry-run", input=content).stdout
+        return cli("change", "open", address, "--name", "canary", "--file", "-", "--dry-run", input=content).stdout
 
     diff = plan(encrypted.replace("pool: 20", "pool: 30"))
-    assert f"--- {address} (gray release canary)\n" in diff and "-pool: 20\n+pool: 30\n" in diff
-    assert "secret, content not shown" in plan(cli("get", address, "--gray", "canary").stdout)
+    assert f"--- {address} (change {gray['number']})\n" in diff and "-pool: 20\n+pool: 30\n" in diff
+    assert "secret, content not shown" in plan(cli("get", address, "--change", gray["number"]).stdout)
 
 
 def test_an_import_does_not_turn_a_secret_into_a_readable_draft(admin, cli, app, secret, tmp_path):
@@ -543,9 +547,8 @@ def test_commands_do_not_take_the_mask_for_the_content(admin, publisher, secret,
     admin.publish(secret, b"password: second\n")
     admin.put(draft_path(secret), SECRET.encode(), expect=200)
     assert publisher.json("get", secret)["masked"] and publisher.json("draft", "show", secret)["masked"]
-    admin.put(f"/v1/gray/{secret}", {"content": SECRET, "percent": 1}, query={"gray": "canary"}, expect=201)
-    promote = "gray", "promote", secret, "canary"
-    for words in (("rollback", secret, 1), promote, ("publish", secret, "--from-draft")):
+    gray = start_gray(admin, secret, SECRET, percent=1)["number"]
+    for words in (("rollback", secret, 1), ("change", "publish", gray), ("publish", secret, "--from-draft")):
         assert "secret, content not shown" in publisher(*words, "--dry-run").stdout, "two masks are equal"
 
     admin.publish(secret, b"password: newer than the draft\n")
@@ -560,11 +563,11 @@ def test_commands_do_not_take_the_mask_for_the_content(admin, publisher, secret,
         ("draft", "show", secret),
         ("get", secret),
         ("get", secret, "--release", 1),
-        ("get", secret, "--gray", "canary"),
+        ("get", secret, "--change", gray),
         ("get", secret, "--output-file", "-"),
-        (*promote, "--change-request", "Promote"),
     ):
         assert_requires_reveal(publisher, *words)
+    publisher("change", "open", "--from", gray, "--title", "Copy", expect=1)
     rejected = publisher("get", secret, "--output-file", file, expect=1)
     assert has_reason(rejected.stderr, "user_missing_permission_in_scope") and file.read_text() == SECRET
 
@@ -604,7 +607,7 @@ def test_authors_edit_their_own_proposal_for_a_secret_that_they_may_not_see(admi
     publisher("set", secret, "password=second", *proposal)
     publisher.variables["EDITOR"] = "sed -i s/second/third/"
     publisher("edit", secret, *proposal)
-    (proposed,) = admin.get(f"/v1/change-requests/{number}", expect=200).json()["configs"]
+    (proposed,) = admin.get(f"/v1/changes/{number}", expect=200).json()["edits"]
     assert proposed["content"] == "password: third\n"
 
 
@@ -729,14 +732,14 @@ PUBLISH_METHODS = {
         client.put(draft_path(address), content.encode(), expect=200),
         client.put(config_path(address), query={"from": "draft"}),
     )[1],
-    "change request": lambda client, address, content: client.post(
-        "/v1/change-requests", {"title": "x", "configs": [{"address": address, "content": content}]}
+    "change": lambda client, address, content: client.post(
+        "/v1/changes", {"title": "x", "edits": [{"address": address, "content": content}]}
     ),
     "import": lambda client, key, content: client.post(
         "/v1/import/" + "/".join(key.split("/")[:2]), build_zip({"/".join(key.split("/")[2:]): content.encode()})
     ),
-    "gray release": lambda client, key, content: client.put(
-        f"/v1/gray/{key}", {"content": content}, query={"gray": "canary"}
+    "gray release": lambda client, key, content: client.post(
+        "/v1/changes", {"edits": [{"address": key, "content": content}], "targeting": {"name": "canary"}}
     ),
 }
 

@@ -6,7 +6,7 @@ import types
 
 import pytest
 
-from harness.change_requests import open_request, publish, review
+from harness.changes import open_change, publish, review, start_gray
 from harness.client import Client, config_path, draft_path
 from harness.nacos_grpc import NacosGrpc
 from harness.node import Node, free_port
@@ -54,7 +54,7 @@ def test_members_change_their_config_and_only_read_the_others(team, env, app):
     assert [draft["address"] for draft in li.items("/v1/drafts", environment=env, application=SHARED)] == [team.owned]
     li.publish(team.owned, b"a: 3\n")
     li.publish(team.owned.replace("/default/", "/east/"), b"a: 4\n")
-    li.put(f"/v1/gray/{team.owned}", {"content": "a: 5\n", "percent": 10}, query={"gray": "canary"}, expect=201)
+    start_gray(li, team.owned, "a: 5\n", percent=10)
 
     assert li.read(team.other).body == b"a: 1\n"
     for address in (team.other, team.owned + ".new"):
@@ -76,10 +76,10 @@ def test_the_rules_of_the_team_apply_to_its_config_and_members_approve(admin, te
     admin.put(f"/v1/teams/{team.name}/rules/{env}", {"approvals": 1}, expect=200)
     admin.put(config_path(team.owned), b"a: 2\n", expect=403)
     admin.publish(team.other, b"a: 2\n")
-    request = open_request(team.li, team.owned)
-    publish(team.li, request, expect=403)
-    review(team.wang, request)
-    publish(team.li, request)
+    change = open_change(team.li, team.owned)
+    publish(team.li, change, expect=403)
+    review(team.wang, change)
+    publish(team.li, change)
     assert admin.read(team.owned).body == b"a: 2\n"
 
 
@@ -99,10 +99,10 @@ def test_owners_are_reported_as_publishers_and_read_the_records_of_their_config(
 def test_owners_with_the_role_secrets_approve_their_secret_config(admin, make_user, team, env):
     reviewer = make_user("publisher", team=team.name)  # no member
     assert reviewer.read(team.owned).body == b"a: 1\n"
-    request = open_request(team.li, team.owned, secret=True)
-    review(reviewer, request, expect=403)
+    change = open_change(team.li, team.owned, secret=True)
+    review(reviewer, change, expect=403)
     admin.post(f"/v1/users/{reviewer.name}/grants", {"role": "secrets", "application": SHARED}, expect=200)
-    assert review(reviewer, request).json()["approvals"] == [reviewer.name]
+    assert review(reviewer, change).json()["approvals"] == [reviewer.name]
 
 
 def test_other_teams_do_not_see_the_access_keys_that_read_a_shared_config(node, admin, team, env, app):
@@ -173,17 +173,16 @@ def readers(node, admin, env):
 
 
 def start_for(admin, key, application):
-    rule = {"content": "timeout=new\n", "labels": [f"application={application}"]}
-    admin.put(f"/v1/gray/{key}", rule, query={"gray": "canary"}, expect=201)
+    return start_gray(admin, key, "timeout=new\n", labels=[f"application={application}"])["number"]
 
 
 @pytest.mark.parametrize("read", Readers.PROTOCOLS, ids=lambda item: item.__name__)
 def test_applications_on_one_machine_are_told_apart(admin, readers, read):
-    start_for(admin, readers.key, "mail")
+    change = start_for(admin, readers.key, "mail")
     assert "new" in read(readers, "mail")
     assert "old" in read(readers, "shop")
     listed = admin.items("/v1/instances", address=readers.key)
-    assert sorted((item["application"], item["gray"]) for item in listed) == [("mail", "canary"), ("shop", "")]
+    assert sorted((item["application"], item.get("change")) for item in listed) == [("mail", change), ("shop", None)]
     counts = admin.get("/v1/instances/counts", query={"address": readers.key}, expect=200).json()["applications"]
     assert [(count["application"], count["instances"]) for count in counts] == [("mail", 1), ("shop", 1)]
 

@@ -5,6 +5,7 @@ import concurrent.futures
 import pytest
 
 from harness.accounts import make_key
+from harness.changes import start_gray, stop
 from harness.client import Client, config_path, log_in
 from harness.node import wait_until
 
@@ -32,8 +33,9 @@ def publish(admin, app):
 
 def states(admin, app):
     return {
-        instance["address"].rsplit("/")[-1]: instance["state"]
+        config["address"].rsplit("/")[-1]: config["state"]
         for instance in admin.items("/v1/instances", prefix=f"dev/{app}/")
+        for config in instance["configs"]
     }
 
 
@@ -139,14 +141,14 @@ def test_older_release_that_a_deletion_uncovers_is_not_applied_yet(admin, app, p
     assert [item["state"] for item in admin.items("/v1/instances", address=f"dev/{app}/default/a.yaml")] == ["refused"]
 
 
-def test_refused_deletion_shows_at_the_configs_that_are_left(admin, app, program, publish):
+def test_refused_deletion_shows_at_the_deleted_config(admin, app, program, publish):
     publish("a.yaml", "a: 1\n")
     publish("b.yaml", "b: 1\n")
     good = program.fetch()["cursor"]
     admin.delete(config_path(f"dev/{app}/default/b.yaml"), expect=200)
     bad = program.fetch(after=good, applied=good, wait="1m")["cursor"]
     program.fetch(after=bad, applied=good, refusal="b is missing")
-    assert states(admin, app)["a.yaml"] == "refused"
+    assert states(admin, app) == {"a.yaml": "applied", "b.yaml": "refused"}
 
 
 def test_program_that_is_stuck_does_not_blame_a_later_shared_config(make_node):
@@ -191,17 +193,34 @@ def test_cursor_of_another_history_gets_the_snapshot_and_reports_nothing(admin, 
 def test_gray_release_wakes_only_its_instance(node, admin, app, program, publish):
     publish("a.yaml", "a: 1\n")
     other, first = Program(node, admin, app, "shop-2"), program.fetch()["cursor"]
-    admin.put(
-        f"/v1/gray/dev/{app}/default/a.yaml",
-        {"content": "a: 2\n", "members": ["shop-1"]},
-        query={"gray": "one"},
-        expect=201,
-    )
+    change = start_gray(admin, f"dev/{app}/default/a.yaml", "a: 2\n", members=["shop-1"])
     gray = program.fetch(after=first, wait="1m")
     assert gray["values"] == {"a": 2}
     other.fetch(expect=204, after=first, wait="10ms")
-    admin.delete(f"/v1/gray/dev/{app}/default/a.yaml", query={"gray": "one"}, expect=200)
+    stop(admin, change)
     assert program.fetch(after=gray["cursor"], wait="1m")["values"] == {"a": 1}
+
+
+def test_a_change_that_renames_a_config_arrives_and_leaves_as_a_whole(node, admin, app, program, publish):
+    publish("a.yaml", "a: 1\n")
+    publish("old.yaml", "old: 1\n")
+    other, first = Program(node, admin, app, "shop-2"), program.fetch()
+    edits = [
+        {"address": f"dev/{app}/default/old.yaml", "remove": True},
+        {"address": f"dev/{app}/default/new.yaml", "content": "new: 1\n"},
+    ]
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        waiting = pool.submit(program.fetch, after=first["cursor"], applied=first["cursor"], wait="1m")
+        change = admin.post("/v1/changes", {"edits": edits, "targeting": {"members": ["shop-1"]}}, expect=201).json()
+        renamed = waiting.result()
+    assert renamed["values"] == {"a": 1, "new": 1}
+    assert other.fetch() == first
+    other.fetch(expect=204, after=first["cursor"], wait="10ms")
+    program.fetch(expect=204, after=renamed["cursor"], applied=first["cursor"], refusal="no old", wait="10ms")
+    assert states(admin, app)["new.yaml"] == "refused"
+    admin.post(f"/v1/changes/{change['number']}/stop", {}, expect=200)
+    restored = program.fetch(after=renamed["cursor"], wait="1m")
+    assert (restored["values"], restored["sources"]) == (first["values"], first["sources"])
 
 
 def test_remembered_list_of_configs_follows_changes_and_is_right_for_each_instance(node, admin, app, program, publish):
@@ -213,8 +232,7 @@ def test_remembered_list_of_configs_follows_changes_and_is_right_for_each_instan
     assert both_values() == [{"a": 1}] * 2
     publish("b.yaml", "b: 1\n")
     assert both_values() == [{"a": 1, "b": 1}] * 2
-    gray = {"content": "b: 2\n", "members": ["shop-1"]}
-    admin.put(f"/v1/gray/dev/{app}/default/b.yaml", gray, query={"gray": "one"}, expect=201)
+    start_gray(admin, f"dev/{app}/default/b.yaml", "b: 2\n", members=["shop-1"])
     assert both_values() == [{"a": 1, "b": 2}, {"a": 1, "b": 1}]
     assert program.fetch()["revision"] > other.fetch()["revision"]
     admin.delete(config_path(f"dev/{app}/default/a.yaml"), expect=200)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from harness.change_requests import open_request, publish, review
+from harness.changes import open_change, publish, review
 from harness.client import Client, config_path
 from harness.command import Command
 
@@ -65,7 +65,7 @@ def test_a_secret_config_is_approved_without_an_administrator(admin, make_user, 
     admin.put(config_path(address), SECRET, query={"secret": "true"}, expect=201)
     admin.put("/v1/environments/reviewed", {"approvals": 1}, expect=200)
     author, reviewer = make_user("developer"), make_user("publisher")
-    request = open_request(author, address, "password: new\n")
+    request = open_change(author, address, "password: new\n")
     review(reviewer, request, expect=403)
     grant(reviewer, "secrets")
     review(reviewer, request)
@@ -150,7 +150,7 @@ def test_the_keys_of_others_cannot_be_seen_or_revoked(admin, member, grant, crea
 def test_a_user_cannot_approve_what_their_key_has_proposed(member, create_key, address):
     li = member("publisher", "keys")
     _, pipeline = create_key(li, role="publisher")
-    review(li, open_request(pipeline, address), expect=403)
+    review(li, open_change(pipeline, address), expect=403)
 
 
 def test_the_command_line_reports_what_a_key_depends_on(node, cli, member, app, tmp_path):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from harness.change_requests import open_request, publish, read, review
+from harness.changes import open_change, publish, read, review, start_gray
 from harness.client import config_path, log_in, releases_path
 from harness.errors import has_reason
 from harness.state_file import edited_state
@@ -11,7 +11,7 @@ BROKEN, HEALTHY = "dev/shop/default/application.properties", "dev/cart/default/a
 UNLOADABLE = "config_center_unloadable_configs"
 DAMAGE = {
     "content": "UPDATE release SET content = x'00' WHERE version = 2",
-    "gray releases": "DELETE FROM gray_release",
+    "edit": "UPDATE change_edit SET content = x'00'",
 }
 READS = [
     "/v1/configs/dev/{app}/default/application.properties",
@@ -32,7 +32,7 @@ def node(request, make_node):
     admin = log_in(node)
     for address, content in [(HEALTHY, "a=0"), (BROKEN, "a=1"), (BROKEN, "a=2")]:
         admin.publish(address, content)
-    admin.put(f"/v1/gray/{BROKEN}", {"content": "a=3", "percent": 10}, query={"gray": "canary"}, expect=201)
+    start_gray(admin, BROKEN, "a=3", percent=10)
     node.stop()
     with edited_state(node) as state:
         assert state.execute(DAMAGE[request.param]).rowcount == 1
@@ -69,8 +69,8 @@ def test_its_repair_is_reviewed_like_any_change(node):
     reviewer = log_in(node, "li", "a good password")
     admin.put("/v1/environments/dev", {"approvals": 1}, expect=200)
     assert admin.put(config_path(BROKEN), "a=4").status == 403
-    request = open_request(admin, BROKEN, "a=4")
-    assert "+a=4" in read(reviewer, request)["configs"][0]["diff"]
+    request = open_change(admin, BROKEN, "a=4")
+    assert "+a=4" in read(reviewer, request)["edits"][0]["diff"]
     review(reviewer, request)
     publish(admin, request)
     assert admin.read(BROKEN).body == b"a=4"
@@ -83,7 +83,7 @@ def test_verification_of_a_backup_names_it(node, cli):
 
 def test_it_cannot_be_restored_by_a_rollback_or_get_a_gray_release(node):
     admin = log_in(node)
-    refused = admin.put(f"/v1/gray/{BROKEN}", {"content": "a=5", "percent": 1}, query={"gray": "other"})
+    refused = admin.post("/v1/changes", {"edits": [{"address": BROKEN, "content": "a=5"}], "targeting": {"percent": 1}})
     assert has_reason(refused, "config_unloadable")
     admin.publish(BROKEN, "a=4")
     is_intact = admin.get(config_path(BROKEN), query={"release": 2}).status == 200

@@ -169,7 +169,7 @@ def test_export_of_nacos_is_compared_under_its_original_names(cli, admin, enviro
     key = f"{environment}/ORDERS/default"
     admin.publish(f"{key}/deleted-there", b"x")
     admin.publish(f"{environment}/made-here/default/a", b"x")
-    cli("gray", "start", f"{key}/shop.yml", "--name", "canary", "--file", "-", "--label", "blue", input="a: 2\n")
+    cli("change", "open", f"{key}/shop.yml", "--name", "canary", "--file", "-", "--label", "blue", input="a: 2\n")
     result = cli.json("apply", *source, "--verify-only", expect=1)
     assert findings(result) == {
         (f"{key}/deleted-there", None, "extra"),

@@ -2,6 +2,7 @@
 
 import pytest
 
+from harness.changes import CHANGES, open_change, start_gray
 from harness.client import config_path, draft_path
 from harness.errors import has_reason
 from harness.terminal import Terminal
@@ -87,7 +88,7 @@ def test_copy_and_promotion_name_a_rollout_of_the_source(admin, cli, app, source
     admin.put(f"/v1/environments/{source}", {"steps": {"percents": [50, 100], "every": "1h"}}, expect=200)
     admin.publish(address, b"a: 2\n", expect=202)
     assert f"gray releases of {address} are not copied" in cli("env", "add", app, "--from", source, "--dry-run").stdout
-    assert f"of {address} is not promoted" in cli("promote", source, "prod", "--dry-run").stderr
+    assert f"of {source}/{app} is not published yet" in cli("promote", source, "prod", "--dry-run").stderr
 
 
 def test_copy_is_rejected_if_the_source_was_emptied_since_the_preview(admin, app, source):
@@ -100,7 +101,7 @@ def test_copy_is_rejected_if_the_source_was_emptied_since_the_preview(admin, app
 def test_copy_has_the_published_contents_also_of_a_frozen_source_and_names_gray_releases(admin, app, source):
     address = f"{source}/{app}/default/a.yaml"
     admin.publish(address, b"a: 1\n")
-    admin.put("/v1/gray/" + address, {"content": "a: 2\n", "percent": 100}, query={"gray": "canary"}, expect=201)
+    start_gray(admin, address, "a: 2\n", percent=100, name="canary")
     admin.put(f"/v1/environments/{source}", {"freezes": [FREEZE]}, expect=200)
     copy = admin.post(f"/v1/environments/{app}", {"from": source}, expect=200).json()
     assert copy["with_gray_releases"] == [address]
@@ -121,11 +122,11 @@ def test_secret_of_an_environment_is_not_promoted_without_reveal(admin, make_use
 
 def test_deletion_names_and_ends_gray_releases(admin, app, address):
     admin.publish(address, b"a: 1\n")
-    admin.put("/v1/gray/" + address, {"content": "a: 2\n", "percent": 100}, query={"gray": "canary"}, expect=201)
-    assert ("gray_release", "canary") in [
+    gray = start_gray(admin, address, "a: 2\n", percent=100, name="canary")
+    assert ("change", str(gray["number"])) in [
         (dependent["kind"], dependent["name"]) for dependent in delete(admin, app)["dependents"]
     ]
-    assert admin.items("/v1/gray", address=address) == []
+    assert admin.items(CHANGES, application=app, state="active") == []
     admin.get(config_path(address), headers={"X-Config-Instance": "pod-1"}, expect=404)
 
 
@@ -175,9 +176,7 @@ def test_rule_of_one_environment_rejects_the_whole_deletion_except_in_an_emergen
     admin.get(config_path(protected), expect=404)
 
 
-def test_open_change_request_prevents_the_deletion(admin, app, address):
+def test_open_change_prevents_the_deletion(admin, app, address):
     admin.publish(address, b"a: 1\n")
-    admin.post(
-        "/v1/change-requests", {"title": "t", "configs": [{"address": address, "content": "a: 2\n"}]}, expect=201
-    )
-    assert has_reason(delete(admin, app, expect=412), "application_has_change_request")
+    open_change(admin, address)
+    assert has_reason(delete(admin, app, expect=412), "application_has_change")

@@ -10,7 +10,7 @@ import time
 
 import pytest
 
-from harness.change_requests import open_request, publish, read, review
+from harness.changes import open_change, publish, read, review
 from harness.client import Client, config_path, draft_path, log_in
 from harness.command import Command
 from harness.errors import has_reason
@@ -195,7 +195,7 @@ def test_a_job_needs_approvals_and_is_named_in_the_audit_log(node, admin, make_u
     access_key = create_key(owner, app, {"repository": app}, role="publisher")
     job = Client(node, issuer.token(**GITHUB, repository=app))
     job.put(config_path(address), "a: 1\n", expect=403)
-    request = open_request(job, address)
+    request = open_change(job, address)
     review(job, request, expect=403)
     review(owner, request, expect=403)
     review(admin, request)
@@ -238,10 +238,10 @@ def test_a_job_is_the_author_under_each_of_its_keys(node, admin, issuer, app):
     job = Client(node, issuer.token(sub=app))
     job.put(draft_path(address), b"a: 5\n", expect=200)
     assert "a: 5" in job.get(draft_path(address), expect=200).text
-    request = open_request(job, address, "a: 6\n")
-    assert read(job, request)["configs"][0]["content"] == "a: 6\n"
+    request = open_change(job, address, "a: 6\n")
+    assert read(job, request)["edits"][0]["content"] == "a: 6\n"
     review(job, request, "comment", text="ready")
-    review(job, read(job, request), "withdraw")
+    review(job, read(job, request), "close")
     assert {event["user"] for event in read(admin, request)["events"]} == {f"key:{own['id']}"}
 
 
@@ -251,7 +251,7 @@ def test_the_creator_of_the_key_that_allows_a_change_cannot_approve_it(node, adm
     create_key(admin, app, {"sub": app}, environment="dev", role="publisher")
     create_key(owner, app, {"sub": app}, environment=app, role="publisher")
     job = Client(node, issuer.token(sub=app))
-    request = open_request(job, f"{app}/{app}/default/a.yaml")
+    request = open_change(job, f"{app}/{app}/default/a.yaml")
     review(owner, request, expect=403)
     review(admin, request)
     publish(job, request)

@@ -83,7 +83,7 @@ def test_after_the_set_up_no_step_needs_the_administrator(slapd, make_node, make
     for approver in ("tom", "lea", "sam"):
         pipeline("change", "publish", number, "--yes", expect=1)
         cli[approver]("change", "approve", number, "--if-match", request["revision"])
-    pipeline("change", "publish", number, "--yes")
+    assert cli["tom"].json("change", "show", number)["state"] == "published", "by the last approval"
     application = Client(node, application_key["key"])
     assert application.read(CART).text == "pool: 20\n"
 

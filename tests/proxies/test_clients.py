@@ -7,6 +7,7 @@ import pytest
 
 from harness import real_clients as clients
 from harness.accounts import make_key
+from harness.changes import change_path, start_gray
 from harness.command import Command
 from harness.node import wait_until
 from harness.ports import Ports
@@ -26,7 +27,6 @@ WITH_ANY_PATH = [
 ]
 OVER_HTTP = [*WITH_ANY_PATH, clients.spring_consul, clients.consul_go]
 QUIET_TIME = 600  # seconds
-GRAY = f"/v1/gray/{ADDRESS}"
 
 
 class Shop:
@@ -116,17 +116,16 @@ def test_with_the_settings_of_the_page_a_gray_release_ends_while_a_node_is_kille
 
     elapsed = {}
     for victim in shop.nodes:
-        rule = {"content": content(f"gray-{victim.number}"), "addresses": ["127.0.7.0/24"]}
         survivor = shop.nodes.client(victim.number % 3 + 1)
-        survivor.put(GRAY, rule, query={"gray": "trial"}, expect=201)
+        change = start_gray(survivor, ADDRESS, content(f"gray-{victim.number}"), ip_ranges=["127.0.7.0/24"])
         for client in inside:
             client.wait_for_value(f"gray-{victim.number}")
         time.sleep(3)  # all wait again
 
         started_at = time.monotonic()
         victim.kill()
-        abandon = lambda at=survivor: at.delete(GRAY, query={"gray": "trial"}).status in (200, 404)  # noqa: E731
-        wait_until(abandon, "the gray release is abandoned")
+        stop = lambda at=survivor, it=change: at.post(change_path(it, "stop"), {}).status == 200  # noqa: E731
+        wait_until(stop, "the gray release is stopped")
         elapsed[f"node {victim.number}"] = {
             item.kind.__name__: item.wait_for_value("warmer") - started_at for item in inside
         }

@@ -8,6 +8,7 @@ import pytest
 import yaml
 
 from harness.archive import ADDRESS, SHORT_RETENTION, publish, wait_until_archived, wait_until_purged
+from harness.changes import open_change, start_gray, stop
 from harness.client import config_path, log_in, releases_path
 from harness.command import Command
 from harness.encryption import wait_until_keys_retired
@@ -94,8 +95,7 @@ def test_rotation_encrypts_what_only_the_archive_has(make_archiving_node, tmp_pa
     value = admin.post("/v1/encrypt/dev/shop", b"correct-horse", expect=200).json()["encrypted"]
     admin.publish(ADDRESS, f"a: {value}\n")
     admin.publish(ADDRESS, "a: secret\n", secret="true", force="true")
-    admin.put("/v1/gray/" + ADDRESS, {"content": "a: gray\n"}, query={"gray": "canary"}, expect=201)
-    admin.delete("/v1/gray/" + ADDRESS, query={"gray": "canary"}, expect=200)
+    stop(admin, start_gray(admin, ADDRESS, "a: gray\n", percent=100))
     publish(admin, 3, 4)
     wait_until_purged(admin, 2)
     admin.post("/v1/encryption/rotate", expect=200)
@@ -112,10 +112,10 @@ def test_keeps_how_a_release_was_published(make_archiving_node, tmp_path):
     postgres, node, admin = make_archiving_node(**SHORT_RETENTION)
     admin.put("/v1/users/lilei", {"password": "a good password"}, expect=201)
     admin.post("/v1/users/lilei/grants", {"role": "developer"}, expect=200)
-    proposed = {"title": "mode", "configs": [{"address": ADDRESS, "content": "mode: 0644\n"}]}
-    number = log_in(node, "lilei", "a good password").post("/v1/change-requests", proposed, expect=201).json()["number"]
+    proposed = {"title": "mode", "edits": [{"address": ADDRESS, "content": "mode: 0644\n"}]}
+    number = log_in(node, "lilei", "a good password").post("/v1/changes", proposed, expect=201).json()["number"]
     admin.put("/v1/environments/dev", {"approvals": 1}, expect=200)
-    admin.post(f"/v1/change-requests/{number}/publish", {}, headers={"X-Config-Emergency": "shop is down"}, expect=200)
+    admin.post(f"/v1/changes/{number}/publish", {}, headers={"X-Config-Emergency": "shop is down"}, expect=200)
     admin.put("/v1/environments/dev", {"approvals": 0}, expect=200)
 
     def first():
@@ -123,7 +123,7 @@ def test_keeps_how_a_release_was_published(make_archiving_node, tmp_path):
 
     whole = first()
     entry = {name: value for name, value in whole.items() if name != "content"}
-    assert (entry["emergency"], entry["draft_author"], entry["change_request"]) == ("shop is down", "lilei", number)
+    assert (entry["emergency"], entry["draft_author"], entry["change"]) == ("shop is down", "lilei", number)
     assert [warning["line"] for warning in entry["warnings"]] == [1]
     assert admin.items(releases_path(ADDRESS)) == [entry]
     publish(admin, 2)
@@ -204,15 +204,26 @@ def test_first_query_after_a_restart_of_the_database_succeeds(make_archiving_nod
     assert verify_archive(admin, tmp_path)["equal"]
 
 
+def test_returns_stopped_edits_that_the_node_has_deleted(make_archiving_node, tmp_path):
+    postgres, _, admin = make_archiving_node(**SHORT_RETENTION, history_age="3s")
+    publish(admin, 1)
+    grays = [start_gray(admin, ADDRESS, f"a: {number}\n", name="canary")["number"] for number in range(10, 15)]
+    stop(admin, grays[-1])
+    wait_until_archived(admin)
+    assert verify_archive(admin, tmp_path)["equal"]
+    admin.publish("dev/shop/default/other.yaml", "a: 1\n")
+    wait_until(lambda: admin.get(f"/v1/changes/{grays[-1]}").status == 404, "the node has deleted the changes", 60)
+
+    assert admin.get(config_path(ADDRESS), query={"change": grays[0]}, expect=200).body == b"a: 10\n"
+    listed = admin.items(releases_path(ADDRESS))[-1]["unpublished"]
+    assert [(item["change"], item["state"]) for item in listed] == [(number, "stopped") for number in grays[::-1]]
+    postgres.sql("UPDATE config_center.stopped_edit SET content = 'else'")
+    admin.get(config_path(ADDRESS), query={"change": grays[0]}, expect=500)
+
+
 def test_returns_history_that_the_node_has_deleted(make_archiving_node):
     postgres, node, admin = make_archiving_node(**SHORT_RETENTION)
     publish(admin, 1)
-    gray = {"query": {"gray": "canary"}, "expect": (200, 201)}
-    grays = [
-        admin.put("/v1/gray/" + ADDRESS, {"content": f"a: {number}\n", "percent": 100}, **gray).json()["revision"]
-        for number in range(10, 15)
-    ]
-    admin.delete("/v1/gray/" + ADDRESS, **gray)
     publish(admin, *range(2, 8))
     admin.put("/v1/users/zhang", {"password": "password of zhang"}, expect=201)
     wait_until_archived(admin)
@@ -233,13 +244,6 @@ def test_returns_history_that_the_node_has_deleted(make_archiving_node):
     assert b"-a: 1\n+a: 2" in admin.get(releases_path(ADDRESS), query={"diff": "1..2"}, expect=200).body
     back = admin.post(releases_path(ADDRESS), query={"rollback": 2}, expect=200).json()
     assert (back["release"], admin.read(ADDRESS).body) == (8, b"a: 2\n")
-
-    assert admin.get(config_path(ADDRESS), query={"gray": f"@{grays[0]}"}, expect=200).body == b"a: 10\n"
-    listed = admin.items(releases_path(ADDRESS), limit=2)[-1]["gray_contents"]
-    assert [item["revision"] for item in listed] == grays[::-1]
-    assert [item["status"] for item in listed] == ["abandoned"] + 4 * ["replaced"]
-    postgres.sql("UPDATE config_center.gray_content SET content = 'else'")
-    admin.get(config_path(ADDRESS), query={"gray": f"@{grays[0]}"}, expect=500)
 
     postgres.sql("UPDATE config_center.release SET content = 'else' WHERE version = 3")
     assert has_reason(admin.get(config_path(ADDRESS), query={"release": 3}, expect=500), "archive_content_differs")
@@ -534,13 +538,14 @@ def test_postgres_ends_queries_that_the_node_has_given_up(make_archiving_node):
     wait_until_archived(admin)
 
 
-def test_the_archived_records_of_an_application_include_its_change_requests(make_archiving_node):
+def test_the_archived_records_of_an_application_include_its_changes(make_archiving_node):
     _, _, admin = make_archiving_node()
-    for names in (["mail", "shop"], ["mail", "shop2"]):
-        configs = [{"address": f"dev/{name}/default/a.yaml", "content": "a: 1\n"} for name in names]
-        admin.post("/v1/change-requests", {"title": "shop", "configs": configs}, expect=201)
+    for name in ("shop", "shop2"):
+        open_change(admin, f"dev/{name}/default/a.yaml")
     wait_until_archived(admin)
-    assert [record["target"] for record in admin.items("/v1/audit", target="dev/shop")] == ["dev/1"]
+    assert [record["target"] for record in admin.items("/v1/audit", target="dev/shop", action="change.open")] == [
+        "dev/shop/#1"
+    ]
 
 
 def test_readers_of_the_audit_log_do_not_delay_a_new_month(make_archiving_node):

@@ -23,8 +23,8 @@ declare module "@tanstack/react-query" {
   }
 }
 
-// Each of these can cause the others: a publish removes a draft, and a change request starts a gray release.
-const configKinds = ["config", "draft", "gray", "release", "change_request"] as const;
+// Each of these can cause the others: a publish removes a draft, and the last step of a change publishes configs.
+const configKinds = ["config", "draft", "change"] as const;
 
 // All other kinds repeat every live query: unknown ones, and those that change permissions (user, grant, team,
 // application, environment).
@@ -53,7 +53,7 @@ const isInScope = ({ environment, application }: ChangeEvent, { env, app }: Scop
 const longThrottleMs = 10_000;
 
 // Returns query metadata that refetches after changes of these kinds in any of the scopes, or anywhere if none is
-// given. The kind "config" includes drafts, gray releases and change requests.
+// given. The kind "config" includes drafts and changes.
 export function dependsOn(kinds: Kind[], ...scopes: Scope[]): Meta {
   const hasConfigs = kinds.includes("config");
   const effectiveKinds = hasConfigs ? [...kinds, ...configKinds] : kinds;
@@ -68,12 +68,12 @@ export const dependsOnPermissions = dependsOn([]);
 
 export const dependsOnAnyCommit: Meta = { live: true, throttleMs: longThrottleMs };
 
-// For drafts, gray releases or change requests of all applications. A publish adds none, but can change those of its
+// For the drafts or active changes of all applications. A publish adds none, but can change those of its
 // application. `getAddresses` returns the configs in the data.
 export const dependsOnListed = <T>(kind: Kind, getAddresses: (data: T) => string[]): Meta => ({
   live: (change, data) =>
     change.kind === kind ||
-    change.kind === "change_request" ||
+    change.kind === "change" ||
     (hasKind(configKinds, change) &&
       (!data || getAddresses(data as T).some((address) => isInScope(change, parseAddress(address))))),
   throttleMs: kind === "draft" ? longThrottleMs : 0,

@@ -31,8 +31,9 @@ export interface InstanceList {
 export const isComplete = ({ missingNodes, isFilling, isTruncated }: InstanceList) =>
   missingNodes.length === 0 && !isFilling && !isTruncated;
 
-// Selects instances by config, application or environment. An empty filter selects all that the user can see.
+// Selects instances by change, config, application or environment. An empty filter selects all that the user can see.
 export interface InstanceFilter {
+  change?: number | undefined;
   config?: ConfigAddress | undefined;
   application?: string | undefined;
   environment?: string | undefined;
@@ -40,7 +41,9 @@ export interface InstanceFilter {
 
 const maxPages = 10;
 
-async function fetchInstances(filter: { address: string } | { prefix: string }): Promise<InstanceList> {
+async function fetchInstances(
+  filter: { change: number } | { address: string } | { prefix: string },
+): Promise<InstanceList> {
   const pages: Schemas["InstancePage"][] = [];
   let cursor: string | undefined;
   do {
@@ -66,9 +69,10 @@ const mergeLists = (parts: InstanceList[]): InstanceList => ({
 });
 
 async function findInstances(
-  { config, application, environment }: InstanceFilter,
+  { change, config, application, environment }: InstanceFilter,
   client: QueryClient,
 ): Promise<InstanceList> {
+  if (change) return fetchInstances({ change });
   if (config) return fetchInstances({ address: formatAddress(config) });
   if (!application) return fetchInstances({ prefix: environment ? `${environment}/` : "" });
   const environments = environment
@@ -82,22 +86,15 @@ async function findInstances(
 export const instanceName = ({ instance, ip }: Instance) => instance || ip;
 export const isUnhealthy = ({ state }: Instance) => state === "refused" || state === "lost";
 
-// Returns the gray release that the instance last received, even if it refused it, or "" for the published content.
-export const receivedGrayName = ({ state, refusal, gray }: Instance) =>
-  state === "refused" ? (refusal?.gray ?? "") : gray;
-
 const rank = ({ state, behind }: Instance) => (state === "refused" ? 0 : state === "lost" ? 1 : behind ? 2 : 3);
 const collator = new Intl.Collator(undefined, { numeric: true });
 
-// One program reads several configs.
-const processId = ({ ip, protocol, client, instance, application }: Instance) =>
-  [ip, protocol, client, instance, application].join("\n");
-export const instanceId = (instance: Instance) => `${instance.address}\n${processId(instance)}`;
+export const instanceId = ({ address, ip, protocol, client, instance, application }: Instance) =>
+  [address, ip, protocol, client, instance, application].join("\n");
 
-// Keeps one entry per process: that of its least healthy config. The input must be sorted as by useInstances().
-export const uniqueProcesses = (instances: readonly Instance[]) => [
-  ...new Map([...instances].reverse().map((instance) => [processId(instance), instance])).values(),
-];
+// An instance is one program, however many configs it reads.
+export const configAddresses = ({ address, configs }: Instance) =>
+  configs?.map((config) => config.address) ?? [address];
 
 // Instances come and go without a commit. Many of them are work for all nodes.
 const pollIntervalMs = (instances: number, fastPolling = false) =>

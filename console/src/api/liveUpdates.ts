@@ -110,10 +110,7 @@ export const changeTimes = createStore<ReadonlyMap<string | undefined, string>>(
 
 function recordChangeTimes(changed: ChangeEvent[] = []) {
   const now = new Date().toISOString();
-  // The last step of a rollout publishes a config, and has only the kind "gray".
-  const times = changed
-    .filter(({ kind }) => kind === "config" || kind === "gray")
-    .map(({ application }) => [application, now] as const);
+  const times = changed.filter(({ kind }) => kind === "config").map(({ application }) => [application, now] as const);
   if (times.length > 0) changeTimes.set(new Map([...changeTimes.get(), ...times]));
 }
 

@@ -4,13 +4,13 @@ import { useQuery } from "@tanstack/react-query";
 import type { Schemas } from "./client";
 import { environmentsQuery } from "./authorization";
 
-export type RequiredSteps = NonNullable<Schemas["Environment"]["steps"]>;
+export type RequiredSteps = Partial<NonNullable<Schemas["Environment"]["steps"]>>;
 
 export interface PublishRules {
-  approvals: number; // of others, in a change request
+  approvals: number; // of others
   frozenUntil: string | undefined; // no ordinary change before
   freezeReason: string; // of the freeze time
-  isBlocked: boolean; // nothing is published there without a change request
+  isBlocked: boolean; // nothing is published there without a review or an emergency
   steps: RequiredSteps | undefined; // in which each change is rolled out
 }
 

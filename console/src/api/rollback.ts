@@ -2,13 +2,13 @@
 import { api, unwrap, type Schemas } from "./client";
 import { emergencyHeader } from "./publishRules";
 
-// Selects what to roll back: the changes of one revision (with `force`, even configs that changed again), a scope such
-// as prod/shop to a revision or time, or one config to a release.
+// Selects what to roll back: a change or a revision (with `force`, even configs that changed again), a scope such as
+// prod/shop to a revision or time, or one config to a release.
 export type RollbackTarget = (
-  | { revision: number; scope?: string | undefined; force?: boolean }
+  | { change?: number | undefined; revision?: number | undefined; force?: boolean }
   | { scope: string; to: string }
   | { scope: string; release: number }
-) & { keep_passwords?: boolean | undefined };
+) & { keep_passwords?: boolean | undefined; stop_gray?: boolean | undefined };
 
 export type RollbackPreview = Schemas["RollbackPreview"];
 
@@ -21,15 +21,16 @@ export const rollbackPreviewQuery = (target: RollbackTarget) => ({
   meta: { live: false },
 });
 
+// With a title, it opens changes for review instead.
 export const rollBack = (
   target: RollbackTarget,
   { revision }: Pick<RollbackPreview, "revision">,
-  comment: string,
+  { comment, title }: { comment?: string; title?: string } = {},
   emergency?: string,
 ) =>
   unwrap(
     api.POST("/v1/rollback", {
-      params: { query: { ...target, previewed: revision, comment: comment || undefined } },
+      params: { query: { ...target, previewed: revision, comment: comment || undefined, title } },
       headers: emergencyHeader(emergency),
     }),
   );
@@ -37,19 +38,11 @@ export const rollBack = (
 // Without showing the preview. Fails if one of the configs has changed since, or if the preview has a warning.
 export async function rollBackUnattended(target: RollbackTarget) {
   const preview = await rollbackPreviewQuery(target).queryFn();
-  if (preview.old_passwords || preview.not_undone) throw new Error("the user must see the preview");
-  return rollBack(target, preview, "");
+  if (preview.old_passwords || preview.not_undone || preview.stops || preview.already_undone)
+    throw new Error("the user must see the preview");
+  return rollBack(target, preview);
 }
 
-export const proposeRollback = (
-  target: RollbackTarget,
-  { revision }: Pick<RollbackPreview, "revision">,
-  title: string,
-) =>
-  unwrap(
-    api.POST("/v1/rollback/change-request", { params: { query: { ...target, previewed: revision } }, body: { title } }),
-  );
-
-// Returns whether a revision with this audit action can be rolled back. A running gray release is abandoned instead.
+// Returns whether a revision with this audit action can be rolled back. Older records have "gray.promote".
 export const isRevertibleAction = (action: string) =>
   ["config.publish", "config.delete", "config.rollback", "config.import", "gray.promote"].includes(action);

@@ -6,7 +6,7 @@ import { useUser } from "./session";
 export const teamsQuery = {
   queryKey: ["teams"],
   queryFn: () => fetchAllPages((cursor) => api.GET("/v1/teams", { params: { query: { limit: 1000, cursor } } })),
-  meta: dependsOn(["key", "subscription", "change_request"]), // its dependents
+  meta: dependsOn(["key", "subscription", "change"]), // its dependents
 };
 
 // Whether the user administers all applications of a team: in all environments, or in this one.

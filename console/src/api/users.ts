@@ -5,5 +5,5 @@ import { dependsOn } from "./dependencies";
 export const usersQuery = {
   queryKey: ["users"],
   queryFn: () => fetchAllPages((cursor) => api.GET("/v1/users", { params: { query: { limit: 1000, cursor } } })),
-  meta: dependsOn(["key", "subscription", "change_request"]), // their dependents
+  meta: dependsOn(["key", "subscription", "change"]), // their dependents
 };

@@ -32,7 +32,7 @@ import {
   IconUserCircle,
 } from "@tabler/icons-react";
 
-import { useWaitingRequests } from "../api/changeRequests";
+import { useWaitingChanges } from "../api/changes";
 import { useLiveUpdates } from "../api/liveUpdates";
 import { logOut, renewSession, session, useUser } from "../api/session";
 import { useStore } from "../api/store";
@@ -169,7 +169,7 @@ function useSessionRenewal() {
 export function Shell() {
   const t = useMessages(messages);
   const navigation = useNavigation();
-  const waiting = useWaitingRequests().length;
+  const waiting = useWaitingChanges().length;
   const path = useLocation({ select: (at) => at.pathname });
   const [opened, { toggle, close }] = useDisclosure();
   const isMobile = useMediaQuery("(max-width: 48em)");
@@ -222,14 +222,14 @@ export function Shell() {
             label={label}
             leftSection={<Icon size={18} stroke={1.7} />}
             rightSection={
-              to === "/changes" &&
+              to === "/" &&
               waiting > 0 && (
                 <Badge variant="filled" size="sm" px={5} title={t("waiting", { count: waiting })}>
                   {waiting}
                 </Badge>
               )
             }
-            active={path === to || path.startsWith(`${to}/`)}
+            active={path === to || path.startsWith(to === "/" ? "/changes/" : `${to}/`)}
             noWrap
             classNames={{ section: classes.navBadge }}
             className={classes.entry}

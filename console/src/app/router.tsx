@@ -11,7 +11,9 @@ const startRoute = createRoute({
   validateSearch: searchSchema({
     environment: stringParam,
     application: stringParam,
+    show: enumParam("waiting", "in_progress", "open", "stopped"),
     author: stringParam,
+    config: stringParam,
     since: enumParam("1h", "24h", "7d"),
     only: enumParam("emergencies"),
   }),
@@ -32,7 +34,7 @@ const appRoute = createRoute({
     tab: enumParam("configs", "instances", "explain", "access", "keys", "connect"),
     cluster: stringParam, // of the configs shown; absent: default
     q: stringParam,
-    only: enumParam("differences", "drafts", "gray"),
+    only: enumParam("differences", "drafts", "in_progress"),
     // The question of the Explain tab, as GET /v1/explain takes it.
     environment: stringParam,
     key: stringParam,
@@ -48,7 +50,7 @@ const configRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/apps/$app/$env/$cluster/$",
   validateSearch: searchSchema({
-    tab: enumParam("text", "table", "history", "instances", "gray", "schema"),
+    tab: enumParam("text", "table", "history", "instances", "schema"),
     line: numberParam,
     revision: numberParam,
     base: numberParam,
@@ -56,17 +58,10 @@ const configRoute = createRoute({
   component: lazyRouteComponent(() => import("../pages/config/Page")),
 });
 
-const changesRoute = createRoute({
-  getParentRoute: () => rootRoute,
-  path: "/changes",
-  validateSearch: searchSchema({ show: enumParam("review", "mine", "closed") }), // absent: all open ones
-  component: lazyRouteComponent(() => import("../pages/changes/Page")),
-});
-
 const changeRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/changes/$number",
-  component: lazyRouteComponent(() => import("../pages/changes/ChangeRequestPage")),
+  component: lazyRouteComponent(() => import("../pages/change/Page")),
 });
 
 // from=prod/shop/default&to=staging/shop/default: environments, applications, clusters or single configs.
@@ -96,12 +91,6 @@ const passwordsRoute = createRoute({
   path: "/passwords",
   validateSearch: searchSchema({ environment: stringParam, application: stringParam }),
   component: lazyRouteComponent(() => import("../pages/search/Passwords")),
-});
-
-const grayRoute = createRoute({
-  getParentRoute: () => rootRoute,
-  path: "/gray",
-  component: lazyRouteComponent(() => import("../pages/gray/Page")),
 });
 
 const instancesRoute = createRoute({
@@ -163,12 +152,10 @@ export const router = createRouter({
     appsRoute,
     appRoute,
     configRoute,
-    changesRoute,
     changeRoute,
     compareRoute,
     searchRoute,
     passwordsRoute,
-    grayRoute,
     instancesRoute,
     auditRoute,
     accessRoute,

@@ -7,8 +7,9 @@ import {
   countStates,
   instanceId,
   isComplete,
+  isUnhealthy,
   instanceName,
-  uniqueProcesses,
+  configAddresses,
   useInstances,
   type Instance,
   type InstanceList,
@@ -18,6 +19,8 @@ import { parseAddress } from "../api/address";
 import { useSharedApplication } from "../api/session";
 import { ApplicationName } from "./ApplicationName";
 import { defineMessages, useMessages } from "../i18n";
+import { ChangeLink } from "./changes/ChangeLink";
+import { InstanceName } from "./names";
 import { DataTable, type Column } from "./DataTable";
 import { EnvironmentBadge } from "./EnvironmentBadge";
 import { ErrorAlert } from "./ErrorAlert";
@@ -45,7 +48,6 @@ const messages = defineMessages("instances-table", {
     version: "Release",
     seen: "Last seen",
     outdated: "outdated",
-    gray: "On gray release {{name}}",
     none: "No instances are reading this",
     none_help: "Instances appear here as soon as they read or watch a config.",
     connect: "Connect an application",
@@ -68,7 +70,6 @@ const messages = defineMessages("instances-table", {
     version: "版本",
     seen: "最近活跃",
     outdated: "旧版本",
-    gray: "使用灰度发布 {{name}}",
     none: "没有实例在读取",
     none_help: "实例读取或监听配置后会立即出现在这里。",
     connect: "接入应用",
@@ -92,17 +93,23 @@ function useColumns(isSingleConfig: boolean, isShared: boolean): Column<Instance
       cell: (instance) => {
         const { address } = instance;
         const parsed = parseAddress(address);
+        const all = configAddresses(instance);
         return (
           <>
-            <Group gap="0 6px" title={address} style={{ overflowWrap: "anywhere" }}>
+            <Group gap="0 6px" title={all.join("\n")} style={{ overflowWrap: "anywhere" }}>
               <EnvironmentBadge name={parsed.env} size="sm" />
               <Text span inherit c="dimmed">
                 <ApplicationName name={parsed.app} /> /
               </Text>{" "}
               <ConfigLink to={parsed} tab="instances" />
+              {all.length > 1 && (
+                <Badge size="sm" color="gray">
+                  +{all.length - 1}
+                </Badge>
+              )}
             </Group>
-            <Box hiddenFrom="sm" className="mono ellipsis">
-              {instanceName(instance)}
+            <Box hiddenFrom="sm">
+              <InstanceName name={instanceName(instance)} />
             </Box>
           </>
         );
@@ -111,7 +118,7 @@ function useColumns(isSingleConfig: boolean, isShared: boolean): Column<Instance
     const release: Column<Instance> = {
       id: "version",
       title: t("version"),
-      width: 150,
+      width: 130,
       stacked: true,
       sortValue: (instance) => instance.release,
       cell: (instance) => (
@@ -122,11 +129,11 @@ function useColumns(isSingleConfig: boolean, isShared: boolean): Column<Instance
             </Text>
             {instance.release}
           </span>
-          {instance.gray && (
-            <Badge size="sm" color="violet" title={t("gray", { name: instance.gray })}>
-              {instance.gray}
-            </Badge>
-          )}
+          {[...new Set([instance, ...(instance.configs ?? [])].flatMap(({ change }) => change ?? []))].map((number) => (
+            <ChangeLink key={number} number={number} c="violet">
+              #{number}
+            </ChangeLink>
+          ))}
           {instance.behind && (
             <Badge size="sm" color="caution">
               {t("outdated")}
@@ -160,14 +167,15 @@ function useColumns(isSingleConfig: boolean, isShared: boolean): Column<Instance
       {
         id: "name",
         title: t("name"),
-        width: isSingleConfig ? undefined : 150,
+        width: isSingleConfig ? undefined : 220,
         hideOnMobile: !isSingleConfig,
         sortValue: instanceName,
         cell: (instance) => (
           <>
-            <span className="mono" title={[instance.instance, instance.ip].filter(Boolean).join(" · ")}>
-              {instanceName(instance)}
-            </span>
+            <InstanceName
+              name={instanceName(instance)}
+              title={[instance.instance, instance.ip].filter(Boolean).join(" · ")}
+            />
             {instance.access_key && (
               <Text size="xs" c="dimmed" truncate title={`${t("access_key")} ${instance.access_key}`}>
                 {instance.access_key_name ?? instance.access_key}
@@ -243,11 +251,23 @@ export function InstanceRows({
 }) {
   const t = useMessages(messages);
   const isMobile = useMediaQuery("(max-width: 48em)");
+  const shared = useSharedApplication();
+  // A row names the config that needs attention. Otherwise the program's own config says more than a shared one.
+  const rows = useMemo(
+    () =>
+      instances.map((instance) => {
+        const own = instance.configs?.find(({ address }) => parseAddress(address).app !== shared);
+        return !own || instance.behind || instance.refusal || isUnhealthy(instance)
+          ? instance
+          : { ...instance, address: own.address, release: own.release };
+      }),
+    [instances, shared],
+  );
   return (
     <DataTable
       label={t("instances")}
       columns={useColumns(isSingleConfig, isShared)}
-      rows={instances}
+      rows={rows}
       id={instanceId}
       renderDetails={(instance) => instance.refusal?.reason && <Refusal {...instance} />}
       rowHeight={isMobile ? (isSingleConfig ? 62 : 83) : 41}
@@ -321,7 +341,7 @@ export function InstanceTable(filter: InstanceFilter) {
     <>
       <IncompleteListAlerts instances={data} />
       <Text size="sm" mb="xs">
-        <StateSummary counts={countStates(uniqueProcesses(data.items))} />
+        <StateSummary counts={countStates(data.items)} />
       </Text>
       {isShared && data.items.length > 0 && <ConsumerApplications instances={data.items} />}
       {data.items.length > 0 && (

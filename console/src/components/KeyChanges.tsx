@@ -2,6 +2,7 @@ import { Text } from "@mantine/core";
 
 import type { Schemas } from "../api/client";
 import { defineMessages, useMessages } from "../i18n";
+import { TextWithEncryptedChips } from "./TextWithEncryptedChips";
 import classes from "./KeyChanges.module.css";
 
 const messages = defineMessages("key-changes", {
@@ -27,15 +28,16 @@ const messages = defineMessages("key-changes", {
   },
 });
 
-type Change = Pick<Schemas["ConfigSummary"], "difference" | "keys" | "more_keys">;
+type Change = Pick<Schemas["ConfigSummary"], "difference" | "keys" | "omitted_key_count">;
 
 // "pool.size 10 → 3", one line for each key, at most `limit`. What several configs have in common is shown once.
 export function KeyChanges({ configs, limit = Infinity }: { configs: readonly Change[]; limit?: number }) {
   const t = useMessages(messages);
   const keys = [...new Map(configs.flatMap((config) => config.keys).map((key) => [JSON.stringify(key), key]))];
   const kinds = [...new Set(configs.map(({ difference }) => difference))].filter((kind) => kind !== "keys");
-  const hasMore = keys.length > limit || configs.some((config) => config.more_keys);
-  const show = (value: string | undefined) => (value === undefined ? t("absent") : value || '""');
+  const hasMore = keys.length > limit || configs.some((config) => config.omitted_key_count);
+  const show = (value: string | undefined) =>
+    value === undefined ? t("absent") : <TextWithEncryptedChips text={value || '""'} />;
   return (
     <ul className={classes.list}>
       {kinds.map((kind) => (

@@ -2,7 +2,8 @@ import { Fragment, type ReactNode } from "react";
 
 import type { Schemas } from "../api/client";
 import { defineMessages, useMessages } from "../i18n";
-import { AnchorLink } from "./links";
+import { ChangeLink } from "./changes/ChangeLink";
+import { formatActor } from "./names";
 import { ReleaseSource } from "./ReleaseSource";
 import { RelativeTime } from "./RelativeTime";
 
@@ -11,9 +12,7 @@ export type LastChangeInfo = Schemas["LastChange"];
 const messages = defineMessages("last_change", {
   en: {
     version: "release {{version}}",
-    gray: "gray release {{name}}",
     rollback: "rollback to release {{version}}",
-    request: "change request {{number}}",
     published_by: "published by {{name}}",
     emergency: "emergency: {{reason}}",
     unknown: "Unknown. Unchanged since at least {{release}}.",
@@ -21,12 +20,11 @@ const messages = defineMessages("last_change", {
     history_unavailable: "The archive is not responding.",
     history_too_long: "Older releases were not searched.",
     history_secret: "The previous release is secret.",
+    in_progress: "not published yet",
   },
   zh: {
     version: "版本 {{version}}",
-    gray: "灰度发布 {{name}}",
     rollback: "回滚到版本 {{version}}",
-    request: "变更申请 {{number}}",
     published_by: "由 {{name}} 发布",
     emergency: "紧急发布：{{reason}}",
     unknown: "未知。至少从{{release}} 起没有变化。",
@@ -34,18 +32,19 @@ const messages = defineMessages("last_change", {
     history_unavailable: "归档没有响应。",
     history_too_long: "没有继续查找更早的版本。",
     history_secret: "前一个版本是机密配置。",
+    in_progress: "尚未发布",
   },
 });
 
 const reasons = ["history_deleted", "history_unavailable", "history_too_long", "history_secret"] as const;
 
 // Returns the author of the content, who can differ from its publisher.
-export const changeAuthor = ({ author, draft_author }: LastChangeInfo) => draft_author ?? author;
+export const changeAuthor = ({ author, draft_author }: LastChangeInfo) => formatActor(draft_author ?? author ?? "");
 
 // Who changed a value or a line, when and why; or why that is not known.
 export function LastChange({ change }: { change: LastChangeInfo }) {
   const t = useMessages(messages);
-  const release = change.gray ? t("gray", { name: change.gray }) : t("version", { version: change.release });
+  const release = change.in_progress ? t("in_progress") : t("version", { version: change.release });
   if (change.unknown) {
     const reason = reasons.find((reason) => reason === change.unknown);
     return `${t("unknown", { release })} ${reason ? t(reason) : ""}`;
@@ -55,12 +54,8 @@ export function LastChange({ change }: { change: LastChangeInfo }) {
     <RelativeTime key="time" at={change.time} />,
     release,
     change.rolled_back_from && t("rollback", { version: change.rolled_back_from }),
-    change.change_request && (
-      <AnchorLink to="/changes/$number" params={{ number: String(change.change_request) }} inherit underline="always">
-        {t("request", { number: change.change_request })}
-      </AnchorLink>
-    ),
-    change.draft_author && t("published_by", { name: change.author ?? "" }),
+    change.change && <ChangeLink key="change" number={change.change} underline="always" />,
+    change.draft_author && t("published_by", { name: formatActor(change.author ?? "") }),
     change.source && <ReleaseSource key="source" source={change.source} />,
     change.emergency && t("emergency", { reason: change.emergency }),
     change.comment && `“${change.comment}”`,

@@ -1,5 +1,4 @@
 import {
-  IconActivity,
   IconApps,
   IconArrowsDiff,
   IconGitPullRequest,
@@ -16,9 +15,8 @@ import { defineMessages, useMessages } from "../i18n";
 
 const messages = defineMessages("navigation", {
   en: {
-    start: "Recent changes",
     applications: "Applications",
-    changes: "Change requests",
+    changes: "Changes",
     compare: "Compare",
     search: "Search",
     instances: "Instances",
@@ -28,9 +26,8 @@ const messages = defineMessages("navigation", {
     nodes: "Nodes",
   },
   zh: {
-    start: "最近变更",
     applications: "应用",
-    changes: "变更申请",
+    changes: "变更",
     compare: "比较",
     search: "搜索",
     instances: "实例",
@@ -48,9 +45,8 @@ export function useNavigation() {
   const canRead = !useIsAuditOnly();
   const t = useMessages(messages);
   const pages = [
-    { to: "/", label: t("start"), icon: IconActivity, visible: canRead },
+    { to: "/", label: t("changes"), icon: IconGitPullRequest, visible: true },
     { to: "/apps", label: t("applications"), icon: IconApps, visible: true },
-    { to: "/changes", label: t("changes"), icon: IconGitPullRequest, visible: can("read_draft") || can("inspect") },
     { to: "/compare", label: t("compare"), icon: IconArrowsDiff, visible: canRead },
     { to: "/search", label: t("search"), icon: IconSearch, visible: canRead },
     { to: "/instances", label: t("instances"), icon: IconTopologyStar3, visible: canRead },

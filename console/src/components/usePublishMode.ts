@@ -1,4 +1,4 @@
-// The ways to change what is published: directly, by a change request, or in an emergency.
+// The ways to change what is published: directly, after a review, or in an emergency.
 import { useState } from "react";
 
 import { qualifiedConfigName, type ConfigAddress } from "../api/address";
@@ -15,7 +15,7 @@ const messages = defineMessages("ways", {
     no_publishing: "You do not have permission to publish in {{env}}. Other users can review and publish your change.",
     emergency_help:
       "This bypasses approvals and freeze times. Your reason is recorded in the history and the audit log.",
-    open_request: "Open a change request",
+    open_request: "Request a review",
     review_first: "Request a review first",
     publish_directly: "Publish without a review",
     emergency: "Emergency publish",
@@ -25,7 +25,7 @@ const messages = defineMessages("ways", {
     frozen: "{{env}} 环境处于封网时间，{{time}} 之前不接受变更。{{reason}}",
     no_publishing: "您没有 {{env}} 环境的发布权限，可以请其他人评审并发布您的修改。",
     emergency_help: "紧急发布会跳过审批和封网时间，原因会显示在发布历史和审计日志中。",
-    open_request: "提交变更申请",
+    open_request: "提交评审",
     review_first: "先请他人评审",
     publish_directly: "不经评审直接发布",
     emergency: "紧急发布",

@@ -22,7 +22,7 @@ const matcher = new MatchDecorator({
   decoration: Decoration.replace({ widget: new Chip() }),
 });
 
-const chips = ViewPlugin.define(
+export const chips = ViewPlugin.define(
   (view) => ({
     found: matcher.createDeco(view),
     update(update: ViewUpdate) {

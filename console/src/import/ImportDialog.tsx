@@ -8,8 +8,8 @@ import { isConflict, formatError } from "../api/errors";
 import { applicationsQuery, environmentsQuery, useCan } from "../api/authorization";
 import { useApplicationOption } from "../components/ApplicationName";
 import { ErrorAlert } from "../components/ErrorAlert";
-import { StepsNotice, useAnnounceRollout } from "../components/gray/rollouts";
-import { notifySuccess } from "../components/notify";
+import { StepsNotice, useFollowChanges } from "../components/changes/publishing";
+import { notifyError, notifySuccess } from "../components/notify";
 import { useMessages } from "../i18n";
 import { FileDropzone } from "./FileDropzone";
 import { isZip, buildArchive, type SelectedFile } from "./files";
@@ -39,7 +39,7 @@ export default function ImportDialog({ app: fixedApp, onClose }: { app?: string;
   const t = useMessages(messages);
   const applicationOption = useApplicationOption();
   const can = useCan();
-  const announceRollout = useAnnounceRollout();
+  const followChanges = useFollowChanges();
   const [selected, setSelected] = useState<SelectedFile[]>();
   const [env, setEnv] = useState<string>();
   const [application, setApplication] = useState<string | null>(null);
@@ -66,10 +66,10 @@ export default function ImportDialog({ app: fixedApp, onClose }: { app?: string;
   });
   const run = useMutation({
     mutationFn: (zip: Blob) => send(zip, target, false),
-    onSuccess: ({ published, deleted, rollout }) => {
-      if (!rollout)
+    onSuccess: ({ published, deleted, changes, refused_applications: refused = [] }) => {
+      for (const rejection of refused) notifyError(rejection.reason);
+      if (!followChanges({ changes, published }))
         notifySuccess(t("done", { count: published.filter((item) => !item.unchanged).length + deleted.length }));
-      announceRollout({ rollout, published });
       onClose();
     },
   });

@@ -10,7 +10,7 @@ import { configRouteParams, parseAddress } from "../api/address";
 import { environmentsQuery, useCan } from "../api/authorization";
 import { useUser } from "../api/session";
 import { ErrorAlert } from "../components/ErrorAlert";
-import { StepsNotice } from "../components/gray/rollouts";
+import { StepsNotice, useFollowChanges } from "../components/changes/publishing";
 import { notifySuccess } from "../components/notify";
 import { useMessages } from "../i18n";
 import { applyChoice, qualifyKey, toKeyPattern, type KeyChoices } from "./choices";
@@ -34,7 +34,7 @@ const isChanged = ({ result }: PromotionItem) => result === "new" || result === 
 
 const noChoices: KeyChoices = { take: [], keep: [] };
 
-// Previews a promotion, prompts for values that the target is missing, and creates drafts or a change request.
+// Previews a promotion, prompts for values that the target is missing, and creates drafts or a change for review.
 export default function PromoteDialog({ app, cluster, configs, from: initialFrom, to: initialTo, onClose }: Props) {
   const t = useMessages(messages);
   const can = useCan();
@@ -77,7 +77,8 @@ export default function PromoteDialog({ app, cluster, configs, from: initialFrom
   // Only what has been shown is saved.
   const isReady = !plan.isPlaceholderData && !plan.error && (changed.length > 0 || missing.length > 0);
 
-  const promote = async (more: Pick<Schemas["PromotionRequest"], "change_request">) => {
+  const followChanges = useFollowChanges();
+  const promote = async (more: Pick<Schemas["PromotionRequest"], "changes">) => {
     const take = [...choices.take];
     const values: Record<string, string | null> = {};
     for (const { config, key } of missing) {
@@ -115,10 +116,8 @@ export default function PromoteDialog({ app, cluster, configs, from: initialFrom
     },
   });
   const request = useMutation({
-    mutationFn: () => promote({ change_request: review }),
-    onSuccess: async ({ change_request: opened }) => {
-      if (opened) await navigate({ to: "/changes/$number", params: { number: String(opened.number) } });
-    },
+    mutationFn: () => promote({ changes: review && [review] }),
+    onSuccess: ({ changes }) => followChanges({ changes }),
   });
   const error = save.error ?? request.error ?? patterns.error ?? plan.error;
   // Choices are about the values of two particular environments.

@@ -1,31 +1,42 @@
 import { useState } from "react";
-import { Button, Modal, type ButtonProps } from "@mantine/core";
+import { Button, Checkbox, Modal, type ButtonProps } from "@mantine/core";
 import { IconArrowBackUp } from "@tabler/icons-react";
 
 import { useMessages } from "../i18n";
 import { RollbackForm } from "./RollbackForm";
 import { messages } from "./messages";
 
-export interface RevisionTarget {
-  revision: number;
-  scope?: string | undefined; // only the revision's configs there, such as prod/shop
+// A change, or a revision. With both, the user can choose the revision, which has changes to other applications too.
+interface Target {
+  change?: number | undefined;
+  revision?: number | undefined;
 }
 
-export function RollbackDialog({ revision, scope, onClose }: RevisionTarget & { onClose: () => void }) {
-  const title = useMessages(messages)("of_revision", { revision });
+function useTitle({ change, revision = 0 }: Target) {
+  const t = useMessages(messages);
+  return change ? t("of_change", { change }) : t("of_revision", { revision });
+}
+
+export function RollbackDialog({ change, revision, onClose }: Target & { onClose: () => void }) {
+  const t = useMessages(messages);
+  const [isWhole, setWhole] = useState(false);
+  const target = change && !isWhole ? { change } : { revision };
+  const title = useTitle(target);
   return (
     <Modal opened onClose={onClose} title={title} size="lg">
-      <RollbackForm target={{ revision, scope }} title={title} onClose={onClose} />
+      {change && revision && (
+        <Checkbox mb="sm" label={t("whole_revision")} checked={isWhole} onChange={() => setWhole(!isWhole)} />
+      )}
+      <RollbackForm target={target} title={title} onClose={onClose} />
     </Modal>
   );
 }
 
-interface Props extends ButtonProps {
-  revision: number;
+interface Props extends ButtonProps, Target {
   onOpen?: () => void; // the page shows the dialog, because this button can disappear meanwhile
 }
 
-export function RollbackButton({ revision, onOpen, ...styleProps }: Props) {
+export function RollbackButton({ change, revision, onOpen, ...styleProps }: Props) {
   const t = useMessages(messages);
   const [isOpen, setOpen] = useState(false);
   return (
@@ -33,14 +44,14 @@ export function RollbackButton({ revision, onOpen, ...styleProps }: Props) {
       <Button
         variant="default"
         leftSection={<IconArrowBackUp size={16} />}
-        aria-label={t("of_revision", { revision })}
+        aria-label={useTitle({ change, revision })}
         aria-haspopup="dialog"
         onClick={onOpen ?? (() => setOpen(true))}
         {...styleProps}
       >
         {t("roll_back")}
       </Button>
-      {isOpen && <RollbackDialog revision={revision} onClose={() => setOpen(false)} />}
+      {isOpen && <RollbackDialog change={change} revision={revision} onClose={() => setOpen(false)} />}
     </>
   );
 }

@@ -12,8 +12,8 @@ type Config = RollbackPreview["configs"][number];
 function groupByChange(configs: readonly Config[]): Config[][] {
   const groups = new Map<string, Config[]>();
   for (const config of configs) {
-    const { name, difference, keys, more_keys, changed_since } = config;
-    const id = JSON.stringify([parseAddress(name).env, difference, keys, more_keys, changed_since]);
+    const { name, difference, keys, omitted_key_count, superseded } = config;
+    const id = JSON.stringify([parseAddress(name).env, difference, keys, omitted_key_count, superseded]);
     groups.set(id, [...(groups.get(id) ?? []), config]);
   }
   return [...groups.values()];
@@ -51,7 +51,7 @@ export function RollbackChanges({ preview: { configs, config_count } }: { previe
           {groupByChange(configs).map((group) => (
             <Paper key={group[0]?.name} withBorder p="xs">
               <KeyChanges configs={group} />
-              {group[0]?.changed_since && <Badge color="caution">{t("changed_since")}</Badge>}
+              {group[0]?.superseded && <Badge color="caution">{t("changed_since")}</Badge>}
               <Names configs={group} />
             </Paper>
           ))}

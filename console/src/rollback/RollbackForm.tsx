@@ -1,18 +1,12 @@
 import { useState, type FormEvent } from "react";
 import { Alert, Anchor, Button, Checkbox, Group, Loader, Stack, Text, TextInput } from "@mantine/core";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
-import { useNavigate } from "@tanstack/react-router";
 
 import { isConflict, formatError } from "../api/errors";
 import { parseAddress, configScope } from "../api/address";
 import { useCan } from "../api/authorization";
-import {
-  rollbackPreviewQuery,
-  proposeRollback,
-  rollBack,
-  type RollbackPreview,
-  type RollbackTarget,
-} from "../api/rollback";
+import { rollbackPreviewQuery, rollBack, type RollbackPreview, type RollbackTarget } from "../api/rollback";
+import { useFollowChanges } from "../components/changes/publishing";
 import { ErrorAlert } from "../components/ErrorAlert";
 import { notifySuccess } from "../components/notify";
 import { usePublishMode } from "../components/usePublishMode";
@@ -23,13 +17,12 @@ import { RollbackWarnings } from "./RollbackWarnings";
 
 interface Props {
   target: RollbackTarget;
-  title: string; // proposed for a change request
+  title: string; // proposed for a review
   onClose: () => void;
 }
 
 // The form itself explains these, and offers another way.
-const isExplained = ({ code, reason }: NonNullable<RollbackPreview["refusal"]>) =>
-  code === "permission_denied" || reason === "change_request_required" || reason === "environment_frozen";
+const isExplained = ({ code }: NonNullable<RollbackPreview["refusal"]>) => code === "permission_denied";
 
 function usePermissions(configs: RollbackPreview["configs"]) {
   const can = useCan();
@@ -48,10 +41,16 @@ function usePermissions(configs: RollbackPreview["configs"]) {
 export function RollbackForm({ target: requested, title, onClose }: Props) {
   const t = useMessages(messages);
   const client = useQueryClient();
-  const navigate = useNavigate();
+  const followChanges = useFollowChanges();
   const [force, setForce] = useState(false);
   const [keepPasswords, setKeepPasswords] = useState(false);
-  const target = { ...requested, ...(force && { force }), keep_passwords: keepPasswords || undefined };
+  const [stopGray, setStopGray] = useState(false);
+  const target = {
+    ...requested,
+    ...(force && { force }),
+    keep_passwords: keepPasswords || undefined,
+    stop_gray: stopGray || undefined,
+  };
   const {
     data: preview,
     error,
@@ -63,7 +62,7 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
   });
   const configs = preview?.configs ?? [];
   const { addresses, canPublish, canEdit } = usePermissions(configs);
-  // Ending a gray release needs no approval.
+  // Stopping a change needs no approval.
   const released =
     configs.some((config) => config.left_release !== config.right_release) || !canPublish ? addresses : [];
   const { mode, setMode, notes, alternatives } = usePublishMode(released, canPublish, canEdit);
@@ -72,15 +71,11 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
 
   const mutation = useMutation({
     mutationFn: async (previewed: RollbackPreview) => {
-      if (mode === "request") {
-        const { number } = await proposeRollback(target, previewed, line);
-        await navigate({ to: "/changes/$number", params: { number: String(number) } });
-      } else {
-        const done = await (mode === "emergency"
-          ? rollBack(target, previewed, "", line)
-          : rollBack(target, previewed, line));
+      const texts = { request: { title: line }, publish: { comment: line }, emergency: {} }[mode];
+      const done = await rollBack(target, previewed, texts, mode === "emergency" ? line : undefined);
+      if (done.already_undone) notifySuccess(formatError(done.already_undone));
+      else if (!followChanges(done))
         notifySuccess(t("done", { count: previewed.config_count, revision: done.revision }));
-      }
       void client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
       onClose();
     },
@@ -99,10 +94,14 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
     );
   }
   if (!preview) return <Loader m="md" />;
-  if (preview.config_count === 0) {
+  if (preview.already_undone || (preview.config_count === 0 && !preview.stops)) {
     return (
       <Stack gap="sm">
-        <Text size="sm">{t(preview.not_undone ? "no_configs" : "nothing")}</Text>
+        <Text size="sm">
+          {preview.already_undone
+            ? formatError(preview.already_undone)
+            : t(preview.not_undone ? "no_configs" : "nothing")}
+        </Text>
         {warnings}
       </Stack>
     );
@@ -110,10 +109,8 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
 
   const { refusal } = preview;
   const isChangedAgain =
-    "revision" in target && (force || refusal?.code === "conflict" || configs.some((config) => config.changed_since));
+    !("scope" in target) && (force || refusal?.code === "conflict" || configs.some((config) => config.superseded));
   const deleted = addresses.filter(({ isDeleted }) => isDeleted).length;
-  const grays = [...new Set(configs.flatMap((config) => config.gray_releases ?? []))];
-  const ended = [...new Set(preview.abandons?.map(({ name }) => name))];
   const isReady = !isFetching && (force || !isChangedAgain) && (mode === "publish" || line.trim() !== "");
   const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
@@ -143,15 +140,8 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
         </Alert>
       )}
       {warnings}
-      {ended.length > 0 && (
-        <Alert color="violet" role="status" py="xs">
-          {t("abandons", { names: ended.join(", "), count: ended.length })}
-        </Alert>
-      )}
-      {grays.length > 0 && (
-        <Alert color="yellow" role="status" py="xs">
-          {t("gray", { names: grays.join(", ") })}
-        </Alert>
+      {(stopGray || configs.some((config) => config.overlays)) && (
+        <Checkbox label={t("stop_gray")} checked={stopGray} onChange={() => setStopGray(!stopGray)} />
       )}
       {refusal && !isExplained(refusal) && refusal.code !== "conflict" && (
         <Alert color="failure" py="xs">

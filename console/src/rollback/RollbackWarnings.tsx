@@ -21,11 +21,24 @@ interface Props {
   setKeepPasswords: (keepPasswords: boolean) => void;
 }
 
-// Warns about old passwords that a rollback would restore, and about changes that it cannot undo.
+// Warns about old passwords that a rollback would restore, about changes that it stops, and about what it cannot undo.
 export function RollbackWarnings({ preview, keepPasswords, setKeepPasswords }: Props) {
   const t = useMessages(messages);
+  const format = (numbers: number[]) => [...new Set(numbers)].map((number) => `#${number}`).join(", ");
+  const stopped = format(preview?.stops?.map(({ number }) => number) ?? []);
+  const kept = format(preview?.configs.flatMap(({ overlays }) => overlays ?? []) ?? []);
   return (
     <>
+      {stopped && (
+        <Alert color="violet" role="status" py="xs">
+          {t("stops", { numbers: stopped })}
+        </Alert>
+      )}
+      {kept && (
+        <Alert color="yellow" role="status" py="xs">
+          {t("gray", { numbers: kept })}
+        </Alert>
+      )}
       {(keepPasswords || preview?.old_passwords) && (
         <Alert color="caution" title={t(keepPasswords ? "passwords_stay" : "old_passwords")} py="xs">
           {preview?.old_passwords && <Messages messages={preview.old_passwords} />}

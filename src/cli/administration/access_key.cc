@@ -80,6 +80,7 @@ std::vector<std::string> access_key_row(const contract::AccessKeyResponse& info,
   std::vector<std::string> applications = key.applications;
   for (std::string& application : applications)
     application = names.display_name(application);
+  if (!key.team.empty()) applications.push_back(tr("team {}", key.team));
   return make_row(key.id, key.name, applications.empty() ? tr("all") : join_with_commas(applications),
                   key.environment.empty() ? tr("all") : key.environment, to_string(key.role),
                   key.can_read_secrets ? tr("yes") : tr("no"),
@@ -120,7 +121,7 @@ Result<Timestamp> parse_expiry(const std::string& text) {
 
 Result<> create_access_key(Session& session, const AccessKeyOptions& options) {
   contract::CreateAccessKeyRequest request = options.request;
-  const bool all_applications = request.applications.empty();
+  const bool all_applications = request.applications.empty() && request.team.empty();
   if (all_applications && options.role.empty())
     return usage_error(tr(
         "specify the applications that the access key can read, or for all of them: --environment ENV --role viewer"));
@@ -142,7 +143,8 @@ Result<> create_access_key(Session& session, const AccessKeyOptions& options) {
   std::vector<std::string> display_names = request.applications;
   for (std::string& application : display_names)
     application = names.display_name(application);
-  const std::string applications = join_with_commas(display_names);
+  const std::string applications =
+      request.team.empty() ? join_with_commas(display_names) : tr("the applications of the team {}", request.team);
   if (session.dry_run) {
     return session.validate_and_print_dry_run(api_client::make_request(contract::kCreateAccessKey, request),
                                               all_applications ? tr("create an access key for all applications")
@@ -230,6 +232,10 @@ void add_access_key_command(CLI::App& root, Session& session) {
       ->add_option("application", options->request.applications,
                    "Applications that the key can access; default with --role: all")
       ->type_name("APP");
+  command
+      ->add_option("--team", options->request.team, "Instead of applications: those that this team has, now or later")
+      ->excludes("application")
+      ->type_name("TEAM");
   command->add_option("--role", options->role, "Role of the access key, for pipelines. Default: read and watch only")
       ->type_name("ROLE")
       ->check(one_of({"viewer", "developer", "publisher", "operator"}));
@@ -264,6 +270,7 @@ void add_access_key_command(CLI::App& root, Session& session) {
        "config-center key add --environment prod --role viewer --no-secrets",
        "config-center key add shop --address 10.0.0.0/8 --address 192.168.1.7",
        "config-center key add shop --environment prod --role publisher --name shop-ci    for a pipeline",
+       "config-center key add --team retail --environment prod --role publisher --name retail-ci",
        "config-center key add shop --issuer kubernetes --claim sub=system:serviceaccount:shop:web"}));
   set_handler(*command, session, [&session, options] { return create_access_key(session, *options); });
 

@@ -160,7 +160,7 @@ void add_audit_command(CLI::App& root, Session& session) {
       ->type_name("OUTCOME");
   command->add_flag("--emergency", options->filter.emergencies_only, "Only emergency publishes");
   command->add_flag("--config-changes", options->filter.config_changes_only,
-                    "Only changes to configs and gray releases");
+                    "Only what changed the configs that instances get");
   add_time_range_options(*command, options->period);
   command
       ->add_option("--export", options->export_file, "Write all matching records as JSON lines; - for standard output")

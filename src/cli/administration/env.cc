@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "cli/administration/rule_options.h"
+#include "cli/changes/change_format.h"
 #include "cli/commands.h"
 #include "cli/i18n.h"
 #include "cli/option_validators.h"
@@ -60,10 +61,11 @@ Result<> list_environments(Session& session) {
       translate_table_headers(
           {"NAME", "ORDER", "COLOR", "PRODUCTION", "APPROVALS", "REQUIRED STEPS", "FREEZE TIMES", "DESCRIPTION"}),
       [](const Environment& environment) {
-        return make_row(environment.name, to_cell_if_nonzero(environment.sort_order), environment.color,
-                        environment.production, to_cell_if_nonzero(environment.approvals),
-                        environment.steps ? to_string(*environment.steps) : std::string(),
-                        format_freeze_times(environment.freezes, SystemClock().wall_time()), environment.description);
+        return make_row(
+            environment.name, to_cell_if_nonzero(environment.sort_order), environment.color, environment.production,
+            to_cell_if_nonzero(environment.approvals),
+            environment.steps ? format_steps(contract::to_steps_response(*environment.steps)) : std::string(),
+            format_freeze_times(environment.freezes, SystemClock().wall_time()), environment.description);
       },
       tr("no environments; to add one: config-center env add NAME"));
 }
@@ -202,6 +204,7 @@ void add_env_command(CLI::App& root, Session& session) {
   command->footer(format_examples(
       {"config-center env set qa --description \"acceptance\"", "config-center env set prod --refuse-warnings all",
        "config-center env set prod --approvals 1", "config-center env set prod --steps default",
+       "config-center env set prod --steps 1,25%,100% --every 5m --bake 30m --guard-webhook https://ops.example/ok",
        "config-center env set prod --freeze '2026-12-24T18:00/2026-12-27T08:00 Christmas'",
        "config-center env set prod --freeze 'Fri 16:00-Mon 08:00 Europe/Berlin'"}));
   set_handler(*command, session, [&session, options] { return set_environment(session, *options); });

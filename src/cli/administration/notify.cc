@@ -23,7 +23,7 @@ namespace {
 
 struct NotifyOptions {
   std::string name;
-  std::optional<std::string> environment, application, form, language, address;
+  std::optional<std::string> environment, application, team, form, language, address;
   std::string address_file, secret_file, state;
   std::vector<std::string> events;
   bool no_values = false, values = false, resume = false;
@@ -40,6 +40,7 @@ Result<contract::PutSubscriptionRequest> build_subscription_change(const NotifyO
   contract::PutSubscriptionRequest change{.name = options.name,
                                           .environment = options.environment,
                                           .application = options.application,
+                                          .team = options.team,
                                           .address = options.address};
   if (options.form) {
     TRY(change.receiver_type, parse_receiver_type(*options.form));
@@ -59,7 +60,9 @@ Result<contract::PutSubscriptionRequest> build_subscription_change(const NotifyO
 }
 
 std::string format_subscription_scope(const contract::SubscriptionResponse& subscription) {
-  const std::string &environment = subscription.environment, &application = subscription.application;
+  const std::string& environment = subscription.environment;
+  const std::string application =
+      subscription.team.empty() ? subscription.application : tr("team {}", subscription.team);
   if (environment.empty() && application.empty()) return tr("everywhere");
   return fmt::format("{}/{}", environment.empty() ? "*" : environment, application.empty() ? "*" : application);
 }
@@ -187,8 +190,8 @@ Result<> retry_deliveries(Session& session, const NotifyOptions& options) {
 void add_subscription_options(CLI::App& command, NotifyOptions& options) {
   command
       .add_option("--event", options.events,
-                  "Changes: publish, delete, rollback, gray-release, change-request, emergency, key-expiry (these are "
-                  "the default), draft, schema, environment, application, access, subscription, operation, all")
+                  "Changes: publish, delete, rollback, change, emergency, key-expiry (these are the default), "
+                  "draft, schema, environment, application, access, subscription, operation, all")
       ->type_name("GROUP,...")
       ->delimiter(',');
   command.add_option("--form", options.form, "Kind of receiver; default: webhook")
@@ -242,11 +245,15 @@ void add_notify_command(CLI::App& root, Session& session) {
   command = add_named_command("add", "Add a subscription");
   command->add_option("--environment", options->environment, "Only in this environment")->type_name("ENV");
   command->add_option("--application", options->application, "Only in this application")->type_name("APP");
+  command->add_option("--team", options->team, "Only in this team's applications")
+      ->excludes("--application")
+      ->type_name("TEAM");
   add_subscription_options(*command, *options);
   add_dry_run_flag(*command, session);
   command->footer(format_examples({
       "config-center notify add builds --application shop --address https://ci.example.com/hooks/config",
       "config-center notify add shop-slack --application shop --form slack --address-file slack-url",
+      "config-center notify add retail --team retail --form slack --address-file slack-url",
       "config-center notify add prod-teams --environment prod --form teams --address-file teams-url",
       ("config-center notify add shop-ding --application shop --form dingtalk --address-file url --secret-file secret "
        "--language zh"),
@@ -265,6 +272,7 @@ void add_notify_command(CLI::App& root, Session& session) {
       ->type_name("ENV");
   command->add_option("--application", options->application, "Only changes to this application; \"\": all applications")
       ->type_name("APP");
+  command->add_option("--team", options->team, "Only in this team's applications")->type_name("TEAM");
   add_subscription_options(*command, *options);
   command->add_flag("--values", options->values, "Include the values of changed keys in messages")
       ->excludes("--no-values");

@@ -8,24 +8,11 @@
 #include "cli/configs/time_option.h"
 #include "cli/i18n.h"
 #include "cli/option_validators.h"
-#include "cli/releases/gray_targeting.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "contract/gray/gray.h"
 #include "model/weakened_rules.h"
 
 namespace cc::cli {
-namespace {
-
-Result<RolloutStepsUpdate> build_steps_change(const ChangeRuleOptions& options) {
-  if (options.rollout_steps == std::vector<std::string>{"none"}) return RolloutStepsUpdate{};
-  TRY(const contract::StepPlan plan, parse_step_plan(options.rollout_steps, options.step_interval));
-  auto steps = contract::to_gray_steps(plan);
-  if (!steps) return usage_error(std::move(steps).error());
-  return RolloutStepsUpdate{.value = RequiredRolloutSteps::from_gray_steps(*steps)};
-}
-
-}  // namespace
 
 void add_change_rule_options(CLI::App& command, ChangeRuleOptions& options) {
   command
@@ -39,15 +26,9 @@ void add_change_rule_options(CLI::App& command, ChangeRuleOptions& options) {
                   "REASON'; may be repeated, and adds to the existing freeze times")
       ->type_name("TIMES")
       ->allow_extra_args(false);
-  command
-      .add_option(
-          "--steps", options.rollout_steps,
-          "Roll out each change in steps: default, none, or a number of instances and percentages: 1,10%,50%,100%")
-      ->type_name("STEP,...")
-      ->delimiter(',');
-  command.add_option("--every", options.step_interval, "Duration of each step; default: 1m")
-      ->type_name("DURATION")
-      ->needs("--steps");
+  add_step_options(
+      command, options.steps,
+      "Roll out each change in steps: default, none, or a number of instances and percentages: 1,10%,50%,100%");
 }
 
 void add_no_freezes_flag(CLI::App& command, ChangeRuleOptions& options) {
@@ -57,8 +38,14 @@ void add_no_freezes_flag(CLI::App& command, ChangeRuleOptions& options) {
 
 Result<EnvironmentUpdate> apply_change_rule_options(EnvironmentUpdate update, const ChangeRuleOptions& options) {
   update.approvals = options.required_approvals;
-  if (!options.rollout_steps.empty()) {
-    TRY(update.steps, build_steps_change(options));
+  // Required steps always publish, which lets them consist of a number of instances alone.
+  const bool has_steps = !options.steps.steps.empty() && options.steps.steps.front() != "none";
+  TRY(const auto request, build_steps(options.steps, has_steps));
+  if (request) update.steps.emplace();
+  if (request && request->value) {
+    auto steps = contract::to_steps(*request->value);
+    if (!steps) return usage_error(std::move(steps).error());
+    update.steps->value = *std::move(steps);
   }
   std::vector<FreezeWindow>& freezes = options.clear_freezes ? update.freezes.emplace() : update.added_freezes;
   for (const std::string& spec : options.freezes) {

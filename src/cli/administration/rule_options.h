@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "cli/changes/audience_options.h"
 #include "model/types.h"
 
 namespace CLI {
@@ -19,12 +20,12 @@ class Session;
 
 struct ChangeRuleOptions {
   std::optional<std::uint64_t> required_approvals;
-  std::vector<std::string> freezes, rollout_steps;
-  std::string step_interval;
+  std::vector<std::string> freezes;
+  StepOptions steps;
   bool clear_freezes = false;
 };
 
-// --approvals, --freeze, --steps and --every.
+// --approvals, --freeze, and the options for steps.
 void add_change_rule_options(CLI::App& command, ChangeRuleOptions& options);
 void add_no_freezes_flag(CLI::App& command, ChangeRuleOptions& options);
 

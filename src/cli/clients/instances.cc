@@ -15,7 +15,6 @@
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/i18n.h"
-#include "cli/releases/gray_title.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 
@@ -24,6 +23,7 @@ namespace {
 
 struct InstancesOptions {
   std::string scope;
+  ChangeNumber change = 0;
   bool only_behind = false;
 };
 
@@ -67,7 +67,7 @@ namespace {
 // "release 2: the pool is empty"
 std::string format_last_refusal(const std::optional<contract::InstanceConfigRefusal>& refusal) {
   if (!refusal) return {};
-  const std::string content = !refusal->gray_name.empty()    ? gray_display_name(refusal->gray_name)
+  const std::string content = refusal->change != 0           ? tr("change {}", refusal->change)
                               : refusal->release_number != 0 ? tr("release {}", refusal->release_number)
                                                              : tr("earlier content");
   return refusal->reason.empty() ? content : tr("{}: {}", content, refusal->reason);
@@ -89,10 +89,10 @@ void report_refusal_reasons(Session& session, const std::vector<contract::Instan
 
 Result<> list_instances(Session& session, const InstancesOptions& options) {
   TRY(contract::ListInstancesRequest filter, parse_instance_filter(options.scope));
+  if (options.change != 0) filter.change = options.change;
   filter.page.limit = PageRequest::kMaxLimit;
   api_client::ParsedResponse<std::vector<contract::Instance>> rows{{}, boost::json::array()};
-  // An instance has a row for each of its configs.
-  std::set<std::string> all_instances, behind;
+  std::size_t behind = 0;
   // By application: the instances that read a config of another one.
   std::map<std::string, std::uint64_t> foreign_reader_counts;
   InstanceStateCounts states;
@@ -102,14 +102,11 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
     TRY(auto page, session.call(contract::kListInstances, filter));
     for (std::size_t i = 0; i < page.items.size(); ++i) {
       const std::string& application = page.items[i].application;
-      const std::string identity =
-          (page.items[i].name.empty() ? page.items[i].ip : page.items[i].name) + '\n' + application;
       if (filter.address && !application.empty() &&
           application != split_config_address(page.items[i].address).application)
         ++foreign_reader_counts[application];
       states.add(page.items[i].state);
-      all_instances.insert(identity);
-      if (page.items[i].has_outdated_release) behind.insert(identity);
+      if (page.items[i].has_outdated_release) ++behind;
       if (options.only_behind && !page.items[i].has_outdated_release) continue;
       rows.push_back(std::move(page.items[i]));
       rows.json.as_array().push_back(std::move(page.json.at("items").at(i)));
@@ -119,10 +116,10 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
     filter.page.cursor = page.next;
   } while (!filter.page.cursor.empty());
 
-  if (!all_instances.empty())
-    session.add_notice(tr_plural(all_instances.size(), "{} of {} instance behind", "{} of {} instances behind",
-                                 behind.size(), all_instances.size()));
-  if (!all_instances.empty()) session.add_notice(format_state_counts(states));
+  if (states.total() != 0)
+    session.add_notice(
+        tr_plural(states.total(), "{} of {} instance behind", "{} of {} instances behind", behind, states.total()));
+  if (states.total() != 0) session.add_notice(format_state_counts(states));
   std::vector<std::string> readers;
   readers.reserve(foreign_reader_counts.size());
   for (const auto& [application, count] : foreign_reader_counts)
@@ -142,22 +139,27 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
     session.add_notice(tr("incomplete: a node started within the last minute, so instances may be missing"));
   return session.print_list(
       rows,
-      translate_table_headers({"CONFIG", "RELEASE", "STATE", "BEHIND", "GRAY RELEASE", "IP", "INSTANCE", "APPLICATION",
+      translate_table_headers({"CONFIG", "RELEASE", "STATE", "BEHIND", "CHANGE", "IP", "INSTANCE", "APPLICATION",
                                "CLIENT", "PROTOCOL", "NODE", "SITE", "ACCESS KEY", "SEEN", "LAST REFUSAL"}),
       [](const contract::Instance& instance) {
-        return make_row(instance.address, to_cell_if_nonzero(instance.release_number),
-                        translate_term("instance", std::string(to_string(instance.state))),
-                        instance.has_outdated_release, instance.gray_name, instance.ip, instance.name,
-                        instance.application, instance.user_agent, instance.protocol, instance.node.text(),
-                        instance.site,
-                        instance.access_key_name.empty() ? instance.access_key_id
-                                                         : instance.access_key_name + ":" + instance.access_key_id,
-                        instance.last_seen_at, format_last_refusal(instance.refusal));
+        ChangeNumber change = instance.change;
+        for (const contract::InstanceConfig& config : instance.configs)
+          change = std::max(change, config.change);
+        return make_row(
+            instance.configs.size() > 1 ? tr("{} and {} more", instance.address, instance.configs.size() - 1)
+                                        : instance.address,
+            to_cell_if_nonzero(instance.release_number),
+            translate_term("instance", std::string(to_string(instance.state))), instance.has_outdated_release,
+            to_cell_if_nonzero(change), instance.ip, instance.name, instance.application, instance.user_agent,
+            instance.protocol, instance.node.text(), instance.site,
+            instance.access_key_name.empty() ? instance.access_key_id
+                                             : instance.access_key_name + ":" + instance.access_key_id,
+            instance.last_seen_at, format_last_refusal(instance.refusal));
       },
-      !missing.empty()        ? tr("none on the nodes that responded")
-      : is_warming_up         ? tr("none so far")
-      : all_instances.empty() ? tr("no client is watching it or has read it in the last 15 minutes")
-                              : tr("all have the latest release"));
+      !missing.empty()      ? tr("none on the nodes that responded")
+      : is_warming_up       ? tr("none so far")
+      : states.total() == 0 ? tr("no client is watching it or has read it in the last 15 minutes")
+                            : tr("all have the latest release"));
 }
 
 }  // namespace
@@ -166,7 +168,12 @@ void add_instances_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<InstancesOptions>();
   CLI::App* command =
       add_command(root, "instances", "Show the instances that read a config, with their releases and states");
-  command->add_option("scope", options->scope, "Config, or environment[/application[/cluster]]")->type_name("SCOPE");
+  CLI::Option* const scope =
+      command->add_option("scope", options->scope, "Config, or environment[/application[/cluster]]")
+          ->type_name("SCOPE");
+  command->add_option("--change", options->change, "Only instances that read a config of this change")
+      ->type_name("N")
+      ->excludes(scope);
   command->add_flag("--behind", options->only_behind, "Only instances with an outdated release");
   command->footer(format_examples({
       "config-center instances prod/shop/default/application.yaml",

@@ -1,4 +1,4 @@
-// Helpers shared by the `instances` and `gray` commands.
+// Helpers shared by the `instances` and `change` commands.
 #pragma once
 
 #include <set>

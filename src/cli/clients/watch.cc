@@ -20,7 +20,6 @@
 #include "cli/clients/agent_options.h"
 #include "cli/clients/hook.h"
 #include "cli/commands.h"
-#include "cli/configs/release_output.h"
 #include "cli/deferred_signals.h"
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
@@ -266,7 +265,7 @@ class ConfigWatcher {
                                     tr("release {}  revision {}", change.release_number, change.revision)));
   }
 
-  // The published content, as applications get it: with decrypted values, and that of a gray release if this instance
+  // The published content, as applications get it: with decrypted values, and that of a change if this instance
   // has one. It can be newer than the change. `release` would select a release of the history, which has neither.
   Result<http::ClientResponse> read_config(const contract::WatchEvent& change) {
     TRY(const ConfigAddress address, parse_config_address(change.address));

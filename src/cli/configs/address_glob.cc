@@ -1,7 +1,10 @@
 #include "cli/configs/address_glob.h"
 
+#include <set>
+
 #include <fnmatch.h>
 
+#include "cli/address.h"
 #include "cli/i18n.h"
 
 namespace cc::cli {
@@ -32,6 +35,21 @@ Result<std::vector<contract::ConfigInfo>> list_matching_configs(Session& session
 
 Result<std::vector<Draft>> list_matching_drafts(Session& session, const std::string& pattern) {
   return list_matching(session, contract::kListDrafts, pattern, tr("no draft matches {}", pattern));
+}
+
+Result<std::vector<contract::EditRequest>> collect_draft_edits(Session& session,
+                                                               const std::vector<std::string>& patterns) {
+  std::vector<contract::EditRequest> edits;
+  std::set<std::string> seen;
+  for (const std::string& pattern : patterns) {
+    TRY(const std::vector<Draft> drafts, list_matching_drafts(session, pattern));
+    for (const Draft& draft : drafts) {
+      if (!seen.insert(draft.address).second) continue;
+      TRY(ConfigAddress address, parse_config_address(draft.address));
+      edits.push_back({.address = std::move(address), .draft_revision = draft.revision});
+    }
+  }
+  return edits;
 }
 
 }  // namespace cc::cli

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cli/session.h"
+#include "contract/changes/changes.h"
 #include "contract/configs/drafts.h"
 
 namespace cc::cli {
@@ -16,5 +17,8 @@ bool is_glob(std::string_view address);
 // nothing matches.
 Result<std::vector<contract::ConfigInfo>> list_matching_configs(Session& session, const std::string& pattern);
 Result<std::vector<Draft>> list_matching_drafts(Session& session, const std::string& pattern);
+// Returns an edit for each draft that matches one of the patterns.
+Result<std::vector<contract::EditRequest>> collect_draft_edits(Session& session,
+                                                               const std::vector<std::string>& patterns);
 
 }  // namespace cc::cli

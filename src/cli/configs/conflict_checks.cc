@@ -1,13 +1,15 @@
 #include "cli/configs/conflict_checks.h"
 
+#include <algorithm>
+
 #include "base/text/text.h"
+#include "cli/changes/change_format.h"
 #include "cli/i18n.h"
 #include "cli/table_output.h"
+#include "contract/changes/changes.h"
 #include "contract/configs/drafts.h"
 #include "contract/configs/releases.h"
-#include "contract/gray/gray.h"
 #include "contract/identity/login.h"
-#include "model/rollout.h"
 
 namespace cc::cli {
 
@@ -30,17 +32,17 @@ Result<std::string> describe_latest_change(Session& session, const ConfigAddress
   if (history.items.empty()) return tr("the config was never published");
   const ReleaseInfo& latest = history.items.front();
   const std::string time = format_display_time(latest.published_at);
-  const std::string change = latest.deleted ? tr("{} deleted the config at {}", latest.author, time)
-                                            : tr("{} published release {} at {}", latest.author, latest.number, time);
+  const std::string change =
+      latest.deleted ? tr("{} deleted the config at {}", format_actor(latest.author), time)
+                     : tr("{} published release {} at {}", format_actor(latest.author), latest.number, time);
   return latest.comment.empty() ? change : tr("{} ({})", change, latest.comment);
 }
 
-Result<std::string> fetch_active_rollout_name(Session& session, const ConfigAddress& address) {
-  TRY(const auto found, session.call(contract::kListGrayReleases, {.address = address.to_string()}));
-  for (const contract::GrayReleaseResponse& gray : found.items) {
-    if (parse_rollout_revision(gray.name)) return gray.name;
-  }
-  return std::string();
+Result<bool> has_rollout(Session& session, const ConfigAddress& address) {
+  TRY(const auto found,
+      session.list_all(contract::kListChanges, {.config = address.to_string(), .state = "in_progress"}));
+  return std::ranges::any_of(
+      found, [](const contract::ChangeResponse& change) { return change.steps && change.steps->then_publish; });
 }
 
 }  // namespace cc::cli

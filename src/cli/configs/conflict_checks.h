@@ -14,7 +14,7 @@ Result<> check_draft_ownership(Session& session, const ConfigAddress& address);
 // Describes the latest change of a config: "alice published release 3 at 2026-12-21T08:00:00.000Z (hotfix)".
 Result<std::string> describe_latest_change(Session& session, const ConfigAddress& address);
 
-// The name of the running rollout of a config; empty if it has none.
-Result<std::string> fetch_active_rollout_name(Session& session, const ConfigAddress& address);
+// Returns true if a change is rolling out that will publish the config.
+Result<bool> has_rollout(Session& session, const ConfigAddress& address);
 
 }  // namespace cc::cli

@@ -1,9 +1,10 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/address.h"
+#include "cli/changes/change_option.h"
+#include "cli/changes/change_wait.h"
 #include "cli/commands.h"
 #include "cli/i18n.h"
-#include "cli/releases/change_request_option.h"
 #include "cli/session.h"
 
 namespace cc::cli {
@@ -12,14 +13,14 @@ namespace {
 struct DeleteOptions {
   std::string address, message;
   std::optional<std::uint64_t> if_match;
-  ChangeRequestOptions change_request;
+  ReviewOptions review;
 };
 
 Result<> delete_config(Session& session, const DeleteOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.address));
-  if (options.change_request.is_set()) {
-    return propose_changes(session, options.change_request, options.message,
-                           {{.address = address, .remove = true, .expected_revision = options.if_match}});
+  if (options.review.is_set()) {
+    return propose_edits(session, options.review, options.message,
+                         {{.address = address, .remove = true, .expected_revision = options.if_match}});
   }
   const std::string action = tr("delete {}", options.address);
   const contract::DeleteConfigRequest config{
@@ -27,8 +28,10 @@ Result<> delete_config(Session& session, const DeleteOptions& options) {
   if (session.dry_run)
     return session.validate_and_print_dry_run(api_client::make_request(contract::kDeleteConfig, config), action);
   TRYV(session.confirm(action));
-  TRY(const auto deleted, session.call(contract::kDeleteConfig, config));
+  TRY(auto deleted, session.call(contract::kDeleteConfig, config));
+  TRYV(wait_for_config(session, deleted));
   return session.print(deleted.json, [&] {
+    if (std::string pending = format_unpublished_changes(deleted.changes); !pending.empty()) return pending;
     return tr("deleted {}: release {}, revision {}\n", deleted.address, to_cell(deleted.release_number),
               deleted.revision);
   });
@@ -46,10 +49,7 @@ void add_delete_command(CLI::App& root, Session& session) {
   command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
       ->type_name("TEXT");
   add_if_match_option(*command, options->if_match, "Only if the config is still at this revision");
-  add_emergency_option(*command, session);
-  add_change_request_options(*command, options->change_request);
-  add_yes_flag(*command, session);
-  add_dry_run_flag(*command, session);
+  add_publishing_options(*command, session, options->review);
   command->footer(format_examples({
       "config-center delete dev/shop/default/old.yaml",
       "config-center delete dev/shop/default/old.yaml --yes -m \"moved to application.yaml\"",

@@ -154,8 +154,8 @@ void add_diff_command(CLI::App& root, Session& session) {
       ->type_name("SCOPE");
   command
       ->add_option("right", options->right,
-                   "A second scope. Or, for a config, A..B: each a release, draft, published, or @REVISION of a gray "
-                   "release; A alone: compared with "
+                   "A second scope. Or, for a config, A..B: each a release, draft, published, or #N for the "
+                   "unpublished edit of change N; A alone: compared with "
                    "published; default: published..draft")
       ->type_name("SCOPE|A..B");
   command->add_option("--left-at", options->left_as_of, "Compare the left side as of this revision or time")
@@ -172,6 +172,7 @@ void add_diff_command(CLI::App& root, Session& session) {
   add_consistency_options(*command, options->read_consistency);
   command->footer(format_examples({
       "config-center diff dev/shop/default/application.yaml 1..2",
+      "config-center diff dev/shop/default/application.yaml 2..#12       what the stopped change 12 had",
       "config-center diff dev/shop/default/application.yaml              what the draft would change",
       "config-center diff dev/shop/default/application.yaml --file application.yaml",
       "config-center diff staging/shop prod/shop --text",

@@ -8,6 +8,8 @@
 #include "base/system/file.h"
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/changes/change_option.h"
+#include "cli/changes/change_wait.h"
 #include "cli/clients/hook.h"
 #include "cli/commands.h"
 #include "cli/configs/confirm_new_application.h"
@@ -15,8 +17,6 @@
 #include "cli/configs/release_output.h"
 #include "cli/deferred_signals.h"
 #include "cli/i18n.h"
-#include "cli/releases/change_request_option.h"
-#include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "contract/configs/drafts.h"
@@ -26,7 +26,7 @@ namespace {
 
 struct EditOptions {
   std::string address, message;
-  ChangeRequestOptions change_request;
+  ReviewOptions review;
   bool draft = false, allow_empty = false;
 };
 
@@ -48,7 +48,7 @@ std::string editor_command() {
 
 Result<EditBase> load_edit_base(Session& session, const EditOptions& options, const ConfigAddress& address) {
   TRY(const auto before, fetch_published_config(session, address));
-  TRY(EditableContent editable, EditableContentLoader(session, options.change_request).load(address, before));
+  TRY(EditableContent editable, EditableContentLoader(session, options.review).load(address, before));
   EditBase base{.content = std::move(editable.content), .published_content = {}, .masked = editable.masked};
   if (before) {
     base.published_content = before->content;
@@ -126,20 +126,19 @@ Result<> print_edit_result(Session& session, const EditOptions& options, const h
                        [&] { return tr("saved the draft of {}: revision {}\n", options.address, draft.revision); });
 }
 
-// Publishes the content, or saves it as a draft or in a change request, and prints the result.
+// Publishes the content, or saves it as a draft or in an open change, and prints the result.
 Result<> finish_edit(Session& session, const EditOptions& options, const ConfigAddress& address, const EditBase& base,
                      const std::string& content) {
-  if (!options.change_request.is_set()) {
+  if (!options.review.is_set()) {
     TRY(const http::ClientResponse response, submit_edit(session, options, address, base, content));
     return print_edit_result(session, options, response);
   }
-  if (content == base.published_content)
-    return propose_changes(session, options.change_request, options.message, {}, {address});
-  return propose_changes(session, options.change_request, options.message,
-                         {{.address = address,
-                           .content = content,
-                           .expected_revision = base.published_revision,
-                           .allow_empty = options.allow_empty}});
+  if (content == base.published_content) return propose_edits(session, options.review, options.message, {}, {address});
+  return propose_edits(session, options.review, options.message,
+                       {{.address = address,
+                         .content = content,
+                         .expected_revision = base.published_revision,
+                         .allow_empty = options.allow_empty}});
 }
 
 Result<> run_edit(Session& session, const EditOptions& options) {
@@ -189,7 +188,7 @@ void add_edit_command(CLI::App& root, Session& session) {
   add_no_wait_flag(*command, session);
   add_emergency_option(*command, session);
   command->get_option("--emergency")->excludes("--draft");
-  add_change_request_options(*command, options->change_request)->excludes("--draft");
+  add_review_options(*command, options->review)->excludes("--draft");
   add_yes_flag(*command, session);
   command->footer(format_examples({
       "config-center edit dev/shop/default/application.yaml -m \"raise pool size\"",

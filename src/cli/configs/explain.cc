@@ -13,7 +13,6 @@
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
 #include "cli/option_validators.h"
-#include "cli/releases/gray_title.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 
@@ -30,19 +29,24 @@ std::string format_unknown_change_reason(const ChangeAttribution& change) {
   return escape_for_terminal(change.unknown_reason);
 }
 
-std::string format_release_label(ReleaseNumber release_number, const std::string& gray) {
-  return gray.empty() ? tr("release {}", release_number) : gray_display_name(gray);
+// `change` is the number of a change in progress, or 0 for a published release.
+std::string format_release_label(ReleaseNumber release_number, ChangeNumber change) {
+  return change == 0 ? tr("release {}", release_number) : tr("change {}, in progress", change);
 }
 
-// "li, 2026-01-02 04:04:05, release 3, change request 12, published by zhang: raise the pool"
+std::string format_release_label(const ChangeAttribution& change) {
+  return format_release_label(change.release_number, change.in_progress ? change.change_number : 0);
+}
+
+// "li, 2026-01-02 04:04:05, release 3, change 12, published by zhang: raise the pool"
 std::string format_last_change(const ChangeAttribution& change) {
-  const std::string release = format_release_label(change.release_number, change.gray_name);
+  const std::string release = format_release_label(change);
   if (!change.unknown_reason.empty())
     return tr("unknown; unchanged at least since {}: {}", release, format_unknown_change_reason(change));
   std::vector<std::string> parts{change.draft_author.empty() ? change.author : change.draft_author,
                                  format_display_time(change.time), release};
   if (change.rolled_back_from) parts.push_back(tr("rollback to release {}", *change.rolled_back_from));
-  if (change.change_request != 0) parts.push_back(tr("change request {}", change.change_request));
+  if (change.change_number != 0 && !change.in_progress) parts.push_back(tr("change {}", change.change_number));
   if (!change.draft_author.empty()) parts.push_back(tr("published by {}", change.author));
   if (const std::string source = format_release_source(change.source); !source.empty()) parts.push_back(source);
   if (!change.emergency_reason.empty()) parts.push_back(tr("emergency: {}", change.emergency_reason));
@@ -66,7 +70,7 @@ std::string format_source_value(const contract::KeySource& source) {
 std::string format_override_reason(const contract::KeySource& source) {
   if (source.overridden_by == contract::kOverriddenByPriority) return tr("lower priority");
   if (source.overridden_by == contract::kOverriddenByListReplacement) return tr("its list is replaced");
-  if (source.overridden_by == contract::kOverriddenByGrayRelease) return tr("replaced by a gray release");
+  if (source.overridden_by == contract::kOverriddenByChange) return tr("replaced by a change in progress");
   if (source.overridden_by == contract::kOverriddenByCluster) return tr("replaced by the cluster's own config");
   return source.overridden_by;
 }
@@ -94,7 +98,7 @@ std::string format_explanation(const contract::ExplainKeyResponse& explanation) 
     out += fmt::format("{} = {}\n\n", escape_for_terminal(explanation.key),
                        escape_for_terminal(format_source_value(source)));
     out += tr("From:      {}:{}, {}\n", escape_for_terminal(source.config), source.line,
-              format_release_label(source.release_number, source.gray_name));
+              format_release_label(source.release_number, source.change_number));
   } else {
     out += tr("{} has no value\n\n", escape_for_terminal(explanation.key));
     out += tr("Searched:  {}\n",
@@ -173,7 +177,7 @@ Result<int> explain_value(Session& session, const ExplainOptions& options) {
 
 std::string format_blame(const contract::BlameResponse& blame, std::string_view content) {
   const std::vector<std::string_view> lines = split(content, '\n');
-  TextTable table(translate_table_headers({"RELEASE", "TIME", "AUTHOR", "CHANGE REQUEST", "LINE", "TEXT"}));
+  TextTable table(translate_table_headers({"RELEASE", "TIME", "AUTHOR", "CHANGE", "LINE", "TEXT"}));
   for (const contract::BlameHunk& range : blame.hunks) {
     const ChangeAttribution& change = blame.changes.at(range.change_index);
     const bool is_known = change.unknown_reason.empty();
@@ -184,13 +188,13 @@ std::string format_blame(const contract::BlameResponse& blame, std::string_view 
       if (text.ends_with('\r')) text.remove_suffix(1);
       table.add_row(make_row((is_known ? "" : "<=") + to_cell(change.release_number),
                              is_known ? change.time : Timestamp{}, is_known ? author : "?",
-                             to_cell_if_nonzero(change.change_request), line, text));
+                             to_cell_if_nonzero(change.change_number), line, text));
     }
   }
   std::string out = render_table(table);
   for (const ChangeAttribution& change : blame.changes) {
     if (const std::string source = format_release_source(change.source); !source.empty())
-      out += format_release_label(change.release_number, change.gray_name) + ": " + escape_for_terminal(source) + "\n";
+      out += format_release_label(change) + ": " + escape_for_terminal(source) + "\n";
   }
   if (!blame.changes.empty() && !blame.changes.back().unknown_reason.empty())
     out += "\n?: " + format_last_change(blame.changes.back()) + "\n";
@@ -256,8 +260,9 @@ void add_explain_command(CLI::App& root, Session& session) {
       ->excludes(apollo)
       ->type_name("NAMES");
   command
-      ->add_option("--instance", request.instance,
-                   "Apply the gray releases that this instance gets: a name or IP address from config-center instances")
+      ->add_option(
+          "--instance", request.instance,
+          "Apply the changes in progress that this instance gets: a name or IP address from config-center instances")
       ->type_name("NAME");
   command->add_option("--labels", request.labels, "Instance labels; default: from its latest request")
       ->type_name("NAMES");

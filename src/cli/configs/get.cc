@@ -23,8 +23,8 @@ namespace {
 constexpr unsigned kPrivateFileMode = 0600, kDefaultFileMode = 0666;  // modes of new files, before the umask is applied
 
 struct GetOptions {
-  std::string address, key, gray, output_file, profiles, configs, output_format = "properties";
-  std::optional<std::uint64_t> release_number, if_none_match;
+  std::string address, key, output_file, profiles, configs, output_format = "properties";
+  std::optional<std::uint64_t> release_number, change_number, if_none_match;
   bool merged = false, resolve = false, encrypted = false;
   ReadConsistency read_consistency;
 };
@@ -106,7 +106,7 @@ Result<> run_get(Session& session, const GetOptions& options) {
   const contract::ReadConfigRequest request{
       .address = address,
       .release_number = options.release_number,
-      .gray_name = options.gray,
+      .change_number = options.change_number,
       .if_none_match = format_etag(options.if_none_match),
       .value_mode = options.encrypted ? contract::kValueModeEncrypted : default_mode};
   TRY(const http::ClientResponse response,
@@ -142,7 +142,7 @@ Result<> run_get(Session& session, const GetOptions& options) {
                                 {"secret", secret},
                                 {"masked", masked},
                                 {"md5", response.header("X-Config-Md5")}};
-  if (const std::string_view gray = response.header("X-Config-Gray"); !gray.empty()) output["gray"] = gray;
+  if (!response.header("X-Config-Change").empty()) output["change"] = number("X-Config-Change");
   if (to_file) {
     output["to"] = options.output_file;
   } else {
@@ -168,11 +168,11 @@ void add_get_command(CLI::App& root, Session& session) {
           ->check(positive_integer())
           ->type_name("N");
   command
-      ->add_option(
-          "--gray", options->gray,
-          "Print this gray release; main: the release for all instances; @REVISION: earlier content from the history")
+      ->add_option("--change", options->change_number,
+                   "Print the content in this change; 0: the published content, even for an instance")
+      ->check(non_negative_integer())
       ->excludes(release_number)
-      ->type_name("NAME");
+      ->type_name("N");
   command
       ->add_option("--if-none-match", options->if_none_match, "Print nothing if the config is still at this revision")
       ->check(non_negative_integer())
@@ -210,7 +210,7 @@ void add_get_command(CLI::App& root, Session& session) {
       "config-center get dev/shop/default/application.yaml",
       "config-center get dev/shop/default/application.yaml server.port",
       "config-center get dev/shop/default/application.yaml --release 1",
-      "config-center get dev/shop/default/application.yaml --gray canary",
+      "config-center get dev/shop/default/application.yaml --change 12",
       "config-center get dev/shop/default/application.yaml --output-file application.yaml",
       "config-center get dev/shop/default/application.yaml -o json",
       "config-center get dev/shop/default/application.yaml --consistency strong",

@@ -67,6 +67,29 @@ ReleaseProvenance detect_release_source(const std::filesystem::path& path) {
   return source;
 }
 
+std::string find_path_in_checkout(const std::filesystem::path& directory) {
+  std::error_code error;
+  const std::filesystem::path path = std::filesystem::canonical(directory, error);
+  if (error || !std::filesystem::is_directory(path, error)) return "";
+  for (const std::string& root : {run_git(path, {"rev-parse", "--show-toplevel"}).value_or(""),
+                                  ci_variable({"GITHUB_WORKSPACE", "CI_PROJECT_DIR", "WORKSPACE"}), std::string(".")}) {
+    if (root.empty()) continue;
+    const std::filesystem::path relative = path.lexically_relative(std::filesystem::canonical(root, error));
+    if (!error && !relative.empty() && *relative.begin() != "..")
+      return relative == "." ? "" : relative.generic_string();
+  }
+  return "";
+}
+
+std::string read_commit_subject(const std::filesystem::path& path, const std::string& commit) {
+  constexpr std::size_t kMaxSubjectBytes = 190;
+  if (sanitize_provenance({.commit = commit}).commit.empty()) return "";
+  std::error_code error;
+  const std::filesystem::path directory = std::filesystem::is_directory(path, error) ? path : path.parent_path();
+  const auto subject = run_git(directory, {"log", "-1", "--no-show-signature", "--format=%s", commit, "--"});
+  return escape_unprintable(subject.value_or(ci_variable({"CI_COMMIT_TITLE"})), kMaxSubjectBytes);
+}
+
 std::string make_ci_pipeline_header(const std::filesystem::path& file, bool force) {
   return is_running_in_ci() ? format_ci_pipeline_header({.provenance = detect_release_source(file), .force = force})
                             : "";

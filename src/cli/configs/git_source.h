@@ -12,6 +12,13 @@ namespace cc::cli {
 // if the files differ from it.
 ReleaseProvenance detect_release_source(const std::filesystem::path& path);
 
+// Returns the path of the directory relative to Git's top level, or else to the workspace of the CI job, or else to the
+// working directory. Returns "" for that root itself, for a directory outside all of them, and for a file.
+std::string find_path_in_checkout(const std::filesystem::path& directory);
+
+// Returns the first line of the message of `commit`, from the repository of `path` or from the CI system, or "".
+std::string read_commit_subject(const std::filesystem::path& path, const std::string& commit);
+
 // Returns the Session::pipeline_header for a command that is also used interactively: "" outside CI. `file` may be
 // empty.
 std::string make_ci_pipeline_header(const std::filesystem::path& file, bool force);

@@ -5,12 +5,12 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/changes/change_format.h"
 #include "cli/commands.h"
 #include "cli/configs/git_source.h"
 #include "cli/configs/recent_changes.h"
 #include "cli/configs/time_option.h"
 #include "cli/i18n.h"
-#include "cli/releases/gray_title.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "contract/configs/releases.h"
@@ -41,44 +41,39 @@ std::string release_comment(const ReleaseInfo& release) {
     comment += (comment.empty() ? "(" : " (") + source + ")";
   if (release.rolled_back_from) comment = tr("(back to {}) {}", *release.rolled_back_from, comment);
   if (!release.draft_author.empty()) comment = tr("(draft by {}) {}", release.draft_author, comment);
-  if (release.change_request_id != 0) comment = tr("(change request {}) {}", release.change_request_id, comment);
   if (!release.emergency_reason.empty()) comment = tr("(emergency: {}) {}", release.emergency_reason, comment);
   return comment;
 }
 
-std::string gray_content_comment(const GrayContentInfo& gray) {
-  const std::string title = gray_display_name(gray.name);
-  const std::string mark = gray.status == "promoted"    ? tr("{} promoted", title)
-                           : gray.status == "abandoned" ? tr("{} abandoned", title)
-                           : gray.status == "replaced"  ? tr("earlier content of {}", title)
-                                                        : tr("{} is running", title);
-  return "(" + mark + ") " + gray.comment;
+std::string format_change_cell(ChangeNumber number) {
+  return number == 0 ? "" : "#" + to_cell(number);
 }
 
 Result<> print_config_history(Session& session, const HistoryOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.scope));
   TRY(const auto releases,
       session.list_all(contract::kReadReleaseHistory, {.address = address}, options.page, options.read_consistency));
-  if (!releases.empty() && options.page.cursor.empty())
-    warn_if_release_failed(session, address, releases.front().revision, releases.front().published_at);
+  if (!releases.empty() && options.page.cursor.empty()) warn_if_change_failed(session, releases.front().change_number);
   return session.print(releases.json, [&] {
     const bool any_warnings =
         std::ranges::any_of(releases, [](const ReleaseInfo& release) { return !release.warnings_json.empty(); });
     std::vector<std::string> header =
-        translate_table_headers({"RELEASE", "REVISION", "TIME", "AUTHOR", "SIZE", "MD5", "COMMENT"});
+        translate_table_headers({"RELEASE", "REVISION", "TIME", "AUTHOR", "SIZE", "MD5", "CHANGE", "COMMENT"});
     if (any_warnings) header.push_back(tr("WARNINGS"));
     TextTable table(header);
     for (const contract::HistoryEntry& release : releases) {
-      for (const GrayContentInfo& gray : release.gray_contents) {
-        std::vector<std::string> row = make_row("@" + to_cell(gray.revision), gray.revision, gray.time, gray.author, "",
-                                                "", gray_content_comment(gray));
+      for (const contract::UnpublishedEdit& edit : release.unpublished) {
+        const std::string name = edit.name.empty() ? "" : edit.name + ", ";
+        std::vector<std::string> row =
+            make_row("-", edit.revision, edit.time, edit.author, "", "", format_change_cell(edit.change),
+                     "(" + name + format_change_state(edit.state) + ") " + edit.title);
         row.resize(header.size());
         table.add_row(std::move(row));
       }
       std::vector<std::string> row =
           make_row(release.deleted ? tr("deleted") : to_cell(release.number), release.revision, release.published_at,
                    release.author, release.deleted ? "" : format_byte_size(release.size_bytes), release.md5,
-                   release_comment(release));
+                   format_change_cell(release.change_number), release_comment(release));
       if (any_warnings) row.push_back(format_release_warnings(release));
       table.add_row(std::move(row));
     }
@@ -87,10 +82,10 @@ Result<> print_config_history(Session& session, const HistoryOptions& options) {
 }
 
 Result<> run_history(Session& session, const HistoryOptions& options) {
-  constexpr std::size_t kDefaultRevisionLimit = 20;
+  constexpr std::size_t kDefaultChangeLimit = 20;
   TRY(const TimeRange period, parse_time_range(options.period, SystemClock().wall_time()));
-  contract::RecentChangesQuery query{
-      .author = options.author, .since = period.since, .until = period.until, .emergency = options.emergency};
+  contract::ListChangesRequest query{
+      .author = options.author, .emergency = options.emergency, .since = period.since, .until = period.until};
   const bool is_filtered = query.since || query.until || query.emergency || !query.author.empty();
   const std::string prefix = options.scope.ends_with('/') ? options.scope : options.scope + '/';
   const ConfigAddressParts scope = split_config_address(prefix);
@@ -101,7 +96,7 @@ Result<> run_history(Session& session, const HistoryOptions& options) {
   query.environment = scope.environment;
   query.application = scope.application;
   ListOptions page = options.page;
-  if (page.limit == 0 && !query.since) page.limit = kDefaultRevisionLimit;
+  if (page.limit == 0 && !query.since) page.limit = kDefaultChangeLimit;
   return print_recent_changes(session, query, page, options.read_consistency);
 }
 

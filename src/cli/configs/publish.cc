@@ -2,6 +2,7 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/changes/change_option.h"
 #include "cli/commands.h"
 #include "cli/configs/address_glob.h"
 #include "cli/configs/confirm_new_application.h"
@@ -11,10 +12,7 @@
 #include "cli/configs/warnings_output.h"
 #include "cli/i18n.h"
 #include "cli/option_validators.h"
-#include "cli/releases/change_request_option.h"
-#include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
-#include "cli/terminal.h"
 #include "contract/configs/configs.h"
 #include "contract/configs/drafts.h"
 #include "documents/formats/env.h"
@@ -26,7 +24,7 @@ namespace {
 struct PublishOptions {
   std::string address, file, message, format;
   std::optional<std::uint64_t> if_match;
-  ChangeRequestOptions change_request;
+  ReviewOptions review;
   bool only_new = false, from_draft = false, secret = false, not_secret = false, force = false, allow_empty = false;
 };
 
@@ -61,25 +59,24 @@ Result<> preview_publish(Session& session, const PublishOptions& options,
 
 Result<> propose_config(Session& session, const PublishOptions& options, const contract::PublishConfigRequest& config) {
   const ConfigAddress& address = config.address;
-  contract::ChangeRequestItem proposed{
-      .address = address,
-      .format = config.format,
-      .secret = config.secret,
-      .expected_revision = options.only_new ? std::optional<Revision>(0) : options.if_match,
-      .allow_empty = options.allow_empty};
+  contract::EditRequest proposed{.address = address,
+                                 .format = config.format,
+                                 .secret = config.secret,
+                                 .expected_revision = options.only_new ? std::optional<Revision>(0) : options.if_match,
+                                 .allow_empty = options.allow_empty};
   if (options.from_draft) {
     TRY(const std::vector<Draft> drafts, list_matching_drafts(session, options.address));
     proposed.draft_revision = drafts.front().revision;
-    return propose_changes(session, options.change_request, options.message, {proposed});
+    return propose_edits(session, options.review, options.message, {proposed});
   }
   // The caller may propose a secret content without seeing the published one.
   const auto before = fetch_published_config(session, address).value_or(std::nullopt);
   if (before && !before->is_masked && !proposed.expected_revision && before->content == config.content &&
       config.format.value_or(before->format) == before->format &&
       config.secret.value_or(before->is_secret) == before->is_secret)
-    return propose_changes(session, options.change_request, options.message, {}, {address});
+    return propose_edits(session, options.review, options.message, {}, {address});
   proposed.content = config.content;
-  return propose_changes(session, options.change_request, options.message, {proposed});
+  return propose_edits(session, options.review, options.message, {proposed});
 }
 
 Result<> publish_config(Session& session, const PublishOptions& options) {
@@ -106,7 +103,7 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
   session.pipeline_header = make_ci_pipeline_header(options.file, options.force);
   TRYV(confirm_new_application(session, address));
 
-  if (options.change_request.is_set()) return propose_config(session, options, config);
+  if (options.review.is_set()) return propose_config(session, options, config);
   if (session.dry_run) return preview_publish(session, options, config);
   TRY(const auto outcome, session.call(contract::kPublishConfig, config));
   return wait_and_print_publish_result(session, outcome);
@@ -140,11 +137,7 @@ void add_publish_command(CLI::App& root, Session& session) {
   command->add_flag("--force", options->force,
                     "Publish even if the content is unchanged, the draft is based on an older release, or a pipeline "
                     "would overwrite manual changes");
-  add_no_wait_flag(*command, session);
-  add_emergency_option(*command, session);
-  add_change_request_options(*command, options->change_request);
-  add_yes_flag(*command, session);
-  add_dry_run_flag(*command, session);
+  add_publishing_options(*command, session, options->review);
   command->footer(format_examples({
       "config-center publish dev/shop/default/application.yaml --file application.yaml -m \"raise pool size\"",
       "sed s/debug/info/ log.yaml | config-center publish dev/shop/default/log.yaml --file -",

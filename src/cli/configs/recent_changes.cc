@@ -1,66 +1,53 @@
 #include "cli/configs/recent_changes.h"
 
 #include <algorithm>
-#include <chrono>
 #include <vector>
 
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
+#include "cli/changes/change_format.h"
 #include "cli/clients/instances.h"
 #include "cli/configs/compare.h"
 #include "cli/configs/key_summary_output.h"
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
-#include "cli/releases/gray_title.h"
-#include "cli/releases/open_change_request.h"
-#include "contract/gray/gray.h"
 #include "contract/scopes/environments.h"
-#include "model/audit_action.h"
 
 namespace cc::cli {
 namespace {
 
-using contract::RecentChangesQuery;
+using contract::ListChangesRequest;
 
 // What is printed above the changes.
 struct PendingItems {
   std::string text;
-  boost::json::array reviews, gray_releases, freezes;
+  boost::json::array reviews, in_progress, freezes;
 };
 
-bool matches_query(const RecentChangesQuery& query, const ConfigAddressParts& scope) {
-  return (query.environment.empty() || query.environment == scope.environment) &&
-         (query.application.empty() || query.application == scope.application);
-}
-
-Result<> add_waiting_reviews(Session& session, const RecentChangesQuery& query, PendingItems& pending) {
-  ChangeRequestFilter filter;
-  filter.environment = query.environment;
-  filter.application = query.application;
-  filter.awaiting_caller = true;
-  const auto requests = session.list_all(contract::kListChangeRequests, {.filter = filter});
-  if (!requests && requests.error().code == Code::permission_denied) return {};  // a viewer reviews nothing
-  TRYV(requests);
-  pending.reviews = requests->json.as_array();
-  for (const contract::ChangeRequestResponse& request : *requests) {
-    pending.text += tr("waiting for you: {}, by {}: {}\n", summarize_change_request(request),
-                       escape_unprintable(request.author), escape_unprintable(request.title));
+Result<> add_waiting_reviews(Session& session, const ListChangesRequest& query, PendingItems& pending) {
+  const auto changes = session.list_all(
+      contract::kListChanges, {.environment = query.environment, .application = query.application, .waiting = true});
+  if (!changes && changes.error().code == Code::permission_denied) return {};  // a viewer reviews nothing
+  TRYV(changes);
+  pending.reviews = changes->json.as_array();
+  for (const contract::ChangeResponse& change : *changes) {
+    pending.text += tr("waiting for you: {}, by {}: {}\n", summarize_change(change), format_actor(change.author),
+                       escape_unprintable(change.title));
   }
   return {};
 }
 
-Result<> add_running_gray_releases(Session& session, const RecentChangesQuery& query, PendingItems& pending) {
-  TRY(const auto running, session.call(contract::kListGrayReleases));
-  for (std::size_t i = 0; i < running.items.size(); ++i) {
-    const contract::GrayReleaseResponse& gray = running.items[i];
-    if (!matches_query(query, split_config_address(gray.address))) continue;
-    pending.gray_releases.push_back(running.json.at("items").at(i));
-    const std::string percent = format_slot_percent(gray.rule.slot_count());
-    pending.text += gray.paused ? tr("{} of {} is paused: {}%, instances: {}\n", gray_display_name(gray.name),
-                                     gray.address, percent, gray.instances)
-                                : tr("{} of {} is running: {}%, instances: {}\n", gray_display_name(gray.name),
-                                     gray.address, percent, gray.instances);
+// A gray release can be older than all listed changes.
+Result<> add_changes_in_progress(Session& session, const ListChangesRequest& query, PendingItems& pending) {
+  TRY(const auto changes,
+      session.list_all(contract::kListChanges,
+                       {.environment = query.environment, .application = query.application, .state = "in_progress"}));
+  pending.in_progress = changes.json.as_array();
+  for (const contract::ChangeResponse& change : changes) {
+    pending.text += tr("in progress: change {} ({}/{}): {}", change.number, change.environment, change.application,
+                       format_change_status(change));
+    pending.text += (change.audience ? ": " + format_audience(*change.audience) : "") + '\n';
   }
   return {};
 }
@@ -69,13 +56,13 @@ std::string format_freeze_reason(const std::string& reason) {
   return reason.empty() ? "" : " (" + escape_unprintable(reason) + ")";
 }
 
-bool query_covers_team(const RecentChangesQuery& query, const contract::EffectiveTeamRules& team) {
+bool query_covers_team(const ListChangesRequest& query, const contract::EffectiveTeamRules& team) {
   const auto in_application = [&](const std::string& config) { return config.starts_with(query.application + "/"); };
   return query.application.empty() || std::ranges::count(team.applications, query.application) != 0 ||
          std::ranges::any_of(team.configs, in_application);
 }
 
-Result<> add_active_freezes(Session& session, const RecentChangesQuery& query, PendingItems& pending) {
+Result<> add_active_freezes(Session& session, const ListChangesRequest& query, PendingItems& pending) {
   TRY(const auto environments, session.list_all(contract::kListEnvironments));
   for (std::size_t i = 0; i < environments.size(); ++i) {
     const contract::EnvironmentResponse& environment = environments[i];
@@ -99,22 +86,14 @@ Result<> add_active_freezes(Session& session, const RecentChangesQuery& query, P
   return {};
 }
 
-std::vector<std::string> change_labels(const contract::RecentChange& change) {
-  const std::string& action = change.action;
+std::vector<std::string> change_labels(const contract::ChangeResponse& change) {
   std::vector<std::string> labels;
   if (!change.emergency_reason.empty())
     labels.push_back(tr("EMERGENCY: {}", escape_unprintable(change.emergency_reason)));
-  if (action == AuditAction::config_rollback) labels.push_back(tr("rollback"));
-  if (action == AuditAction::config_import) labels.push_back(tr("import"));
-  if (action == AuditAction::config_restore) labels.push_back(tr("restore from a backup"));
-  if (action == AuditAction::gray_promote) labels.push_back(tr("{} promoted", gray_display_name(change.gray_name)));
-  if (action == AuditAction::gray_abandon) labels.push_back(tr("{} abandoned", gray_display_name(change.gray_name)));
-  if (change.gray_percent == "0") {
-    labels.push_back(tr("{} for selected instances", gray_display_name(change.gray_name)));
-  } else if (!change.gray_percent.empty()) {
-    labels.push_back(tr("{} for {}%", gray_display_name(change.gray_name), change.gray_percent));
-  }
-  if (change.change_request != 0) labels.push_back(tr("change request {}", change.change_request));
+  if (change.kind == ChangeKind::rollback) labels.push_back(tr("rollback"));
+  if (change.kind == ChangeKind::import) labels.push_back(tr("import"));
+  if (change.kind == ChangeKind::restore) labels.push_back(tr("restore from a backup"));
+  if (change.state != ChangeState::published) labels.push_back(format_change_status(change));
   if (const auto& instances = change.instances) {
     labels.push_back(tr("{} of {} instances", instances->updated_instances, instances->total));
     if (instances->states.total() != 0) labels.push_back(format_state_counts(instances->states));
@@ -123,61 +102,69 @@ std::vector<std::string> change_labels(const contract::RecentChange& change) {
   return labels;
 }
 
-// requires: change.failure
-std::string format_change_failure(const contract::RecentChange& change) {
-  const contract::ChangeFailure& failure = *change.failure;
-  const std::string reason = escape_unprintable(failure.reason);
-  // Their reasons can quote a value, so the history does not have them.
-  const std::string reports = "  " + tr("to see what instances report: config-center instances {}\n", failure.address);
-  if (change.action == AuditAction::gray_abandon) return "  " + tr("ABANDONED automatically: {}\n", reason) + reports;
-  if (change.action == AuditAction::gray_change) return "  " + tr("PAUSED automatically: {}\n", reason) + reports;
-  std::string text = "  " + tr("FAILED: {}: {}\n", failure.address, reason);
-  if (failure.inconclusive) {
+// requires: change.stop
+std::string format_change_stop(const contract::ChangeResponse& change) {
+  const std::string reason = format_stop(*change.stop);
+  if (change.state == ChangeState::paused) return "  " + tr("Paused: {}\n", reason);
+  if (change.published_revision == 0) return "  " + tr("Stopped: {}\n", reason);
+  std::string text = "  " + tr("Failed: {}\n", reason);
+  if (change.stop->inconclusive) {
     text += "  " + tr("inconclusive: the evidence comes from anonymous callers, or from just one of the applications "
                       "that read a shared config\n");
   }
-  if (failure.superseded) return text + "  " + tr("the config has changed since\n");
-  return text + reports + "  " + tr("to roll it back: config-center rollback --revision {}\n", change.revision);
+  const auto is_superseded = [](const contract::EditResponse& edit) {
+    return edit.summary && edit.summary->superseded;
+  };
+  if (change.state != ChangeState::published || std::ranges::all_of(change.edits, is_superseded)) return text;
+  return text + "  " + tr("to roll it back: config-center rollback --change {}\n", change.number);
 }
 
-std::string format_recent_change(const contract::RecentChange& change) {
-  std::string text = tr("revision {}  {}  {}  {}", change.revision, format_display_time(change.time),
-                        escape_unprintable(change.author), format_list(change.scopes));
-  if (change.scope_count > change.scopes.size()) text += " …";
+std::string format_recent_change(const contract::ChangeResponse& change) {
+  std::string text = tr("change {}  {}  {}  {}/{}", change.number, format_display_time(change.updated_at),
+                        format_actor(change.author), change.environment, change.application);
+  if (change.published_revision != 0) text += "  " + tr("revision {}", change.published_revision);
   for (const std::string& label : change_labels(change))
     text += "  [" + label + "]";
-  const bool repeats_failure = change.failure && change.comment == change.failure->reason;
-  if (!change.comment.empty() && !repeats_failure) text += "  " + escape_unprintable(change.comment);
+  if (!change.title.empty()) text += "  " + escape_unprintable(change.title);
   text += '\n';
-  if (change.failure) text += format_change_failure(change);
-  for (const contract::ConfigDiffSummary& config : change.configs)
-    text += format_config_diff_summary(config);
-  if (const std::uint64_t more = change.config_count - change.configs.size(); more != 0)
-    text += "  " + tr_plural(more, "and {} other config", "and {} other configs", more) + '\n';
+  if (change.stop) text += format_change_stop(change);
+  std::uint64_t more = change.edit_count;
+  for (const contract::EditResponse& edit : change.edits) {
+    if (!edit.summary) continue;
+    text += format_config_diff_summary(*edit.summary);
+    --more;
+  }
+  if (more != 0) text += "  " + tr_plural(more, "and {} other config", "and {} other configs", more) + '\n';
   return text;
 }
 
-// For a query without results. Deleted applications and users are known by their older changes.
-Result<> validate_query_names(Session& session, const RecentChangesQuery& query) {
-  const auto has_changes = [&](RecentChangesQuery request) -> Result<bool> {
-    request.page.limit = 1;
-    TRY(const auto page, session.call(contract::kListRecentChanges, request));
-    return !page.items.empty();
-  };
-  TRY(const bool scope_exists, has_changes({.environment = query.environment, .application = query.application}));
+Result<bool> has_any_change(Session& session, ListChangesRequest request) {
+  request.page.limit = 1;
+  TRY(const auto page, session.call(contract::kListChanges, request));
+  return !page.items.empty();
+}
+
+// For a query without results. Deleted applications are known by their older changes.
+Result<> validate_query_names(Session& session, const ListChangesRequest& query) {
+  TRY(const bool scope_exists,
+      has_any_change(session, {.environment = query.environment, .application = query.application}));
   if (!scope_exists) TRYV(session.validate_scopes());
-  if (query.author.empty()) return {};
-  TRY(const bool author_exists, has_changes({.author = query.author}));
-  if (author_exists) return {};
-  TRY(const auto latest, session.call(contract::kListRecentChanges));
-  std::vector<std::string> authors;
-  authors.reserve(latest.items.size());
-  for (const contract::RecentChange& change : latest.items)
-    authors.push_back(change.author);
-  return validate_actor_name(session, query.author, std::move(authors));
+  return validate_change_author(session, query.author);
 }
 
 }  // namespace
+
+Result<> validate_change_author(Session& session, const std::string& author) {
+  if (author.empty()) return {};
+  TRY(const bool author_exists, has_any_change(session, {.author = author}));
+  if (author_exists) return {};
+  TRY(const auto latest, session.call(contract::kListChanges));
+  std::vector<std::string> authors;
+  authors.reserve(latest.items.size());
+  for (const contract::ChangeResponse& change : latest.items)
+    authors.push_back(change.author);
+  return validate_actor_name(session, author, std::move(authors));
+}
 
 std::string format_config_diff_summary(const contract::ConfigDiffSummary& diff_summary) {
   using contract::ConfigDiffKind;
@@ -201,38 +188,30 @@ std::string format_config_diff_summary(const contract::ConfigDiffSummary& diff_s
   return text;
 }
 
-void warn_if_release_failed(Session& session, const ConfigAddress& address, Revision revision, Timestamp published_at) {
-  // The list has no filter for a revision.
-  constexpr std::chrono::seconds kTolerance(1);
-  const RecentChangesQuery query{.environment = address.environment,
-                                 .application = address.application,
-                                 .since = published_at - kTolerance,
-                                 .until = published_at + kTolerance};
-  const auto page = session.call(contract::kListRecentChanges, query);
-  if (!page) return;
-  for (const contract::RecentChange& change : page->items) {
-    if (change.revision == revision && change.failure && change.failure->address == address.to_string())
-      session.add_notice(trim(format_change_failure(change)));
-  }
+void warn_if_change_failed(Session& session, ChangeNumber number) {
+  if (number == 0) return;
+  const auto change = session.call(contract::kReadChange, {.number = number, .brief = true});
+  if (change && change->stop) session.add_notice(trim(format_change_stop(*change)));
 }
 
-Result<> print_recent_changes(Session& session, const RecentChangesQuery& query, const ListOptions& list_options,
+Result<> print_recent_changes(Session& session, ListChangesRequest query, const ListOptions& list_options,
                               const ReadConsistency& consistency) {
-  TRY(const auto changes, session.list_all(contract::kListRecentChanges, query, list_options, consistency));
+  query.state = "in_progress,published,stopped,rolled_back";
+  TRY(const auto changes, session.list_all(contract::kListChanges, query, list_options, consistency));
   if (changes.empty()) TRYV(validate_query_names(session, query));
   PendingItems pending;
   if (list_options.cursor.empty()) {
     TRYV(add_waiting_reviews(session, query, pending));
-    TRYV(add_running_gray_releases(session, query, pending));
+    TRYV(add_changes_in_progress(session, query, pending));
     TRYV(add_active_freezes(session, query, pending));
   }
   const boost::json::object output{{"reviews", pending.reviews},
-                                   {"gray_releases", pending.gray_releases},
+                                   {"in_progress", pending.in_progress},
                                    {"freezes", pending.freezes},
                                    {"changes", changes.json}};
   return session.print(output, [&] {
     std::string text = pending.text.empty() ? "" : pending.text + '\n';
-    for (const contract::RecentChange& change : changes)
+    for (const contract::ChangeResponse& change : changes)
       text += format_recent_change(change);
     return changes.empty() ? text + tr("no changes match\n") : text;
   });

@@ -4,17 +4,20 @@
 #include <string>
 
 #include "cli/session.h"
-#include "contract/configs/recent_changes.h"
+#include "contract/changes/changes.h"
 
 namespace cc::cli {
 
 // "  prod/shop/default/a.yaml: pool.size 10 → 3", one line for each key.
 std::string format_config_diff_summary(const contract::ConfigDiffSummary& diff_summary);
 
-Result<> print_recent_changes(Session& session, const contract::RecentChangesQuery& query,
-                              const ListOptions& list_options, const ReadConsistency& consistency);
+Result<> print_recent_changes(Session& session, contract::ListChangesRequest query, const ListOptions& list_options,
+                              const ReadConsistency& consistency);
 
-// Adds a notice if the release of the config with this revision and time is known to have failed.
-void warn_if_release_failed(Session& session, const ConfigAddress& address, Revision revision, Timestamp published_at);
+// For a list without results: fails if `author` is set and unknown. A deleted user is known by old changes.
+Result<> validate_change_author(Session& session, const std::string& author);
+
+// Adds a notice if the change that published a config's latest release is known to have failed.
+void warn_if_change_failed(Session& session, ChangeNumber number);
 
 }  // namespace cc::cli

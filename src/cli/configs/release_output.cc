@@ -9,10 +9,10 @@
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/changes/change_wait.h"
 #include "cli/configs/diff_escaping.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/i18n.h"
-#include "cli/releases/rollout_wait.h"
 #include "cli/terminal.h"
 #include "documents/diff/diff.h"
 
@@ -58,31 +58,25 @@ Result<> print_publish_result(Session& session, const api_client::ParsedResponse
 }
 
 Result<> wait_and_print_publish_result(Session& session, api_client::ParsedResponse<contract::PublishResponse> result) {
-  if (result.rollout) {
-    TRYV(wait_for_rollout(session, *result.rollout));
-    update_release_from_rollout(*result.rollout, result);
-    result.json = contract::to_json<contract::PublishResponse>(result);
-  }
-  report_skipped_rollout(result.address, result.rollout_skip_reason);
-  if (is_rolling_out(result.rollout))
-    return print_publish_result(session, result, format_rollout_started(*result.rollout));
-  return print_publish_result(
-      session, result,
-      tr("published {}: release {}, revision {}\n", result.address, result.release_number, result.revision));
+  TRYV(wait_for_config(session, result));
+  std::string text = format_unpublished_changes(result.changes);
+  if (text.empty())
+    text = tr("published {}: release {}, revision {}\n", result.address, result.release_number, result.revision);
+  return print_publish_result(session, result, text);
 }
 
 Result<> wait_and_print_commit_result(Session& session, api_client::ParsedResponse<contract::CommitResponse> result) {
-  TRYV(wait_for_commit_rollout(session, result));
+  TRYV(wait_for_commit(session, result));
   report_warnings(session, result.published);
   return session.print(result.json, [&] {
     TextTable table(translate_table_headers({"CONFIG", "RELEASE"}));
     for (const contract::PublishResponse& config : result.published) {
-      const bool is_pending = is_rolling_out(result.rollout) && config.release_number == 0 &&
-                              config.rollout_skip_reason.empty() && !config.unchanged;
-      table.add_row(
-          make_row(config.address, is_pending ? tr("rolling out") : to_cell_if_nonzero(config.release_number)));
+      const bool is_pending = config.release_number == 0 && config.change != 0;
+      table.add_row(make_row(config.address,
+                             is_pending ? tr("change {}", config.change) : to_cell_if_nonzero(config.release_number)));
     }
-    if (is_rolling_out(result.rollout)) return table.render() + format_rollout_started(*result.rollout);
+    if (const std::string pending = format_unpublished_changes(result.changes); !pending.empty())
+      return table.render() + pending;
     const std::size_t count = result.published.size();
     return table.render() + tr_plural(count, "published {} config; revision {}\n",
                                       "published {} configs; revision {}\n", count, result.revision);
@@ -106,7 +100,7 @@ Result<PublishedConfig> parse_published_config(http::ClientResponse response) {
                          .format = parse_format(response.header("X-Config-Format")).value_or(ConfigFormat::text),
                          .is_secret = !response.header("X-Config-Secret").empty(),
                          .is_masked = is_secret_masked(response),
-                         .gray_release_name = std::string(response.header("X-Config-Gray"))};
+                         .change = parse_uint(response.header("X-Config-Change"), "X-Config-Change").value_or(0)};
   TRY(config.release_number, parse_uint(response.header("X-Config-Release"), "X-Config-Release"));
   TRY(config.revision, parse_uint(response.header("X-Config-Revision"), "X-Config-Revision"));
   return config;
@@ -144,12 +138,8 @@ std::string secret_diff_placeholder(std::string_view address) {
 }
 
 std::string render_diff_for_terminal(std::string diff_text) {
-  return colorize_diff(is_stdout_tty() ? escape_diff_for_terminal(diff_text) : std::move(diff_text),
-                       is_color_enabled());
-}
-
-std::string colorize_diff(std::string_view diff_text, bool use_color) {
-  if (!use_color) return std::string(diff_text);
+  if (is_stdout_tty()) diff_text = escape_diff_for_terminal(diff_text);
+  if (!is_color_enabled()) return diff_text;
   std::string out;
   bool in_hunk = false;  // where "--- " is a removed line that starts with "-- "
   for (std::string_view rest = diff_text; !rest.empty();) {
@@ -176,9 +166,8 @@ std::string make_preview_diff(const std::string& address, const std::optional<Pu
   if (current && diff_could_expose_secret(*current, content)) is_secret = true;
   if (masked || (is_secret && !is_stdout_tty())) return secret_diff_placeholder(address);
   if (!current) return format_unified_diff("", content, tr("(nothing published)"), address);
-  const std::string label = current->gray_release_name.empty()
-                                ? tr("{} (release {})", address, current->release_number)
-                                : tr("{} (gray release {})", address, current->gray_release_name);
+  const std::string label = current->change == 0 ? tr("{} (release {})", address, current->release_number)
+                                                 : tr("{} (change {})", address, current->change);
   return format_unified_diff(current->content, content, label, address);
 }
 

@@ -10,7 +10,7 @@
 
 namespace cc::cli {
 
-// Waits for the rollout, if there is one. Prints "published prod/shop/default/a.yaml: release 3, revision 17".
+// Waits for the change, unless it is published. Prints "published prod/shop/default/a.yaml: release 3, revision 17".
 Result<> wait_and_print_publish_result(Session& session, api_client::ParsedResponse<contract::PublishResponse> result);
 // Prints `success_message`, unless the config was unchanged.
 Result<> print_publish_result(Session& session, const api_client::ParsedResponse<contract::PublishResponse>& result,
@@ -29,8 +29,8 @@ struct PublishedConfig {
   Revision revision = 0;
   ConfigFormat format = ConfigFormat::text;
   bool is_secret = false;
-  bool is_masked = false;              // the caller may not see it, and `content` is only a placeholder
-  std::string gray_release_name = {};  // the name of the gray release that has this content, if any
+  bool is_masked = false;   // the caller may not see it, and `content` is only a placeholder
+  ChangeNumber change = 0;  // the change in progress that has this content, if any
 };
 Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, const ConfigAddress& address,
                                                               const ReadConsistency& read_consistency = {});
@@ -53,7 +53,6 @@ Result<> check_draft_revision(std::string_view address, std::string_view actual_
 std::string secret_diff_placeholder(std::string_view address);
 // Formats a unified diff for output. On a terminal it is coloured, and invisible characters are shown.
 std::string render_diff_for_terminal(std::string diff_text);
-std::string colorize_diff(std::string_view diff_text, bool use_color);
 
 // Returns true if `content` may contain a secret of `current` in plaintext. This is assumed as soon as one encrypted
 // value is missing, because `get` decrypts them and only the server encrypts them again.
@@ -68,7 +67,7 @@ std::string make_preview_diff(const std::string& address, const std::optional<Pu
 Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
                                const std::optional<PublishedConfig>& current, std::string_view content,
                                bool is_secret = false);
-// Overload for content fetched from the server: a draft, an old release or a gray release.
+// Overload for content fetched from the server: a draft, an old release or an edit of a change.
 Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
                                const http::ClientResponse& content);
 

@@ -3,7 +3,6 @@
 #include "base/text/table.h"
 #include "cli/address.h"
 #include "cli/commands.h"
-#include "cli/configs/address_glob.h"
 #include "cli/configs/content_option.h"
 #include "cli/i18n.h"
 #include "cli/name_validation.h"

@@ -8,6 +8,7 @@
 
 #include "cli/address.h"
 #include "cli/administration/application_name_formatter.h"
+#include "cli/changes/change_option.h"
 #include "cli/commands.h"
 #include "cli/configs/address_glob.h"
 #include "cli/configs/confirm_new_application.h"
@@ -15,8 +16,6 @@
 #include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
 #include "cli/i18n.h"
-#include "cli/releases/change_request_option.h"
-#include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/suggestion.h"
 #include "contract/configs/configs.h"
@@ -32,7 +31,7 @@ namespace {
 struct SetOptions {
   std::vector<std::string> arguments, unset;
   std::string message;
-  ChangeRequestOptions change_request;
+  ReviewOptions review;
   bool add_missing = false, allow_empty = false, force = false;
 };
 
@@ -146,10 +145,10 @@ Result<> prepare_config_edit(Session& session, const SetOptions& options, const 
   }
   if (!after) return fail(std::move(after).error().with_context(name));
   if (*after == content && *after == before->content) {
-    if (options.change_request.is_set()) return {};
-    // A rollout would replace the wanted values. The server refuses the change then, or abandons the rollout.
-    TRY(const std::string rollout, fetch_active_rollout_name(session, address));
-    if (rollout.empty()) return {};
+    if (options.review.is_set()) return {};
+    // A rollout would replace the wanted values, so the server must decide.
+    TRY(const bool is_rolling_out, has_rollout(session, address));
+    if (!is_rolling_out) return {};
   }
   edits.push_back({address, *std::move(before), *std::move(after)});
   return {};
@@ -164,8 +163,8 @@ contract::WriteConfigsRequest build_config_writes(const SetOptions& options, con
   return writes;
 }
 
-Result<> propose_edits(Session& session, const SetOptions& options, const std::vector<ConfigEdit>& edits) {
-  std::vector<contract::ChangeRequestItem> configs;
+Result<> propose_assignments(Session& session, const SetOptions& options, const std::vector<ConfigEdit>& edits) {
+  std::vector<contract::EditRequest> configs;
   std::vector<ConfigAddress> unchanged;
   for (const ConfigEdit& edit : edits) {
     if (edit.after == edit.before.content) {
@@ -177,7 +176,7 @@ Result<> propose_edits(Session& session, const SetOptions& options, const std::v
                          .allow_empty = options.allow_empty});
     }
   }
-  return propose_changes(session, options.change_request, options.message, std::move(configs), unchanged);
+  return propose_edits(session, options.review, options.message, std::move(configs), unchanged);
 }
 
 Result<> print_changes(Session& session, const std::vector<ConfigEdit>& edits) {
@@ -210,7 +209,7 @@ Result<> set_values(Session& session, const SetOptions& options) {
     return usage_error(tr("specify configs and values: CONFIG… KEY=VALUE…"));
 
   std::vector<ConfigEdit> edits;
-  EditableContentLoader proposed(session, options.change_request);
+  EditableContentLoader proposed(session, options.review);
   bool any_pattern = false;
   for (const std::string& address : addresses) {
     if (!is_glob(address)) {
@@ -231,7 +230,7 @@ Result<> set_values(Session& session, const SetOptions& options) {
     return session.print({{"revision", nullptr}, {"published", boost::json::array()}},
                          [] { return tr("nothing was changed\n"); });
   }
-  if (options.change_request.is_set()) return propose_edits(session, options, edits);
+  if (options.review.is_set()) return propose_assignments(session, options, edits);
   // Otherwise it does not act as a pipeline: its contents are not files, which would have all earlier changes.
   if (options.force) session.pipeline_header = format_ci_pipeline_header({.provenance = {}, .force = true});
   const contract::WriteConfigsRequest writes = build_config_writes(options, edits);
@@ -268,11 +267,7 @@ void add_set_command(CLI::App& root, Session& session) {
       ->type_name("KEY");
   add_allow_empty_flag(*command, options->allow_empty);
   command->add_flag("--force", options->force, "Let a pipeline overwrite manual changes");
-  add_no_wait_flag(*command, session);
-  add_emergency_option(*command, session);
-  add_change_request_options(*command, options->change_request);
-  add_yes_flag(*command, session);
-  add_dry_run_flag(*command, session);
+  add_publishing_options(*command, session, options->review);
   command->footer(format_examples({
       "config-center set dev/shop/default/application.yaml server.pool=20 -m \"raise pool size\"",
       "config-center set dev/shop/default/application.yaml --unset server.pool",

@@ -5,6 +5,7 @@
 #include "base/errors.h"
 #include "cli/i18n.h"
 #include "cli/terminal.h"
+#include "contract/changes/changes.h"
 #include "contract/configs/check.h"
 #include "documents/formats/errors.h"
 #include "documents/lint/problem.h"
@@ -56,6 +57,16 @@ class WarningReporter {
   std::size_t count_ = 0;
 };
 
+// People know a gray release by its name, if it has one.
+void warn_about_overlay(Session& session, const std::string& address, ChangeNumber number) {
+  const auto change = session.call(contract::kReadChange, {.number = number, .brief = true});
+  if (!change || change->name.empty()) return session.warn_about_gray_release(address, number);
+  session.add_notice(
+      tr("warning: the instances of the gray release {2} (change {1}) do not get this content of {0}; to stop it: "
+         "config-center change stop {1}",
+         address, number, change->name));
+}
+
 }  // namespace
 
 void report_warnings(Session& session, const std::string& address, const std::vector<contract::LintWarning>& warnings) {
@@ -68,8 +79,8 @@ void report_warnings(Session& session, const std::vector<contract::PublishRespon
   WarningReporter reporter(session);
   for (const contract::PublishResponse& config : publish_results) {
     reporter.add(config.address, config.warnings);
-    for (const std::string& name : config.gray_releases)
-      session.warn_about_gray_release(config.address, name);
+    for (const ChangeNumber overlay : config.overlays)
+      warn_about_overlay(session, config.address, overlay);
   }
   reporter.finish();
 }

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <set>
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
@@ -7,6 +6,7 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/changes/change_option.h"
 #include "cli/commands.h"
 #include "cli/configs/address_glob.h"
 #include "cli/configs/confirm_new_application.h"
@@ -17,8 +17,6 @@
 #include "cli/configs/warnings_output.h"
 #include "cli/i18n.h"
 #include "cli/option_validators.h"
-#include "cli/releases/change_request_option.h"
-#include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "contract/configs/configs.h"
@@ -33,7 +31,7 @@ struct DraftOptions {
   std::vector<std::string> addresses;
   std::string address, file, format, message, scope;
   std::optional<std::uint64_t> if_match, draft_revision, base_release;
-  ChangeRequestOptions change_request;
+  ReviewOptions review;
   bool force = false, allow_empty = false;
   ListOptions page;
   ReadConsistency read_consistency;
@@ -153,18 +151,13 @@ Result<> publish_draft(Session& session, const DraftOptions& options) {
 // Publishes the current drafts in one revision.
 Result<> publish_drafts(Session& session, const DraftOptions& options) {
   contract::WriteConfigsRequest writes{.configs = {}, .comment = options.message};
-  std::set<std::string> seen;
+  TRY(const auto edits, collect_draft_edits(session, options.addresses));
   std::string list;
-  for (const std::string& pattern : options.addresses) {
-    TRY(const std::vector<Draft> drafts, list_matching_drafts(session, pattern));
-    for (const Draft& draft : drafts) {
-      if (!seen.insert(draft.address).second) continue;
-      TRY(ConfigAddress address, parse_config_address(draft.address));
-      writes.configs.push_back({.address = std::move(address), .draft_revision = draft.revision});
-      list += tr("to be published: {}\n", draft.address);
-    }
+  for (const contract::EditRequest& edit : edits) {
+    writes.configs.push_back({.address = edit.address, .draft_revision = edit.draft_revision});
+    list += tr("to be published: {}\n", edit.address.to_string());
   }
-  const std::string action = tr_plural(seen.size(), "publish {} draft", "publish {} drafts", seen.size());
+  const std::string action = tr_plural(edits.size(), "publish {} draft", "publish {} drafts", edits.size());
   if (session.dry_run) {
     TRYV(session.send_dry_run(api_client::make_request(contract::kWriteConfigs, writes)));
     return session.print({{"dry_run", true}, {"configs", contract::to_json(writes.configs)}},
@@ -179,19 +172,12 @@ Result<> publish_drafts(Session& session, const DraftOptions& options) {
 }
 
 Result<> propose_drafts(Session& session, const DraftOptions& options) {
-  std::vector<contract::ChangeRequestItem> configs;
-  std::set<std::string> seen;
-  for (const std::string& pattern : options.addresses) {
-    TRY(const std::vector<Draft> drafts, list_matching_drafts(session, pattern));
-    for (const Draft& draft : drafts) {
-      if (!seen.insert(draft.address).second) continue;
-      TRY(ConfigAddress address, parse_config_address(draft.address));
-      configs.push_back({.address = std::move(address),
-                         .draft_revision = options.draft_revision.value_or(draft.revision),
-                         .expected_revision = options.if_match});
-    }
+  TRY(auto configs, collect_draft_edits(session, options.addresses));
+  for (contract::EditRequest& edit : configs) {
+    if (options.draft_revision) edit.draft_revision = options.draft_revision;
+    edit.expected_revision = options.if_match;
   }
-  return propose_changes(session, options.change_request, options.message, std::move(configs));
+  return propose_edits(session, options.review, options.message, std::move(configs));
 }
 
 Result<> run_draft_publish(Session& session, DraftOptions& options) {
@@ -200,7 +186,7 @@ Result<> run_draft_publish(Session& session, DraftOptions& options) {
   // For several drafts, --force only lets a pipeline pass.
   if (multiple && (options.if_match || options.draft_revision || (options.force && session.pipeline_header.empty())))
     return usage_error(tr("--if-match, --draft-revision and --force require a single config"));
-  if (options.change_request.is_set()) return propose_drafts(session, options);
+  if (options.review.is_set()) return propose_drafts(session, options);
   if (multiple) return publish_drafts(session, options);
   options.address = options.addresses.front();
   return publish_draft(session, options);
@@ -285,11 +271,7 @@ void add_draft_command(CLI::App& root, Session& session) {
   command->add_flag(
       "--force", options->force,
       "Publish even if the draft is based on an older release, or a pipeline would overwrite manual changes");
-  add_no_wait_flag(*command, session);
-  add_emergency_option(*command, session);
-  add_change_request_options(*command, options->change_request);
-  add_yes_flag(*command, session);
-  add_dry_run_flag(*command, session);
+  add_publishing_options(*command, session, options->review);
   command->footer(format_examples({
       "config-center draft publish dev/shop/default/application.yaml -m \"raise pool size\"",
       "config-center draft publish 'dev/shop/*/*' -m \"release 2.1\"",

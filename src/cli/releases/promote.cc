@@ -10,18 +10,16 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "cli/changes/change_option.h"
 #include "cli/commands.h"
 #include "cli/configs/compare.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/i18n.h"
-#include "cli/releases/change_request_option.h"
-#include "cli/releases/open_change_request.h"
 #include "cli/releases/stale_drafts.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "contract/gray/gray.h"
 #include "contract/scopes/environments.h"
 #include "documents/keys/value_kind.h"
 #include "operations/deploy/steps/shell_script.h"
@@ -35,7 +33,7 @@ using contract::PromotionResponse;
 
 struct PromoteOptions {
   std::string from, to;
-  ChangeRequestOptions change_request;
+  ReviewOptions review;
   std::vector<std::string> configs, keys, take, keep, set, unset;
   bool force = false, diff = false, prune = false;
 };
@@ -169,19 +167,26 @@ void warn_about_later_changes(Session& session, const PromotedConfig& config) {
 }
 
 // Only published releases are promoted, although instances of the source may run something else.
-void warn_about_gray_sources(Session& session, const PromoteOptions& options, const PromotionResponse& promotion) {
-  const auto running = session.call(contract::kListGrayReleases, {.prefix = options.from});
+void warn_about_changes_in_progress(Session& session, const PromoteOptions& options,
+                                    const PromotionResponse& promotion) {
+  const auto running =
+      session.list_all(contract::kListChanges, {.environment = options.from.substr(0, options.from.find('/')),
+                                                .application = promoted_application(options),
+                                                .state = "in_progress"});
   if (!running) return;
-  for (const contract::GrayReleaseResponse& gray : running->items) {
-    if (std::ranges::any_of(promotion.configs,
-                            [&](const auto& config) { return config.source_address.to_string() == gray.address; }))
-      session.add_notice(tr("warning: the content of {} of {} is not promoted", gray.name, gray.address));
+  for (const contract::ChangeResponse& change : *running) {
+    const auto is_promoted = [&](const contract::EditResponse& edit) {
+      return std::ranges::count(promotion.configs, edit.address, &PromotedConfig::source_address) != 0;
+    };
+    if (std::ranges::any_of(change.edits, is_promoted))
+      session.add_notice(tr("warning: change {} of {}/{} is not published yet, so it is not promoted", change.number,
+                            change.environment, change.application));
   }
 }
 
-// Whether the rules of the environment or of a team accept one of the changes only through a change request.
-Result<bool> needs_change_request(Session& session, const std::string& environment,
-                                  const std::vector<PromotedConfig>& configs) {
+// Whether the rules of the environment or of a team keep one of the drafts from being published directly.
+Result<bool> needs_review(Session& session, const std::string& environment,
+                          const std::vector<PromotedConfig>& configs) {
   TRY(const auto environments, session.list_all(contract::kListEnvironments));
   const auto blocks = [](const auto& rules) { return rules.approvals != 0 || rules.frozen_until.has_value(); };
   const auto blocks_a_change = [&](const contract::EffectiveTeamRules& team) {
@@ -214,10 +219,10 @@ std::string format_draft_selector(const std::string& application, const std::vec
 }
 
 std::string format_next_steps(const PromoteOptions& options, const std::vector<PromotedConfig>& configs,
-                              bool has_others, bool needs_request) {
+                              bool has_others, bool is_reviewed) {
   const std::string address = std::ranges::find_if(configs, &PromotedConfig::has_changes)->address.to_string();
   const std::string promoted = format_draft_selector(target_application(options), configs, has_others);
-  if (needs_request) {
+  if (is_reviewed) {
     return tr(
         "to see the changes: config-center diff {}\n"
         "to request a review: config-center change open {} --title TEXT\n",
@@ -274,9 +279,9 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
                             localize_error(config.problem->error)));
     }
   }
-  warn_about_gray_sources(session, options, promotion);
-  const bool saved = promotion.saved, proposes = options.change_request.is_set();
-  const bool needs_request = saved && !proposes && needs_change_request(session, options.to, configs).value_or(false);
+  warn_about_changes_in_progress(session, options, promotion);
+  const bool saved = promotion.saved, proposes = options.review.is_set();
+  const bool is_reviewed = saved && !proposes && needs_review(session, options.to, configs).value_or(false);
   const bool has_others = !session.dry_run && report_other_drafts(session, options, promotion);
   return session.print(promotion.json, [&] {
     TextTable table({tr("CONFIG"), tr("KEY"), options.to, tr("PROMOTED")});
@@ -298,46 +303,69 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
     if (counts.deleted != 0) out += tr(", {} to be deleted", counts.deleted);
     if (!saved) return out + (session.dry_run ? tr("; nothing was saved\n") : "\n");
     out += tr("; saved as drafts in {}, revision {}\n", options.to, promotion.revision);
-    return proposes ? out : out + format_next_steps(options, configs, has_others, needs_request);
+    return proposes ? out : out + format_next_steps(options, configs, has_others, is_reviewed);
   });
 }
 
-// Promotes, and opens or updates the change request in the same step: if that is rejected, no drafts are saved either.
+// Promotes, and opens or updates the changes in the same step: if one is rejected, no drafts are saved either.
 // `planned`: the result of a dry run.
 Result<> promote_for_review(Session& session, const PromoteOptions& options, contract::PromotionRequest body,
                             const PromotionResponse& planned) {
   ChangeProposal proposal{.environment = options.to,
-                          .title = options.change_request.title,
+                          .title = options.review.title,
                           .description = "Promoted from " + options.from,
-                          .reviewers = options.change_request.reviewers,
+                          .reviewers = options.review.reviewers,
                           .is_in_scope = make_scope_predicate(options, planned)};
   for (const PromotedConfig& config : planned.configs)
     if (options.prune && config.result == PromotionOutcome::target_only)
-      proposal.configs.push_back({.address = config.address, .remove = true});
-  TRY(const ChangeRequestPlan request, plan_change_request(session, std::move(proposal)));
-  const std::string up_to_date = tr("{} is already up to date; no change request is needed\n", options.to);
-  if (std::ranges::none_of(planned.configs, &PromotedConfig::has_changes) &&
-      (!request.has_changes || request.is_empty())) {
-    if (session.dry_run) return dry_run_change_request(session, request);
+      proposal.edits.push_back({.address = config.address, .remove = true});
+  body.changes = {{.title = proposal.title, .description = proposal.description}};
+  if (!proposal.reviewers.empty()) body.changes.front().reviewers = proposal.reviewers;
+  TRY(const std::vector<ChangePlan> plans, plan_changes(session, std::move(proposal)));
+  const auto has_drafts = [&](const std::string& application) {
+    return std::ranges::any_of(planned.configs, [&](const PromotedConfig& config) {
+      return config.has_changes() && config.address.application == application;
+    });
+  };
+  std::vector<ChangePlan> emptied;
+  for (const ChangePlan& plan : plans) {
+    if (plan.desired.edits.empty() && !has_drafts(plan.application)) {
+      emptied.push_back(plan);
+      continue;
+    }
+    const contract::UpdateChangeRequest update = plan.to_update();
+    body.changes.push_back({.application = plan.application,
+                            .number = plan.number,
+                            .if_match = plan.number == 0 ? std::nullopt : std::optional(plan.revision),
+                            .title = update.title,
+                            .description = update.description,
+                            .edits = plan.desired.edits,
+                            .reviewers = update.reviewers});
+  }
+  if (emptied.size() == plans.size() && std::ranges::none_of(planned.configs, &PromotedConfig::has_changes)) {
+    if (session.dry_run) return dry_run_changes(session, emptied);
     report_other_drafts(session, options, planned);
-    return submit_change_request(session, request, up_to_date);
+    return submit_changes(session, emptied, tr("{} is already up to date; no change is needed\n", options.to));
   }
 
-  contract::PromotionChangeRequestOptions change{.number = request.number, .edit = request.to_edit()};
-  if (request.number != 0) change.if_match = request.revision;
-  body.change_request = std::move(change);
   TRY(const auto result, session.call(contract::kPromoteConfigs, body));
-  if (session.dry_run) return {};
+  if (session.dry_run) return dry_run_changes(session, emptied);
   if (session.output_format == OutputFormat::table) TRYV(print_promotion(session, options, result));
-  if (!result.change_request) return submit_change_request(session, request, up_to_date);
-  return print_change_request(session, {*result.change_request, result.json.at("change_request")});
+  std::vector<ParsedChange> changes;
+  for (std::size_t i = 0; i < result.changes.size(); ++i)
+    changes.push_back({result.changes[i], result.json.at("changes").at(i)});
+  for (const ChangePlan& plan : emptied) {
+    TRY(ParsedChange closed, submit_change(session, plan));
+    changes.push_back(std::move(closed));
+  }
+  return print_submitted_changes(session, changes);
 }
 
 Result<> run_promote(Session& session, PromoteOptions options) {
   while (options.from.ends_with('/'))
     options.from.pop_back();
   TRY(contract::PromotionRequest body, build_promotion_request(options));
-  const bool proposes = options.change_request.is_set(), interactive = is_stdin_tty() && is_stderr_tty();
+  const bool proposes = options.review.is_set(), interactive = is_stdin_tty() && is_stderr_tty();
   api_client::ParsedResponse<PromotionResponse> planned{};
   if (session.dry_run || proposes || interactive) {
     body.dry_run = true;
@@ -385,8 +413,8 @@ void add_promote_command(CLI::App& root, Session& session) {
       ->type_name("KEY");
   command->add_flag("--force", options->force, "Replace drafts of other users, and your own outdated ones");
   command->add_flag("--diff", options->diff, "Also show a text diff");
-  CLI::Option* request = add_change_request_options(*command, options->change_request);
-  command->add_flag("--prune", options->prune, "In the change request: delete configs that exist only in the target")
+  CLI::Option* request = add_review_options(*command, options->review);
+  command->add_flag("--prune", options->prune, "With --change-request: delete configs that exist only in the target")
       ->needs(request)
       ->excludes("--key");
   add_dry_run_flag(*command, session);

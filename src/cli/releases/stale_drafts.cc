@@ -16,10 +16,9 @@ void warn_about_stale_drafts(Session& session, const std::vector<Draft>& drafts,
   for (const Draft& draft : drafts)
     if (draft.author == caller->name && is_in_scope(draft.address)) stale.push_back(draft.address);
   if (stale.empty()) return;
-  if (!session.notice_text.empty()) session.notice_text += '\n';
-  session.notice_text +=
+  session.add_notice(
       tr_plural(stale.size(), "you have an older draft of {}; to discard it: config-center draft discard CONFIG",
-                "you have older drafts of {}; to discard one: config-center draft discard CONFIG", format_list(stale));
+                "you have older drafts of {}; to discard one: config-center draft discard CONFIG", format_list(stale)));
 }
 
 }  // namespace cc::cli

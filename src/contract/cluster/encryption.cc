@@ -10,10 +10,8 @@ RecordDescriptor describe(TypeTag<EncryptionKeyUsage> tag) {
                         "current: it encrypts; old: it is deleted when nothing needs it; missing: it was lost "
                         "in a restore, so what it has encrypted cannot be read")
           .with_schema(R"({"enum": ["current", "old", "missing"]})"),
-      member<&T::content_count>("contents",
-                                "Secret releases and gray contents, drafts, and contents and comments of change "
-                                "requests"),
-      member<&T::value_count>("values", "SEALED(…) values in releases and gray contents that are not secret"),
+      member<&T::content_count>("contents", "Secret releases, drafts, and the edits and comments of changes"),
+      member<&T::value_count>("values", "SEALED(…) values in releases and edits that are not secret"),
       member<&T::credential_count>("credentials", "Hashes of passwords, access keys, receivers and guards"),
       member<&T::archived_count>("archived", "Contents and values in the archive"));
 }

@@ -7,7 +7,8 @@ namespace cc::contract {
 namespace {
 
 Result<> validate_instance_filter(const ListInstancesRequest& filter) {
-  if (filter.address && filter.prefix) return fail(errors::KeyWithPrefix{});
+  if ((filter.address && filter.prefix) || (filter.change && (filter.address || filter.prefix)))
+    return fail(errors::KeyWithPrefix{});
   return {};
 }
 
@@ -58,9 +59,17 @@ RecordDescriptor describe(TypeTag<InstanceConfigRefusal> tag) {
   using T = InstanceConfigRefusal;
   return make_descriptor(
       tag, {.name = "InstanceRefusal"}, member<&T::release_number>("release", "The refused release; 0: not known"),
-      member<&T::gray_name>("gray", "The refused gray release; empty: the published content"),
+      member<&T::change>("change", "The refused change, unless it is published").omit_empty(),
       member<&T::reason>("reason", "Untrusted text; absent unless the caller may see that content").omit_empty(),
       member<&T::time>("time"));
+}
+
+RecordDescriptor describe(TypeTag<InstanceConfig> tag) {
+  using T = InstanceConfig;
+  return make_descriptor(tag, {.name = "InstanceConfig", .description = "The members are those of Instance"},
+                         member<&T::address>("address"), member<&T::release_number>("release"),
+                         member<&T::change>("change").omit_empty(), member<&T::has_outdated_release>("behind"),
+                         member<&T::state>("state"));
 }
 
 RecordDescriptor describe(TypeTag<Instance> tag) {
@@ -70,10 +79,10 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
       {.name = "Instance", .example = R"({"address": "prod/order-service/default/application.yaml", "ip": "10.0.0.7",
           "client": "order-service/2.1", "protocol": "config-center", "release": 3, "revision": 42,
           "behind": false, "state": "running", "seen": "2026-01-02T03:04:05.678Z", "instance": "order-3",
-          "gray": "canary", "node": 1})"},
-      member<&T::address>("address"),
+          "change": 12, "node": 1})"},
+      member<&T::address>("address", "The config that the other members describe: the one in the worst state"),
       member<&T::ip>("ip",
-                     "The address by which gray releases select the instance: the one that it sends, otherwise "
+                     "The address by which audiences select the instance: the one that it sends, otherwise "
                      "that of its connection"),
       member<&T::user_agent>("client", "The User-Agent of the client"),
       member<&T::name>("instance", "The name of the instance in X-Config-Instance; can be empty"),
@@ -87,9 +96,9 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
           "The release that the instance runs; 0: not known. In the state refused, it is an earlier one "
           "than in refusal"),
       member<&T::revision>("revision"),
-      member<&T::gray_name>("gray",
-                            "The gray release that the instance runs; empty: the content published for all instances"),
-      member<&T::has_outdated_release>("behind", "Whether there is a newer release"),
+      member<&T::change>("change", "The change in progress that the instance runs; absent: the published content")
+          .omit_empty(),
+      member<&T::has_outdated_release>("behind", "Whether one of its configs has a newer release"),
       member<&T::state>("state", "What is known about the instance and the content that it last received"),
       member<&T::refusal>("refusal", "The last content that it refused, even if it has received other content since"),
       member<&T::received_at>("received", "When it got its last content").omit_empty(),
@@ -101,7 +110,10 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
           "The ID of its access key; absent: it has none, or the config is shared and the caller may neither "
           "edit it nor read the application of that access key")
           .omit_empty(),
-      member<&T::access_key_name>("access_key_name", "The name of that access key").omit_empty());
+      member<&T::access_key_name>("access_key_name", "The name of that access key").omit_empty(),
+      member<&T::configs>("configs", "Those of the requested configs that it reads; absent for the parameter address")
+          .omit_empty(),
+      member<&T::has_change>("has_change", "For the parameter change: whether it has received that change"));
 }
 
 RecordDescriptor describe(TypeTag<InstancePage> tag) {
@@ -123,7 +135,7 @@ RecordDescriptor describe(TypeTag<ReleaseInstanceCount> tag) {
   using T = ReleaseInstanceCount;
   return make_descriptor(
       tag, {.name = "InstanceCount"}, member<&T::release_number>("release"),
-      member<&T::gray_name>("gray", "The gray release; empty: the content published for all instances"),
+      member<&T::change>("change", "The change in progress; absent: the published content").omit_empty(),
       member<&T::instances>("instances", "The number of instances that last received this content"),
       member<&T::states>("states"));
 }
@@ -138,7 +150,7 @@ RecordDescriptor describe(TypeTag<ApplicationInstanceCount> tag) {
 RecordDescriptor describe(TypeTag<InstanceCountsResponse> tag) {
   using T = InstanceCountsResponse;
   return make_descriptor(
-      tag, {.name = "InstanceCounts", .example = R"({"items": [{"release": 3, "gray": "", "instances": 18,
+      tag, {.name = "InstanceCounts", .example = R"({"items": [{"release": 3, "instances": 18,
           "states": {"applied": 0, "refused": 0, "running": 17, "lost": 1, "unknown": 0}}]})"},
       member<&T::items>("items"),
       member<&T::applications>("applications", "The same instances by their application").omit_empty(),
@@ -170,6 +182,7 @@ RecordDescriptor describe(TypeTag<ListInstancesRequest> tag) {
   return with_validator<T, validate_instance_filter>(make_descriptor(
       tag, {}, query_param<&T::address>("address", "Only instances that read this config"),
       query_param<&T::prefix>("prefix", "Only instances that read configs whose addresses begin with this"),
+      query_param<&T::change>("change", "Only instances that read a config of this change, or would if it existed"),
       flattened_member<&T::page>()));
 }
 

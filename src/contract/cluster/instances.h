@@ -24,12 +24,23 @@ inline constexpr std::string_view kWarmingUpFieldDescription =
 // The last content that an instance has refused.
 struct InstanceConfigRefusal {
   ReleaseNumber release_number = 0;  // 0: not known
-  std::string gray_name{};
-  std::string reason{};  // untrusted; empty for a caller who may not see that content
+  ChangeNumber change = 0;           // nonzero if it was the edit of a change in progress
+  std::string reason{};              // untrusted; empty for a caller who may not see that content
   Timestamp time{};
 };
 RecordDescriptor describe(TypeTag<InstanceConfigRefusal>);
 
+// One of the configs of a program. See Instance for the members.
+struct InstanceConfig {
+  std::string address;
+  ReleaseNumber release_number = 0;
+  ChangeNumber change = 0;
+  bool has_outdated_release = false;
+  InstanceState state = InstanceState::unknown;
+};
+RecordDescriptor describe(TypeTag<InstanceConfig>);
+
+// A program. If it reads several of the requested configs, the members describe the one in the worst state.
 struct Instance {
   std::string address, ip, user_agent, name, protocol;
   std::string application{};
@@ -37,7 +48,7 @@ struct Instance {
   // `refusal`.
   ReleaseNumber release_number = 0;
   Revision revision = 0;
-  std::string gray_name;
+  ChangeNumber change = 0;  // the change in progress whose edit it runs, or 0
   bool has_outdated_release = false;
   InstanceState state = InstanceState::unknown;
   std::optional<InstanceConfigRefusal> refusal{};  // kept even after the instance receives other content
@@ -45,6 +56,8 @@ struct Instance {
   NodeId node{};
   std::string site{};
   std::string access_key_id{}, access_key_name{};  // ID and name; empty if it has no access key
+  std::vector<InstanceConfig> configs{};           // sorted by address; empty if one address was requested
+  std::optional<bool> has_change{};                // only for ListInstancesRequest::change; true even if it refused it
 };
 RecordDescriptor describe(TypeTag<Instance>);
 
@@ -64,7 +77,7 @@ RecordDescriptor describe(TypeTag<InstanceCountsRequest>);
 // Counts the instances that last received the same content, including those that refused it.
 struct ReleaseInstanceCount {
   ReleaseNumber release_number = 0;
-  std::string gray_name;
+  ChangeNumber change = 0;
   std::uint64_t instances = 0;  // states.total()
   InstanceStateCounts states{};
 };
@@ -101,9 +114,10 @@ struct InstanceReport {
 };
 RecordDescriptor describe(TypeTag<InstanceReport>);
 
-// At most one of `address` and `prefix` may be set.
+// At most one of `address`, `prefix` and `change` may be set.
 struct ListInstancesRequest {
   std::optional<std::string> address{}, prefix{};
+  std::optional<ChangeNumber> change{};
   PageRequest page{};
 };
 RecordDescriptor describe(TypeTag<ListInstancesRequest>);
@@ -112,7 +126,7 @@ inline constexpr Operation<ListInstancesRequest, InstancePage> kListInstances{
     {.path = "/v1/instances",
      .id = "listInstances",
      .tag = "Configs",
-     .summary = "List the instances of configs, with their releases and states",
+     .summary = "List the programs that read configs, with their releases and states",
      .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200,

@@ -145,11 +145,10 @@ RecordDescriptor describe(TypeTag<ReadConfigRequest> tag) {
       tag, {}, flattened_member<&T::address>(address_path_descriptor()),
       query_param<&T::release_number>("release", "This release instead of the latest", "3")
           .with_schema(kPositiveIntegerSchema),
-      query_param<&T::gray_name>(
-          "gray",
-          "The content of this gray release, which requires permission to read drafts; main: the content published for "
-          "all instances; @42: the content that a gray release got in this revision, even if it has ended",
-          R"("main")"),
+      query_param<&T::change_number>("change",
+                                     "The content in this change, even if it has ended, which requires permission to "
+                                     "read drafts; 0: the published content, whichever changes the caller gets",
+                                     "12"),
       query_param<&T::after_revision>("after", "Respond when there is a newer revision than this", "42"),
       query_param<&T::wait_timeout>(
           "wait", "How long to wait for a newer revision: 30s, at most 5m. Default: do not wait", R"("30s")"),

@@ -76,7 +76,7 @@ inline constexpr Operation<ListConfigsRequest, Page<ConfigInfo>> kListConfigs{
 struct ReadConfigRequest {
   ConfigAddress address;
   std::optional<ReleaseNumber> release_number{};
-  std::string gray_name{};
+  std::optional<ChangeNumber> change_number{};  // 0 means the published release.
   std::optional<Revision> after_revision{};
   std::string wait_timeout{}, if_none_match{};
   Revision last_event_id = 0;
@@ -109,7 +109,7 @@ inline constexpr Operation<ReadConfigRequest, RawResponse> kReadConfig{
                          "unless the client has it, then each new one, as events named published and deleted. Releases "
                          "that were replaced before they could be sent are skipped.",
                      .header_names = "ETag X-Config-Revision X-Config-Release X-Config-Format X-Config-Secret "
-                                     "X-Config-Masked X-Config-Md5 X-Config-Source X-Config-Gray X-Config-Forgotten",
+                                     "X-Config-Masked X-Config-Md5 X-Config-Source X-Config-Change X-Config-Forgotten",
                      .openapi_content =
                          R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
                        "*/*": {"schema": {}, "example": "pool:\n  size: 20\n"},
@@ -129,7 +129,7 @@ inline constexpr Operation<ReadConfigRequest, Empty> kHeadConfig{
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The config is published",
                      "ETag X-Config-Revision X-Config-Release X-Config-Format X-Config-Secret X-Config-Masked "
-                     "X-Config-Md5 X-Config-Gray"},
+                     "X-Config-Md5 X-Config-Change"},
                     kConfigNotModifiedResponse}},
      .extra_statuses = {404},
      .not_found_response = "ConfigNotFound"}};
@@ -162,7 +162,7 @@ inline constexpr Operation<PublishConfigRequest, PublishResponse> kPublishConfig
          "example": "pool:\n  size: 20\n"}}})",
      .responses = {{{200, "A new release of an existing config"},
                     {201, "The first release of a config"},
-                    kRolloutStartedResponse}},
+                    kChangeStartedResponse}},
      .extra_statuses = {404, 412}}};
 
 struct DeleteConfigRequest {
@@ -178,7 +178,7 @@ inline constexpr Operation<DeleteConfigRequest, DeleteConfigResponse> kDeleteCon
      .tag = "Configs",
      .summary = "Delete a config",
      .features = kMutation | kAcceptsEmergencyHeader,
-     .responses = {{{200, "The config was deleted; watchers are notified"}}},
+     .responses = {{{200, "The config was deleted; watchers are notified"}, kChangeStartedResponse}},
      .extra_statuses = {404, 412}}};
 
 // Has exactly one of content, draft_revision and remove.
@@ -209,7 +209,7 @@ inline constexpr Operation<WriteConfigsRequest, CommitResponse> kWriteConfigs{
      .summary = "Publish and delete several configs in one commit, or none",
      .features = kMutation | kAcceptsPipelineHeader | kAcceptsEmergencyHeader,
      .responses = {{{200, "All changes were made in one commit; unchanged configs were skipped"},
-                    kRolloutStartedResponse}},
+                    kChangeStartedResponse}},
      .extra_statuses = {404, 412}}};
 
 struct ReadMergedConfigRequest {

@@ -27,17 +27,16 @@ RecordDescriptor describe(TypeTag<ChangeAttribution> tag) {
           "history_unavailable: the archive does not answer. history_too_long: the work limit was reached. "
           "history_secret: the previous release is secret")
           .omit_empty(),
-      member<&T::release_number>("release", "For a gray release: the release on which it is based"),
+      member<&T::release_number>("release", "For a change in progress: the release on which it is based"),
       member<&T::revision>("revision").omit_empty(),
-      member<&T::time>("time", "For a gray release: when it was started").omit_empty(),
-      member<&T::author>("author", "Who published it; for a gray release: who last set its content").omit_empty(),
-      member<&T::draft_author>("draft_author", "Who wrote the draft or the gray release, if another user published it")
-          .omit_empty(),
-      member<&T::comment>("comment").omit_empty(), member<&T::change_request>("change_request").omit_empty(),
+      member<&T::time>("time", "For a change in progress: when it was started").omit_empty(),
+      member<&T::author>("author", "Who published it; for a change in progress: who wrote the content").omit_empty(),
+      member<&T::draft_author>("draft_author", "Who wrote the content, if another user published it").omit_empty(),
+      member<&T::comment>("comment").omit_empty(), member<&T::change_number>("change").omit_empty(),
       member<&T::emergency_reason>("emergency", "The reason, if it was published as an emergency").omit_empty(),
       member<&T::rolled_back_from>("rolled_back_from", "For a rollback: the release whose content was published again"),
       release_source_field<&T::source>(),
-      member<&T::gray_name>("gray", "The running gray release that made the change").omit_empty());
+      member<&T::in_progress>("in_progress", "Present if the change is not published yet").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ExplainKeyRequest> tag) {
@@ -51,10 +50,11 @@ RecordDescriptor describe(TypeTag<ExplainKeyRequest> tag) {
       query_param<&T::apollo_namespace>(
           "namespace", "For an Apollo client: its namespace. Cannot be combined with profiles or configs"),
       query_param<&T::data_center>("data_center", "With namespace: the data center (idc) of the client"),
-      query_param<&T::instance>("instance",
-                                "The name or IP address of an instance, for gray releases. Without labels and address, "
-                                "those of its latest request are used. Default: no gray releases",
-                                R"("order-3")"),
+      query_param<&T::instance>(
+          "instance",
+          "The name or IP address of an instance, for changes in progress. Without labels and address, "
+          "those of its latest request are used. Default: the published configs",
+          R"("order-3")"),
       query_param<&T::labels>("labels", "The labels of the instance, separated by commas"),
       query_param<&T::ip>("ip", "The IP address of the instance"),
       query_param<&T::reveal>("reveal",
@@ -70,14 +70,15 @@ RecordDescriptor describe(TypeTag<KeySource> tag) {
       member<&T::config>("config", "environment/application/cluster/name"),
       member<&T::line>("line", "The line of the value; for a YAML alias, the line of its anchor")
           .with_schema(kPositiveIntegerSchema),
-      member<&T::release_number>("release", "For a gray release: the release on which it is based"),
-      member<&T::gray_name>("gray", "The gray release that has this content").omit_empty(),
+      member<&T::release_number>("release", "For a change in progress: the release on which it is based"),
+      member<&T::change_number>("change", "The change in progress that has this content").omit_empty(),
       member<&T::value>("value", "Absent if it is secret and was not revealed"),
       member<&T::secret>("secret", "Whether the config is secret, or the value is encrypted").omit_empty(),
-      member<&T::overridden_by>("overridden_by",
-                                "Why the instance does not get this value. priority: a source with higher priority has "
-                                "the key. list: such a source replaces the whole list. gray: the instance gets a gray "
-                                "release instead. cluster: it gets the config of its cluster instead")
+      member<&T::overridden_by>(
+          "overridden_by",
+          "Why the instance does not get this value. priority: a source with higher priority has "
+          "the key. list: such a source replaces the whole list. change: the instance gets a change "
+          "in progress instead. cluster: it gets the config of its cluster instead")
           .omit_empty());
 }
 
@@ -111,7 +112,7 @@ RecordDescriptor describe(TypeTag<ExplainKeyResponse> tag) {
       tag, {.name = "Explanation", .example = R"({"key": "pool.size",
         "source": {"config": "prod/shop/default/application-eu.yaml", "line": 2, "release": 4, "value": "3"},
         "changed": {"release": 3, "revision": 42, "time": "2026-01-02T03:04:05.678Z", "author": "zhang",
-          "change_request": 12},
+          "change": 12},
         "previous": "10",
         "overridden": [{"config": "prod/shop/default/application.yaml", "line": 7, "release": 1, "value": "20",
           "overridden_by": "priority"}],

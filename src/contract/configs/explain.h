@@ -20,11 +20,11 @@ struct ChangeAttribution {
   Revision revision = 0;
   Timestamp time{};
   std::string author{}, draft_author{}, comment{};
-  std::uint64_t change_request = 0;
+  ChangeNumber change_number = 0;
   std::string emergency_reason{};
   std::optional<ReleaseNumber> rolled_back_from{};
-  std::string source{};  // as in ReleaseInfo
-  std::string gray_name{};
+  std::string source{};      // as in ReleaseInfo
+  bool in_progress = false;  // The change is not published, and `release_number` is the base of its edit.
 };
 RecordDescriptor describe(TypeTag<ChangeAttribution>);
 
@@ -48,7 +48,7 @@ struct KeySource {
   std::string config;
   std::uint64_t line = 0;
   ReleaseNumber release_number = 0;
-  std::string gray_name{};
+  ChangeNumber change_number = 0;  // Set only for the edit of a change in progress.
   std::optional<std::string> value{};
   bool secret = false;
   std::string overridden_by{};
@@ -58,7 +58,7 @@ RecordDescriptor describe(TypeTag<KeySource>);
 // The values of KeySource::overridden_by.
 inline constexpr const char* kOverriddenByPriority = "priority";
 inline constexpr const char* kOverriddenByListReplacement = "list";
-inline constexpr const char* kOverriddenByGrayRelease = "gray";
+inline constexpr const char* kOverriddenByChange = "change";
 inline constexpr const char* kOverriddenByCluster = "cluster";
 
 struct UnreadableKeySource {

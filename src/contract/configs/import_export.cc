@@ -4,21 +4,32 @@ namespace cc::contract {
 namespace {
 
 RecordDescriptor describe_import_params(const FieldBuilder<ImportParams>& application) {
-  return make_descriptor(TypeTag<ImportParams>(), {}, environment_path_param<&ImportParams::environment>(), application,
-                         raw_body_field<&ImportParams::zip>(), comment_query_param<&ImportParams::comment>(),
-                         force_query_param<&ImportParams::force>(),
-                         query_param<&ImportParams::migration>(
-                             "migration",
-                             "The zip has the configs of another product. Configs that have changed only here "
-                             "since their last migration are kept. Without force, the response is 412 if one has "
-                             "changed on both sides, or differs and was never migrated"),
-                         query_param<&ImportParams::source>(
-                             "source",
-                             "With migration: apollo, nacos, consul or spring, followed by a colon and the part "
-                             "being imported, as in nacos:public. A config that came from another source is a "
-                             "conflict. Required for the members release and earlier of .config-center.json"),
-                         query_param<&ImportParams::skip_conflicts>(
-                             "skip_conflicts", "With migration: skip and name the conflicts, and import the rest"));
+  return make_descriptor(
+      TypeTag<ImportParams>(), {}, environment_path_param<&ImportParams::environment>(), application,
+      raw_body_field<&ImportParams::zip>(), comment_query_param<&ImportParams::comment>(),
+      force_query_param<&ImportParams::force>(),
+      query_param<&ImportParams::migration>(
+          "migration",
+          "The zip has the configs of another product. Configs that have changed only here "
+          "since their last migration are kept. Without force, the response is 412 if one has "
+          "changed on both sides, or differs and was never migrated"),
+      query_param<&ImportParams::source>(
+          "source",
+          "With migration: apollo, nacos, consul or spring, followed by a colon and the part "
+          "being imported, as in nacos:public. A config that came from another source is a "
+          "conflict. Required for the members release and earlier of .config-center.json"),
+      query_param<&ImportParams::skip_conflicts>("skip_conflicts",
+                                                 "With migration: skip and name the conflicts, and import the rest"),
+      query_param<&ImportParams::part>(
+          "part", "The zip has only some of the files, so no change is opened, updated or closed for a pipeline"),
+      query_param<&ImportParams::directory>(
+          "directory", "The path of the files in their repository. Each directory is a pipeline of its own"),
+      query_param<&ImportParams::title>(
+          "title",
+          "Open a change with this title for each application instead of publishing, or update the caller's open one. "
+          "A pipeline gets one without asking where approvals are required"),
+      query_param<&ImportParams::reviewers>("reviewers",
+                                            "Who is asked to review the changes that are opened, separated by commas"));
 }
 
 }  // namespace
@@ -45,16 +56,13 @@ RecordDescriptor describe(TypeTag<ImportedConfig> tag) {
   using T = ImportedConfig;
   return make_descriptor(
       tag, {}, member<&T::address>("address"),
-      member<&T::release_number>("release", "Absent while it is rolling out").omit_empty(),
+      member<&T::release_number>("release", "Absent until its change is published").omit_empty(),
       member<&T::revision>("revision"), md5_field<&T::md5>(), sha256_field<&T::sha256>(),
       warnings_field<&T::warnings>(),
-      member<&T::gray_releases>("gray_releases",
-                                "The names of the gray releases of the config: their instances do not get "
-                                "this release. Absent if there are none")
-          .omit_empty(),
+      member<&T::overlays>("overlays", "The gray releases whose instances do not get this release").omit_empty(),
       member<&T::unchanged>("unchanged", "Whether the config was skipped because it is unchanged"),
       member<&T::format>("format").with_schema(R"({"$ref": "#/components/schemas/Format"})"),
-      rollout_skip_reason_member<&T::rollout_skip_reason>(),
+      steps_skipped_member<&T::steps_skipped>(), member<&T::change>("change", "The number of its change").omit_empty(),
       member<&T::plaintext_secrets>("plain_secrets", "The first passwords in clear text; absent if none was found")
           .omit_empty());
 }
@@ -89,8 +97,19 @@ RecordDescriptor describe(TypeTag<ImportResponse> tag) {
       member<&T::rejection>(
           "refused",
           "Only in a dry run: why the import would be refused, such as a missing permission, approvals "
-          "or a freeze time. A change request may be possible"),
-      emergency_field<&T::emergency>(), rollout_member<&T::rollout>(),
+          "or a freeze time. Opening a change may be possible"),
+      emergency_field<&T::emergency>(), unpublished_changes_member<&T::changes>(),
+      member<&T::superseded_changes>(
+          "superseded", "Earlier changes that were stopped or closed, because the files no longer have their edits")
+          .omit_empty(),
+      member<&T::refused_applications>("refused_applications",
+                                       "The applications that were left as they are, while others were imported. If "
+                                       "nothing could be imported, the response is an error")
+          .omit_empty(),
+      member<&T::not_deleted>(
+          "not_deleted",
+          "The configs that are marked as removed, but stay because this pipeline has not published them")
+          .omit_empty(),
       member<&T::conflicts>("conflicts", "With skip_conflicts: the configs that were skipped").omit_empty(),
       member<&T::other_sources>("other_sources", "The other parts of the product from which configs came to this scope")
           .omit_empty(),
@@ -99,7 +118,7 @@ RecordDescriptor describe(TypeTag<ImportResponse> tag) {
       member<&T::skipped_history_count>(
           "skipped_releases",
           "The number of earlier releases left out of the history: they are too large, have no timestamp or belong to "
-          "a rollout, or the caller does not administer their application")
+          "a change in progress, or the caller does not administer their application")
           .omit_empty());
 }
 

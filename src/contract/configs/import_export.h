@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "contract/changes/change_status.h"
 #include "contract/configs/check.h"
 #include "contract/configs/publish_response.h"
 #include "contract/scopes/environments.h"
@@ -24,6 +25,10 @@ struct ImportParams {
   bool migration = false;  // the zip has the configs of another product, which may have been imported before
   std::string source{};    // identifies the source of a migration; see model/migration.h
   bool skip_conflicts = false;
+  bool part = false;
+  std::string directory{};  // of the files, relative to the root of their checkout
+  std::string title{};      // opens a change for each application instead of publishing
+  std::string reviewers{};  // of the changes that are opened, separated by commas
 };
 
 // The two requests differ in their paths.
@@ -44,10 +49,11 @@ struct ImportedConfig {
   Revision revision = 0;
   std::string md5, sha256;
   std::vector<LintWarning> warnings;
-  std::vector<std::string> gray_releases;
+  std::vector<ChangeNumber> overlays;
   bool unchanged = false;
   std::string format;
-  std::string rollout_skip_reason{};
+  std::string steps_skipped{};
+  ChangeNumber change = 0;
   std::vector<PlaintextSecret> plaintext_secrets{};
 };
 RecordDescriptor describe(TypeTag<ImportedConfig>);
@@ -66,7 +72,10 @@ struct ImportResponse {
   std::optional<std::vector<std::string>> retained_configs;
   std::optional<Error> rejection;
   bool emergency = false;
-  std::optional<RolloutStatus> rollout{};
+  std::vector<ChangeStatus> changes{};
+  std::vector<ChangeNumber> superseded_changes{};
+  std::vector<ImportConflict> refused_applications{};
+  std::vector<std::string> not_deleted{};
   std::vector<ImportConflict> conflicts{};
   std::vector<std::string> other_sources{};
   std::uint64_t imported_history_count = 0, skipped_history_count = 0;
@@ -80,7 +89,8 @@ inline constexpr std::string_view kZipOpenApiRequestBody = R"({"required": true,
   "description": "The zip. Other content types are accepted, too.",
   "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"}}}})";
 inline constexpr ResponseSpec kImportSuccessResponse{
-    200, "All changes were published in one commit; unchanged configs were skipped"};
+    200, "The configs were published in one commit, except for unchanged ones and `refused_applications`"};
+inline constexpr ResponseSpec kImportPendingResponse{202, "Some changes are rolling out, waiting or open for review"};
 
 inline constexpr Operation<EnvironmentRef, RawResponse> kExportEnvironment{
     {.path = "/v1/export/{env}",
@@ -123,7 +133,7 @@ inline constexpr Operation<ImportEnvironmentRequest, ImportResponse> kImportEnvi
          "an export, which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
      .features = kAcceptsIdempotencyKey | kAcceptsEmergencyHeader | kAcceptsPipelineHeader,
      .openapi_request_body = kZipOpenApiRequestBody,
-     .responses = {kImportSuccessResponse, kRolloutStartedResponse},
+     .responses = {kImportSuccessResponse, kImportPendingResponse},
      .extra_statuses = {404, 412}}};
 
 inline constexpr Operation<ImportApplicationRequest, ImportResponse> kImportApplication{
@@ -137,7 +147,7 @@ inline constexpr Operation<ImportApplicationRequest, ImportResponse> kImportAppl
          "which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
      .features = kAcceptsIdempotencyKey | kAcceptsEmergencyHeader | kAcceptsPipelineHeader,
      .openapi_request_body = kZipOpenApiRequestBody,
-     .responses = {kImportSuccessResponse, kRolloutStartedResponse},
+     .responses = {kImportSuccessResponse, kImportPendingResponse},
      .extra_statuses = {404, 412}}};
 
 }  // namespace cc::contract

@@ -27,17 +27,20 @@ const Codec& promoted_values_codec() {
 
 }  // namespace
 
-RecordDescriptor describe(TypeTag<PromotionChangeRequestOptions> tag) {
-  using T = PromotionChangeRequestOptions;
+RecordDescriptor describe(TypeTag<PromotionChange> tag) {
+  using T = PromotionChange;
   return make_descriptor(
-      tag, {},
-      member<&T::number>(
-          "number",
-          "Change this change request instead of opening a new one: it has the drafts and `configs` afterwards")
+      tag, {.name = "PromotionChange", .description = "The change that gets the promoted drafts of an application"},
+      member<&T::application>("application", "Absent for all applications that have no entry of their own")
+          .omit_empty(),
+      member<&T::number>("number",
+                         "Update this change instead of opening one: it has the drafts and `edits` afterwards")
           .omit_empty()
           .with_schema(kPositiveIntegerSchema),
-      member<&T::if_match>("if_match", "The expected revision of its contents").with_schema(kPositiveIntegerSchema),
-      flattened_member<&T::edit>());
+      member<&T::if_match>("if_match", "The expected revision of its edits").with_schema(kPositiveIntegerSchema),
+      member<&T::title>("title"), member<&T::description>("description"),
+      member<&T::edits>("edits", "Further edits, for example deletions").omit_empty(),
+      member<&T::reviewers>("reviewers"));
 }
 
 RecordDescriptor describe(TypeTag<PromotionRequest> tag) {
@@ -67,10 +70,10 @@ RecordDescriptor describe(TypeTag<PromotionRequest> tag) {
           .omit_empty(),
       member<&T::force>("force", "Also replace drafts of other users").omit_empty(),
       member<&T::with_diff>("diff", "Also return the differences of the texts").omit_empty(),
-      member<&T::change_request>("change_request",
-                                 "Also open a change request with the drafts, and with its `configs`, for example to "
-                                 "delete. No drafts are saved if it would be refused. With dry_run, it is only checked")
-          .with_schema(R"({"additionalProperties": false})"));
+      member<&T::changes>("changes",
+                          "Also open a change with the drafts of each application. No drafts are saved if one would be "
+                          "refused. With dry_run, they are only checked")
+          .omit_empty());
 }
 
 std::string_view to_string(PromotionOutcome outcome) noexcept {
@@ -168,7 +171,7 @@ RecordDescriptor describe(TypeTag<PromotionResponse> tag) {
       member<&T::rejection>("refused",
                             "Only in a dry run: the error that the promotion itself would get, because values are "
                             "missing or another user has a draft"),
-      member<&T::change_request>("change_request"));
+      member<&T::changes>("changes", "The changes that were opened or updated").omit_empty());
 }
 
 }  // namespace cc::contract

@@ -6,18 +6,21 @@
 #include <string>
 #include <vector>
 
-#include "contract/change_requests/change_requests.h"
+#include "contract/changes/changes.h"
 #include "contract/configs/publish_response.h"
 
 namespace cc::contract {
 
-// The change request that gets the promoted drafts, in addition to the configs of `edit`.
-struct PromotionChangeRequestOptions {
-  std::uint64_t number = 0;  // 0: a new one
+// The change that gets the promoted drafts of an application, in addition to `edits`.
+struct PromotionChange {
+  std::string application{};  // empty: each application that has no entry of its own
+  ChangeNumber number = 0;    // 0: a new one
   std::optional<Revision> if_match{};
-  ChangeRequestEdit edit{};
+  std::optional<std::string> title{}, description{};
+  std::vector<EditRequest> edits{};
+  std::optional<std::vector<std::string>> reviewers{};
 };
-RecordDescriptor describe(TypeTag<PromotionChangeRequestOptions>);
+RecordDescriptor describe(TypeTag<PromotionChange>);
 
 struct PromotionRequest {
   // see PromotionRules::overrides
@@ -31,7 +34,7 @@ struct PromotionRequest {
   ValueOverrides values{};
   bool dry_run = false;  // the service uses RequestContext::dry_run instead
   bool force = false, with_diff = false;
-  std::optional<PromotionChangeRequestOptions> change_request{};
+  std::vector<PromotionChange> changes{};
   std::string fingerprint{};
 };
 RecordDescriptor describe(TypeTag<PromotionRequest>);
@@ -107,7 +110,7 @@ struct PromotionResponse {
   std::vector<MissingPromotionValue> missing{};
   std::vector<PromotedConfig> configs{};  // by address in the target
   std::optional<Error> rejection{};
-  std::optional<ChangeRequestResponse> change_request{};
+  std::vector<ChangeResponse> changes{};
   std::string fingerprint{};
 };
 RecordDescriptor describe(TypeTag<PromotionResponse>);

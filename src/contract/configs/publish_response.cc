@@ -158,7 +158,7 @@ RecordDescriptor describe(TypeTag<PublishResponse> tag) {
          "md5": "0cc175b9c0f1b6a831c399e269772661",
          "sha256": "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb"})"},
       member<&T::address>("address"),
-      member<&T::release_number>("release", "Absent while it is rolling out")
+      member<&T::release_number>("release", "Absent while its change is not published")
           .omit_empty()
           .with_schema(kPositiveIntegerSchema),
       member<&T::revision>("revision"), md5_field<&T::md5>(), sha256_field<&T::sha256>(),
@@ -166,18 +166,10 @@ RecordDescriptor describe(TypeTag<PublishResponse> tag) {
           "unchanged",
           "true: this content is already published, and no release was created; force=true creates one anyway")
           .omit_empty(),
-      warnings_field<&T::warnings>(),
-      member<&T::gray_releases>("gray_releases",
-                                "The names of the gray releases of the config: their instances do not get this "
-                                "release. Absent if there are none")
-          .omit_empty(),
-      member<&T::deleted>("deleted", "Among the changes of a commit: whether the config was deleted"),
-      emergency_field<&T::emergency>(),
-      member<&T::grouped_configs>(
-          "together_with",
-          "For a promoted gray release: the other configs of its group, which were published in the same commit")
-          .omit_empty(),
-      rollout_skip_reason_member<&T::rollout_skip_reason>(), rollout_member<&T::rollout>());
+      warnings_field<&T::warnings>(), change_number_field<&T::change>(), overlays_field<&T::overlays>(),
+      member<&T::deleted>("deleted", "Among the configs of a commit: whether the config was deleted"),
+      emergency_field<&T::emergency>(), steps_skipped_member<&T::steps_skipped>(),
+      unpublished_changes_member<&T::changes>());
 }
 
 RecordDescriptor describe(TypeTag<CommitResponse> tag) {
@@ -185,12 +177,12 @@ RecordDescriptor describe(TypeTag<CommitResponse> tag) {
   return make_descriptor(
       tag,
       {.name = "CommitResult",
-       .description = "The changes of one commit",
+       .description = "The releases of one commit",
        .example = R"({"revision": 42, "published": [{"address": "prod/order-service/default/application.yaml",
                    "release": 3, "revision": 42, "md5": "0cc175b9c0f1b6a831c399e269772661",
                    "sha256": "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb", "deleted": false}]})"},
       member<&T::revision>("revision"), member<&T::published>("published"), emergency_field<&T::emergency>(),
-      rollout_member<&T::rollout>());
+      unpublished_changes_member<&T::changes>());
 }
 
 RecordDescriptor describe(TypeTag<DeleteConfigResponse> tag) {
@@ -203,20 +195,20 @@ RecordDescriptor describe(TypeTag<DeleteConfigResponse> tag) {
       member<&T::address>("address"),
       member<&T::revision>("revision", "The revision of the deletion, which watchers get"),
       member<&T::release_number>("release", "The number of the last release before the deletion"),
-      emergency_field<&T::emergency>());
+      emergency_field<&T::emergency>(), change_number_field<&T::change>(), steps_skipped_member<&T::steps_skipped>(),
+      unpublished_changes_member<&T::changes>());
 }
 
 RecordDescriptor describe(TypeTag<WatchEvent> tag) {
   using T = WatchEvent;
   // Agents of 1.x are upgraded after the nodes, and reject a change that lacks the former names.
   return make_descriptor(
-      tag, {.name = "Change", .description = "A change sent to watchers: a new release, or a deletion"},
+      tag, {.name = "WatchEvent", .description = "What watchers get for a new release or a deletion"},
       member<&T::address>("address").formerly("key").write_both_names(), member<&T::revision>("revision"),
       member<&T::release_number>("release").formerly("version").write_both_names(), member<&T::format>("format"),
       member<&T::secret>("secret"), md5_field<&T::md5>(), sha256_field<&T::sha256>(), member<&T::size>("size"),
       member<&T::deleted>("deleted"),
-      member<&T::gray_name>("gray",
-                            "The gray release that this instance gets; absent: the content published for all instances")
+      member<&T::change>("change", "The change in progress that this instance gets; absent for the published release")
           .omit_empty());
 }
 

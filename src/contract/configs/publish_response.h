@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "contract/changes/change_status.h"
 #include "contract/common.h"
-#include "contract/gray/rollouts.h"
 #include "documents/lint/problem.h"
 
 namespace cc::contract {
@@ -36,6 +36,16 @@ template <auto pointer>
 auto warnings_field() {
   return member<pointer>("warnings",
                          "Content that common parsers read differently than it looks; absent if there are no warnings")
+      .omit_empty();
+}
+
+template <auto pointer>
+auto change_number_field() {
+  return member<pointer>("change", "The number of its change; absent if nothing was changed").omit_empty();
+}
+template <auto pointer>
+auto overlays_field() {
+  return member<pointer>("overlays", "The numbers of the gray releases whose instances do not get this content")
       .omit_empty();
 }
 
@@ -97,17 +107,17 @@ Error to_error(const ValidationProblem& problem);
 
 struct PublishResponse {
   std::string address;
-  ReleaseNumber release_number = 0;  // 0 if a rollout was started instead
+  ReleaseNumber release_number = 0;  // 0 while its change is not published
   Revision revision = 0;
   std::string md5, sha256;
   bool unchanged = false;
   std::vector<LintWarning> warnings{};
-  std::vector<std::string> gray_releases{};
+  ChangeNumber change = 0;
+  std::vector<ChangeNumber> overlays{};
   std::optional<bool> deleted{};  // only set inside a CommitResponse
   bool emergency = false;
-  std::vector<std::string> grouped_configs{};
-  std::string rollout_skip_reason{};
-  std::optional<RolloutStatus> rollout{};  // unset inside a CommitResponse, which has its own
+  std::string steps_skipped{};
+  std::vector<ChangeStatus> changes{};  // empty inside a CommitResponse, which has its own
 };
 RecordDescriptor describe(TypeTag<PublishResponse>);
 
@@ -115,7 +125,7 @@ struct CommitResponse {
   Revision revision = 0;
   std::vector<PublishResponse> published;
   bool emergency = false;
-  std::optional<RolloutStatus> rollout{};
+  std::vector<ChangeStatus> changes{};
 };
 RecordDescriptor describe(TypeTag<CommitResponse>);
 
@@ -124,10 +134,13 @@ struct DeleteConfigResponse {
   Revision revision = 0;
   std::optional<ReleaseNumber> release_number{};
   bool emergency = false;
+  ChangeNumber change = 0;
+  std::string steps_skipped{};
+  std::vector<ChangeStatus> changes{};
 };
 RecordDescriptor describe(TypeTag<DeleteConfigResponse>);
 
-// A change as reported to a watcher.
+// A new release or a deletion, as reported to a watcher.
 struct WatchEvent {
   std::string address;
   Revision revision = 0;
@@ -137,7 +150,7 @@ struct WatchEvent {
   std::string md5, sha256;
   std::uint64_t size = 0;
   bool deleted = false;
-  std::string gray_name{};
+  ChangeNumber change = 0;
 };
 RecordDescriptor describe(TypeTag<WatchEvent>);
 

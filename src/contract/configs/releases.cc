@@ -27,8 +27,7 @@ template <auto pointer>
 auto diff_query_param() {
   return query_param<pointer>(
              "diff",
-             "A..B, where each side is a release, draft, published, or @REVISION for the content that a "
-             "gray release received in that revision",
+             "A..B, where each side is a release, draft, published, or #NUMBER for the unpublished edit of that change",
              R"("2..draft")")
       .with_schema(R"({"pattern": "^.+\\.\\..+$"})");
 }
@@ -71,7 +70,7 @@ RecordDescriptor describe(TypeTag<ReleaseInfo> tag) {
           .omit_empty()
           .with_codec(converting_codec<std::string, std::vector<ReleaseWarning>, parse_release_warnings,
                                        serialize_release_warnings>()),
-      member<&T::change_request_id>("change_request", "The change request with which it was published.")
+      member<&T::change_number>("change", "The change that published it; absent for imported history")
           .omit_empty()
           .with_schema(kPositiveIntegerSchema),
       member<&T::declared_type>(
@@ -83,18 +82,14 @@ RecordDescriptor describe(TypeTag<ReleaseInfo> tag) {
           .omit_empty());
 }
 
-RecordDescriptor describe(TypeTag<GrayContentInfo> tag) {
-  using T = GrayContentInfo;
-  return make_descriptor(tag,
-                         {.name = "GrayContent",
-                          .description = "Current or earlier content of a gray release. Read it with gray=@REVISION"},
-                         member<&T::address>("address", "The address of the config"),
-                         member<&T::name>("name", "The name of the gray release"),
-                         member<&T::revision>("revision", "The revision in which the gray release got it"),
-                         member<&T::base_release>("base_release", "The release on which it is based"),
-                         member<&T::time>("time"), member<&T::author>("author"), member<&T::comment>("comment"),
-                         member<&T::status>("status", "replaced: the gray release received new content")
-                             .with_schema(R"({"enum": ["running", "replaced", "promoted", "abandoned"]})"));
+RecordDescriptor describe(TypeTag<UnpublishedEdit> tag) {
+  using T = UnpublishedEdit;
+  return make_descriptor(
+      tag, {.name = "UnpublishedEdit", .description = "The edit of a change that is in progress or was stopped"},
+      member<&T::change>("change", "The number of the change"), member<&T::state>("state"),
+      member<&T::name>("name", "The name of a gray release").omit_empty(), member<&T::title>("title"),
+      member<&T::author>("author"), member<&T::revision>("revision", "The revision in which the change last changed"),
+      member<&T::time>("time", "The time of that revision"));
 }
 
 RecordDescriptor describe(TypeTag<HistoryEntry> tag) {
@@ -103,9 +98,9 @@ RecordDescriptor describe(TypeTag<HistoryEntry> tag) {
       base_fields<ReleaseInfo>(tag),
       member<&HistoryEntry::previous_release>(
           "previous_release", "In the changes of a revision: the previously published release; 0: none"),
-      member<&HistoryEntry::gray_contents>(
-          "gray_contents",
-          "In the history of a config: the contents of gray releases that are based on this release, latest first")
+      member<&HistoryEntry::unpublished>(
+          "unpublished",
+          "In the history of a config: the unpublished edits that are based on this release, latest first")
           .omit_empty());
 }
 
@@ -130,8 +125,8 @@ RecordDescriptor describe(TypeTag<DiffResponseLine> tag) {
 RecordDescriptor describe(TypeTag<DiffResponse> tag) {
   using T = DiffResponse;
   return make_descriptor(tag, {.name = "Diff", .description = "The differences, line by line"},
-                         member<&T::from>("from", "A release, draft, published or @REVISION"),
-                         member<&T::to>("to", "A release, draft, published or @REVISION"), member<&T::equal>("equal"),
+                         member<&T::from>("from", "A release, draft, published or #NUMBER"),
+                         member<&T::to>("to", "A release, draft, published or #NUMBER"), member<&T::equal>("equal"),
                          member<&T::lines>("lines"));
 }
 
@@ -178,8 +173,7 @@ RecordDescriptor describe(TypeTag<ChangedResource> tag) {
   return make_descriptor(
       tag, {},
       member<&ChangedResource::kind>("kind", "The part of an audit action before the dot, such as config or user"),
-      member<&ChangedResource::environment>("environment", "For the kinds config, draft, gray and release")
-          .omit_empty(),
+      member<&ChangedResource::environment>("environment", "For the kinds config, draft and change").omit_empty(),
       member<&ChangedResource::application>("application").omit_empty());
 }
 
@@ -198,15 +192,13 @@ RecordDescriptor describe(TypeTag<ReadRevisionRequest> tag) {
 }
 
 RecordDescriptor describe(TypeTag<RevisionChanges> tag) {
-  return make_descriptor(
-      tag, {.name = "RevisionChanges", .example = R"({"revision": 42, "changes": [
+  return make_descriptor(tag, {.name = "RevisionChanges", .example = R"({"revision": 42, "changes": [
                    {"address": "prod/order-service/default/application.yaml", "release": 3, "revision": 42,
                     "deleted": false, "format": "yaml", "secret": false, "size": 20,
                     "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
                     "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "author": "zhang",
                     "comment": "raise pool size", "time": "2026-01-02T03:04:05.678Z", "previous_release": 2}]})"},
-      member<&RevisionChanges::revision>("revision"), member<&RevisionChanges::changes>("changes"),
-      member<&RevisionChanges::gray_contents>("gray_contents", "The contents that gray releases got").omit_empty());
+                         member<&RevisionChanges::revision>("revision"), member<&RevisionChanges::changes>("changes"));
 }
 
 RecordDescriptor describe(TypeTag<RollbackRevisionRequest> tag) {

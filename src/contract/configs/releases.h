@@ -9,7 +9,6 @@
 #include "contract/common.h"
 #include "contract/configs/publish_response.h"
 #include "model/changed_resources.h"
-#include "model/gray_content_info.h"
 
 namespace cc::contract {
 
@@ -23,11 +22,19 @@ std::vector<ReleaseWarning> to_release_warnings(const ReleaseInfo& release);
 // The members of a release in all responses.
 RecordDescriptor describe(TypeTag<ReleaseInfo>);
 
-RecordDescriptor describe(TypeTag<GrayContentInfo>);
+// The edit of a change that is in progress or was stopped.
+struct UnpublishedEdit {
+  ChangeNumber change = 0;
+  ChangeState state = ChangeState::stopped;
+  std::string name{}, title{}, author{};
+  Revision revision = 0;  // Change::state_revision
+  Timestamp time{};
+};
+RecordDescriptor describe(TypeTag<UnpublishedEdit>);
 
 struct HistoryEntry : ReleaseInfo {
   std::optional<ReleaseNumber> previous_release{};  // only in the changes of a revision
-  std::vector<GrayContentInfo> gray_contents{};     // only in the history of a config
+  std::vector<UnpublishedEdit> unpublished{};       // only in the history of a config
 };
 RecordDescriptor describe(TypeTag<HistoryEntry>);
 
@@ -89,7 +96,6 @@ RecordDescriptor describe(TypeTag<ReadRevisionRequest>);
 struct RevisionChanges {
   Revision revision = 0;
   std::vector<HistoryEntry> changes;
-  std::vector<GrayContentInfo> gray_contents{};
 };
 RecordDescriptor describe(TypeTag<RevisionChanges>);
 

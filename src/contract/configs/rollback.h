@@ -1,4 +1,4 @@
-// Rollbacks of several configs, with a preview: of one revision, or back to a time.
+// Rollbacks, with a preview: of a change or a revision, or back to a time or a release.
 #pragma once
 
 #include <cstdint>
@@ -6,83 +6,86 @@
 #include <string>
 #include <vector>
 
-#include "contract/change_requests/change_requests.h"
-#include "contract/configs/recent_changes.h"
+#include "contract/changes/changes.h"
 
 namespace cc::contract {
 
-// Set one of `revision`, `restore_point` and `release_number`. The last two need a scope.
+// Set at most one of `change`, `revision`, `restore_point` and `release_number`. The last two need a scope. With none,
+// the target is the latest change in the scope, which must be an application or a part of one.
 struct RollbackTarget {
   std::string scope{};  // "prod", "prod/shop", "prod/shop/default" or a config address
+  ChangeNumber change = 0;
   Revision revision = 0;
   std::string restore_point{};  // for parse_point_in_time()
   ReleaseNumber release_number = 0;
   bool force = false;
   bool keep_passwords = false;
+  bool stop_gray = false;  // Also stops the gray releases of the configs that it rolls back.
 };
 RecordDescriptor describe(TypeTag<RollbackTarget>);
 
-struct GrayReleaseRef {
-  std::string address{}, name{};
+// A change that a rollback undoes or stops.
+struct UndoneChange {
+  ChangeNumber number = 0;
+  ChangeState state = ChangeState::published;  // Before the rollback.
+  std::string title{}, author{}, name{};
+  Timestamp updated_at{};
+  std::vector<std::string> configs{};  // The addresses of the first 100 that the caller may read.
 };
-RecordDescriptor describe(TypeTag<GrayReleaseRef>);
+RecordDescriptor describe(TypeTag<UndoneChange>);
 
 struct RollbackPreview {
   Revision revision = 0;
+  std::optional<UndoneChange> change{};  // The target, if it is a change.
+  // Why the target needs no rollback, and how to go further back.
+  std::optional<Error> already_undone{};
   std::uint64_t config_count = 0;
   std::vector<ConfigDiffSummary> configs{};
   std::optional<Error> rejection{};
-  std::vector<GrayReleaseRef> gray_releases_to_abandon{};
+  std::vector<UndoneChange> stops{};
   std::vector<Error> unreverted_change_warnings{}, reverted_password_warnings{};
 };
 RecordDescriptor describe(TypeTag<RollbackPreview>);
 
+// All members are query parameters.
 struct RollbackRequest {
   RollbackTarget target;
   std::optional<Revision> preview_revision{};
   std::string comment{};
+  std::string title{};      // Opens one change for each application for review instead, with `comment` as description.
+  std::string reviewers{};  // Separated by commas.
 };
 RecordDescriptor describe(TypeTag<RollbackRequest>);
 
-struct ProposeRollbackRequest {
-  RollbackTarget target;
-  std::optional<Revision> preview_revision{};
-  std::string title{}, description{};
-  std::vector<std::string> reviewers{};
+struct RollbackResponse : CommitResponse {
+  ChangeNumber change = 0;  // The target, if it is a change.
+  std::optional<Error> already_undone{};
+  std::vector<ChangeNumber> stopped{};
 };
-RecordDescriptor describe(TypeTag<ProposeRollbackRequest>);
+RecordDescriptor describe(TypeTag<RollbackResponse>);
 
 inline constexpr Operation<RollbackTarget, RollbackPreview> kPreviewRollback{
     {.path = "/v1/rollback",
      .id = "previewRollback",
      .tag = "Releases",
-     .summary = "Preview which keys would change if you roll back a revision or go back to a time",
+     .summary = "Preview which keys would change if you roll back a change or go back to a time",
      .description = "404 if a part of the history that it needs is no longer kept.",
      .features = kAcceptsConsistency,
-     .responses = {{{200, "The changes, and whether the rollback would be refused"}}},
+     .responses = {{{200, "The differences, and whether the rollback would be refused"}}},
      .extra_statuses = {404, 412}}};
 
-inline constexpr Operation<RollbackRequest, CommitResponse> kRollBack{
+inline constexpr Operation<RollbackRequest, RollbackResponse> kRollBack{
     {.method = Method::post,
      .path = kPreviewRollback.path,
      .id = "rollBack",
      .tag = "Releases",
-     .summary = "Roll back a revision, or go back to a time, in one commit",
-     .description = "Configs that were created since are deleted, and deleted ones are published again. Going back to "
-                    "a time abandons the gray releases that have begun since.",
+     .summary = "Roll back a change, or go back to a time, in one commit",
+     .description =
+         "With only a scope, it undoes all of the latest change to that application or config. A change in "
+         "progress is stopped. Repeating it changes nothing. Going back to a time stops the changes that have "
+         "started since.",
      .features = kMutation | kAcceptsEmergencyHeader,
-     .responses = {{{200, "All configs were rolled back"}}},
+     .responses = {{{200, "It is rolled back, or already was"}, {202, "With title: the changes are open for review"}}},
      .extra_statuses = {404, 408, 412, 413}}};
-
-inline constexpr Operation<ProposeRollbackRequest, ChangeRequestResponse> kProposeRollback{
-    {.method = Method::post,
-     .path = "/v1/rollback/change-request",
-     .id = "openRollbackRequest",
-     .tag = "Change requests",
-     .summary = "Open a change request for a rollback",
-     .description = "Requires permission to edit drafts, and to see the secret configs that it changes.",
-     .features = kMutation,
-     .responses = {{{201, "The change request is open; nothing is published"}}},
-     .extra_statuses = {404, 412}}};
 
 }  // namespace cc::contract

@@ -12,9 +12,10 @@ json::object key_role_schema(json::object& named_schemas) {
 
 // A forgotten application must not give a key for all of them: such a key has to name its role.
 Result<> validate_key_applications(const CreateAccessKeyRequest& request) {
-  if (request.application && !request.applications.empty()) return fail(errors::AccessKeyApplicationsGivenTwice{});
-  if (!request.application && request.applications.empty() && !request.role)
-    return fail(errors::AccessKeyNeedsApplicationOrRole{});
+  const int selectors =
+      int{request.application.has_value()} + int{!request.applications.empty()} + int{!request.team.empty()};
+  if (selectors > 1) return fail(errors::AccessKeyApplicationsGivenTwice{});
+  if (selectors == 0 && !request.role) return fail(errors::AccessKeyNeedsApplicationOrRole{});
   return {};
 }
 
@@ -28,7 +29,9 @@ RecordDescriptor describe(TypeTag<AccessKey> tag) {
                        "History and audit records show the access key as key:NAME:ID, or as key:ID if it has no name")
           .omit_empty(),
       member<&T::applications>("applications",
-                               "The applications for which the access key is valid; empty: all applications"),
+                               "The applications for which the access key is valid; empty: those of team, or else all"),
+      member<&T::team>("team", "The access key is valid for the applications that this team has at any time")
+          .omit_empty(),
       member<&T::environment>("environment",
                               "The environment in which the access key is valid; empty: all environments"),
       member<&T::role>(
@@ -107,9 +110,10 @@ RecordDescriptor describe(TypeTag<CreateAccessKeyRequest> tag) {
                    "expires_at": "2027-01-01T00:00:00.000Z"})"},
       member<&T::application>("application", "Short for applications with one name"),
       member<&T::applications>("applications",
-                               "Absent or empty: all applications; then environment and role are required")
+                               "Without these and team: all applications; then environment and role are required")
           .omit_empty()
           .with_schema(R"({"maxItems": 100})"),
+      member<&T::team>("team", "In place of applications: those that this team has, now or later").omit_empty(),
       member<&T::environment>("environment", "Absent or empty: all environments").omit_empty(),
       member<&T::name>(
           "name",

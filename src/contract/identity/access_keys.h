@@ -37,6 +37,7 @@ struct CreateAccessKeyRequest {
   std::optional<WorkloadIdentityRule> workload{};  // the key then has no secret
   std::string name{};
   std::optional<std::string> apollo_secret{};  // in place of a new secret; it only signs requests
+  std::string team{};                          // in place of `applications`
 };
 RecordDescriptor describe(TypeTag<CreateAccessKeyRequest>);
 

@@ -40,8 +40,12 @@ const Codec& audit_count_codec() {
 }
 
 json::object audit_action_schema(json::object& named_schemas) {
-  return make_enum_schema(named_schemas, "AuditAction", "What was done, or was refused",
-                          {kAuditActionNames.begin(), kAuditActionNames.end()});
+  const json::object current = make_enum_schema(named_schemas, "AuditAction", "What was done, or was refused",
+                                                {kAuditActionNames.begin(), kAuditActionNames.end()});
+  const json::object former{{"type", "string"},
+                            {"pattern", R"(^(change_request\.|gray\.|release\.fail$))"},
+                            {"description", "In a record that version 1 has written"}};
+  return {{"anyOf", json::array{current, former}}};
 }
 
 }  // namespace

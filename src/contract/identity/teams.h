@@ -56,7 +56,7 @@ struct PutTeamRulesRequest {
   std::optional<std::uint64_t> approvals{};
   std::optional<std::vector<FreezeWindow>> freezes{};
   std::vector<FreezeWindow> added_freezes{};
-  std::optional<RolloutStepsUpdate> steps{};
+  std::optional<StepsUpdate> steps{};
 };
 RecordDescriptor describe(TypeTag<PutTeamRulesRequest>);
 

@@ -2,7 +2,7 @@
 
 #include <boost/json.hpp>
 
-#include "contract/gray/gray.h"
+#include "contract/changes/steps.h"
 #include "contract/scopes/errors.h"
 
 namespace cc::contract {
@@ -26,45 +26,56 @@ RecordDescriptor describe(TypeTag<WireFreeze> tag) {
       member<&T::reason>("reason").default_if_absent());
 }
 
-// The wire form of RequiredRolloutSteps.
-struct WireRequiredSteps {
-  std::uint64_t instances = 0;
-  std::vector<Percent> percents{};
-  std::string interval{};
-};
-
-RecordDescriptor describe(TypeTag<WireRequiredSteps> tag) {
-  using T = WireRequiredSteps;
-  return make_descriptor(
-      tag,
-      {.description = "The steps in which each change of a published config is rolled out. Without instances "
-                      "and percents: 1 instance, 10, 50 and 100 %"},
-      member<&T::instances>("instances", "The number of instances in the first step").omit_empty(),
-      member<&T::percents>("percents", "The percentages of the following steps").omit_empty(),
-      member<&T::interval>("every", "The duration of each step; default: 1m").omit_empty());
-}
-
 namespace {
 
 constexpr std::string_view kExemptDescription =
     "The applications for which writes by Consul, Nacos and Apollo are published at once, although steps are required";
 
-WireRequiredSteps required_steps_to_wire(const RequiredRolloutSteps& steps) {
-  StepPlan plan = to_step_plan(steps.to_gray_steps());
-  return {.instances = plan.instances, .percents = std::move(plan.percents), .interval = std::move(plan.interval)};
+// Converts everything but the guards.
+StepsRequest to_steps_request(const StepsResponse& steps) {
+  return {.instances = steps.instances,
+          .percents = steps.percents,
+          .interval = steps.interval,
+          .bake_time = steps.bake_time};
 }
 
-Result<RequiredRolloutSteps> required_steps_from_wire(WireRequiredSteps wire) {
-  TRY(const GraySteps steps,
-      to_gray_steps(
-          {.instances = wire.instances, .percents = std::move(wire.percents), .interval = std::move(wire.interval)}));
-  return RequiredRolloutSteps::from_gray_steps(steps);
+Result<Steps> to_required_steps(StepsRequest request) {
+  request.then_publish = false;  // Alone, it would mean no steps at all.
+  TRY(Steps steps, to_steps(request));
+  steps.publish = true;
+  return steps;
+}
+
+Result<Steps> required_steps_from_response(const StepsResponse& response) {
+  TRY(Steps steps, to_required_steps(to_steps_request(response)));
+  for (const GuardSettings& guard : response.guards) {
+    TRY(const Steps guarded, to_steps({.guard = guard}));
+    steps.guards.push_back(guarded.guards.front());
+  }
+  return steps;
+}
+
+NullableSteps steps_update_to_wire(const StepsUpdate& update) {
+  if (!update.value) return {};
+  const StepsResponse steps = to_steps_response(*update.value);
+  StepsRequest request = to_steps_request(steps);
+  if (!steps.guards.empty()) {
+    request.guard = steps.guards.front();
+    request.guard->token = update.value->guards.front().encrypted_credentials;  // See to_steps().
+  }
+  return {std::move(request)};
+}
+
+Result<StepsUpdate> steps_update_from_wire(NullableSteps wire) {
+  if (!wire.value) return StepsUpdate{};
+  TRY(Steps steps, to_required_steps(*std::move(wire.value)));
+  return StepsUpdate{std::move(steps)};
 }
 
 // The console fills its forms with these default steps.
-json::object required_steps_schema(json::object& named_schemas) {
-  json::object schema = default_codec<WireRequiredSteps>().make_schema(named_schemas);
-  schema["x-default"] = to_json(required_steps_to_wire(RequiredRolloutSteps::from_gray_steps(GraySteps::defaults())));
+json::object steps_update_schema(json::object& named_schemas) {
+  json::object schema = get_codec(TypeTag<NullableSteps>()).make_schema(named_schemas);
+  schema["x-default"] = to_json(steps_update_to_wire({Steps::defaults()}));
   return schema;
 }
 
@@ -90,13 +101,13 @@ const Codec& get_codec(TypeTag<FreezeWindow>) {
   return converting_codec<FreezeWindow, WireFreeze, freeze_to_wire, freeze_from_wire>();
 }
 
-const Codec& get_codec(TypeTag<RequiredRolloutSteps>) {
-  return converting_codec<RequiredRolloutSteps, WireRequiredSteps, required_steps_to_wire, required_steps_from_wire>(
-      required_steps_schema);
+const Codec& get_codec(TypeTag<Steps>) {
+  return converting_codec<Steps, StepsResponse, to_steps_response, required_steps_from_response>();
 }
 
-const Codec& get_codec(TypeTag<RolloutStepsUpdate>) {
-  return nullable_object_codec<RolloutStepsUpdate, RequiredRolloutSteps, &RolloutStepsUpdate::value>();
+const Codec& get_codec(TypeTag<StepsUpdate>) {
+  return converting_codec<StepsUpdate, NullableSteps, steps_update_to_wire, steps_update_from_wire>(
+      steps_update_schema);
 }
 
 RecordDescriptor describe(TypeTag<Environment> tag) {
@@ -110,8 +121,7 @@ RecordDescriptor describe(TypeTag<Environment> tag) {
       member<&T::color>("color").omit_empty().with_schema(
           R"({"enum": ["red", "orange", "yellow", "green", "cyan", "blue", "purple", "pink", "gray"]})"),
       member<&T::refuse_warnings>("refuse_warnings", "Codes of warnings that prevent publishing, or all").omit_empty(),
-      member<&T::approvals>(
-          "approvals", "The number of approvals by other users that a change needs, in a change request. Absent: none")
+      member<&T::approvals>("approvals", "The number of approvals by other users that a change needs. Absent: none")
           .omit_empty()
           .with_schema(R"({"minimum": 1, "maximum": 10})"),
       member<&T::freezes>("freezes").omit_empty(), member<&T::steps>("steps", "Absent: changes are published at once"),

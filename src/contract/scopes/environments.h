@@ -11,8 +11,8 @@
 namespace cc::contract {
 
 const Codec& get_codec(TypeTag<FreezeWindow>);
-const Codec& get_codec(TypeTag<RequiredRolloutSteps>);
-const Codec& get_codec(TypeTag<RolloutStepsUpdate>);  // null in JSON if it is empty
+const Codec& get_codec(TypeTag<Steps>);
+const Codec& get_codec(TypeTag<StepsUpdate>);  // null in JSON if it is empty
 RecordDescriptor describe(TypeTag<Environment>);
 RecordDescriptor describe(TypeTag<EnvironmentUpdate>);
 
@@ -22,7 +22,7 @@ struct EffectiveTeamRules {
   std::vector<std::string> applications;
   std::vector<std::string> configs{};
   std::uint32_t approvals = 0;
-  std::optional<RequiredRolloutSteps> steps{};
+  std::optional<Steps> steps{};
   std::optional<Timestamp> frozen_until{};
   std::string frozen_reason{};
 };

@@ -10,7 +10,7 @@ namespace cc::contract {
 namespace {
 
 constexpr std::string_view kEventGroups = R"({"items": {"type": "string", "enum": ["publish", "delete", "rollback",
-    "gray-release", "change-request", "emergency", "key-expiry", "draft", "schema", "environment", "application",
+    "change", "emergency", "key-expiry", "draft", "schema", "environment", "application",
     "access", "subscription", "operation", "all"]}})";
 
 json::object receiver_type_schema(json::object& named_schemas) {
@@ -92,6 +92,9 @@ RecordDescriptor describe(TypeTag<SubscriptionResponse> tag) {
       member<&T::name>("name"),
       member<&T::environment>("environment", "Only changes in this environment; empty: in all"),
       member<&T::application>("application", "Only changes of this application; empty: of all"),
+      member<&T::team>("team",
+                       "In place of application: only changes of the applications that this team has, now or later")
+          .omit_empty(),
       member<&T::events>("events", "Groups of changes; see docs/users/notifications.md").with_schema(kEventGroups),
       member<&T::receiver_type>("form", "The kind of receiver, which defines the form of messages")
           .with_codec(codec_with_schema<std::string, receiver_type_schema>()),
@@ -126,6 +129,8 @@ RecordDescriptor describe(TypeTag<PutSubscriptionRequest> tag) {
       subscription_path_param<&T::name>(),
       member<&T::environment>("environment", "Only changes in this environment; empty: in all"),
       member<&T::application>("application", "Only changes of this application; empty: of all"),
+      member<&T::team>("team",
+                       "In place of application: only changes of the applications that this team has, now or later"),
       member<&T::events>("events", "Groups of changes; see docs/users/notifications.md").with_schema(kEventGroups),
       member<&T::receiver_type>("form", "The kind of receiver, which defines the form of messages"),
       member<&T::language>("language"),

@@ -20,7 +20,7 @@ RecordDescriptor describe(TypeTag<NotificationDelivery>);
 
 // A subscription as callers see it: without its secret, and without the parts of its URL that can be secret.
 struct SubscriptionResponse {
-  std::string name{}, environment{}, application{};
+  std::string name{}, environment{}, application{}, team{};
   std::vector<std::string> events{};
   std::string receiver_type{}, language{};  // not enums, since a newer server may have more
   bool include_values = true;
@@ -41,7 +41,7 @@ RecordDescriptor describe(TypeTag<SubscriptionRef>);
 // Absent members stay unchanged; a new subscription gets the defaults.
 struct PutSubscriptionRequest {
   std::string name{};
-  std::optional<std::string> environment{}, application{};  // "": all
+  std::optional<std::string> environment{}, application{}, team{};  // "": all
   std::optional<std::vector<std::string>> events{};
   std::optional<ReceiverType> receiver_type{};
   std::optional<NotificationLanguage> language{};

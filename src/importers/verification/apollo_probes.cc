@@ -201,12 +201,12 @@ class ApolloProbePlanner {
       NamespaceVariants& variants = is_shared ? public_namespaces_[name] : reads_[{address.application, name}];
       variants.clusters.insert(address.cluster);
       if (config.is_secret) secret_namespaces_.emplace(address.application, name);
-      for (const GrayRule& rule : config.gray_rules)
+      for (const Audience& rule : config.audiences)
         add_target_gray_clients(address, rule, variants);
     }
   }
 
-  void add_target_gray_clients(const ConfigAddress& address, const GrayRule& rule, NamespaceVariants& variants) {
+  void add_target_gray_clients(const ConfigAddress& address, const Audience& rule, NamespaceVariants& variants) {
     const std::string name = to_namespace_name(address);
     if (!can_probe(rule)) {
       if (is_selected(address.application, address.cluster, name))

@@ -164,7 +164,7 @@ class NacosProbePlanner {
   void add_gray_probes(const NacosConfigName& name, NacosCatalogEntry config) {
     const ConfigAddress address = to_address(name);
     const auto is_tag = [](const std::string& label) { return label.starts_with(kTagLabel); };
-    for (const GrayRule& rule : scope_.target_config(address).gray_rules) {
+    for (const Audience& rule : scope_.target_config(address).audiences) {
       if (!can_probe(rule) || !std::ranges::all_of(rule.labels, is_tag)) {
         add_finding(address.to_string(), Finding::Kind::target_gray_release);
         continue;

@@ -68,12 +68,12 @@ void add_extra_config_findings(const VerificationScope& scope, const std::set<Co
 }
 
 void add_gray_release_finding(const VerificationScope& scope, const ConfigAddress& address, ProbePlan& plan) {
-  if (scope.is_selected(address) && !scope.target_config(address).gray_rules.empty())
+  if (scope.is_selected(address) && !scope.target_config(address).audiences.empty())
     plan.findings.push_back({.subject = address.to_string(), .kind = Finding::Kind::target_gray_release});
 }
 
-bool can_probe(const GrayRule& rule) {
-  return rule.slot_count() == kGraySlotCount && rule.members.empty() &&
+bool can_probe(const Audience& rule) {
+  return rule.share() == kSlotCount && rule.members.empty() &&
          std::ranges::all_of(rule.ip_ranges, [](const std::string& entry) { return parse_ip(entry).has_value(); });
 }
 

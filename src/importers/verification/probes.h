@@ -18,7 +18,7 @@
 #include "importers/source_client.h"
 #include "importers/verification/content.h"
 #include "importers/verification/finding.h"
-#include "model/gray.h"
+#include "model/changes/audience.h"
 #include "model/types.h"
 #include "net/http/client/client.h"
 
@@ -53,8 +53,8 @@ struct Probe {
 
 struct TargetConfig {
   bool is_secret = false;
-  bool is_imported = false;  // Whether it was imported from the product being verified.
-  std::vector<GrayRule> gray_rules{};
+  bool is_imported = false;           // Whether it was imported from the product being verified.
+  std::vector<Audience> audiences{};  // Of its changes in progress.
 };
 
 // Describes the environment to verify.
@@ -111,6 +111,6 @@ void add_extra_config_findings(const VerificationScope& scope, const std::set<Co
 // Reports a finding if the target config has a gray release. Used for source products that have no such feature.
 void add_gray_release_finding(const VerificationScope& scope, const ConfigAddress& address, ProbePlan& plan);
 // Returns whether one probe per label and IP address covers all instances that `rule` selects.
-bool can_probe(const GrayRule& rule);
+bool can_probe(const Audience& rule);
 
 }  // namespace cc::verification

@@ -186,9 +186,9 @@ InstanceIdentity identify_client_instance(const http::Request& request, const id
 }
 
 InstanceIdentity identify_native_instance(const http::Request& request, const identity::Caller& caller) {
-  return caller.kind == identity::Caller::Kind::user && !has_instance_headers(request)
-             ? InstanceIdentity{}
-             : identify_client_instance(request, caller);
+  const bool is_person_or_editor = caller.kind == identity::Caller::Kind::user || requests_encrypted_values(request);
+  return is_person_or_editor && !has_instance_headers(request) ? InstanceIdentity{}
+                                                               : identify_client_instance(request, caller);
 }
 
 std::string requested_datacenter(const http::Request& request) {
@@ -245,9 +245,10 @@ ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request&
       !(*caller)->has_permission(Permission::read, release->address.environment, release->address.application))
     return nullptr;
   std::optional<InstanceIdentity> instance;
-  if (release->gray_releases) {
+  if (release->overlay) {
     instance = identify_native_instance(request, **caller);
-    release = release->gray_releases->select_release(release, *instance);
+    release = release->overlay->select_release(release, *instance);
+    if (release->deleted) return nullptr;
   }
   if (!service::is_same_for_all_recipients(*release)) {
     if ((*caller)->kind != identity::Caller::Kind::access_key || requests_encrypted_values(request)) return nullptr;
@@ -276,7 +277,7 @@ ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request&
 
 service::Recipient identify_recipient(const http::Request& request, const InstanceIdentity& instance) {
   if (requests_encrypted_values(request)) return service::Recipient::editor;
-  const bool is_instance = instance.visibility != InstanceIdentity::GrayVisibility::published_only;
+  const bool is_instance = instance.visibility != InstanceIdentity::Visibility::published_only;
   return is_instance || request.header(kEncryptedValuesHeader) == "decrypted" ? service::Recipient::program
                                                                               : service::Recipient::person;
 }

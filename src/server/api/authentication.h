@@ -58,7 +58,8 @@ Task<Result<service::RequestContext>> await_read_consistency(service::ServiceCon
 // named in the request; see service::assign_instance_application().
 InstanceIdentity identify_client_instance(const http::Request& request, const identity::Caller& caller,
                                           std::string_view application = {});
-// Like identify_client_instance(), except that a user who sends neither header gets the main release.
+// Like identify_client_instance(), except that a user or an editor (see kEncryptedValuesHeader) who sends neither
+// header gets the published release.
 InstanceIdentity identify_native_instance(const http::Request& request, const identity::Caller& caller);
 
 inline constexpr std::string_view kNativeProtocolName = "config-center";  // a value of Instance::protocol

@@ -16,9 +16,9 @@ void append_bounded_header_item(std::string& list, std::string_view item) {
 
 std::string format_gray_releases_header(const service::PublishResult& change) {
   std::string value;
-  for (const service::PublishedConfig& config : change.dry_run ? change.shadowed_by_gray : change.published) {
-    for (const std::string& name : config.gray_releases)
-      append_bounded_header_item(value, fmt::format("{}?gray={}", percent_encode(config.address, true), name));
+  for (const service::PublishedConfig& config : change.dry_run ? change.overlaid : change.published) {
+    for (const ChangeNumber number : config.overlays)
+      append_bounded_header_item(value, fmt::format("{}?change={}", percent_encode(config.address, true), number));
   }
   return value;
 }

@@ -7,7 +7,7 @@
 namespace cc::api {
 
 inline constexpr std::string_view kGrayReleasesHeader = "X-Config-Gray-Releases";
-// Returns "CONFIG?gray=NAME, …", truncated to a size that proxies accept.
+// Returns "CONFIG?change=NUMBER, …", truncated to a size that proxies accept.
 std::string format_gray_releases_header(const service::PublishResult& change);
 // Does nothing if there are no such gray releases.
 void add_gray_releases_header(http::Response& response, const service::PublishResult& change);

@@ -10,6 +10,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
+#include "model/audit_action.h"
 #include "server/archive/archive_writer.h"
 #include "server/archive/connection_pool.h"
 #include "server/archive/errors.h"
@@ -327,39 +328,40 @@ Result<QueryResult<Page<AuditRecord>>> Archive::list_audit_records(const state::
   return make_local_result(local_queries.list_audit_records(filter, page));
 }
 
-Result<ReleasePtr> Archive::get_gray_content(const state::Queries& local_queries, const ConfigAddress& address,
-                                             Revision revision, const Deadline& deadline) {
-  TRY(ReleasePtr local_result, local_queries.get_gray_content(address, revision));
+Result<ReleasePtr> Archive::get_edit_content(const state::Queries& local_queries, const ConfigAddress& address,
+                                             ChangeNumber change, const Deadline& deadline) {
+  TRY(ReleasePtr local_result, local_queries.get_edit_content(address, change));
   if (local_result) return local_result;
   TRY(const std::uint64_t first_release, local_queries.get_first_release_id(address));
   const auto result =
       impl_->query<ReleasePtr>(deadline, [&](Connection& connection, const state::FeedPosition&) -> Result<ReleasePtr> {
-        return query_gray_content(connection, {address, first_release}, revision);
+        return query_stopped_edit(connection, {address, first_release}, change);
       });
   if (!result || !result->value) return nullptr;
-  if (sha256_hex(result->value->content.unchecked_bytes()) != result->value->sha256)
-    return fail(errors::ArchiveGrayContentDiffers{.key = address.to_string(), .revision = revision});
+  if (!result->value->deleted && sha256_hex(result->value->content.unchecked_bytes()) != result->value->sha256)
+    return fail(errors::ArchiveEditDiffers{.key = address.to_string(), .change = change});
   return result->value;
 }
 
-Result<std::vector<GrayContentInfo>> Archive::list_gray_contents(const state::Queries& local_queries,
-                                                                 const ConfigAddress& address,
-                                                                 ReleaseNumber first_release_number,
-                                                                 ReleaseNumber last_release_number,
-                                                                 const Deadline& deadline) {
-  using Value = std::vector<GrayContentInfo>;
+Result<std::vector<Change>> Archive::list_started_changes(const state::Queries& local_queries,
+                                                          const ConfigAddress& address,
+                                                          ReleaseNumber first_release_number,
+                                                          ReleaseNumber last_release_number, const Deadline& deadline) {
+  using Value = std::vector<Change>;
   constexpr std::size_t kLimit = 1000;
-  TRY(Value found, local_queries.list_gray_contents(address));
+  TRY(Value found, local_queries.list_started_changes(address.to_string()));
   TRY(const std::uint64_t first_release, local_queries.get_first_release_id(address));
   const auto result =
       impl_->query<Value>(deadline, [&](Connection& connection, const state::FeedPosition&) -> Result<Value> {
-        return query_gray_content_infos(connection, {address, first_release}, first_release_number, last_release_number,
-                                        kLimit);
+        return query_stopped_changes(connection, {address, first_release}, first_release_number, last_release_number,
+                                     kLimit);
       });
-  if (result) found.insert(found.end(), result->value.begin(), result->value.end());
-  // The node has the newer status.
-  std::ranges::stable_sort(found, std::greater(), &GrayContentInfo::revision);
-  found.erase(std::ranges::unique(found, {}, &GrayContentInfo::revision).begin(), found.end());
+  if (!result) return found;
+  for (const Change& change : result->value) {
+    if (std::ranges::find(found, change.number, &Change::number) == found.end()) found.push_back(change);
+  }
+  std::ranges::sort(found, std::greater(),
+                    [](const Change& change) { return std::pair(change.state_revision, change.number); });
   return found;
 }
 
@@ -374,7 +376,7 @@ Result<Archive::VerifyResult> Archive::verify_batch(const state::FeedPosition& a
       return fail(errors::ArchiveRebuilding{});
     }
     const MutexLock lock(impl_->feed_mutex);
-    TRY(state::FeedBatch local, impl_->feed.read_batch(after, {.include_gray_contents = true}, deadline));
+    TRY(state::FeedBatch local, impl_->feed.read_batch(after, {.include_stopped_edits = true}, deadline));
     // Data that is not archived yet is not a mismatch.
     std::erase_if(local.releases, [&](const auto& entry) { return entry.id > position->complete_up_to.release_id; });
     std::erase_if(local.audit_records, [&](const auto& entry) { return entry.id > position->complete_up_to.audit_id; });
@@ -393,14 +395,21 @@ Result<Archive::VerifyResult> Archive::verify_batch(const state::FeedPosition& a
     const auto audit_mismatches = find_mismatches(
         local.audit_records, query_audit_range(connection, after.audit_id, result.batch_end_position.audit_id));
     result.mismatches.insert(result.mismatches.end(), audit_mismatches.begin(), audit_mismatches.end());
-    for (const auto& [content, status] : local.gray_contents) {
-      if (content->revision > position->revision) continue;
-      const ReleasePtr archived = query_gray_content(connection, {content->address}, content->revision);
-      if (archived && archived->content.unchecked_bytes() == content->content.unchecked_bytes() &&
-          archived->sha256 == content->sha256)
+    // The edits follow the audit records, of which the archive may lack the last.
+    const auto is_archived = [&](const Release& edit) {
+      const std::string target =
+          fmt::format("{}/{}/#{}", edit.address.environment, edit.address.application, edit.change_number);
+      return std::ranges::any_of(local.audit_records, [&](const AuditRecord& record) {
+        return record.target == target && record.action == AuditAction::change_stop;
+      });
+    };
+    for (const ReleasePtr& edit : local.stopped_edits) {
+      if (!is_archived(*edit)) continue;
+      const ReleasePtr archived = query_stopped_edit(connection, {edit->address}, edit->change_number);
+      if (archived && archived->content.unchecked_bytes() == edit->content.unchecked_bytes() &&
+          archived->sha256 == edit->sha256)
         continue;
-      result.mismatches.push_back(fmt::format("gray release {} of {}, revision {}: {}", content->gray_name,
-                                              content->address_text, content->revision,
+      result.mismatches.push_back(fmt::format("change {} of {}: {}", edit->change_number, edit->address_text,
                                               archived ? "the content differs" : "it is missing"));
     }
     connection.commit();
@@ -427,7 +436,7 @@ Result<> Archive::for_each_encrypted_item(const std::function<Result<>(Encrypted
     if (!is_ready && impl_->clock.now() >= give_up_at) return fail(errors::ArchiveNotComplete{});
     if (!is_ready) std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }
-  for (const auto kind : {EncryptedItem::Kind::release, EncryptedItem::Kind::gray_content}) {
+  for (const auto kind : {EncryptedItem::Kind::release, EncryptedItem::Kind::edit}) {
     EncryptedItem last;
     last.kind = kind;
     const auto next_rows = [&](Connection& connection) -> Result<bool> {
@@ -470,7 +479,7 @@ Result<> Archive::request_rebuild(const Deadline& deadline) {
     // Deletes rows of another history: this cluster will use the same numbers for other data.
     connection.execute("DELETE FROM release WHERE id > $1", {last[0]});
     connection.execute("DELETE FROM audit WHERE id > $1", {last[1]});
-    connection.execute("DELETE FROM gray_content WHERE revision > $1", {std::to_string(latest.revision)});
+    connection.execute("DELETE FROM stopped_edit WHERE revision > $1", {std::to_string(latest.revision)});
     connection.commit();
     return {};
   });

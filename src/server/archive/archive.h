@@ -19,8 +19,8 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "base/system/file.h"
+#include "model/changes/change.h"
 #include "model/encrypted_content.h"
-#include "model/gray_content_info.h"
 #include "model/projection_status.h"
 #include "model/types.h"
 #include "store/state/feed/change_feed.h"
@@ -86,13 +86,13 @@ class Archive {
   Result<QueryResult<Page<AuditRecord>>> list_audit_records(const state::Queries& local_queries,
                                                             const AuditFilter& filter, const PageRequest& page,
                                                             const Deadline& deadline);
-  Result<ReleasePtr> get_gray_content(const state::Queries& local_queries, const ConfigAddress& address,
-                                      Revision revision, const Deadline& deadline);
-  // Adds to the local gray contents the latest 1000 archived ones whose base release is in the given range.
-  Result<std::vector<GrayContentInfo>> list_gray_contents(const state::Queries& local_queries,
-                                                          const ConfigAddress& address,
-                                                          ReleaseNumber first_release_number,
-                                                          ReleaseNumber last_release_number, const Deadline& deadline);
+  Result<ReleasePtr> get_edit_content(const state::Queries& local_queries, const ConfigAddress& address,
+                                      ChangeNumber change, const Deadline& deadline);
+  // Adds to the local changes the latest 1000 stopped ones that only the archive has, and whose edit is based on a
+  // release in the given range.
+  Result<std::vector<Change>> list_started_changes(const state::Queries& local_queries, const ConfigAddress& address,
+                                                   ReleaseNumber first_release_number,
+                                                   ReleaseNumber last_release_number, const Deadline& deadline);
 
   // The result of comparing one batch of this node's history with the archive.
   struct VerifyResult {
@@ -106,7 +106,7 @@ class Archive {
   // rebuild.
   Result<VerifyResult> verify_batch(const state::FeedPosition& after, const Deadline& deadline);
 
-  // Calls `visitor` for each release and gray content on the primary that is encrypted or may have encrypted values,
+  // Calls `visitor` for each release and stopped edit on the primary that is encrypted or may have encrypted values,
   // and writes back the bytes that it changes. Stops at the first error. With `require_caught_up`, fails with
   // unavailable unless the archive catches up with this node within seconds, which ensures that no old ciphertext is
   // written later.

@@ -171,7 +171,7 @@ Result<ArchiveWriter::BatchResult> ArchiveWriter::write_batch(std::size_t server
                                                               const std::stop_token& stop) {
   state::FeedReadOptions limits = read_options_;
   limits.include_hierarchy = !hierarchy_written_;
-  limits.include_gray_contents = true;
+  limits.include_stopped_edits = true;
   TRY(const state::FeedBatch batch, feed_.read_batch(position.complete_up_to, limits, {}));
   latest_release_id_ = batch.head_position.release_id;
   TRYV(check_archive_not_ahead(position, batch));

@@ -78,18 +78,14 @@ void put_configs(Connection& connection, const std::vector<state::FeedRelease>& 
        release_number.finish(), revision.finish(), deleted.finish(), release.finish()});
 }
 
-void put_gray_contents(Connection& connection, const std::vector<state::FeedGrayContent>& contents) {
-  using Gray = state::FeedGrayContent;
-  BulkStatementBuilder insert("gray_content");
-  insert.add_column("key", contents, [](const Gray& entry) { return entry.release->address_text; })
-      .add_columns(kGrayContentTable, contents, [](const Gray& entry) -> const ReleaseInfo& { return *entry.release; })
-      .add_column("name", contents, [](const Gray& entry) { return entry.release->gray_name; })
-      .add_column("status", contents, &Gray::status)
-      .add_column("content", contents,
-                  [](const Gray& entry) { return Bytea{entry.release->content.unchecked_bytes()}; });
-  connection.execute(
-      "DELETE FROM gray_content WHERE (key, revision) IN (SELECT * FROM unnest($1::text[], $2::bigint[]))",
-      {insert.params()[0], insert.params()[1]});
+void put_stopped_edits(Connection& connection, const std::vector<ReleasePtr>& edits) {
+  BulkStatementBuilder insert("stopped_edit");
+  insert.add_column("key", edits, [](const ReleasePtr& edit) { return edit->address_text; })
+      .add_columns(kStoppedEditTable, edits, [](const ReleasePtr& edit) -> const ReleaseInfo& { return *edit; })
+      .add_column("name", edits, [](const ReleasePtr& edit) { return edit->change_name; })
+      .add_column("content", edits, [](const ReleasePtr& edit) { return Bytea{edit->content.unchecked_bytes()}; });
+  connection.execute("DELETE FROM stopped_edit WHERE (key, change) IN (SELECT * FROM unnest($1::text[], $2::bigint[]))",
+                     {insert.params()[0], insert.params()[1]});
   connection.execute(insert.insert_statement(), insert.params());
 }
 
@@ -150,7 +146,7 @@ std::optional<ArchivePosition> BatchWriter::write(Connection& connection, const 
                           [](const auto& entry) { return entry.id; });
     insert_audits(connection, batch.audit_records);
   }
-  if (!batch.gray_contents.empty()) put_gray_contents(connection, batch.gray_contents);
+  if (!batch.stopped_edits.empty()) put_stopped_edits(connection, batch.stopped_edits);
   if (batch.hierarchy) put_hierarchy(connection, *batch.hierarchy);
   connection.commit();
   return to;

@@ -71,15 +71,15 @@ struct SqlTraits<Bytea> {
   static constexpr std::string_view kSqlType = "bytea";
 };
 
-// The columns of a gray release's content, except for its address, name and status.
-inline constexpr auto kGrayContentTable = state::make_partial_table<ReleaseInfo>(
-    "gray_content", state::column("revision", &ReleaseInfo::revision),
+// The columns of a stopped edit, except for its address, name and content.
+inline constexpr auto kStoppedEditTable = state::make_partial_table<ReleaseInfo>(
+    "stopped_edit", state::column("change", &ReleaseInfo::change_number),
+    state::column("deleted", &ReleaseInfo::deleted), state::column("revision", &ReleaseInfo::revision),
     state::column("base_version", &ReleaseInfo::number), state::column("format", &ReleaseInfo::format),
     state::column("secret", &ReleaseInfo::is_secret), state::column("md5", &ReleaseInfo::md5),
     state::column("sha256", &ReleaseInfo::sha256), state::column("author", &ReleaseInfo::author),
     state::column("comment", &ReleaseInfo::comment), state::column("time", &ReleaseInfo::published_at),
-    state::column("size", &ReleaseInfo::size_bytes), state::column("change_request", &ReleaseInfo::change_request_id),
-    state::column("source", &ReleaseInfo::provenance_json));
+    state::column("size", &ReleaseInfo::size_bytes), state::column("source", &ReleaseInfo::provenance_json));
 
 // Returns the SELECT list that read_row() expects.
 template <class Table>

@@ -52,7 +52,8 @@ TEST(ArchiveSchema, HasAllColumnsOfReleasesAndAuditRecords) {
     const std::string created = schema.substr(begin, schema.find("\n)", begin) - begin);
     table.for_each_column([&](const auto& column) {
       EXPECT_TRUE(created.contains(fmt::format("\n  {} ", column.name)) ||
-                  schema.contains(fmt::format("ALTER TABLE {} ADD COLUMN {} ", table.name, column.name)))
+                  schema.contains(fmt::format("ALTER TABLE {} ADD COLUMN {} ", table.name, column.name)) ||
+                  schema.contains(fmt::format(" TO {};", column.name)))
           << table.name << " lacks " << column.name;
     });
   };

@@ -25,9 +25,9 @@ CancellableDeadline dump_deadline(const Clock& clock, std::stop_token stop = {})
 }
 
 // All tables of the archive, for an SQL statement: "config_center.migration, config_center.position, …".
-std::string format_table_list(std::string_view prefix = {}) {
+std::string format_table_list(std::uint64_t version, std::string_view prefix = {}) {
   std::string list = fmt::format("config_center.{}migration", prefix);
-  for (const std::string_view table : kDataTables)
+  for (const std::string_view table : data_tables(version))
     list += fmt::format(", config_center.{}{}", prefix, table);
   return list;
 }
@@ -59,7 +59,7 @@ bool can_rename_schema(Connection& connection) {
 
 // Renames the tables of the archive, their partitions and their indexes: all these names are needed again. An index
 // gets a number, because its name would become too long.
-void rename_tables(Connection& connection, const std::string& prefix) {
+void rename_tables(Connection& connection, std::uint64_t version, const std::string& prefix) {
   const pqxx::result statements = connection.execute(
       "WITH own AS (SELECT unnest(string_to_array($1, ', '))::regclass::oid AS id "
       "UNION SELECT inhrelid FROM pg_inherits WHERE inhparent = 'audit'::regclass) "
@@ -67,7 +67,7 @@ void rename_tables(Connection& connection, const std::string& prefix) {
       "FROM pg_class JOIN own ON id = oid UNION ALL "
       "SELECT format('ALTER INDEX %s RENAME TO %I', indexrelid::regclass, $2::text || indexrelid) "
       "FROM pg_index JOIN own ON id = indrelid",
-      {format_table_list(), prefix});
+      {format_table_list(version), prefix});
   for (const auto& statement : statements)
     connection.execute(statement[0].as<std::string>());
 }
@@ -75,10 +75,11 @@ void rename_tables(Connection& connection, const std::string& prefix) {
 // Makes the names of the tables available: drops an archive without rows, and renames any other.
 Result<RenamedArchive> rename_existing_archive(Connection& connection, const Endpoint& server, bool replace_existing) {
   if (!has_table(connection, "position")) return RenamedArchive();
-  connection.execute(fmt::format("LOCK TABLE {} IN ACCESS EXCLUSIVE MODE", format_table_list()));
+  const auto version = connection.execute("SELECT version FROM config_center.migration")[0][0].as<std::uint64_t>();
+  connection.execute(fmt::format("LOCK TABLE {} IN ACCESS EXCLUSIVE MODE", format_table_list(version)));
   TRY(const ArchiveInfo existing, query_archive_info(connection, server));
   if (!existing.has_rows) {
-    connection.execute("DROP TABLE " + format_table_list());
+    connection.execute("DROP TABLE " + format_table_list(version));
     return RenamedArchive();
   }
   if (!replace_existing) return archive_exists_error(existing);
@@ -88,9 +89,9 @@ Result<RenamedArchive> rename_existing_archive(Connection& connection, const End
     connection.execute("ALTER SCHEMA config_center RENAME TO " + schema);
     return RenamedArchive{.name = schema, .drop_statement = fmt::format("DROP SCHEMA {} CASCADE", schema)};
   }
-  rename_tables(connection, before + "_");
+  rename_tables(connection, version, before + "_");
   return RenamedArchive{.name = fmt::format("config_center.{}_*", before),
-                        .drop_statement = "DROP TABLE " + format_table_list(before + "_")};
+                        .drop_statement = "DROP TABLE " + format_table_list(version, before + "_")};
 }
 
 }  // namespace
@@ -129,7 +130,7 @@ Result<ArchiveSnapshot> ArchiveSnapshot::acquire(const ArchiveOptions& options, 
     if (version == 0) return no_archive();
     connection.begin_without_timeout("REPEATABLE READ READ ONLY");
     // Before the first query takes the snapshot: it would see no rows in tables that a restore creates later.
-    connection.execute(fmt::format("LOCK TABLE {} IN ACCESS SHARE MODE", format_table_list()));
+    connection.execute(fmt::format("LOCK TABLE {} IN ACCESS SHARE MODE", format_table_list(version)));
     TRY(impl->info, query_archive_info(connection, impl->primary.server()));
     if (impl->info.cluster_id.empty()) return no_archive();
     return {};

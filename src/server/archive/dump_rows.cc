@@ -21,7 +21,7 @@ constexpr std::uint64_t kBatchBytes = 8u << 20;
 
 // Only contents can be large.
 std::uint64_t compute_fetch_size(Connection& connection, std::string_view table) {
-  if (table != "release" && table != "gray_content") return kBatchRows;
+  if (table != "release" && table != "stopped_edit" && table != "gray_content") return kBatchRows;
   const auto max_size =
       connection.execute(fmt::format("SELECT greatest(max(size), 1) FROM {}", table))[0][0].as<std::uint64_t>();
   return std::clamp<std::uint64_t>(kBatchBytes / max_size, 1, kBatchRows);
@@ -88,7 +88,7 @@ Result<> dump_rows(Connection& connection, const Path& path) {
   TRY(DumpWriter file, DumpWriter::create(path));
   TRYV(file.write_line(fmt::format("schema {}", version)));
   TRYV(file.write_line(months));
-  for (const std::string_view table : kDataTables)
+  for (const std::string_view table : data_tables(version))
     TRYV(write_table(connection, table, file));
   return file.finish();
 }
@@ -102,7 +102,7 @@ Result<> restore_rows(Connection& connection, const DumpSource& dump) {
   migrate_tables(connection, 0, version);
   TRY(const std::string months, file.read_tagged_line("months"));
   TRYV(create_partitions(connection, months));
-  for (const std::string_view table : kDataTables)
+  for (const std::string_view table : data_tables(version))
     TRYV(load_table(connection, table, file));
   TRYV(file.verify_end());
   migrate_tables(connection, version, latest_schema_version());

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <cstdint>
 #include <string_view>
 
 #include "base/result.h"
@@ -13,8 +14,16 @@
 namespace cc::archive {
 
 // The tables with data, in the order of a dump. `position` is first, as in the transactions of the writer.
-inline constexpr std::array<std::string_view, 8> kDataTables{"position", "environment", "application",  "cluster",
-                                                             "config",   "release",     "gray_content", "audit"};
+constexpr std::array<std::string_view, 8> data_tables(std::uint64_t schema_version) {
+  return {"position",
+          "environment",
+          "application",
+          "cluster",
+          "config",
+          "release",
+          schema_version == 1 ? "gray_content" : "stopped_edit",
+          "audit"};
+}
 
 // Creates the file `path`.
 Result<> dump_rows(Connection& connection, const Path& path);

@@ -62,7 +62,10 @@ std::string compare(const state::FeedRelease& a, const state::FeedRelease& b) {
   const Release& archived = *b.release;
   FieldComparer comparer;
   comparer.compare_field("key", local.address_text, archived.address_text);
-  comparer.compare_columns(state::kReleaseTable, local, archived);
+  // A release that version 1 has archived has got a higher change number since, in the state only.
+  ReleaseInfo expected = local;
+  expected.change_number = std::min(local.change_number, archived.change_number);
+  comparer.compare_columns(state::kReleaseTable, expected, static_cast<const ReleaseInfo&>(archived));
   // Contents may be long or secret: only checksums are shown.
   if (local.content.unchecked_bytes() != archived.content.unchecked_bytes())
     comparer.compare_field("content's sha256", local.sha256, sha256_hex(archived.content.unchecked_bytes()));

@@ -2,8 +2,6 @@
 
 #include <memory>
 
-#include <boost/json/serialize.hpp>
-#include <boost/json/string.hpp>
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
@@ -67,6 +65,12 @@ std::string escape_like(std::string_view text) {
   return pattern;
 }
 
+// An SQL condition on a stopped edit of the config $1, whose first release has the ID $2. 0 includes the edits
+// from before any release.
+constexpr std::string_view kIsEditOfConfig =
+    "key = $1 AND ($2::bigint = 0 OR revision >= (SELECT revision FROM release WHERE key = $1 AND id >= $2 ORDER BY id "
+    "LIMIT 1))";
+
 }  // namespace
 
 std::vector<RowWithId<ReleaseInfo>> query_releases(Connection& connection, const ArchivedConfigRef& config,
@@ -93,24 +97,14 @@ std::vector<AuditRecord> query_audit_records(Connection& connection, const Audit
   if (!filter.outcome.empty()) add("outcome =", filter.outcome);
   if (filter.emergencies_only) add("after LIKE", R"(%"emergency":true%)");
   if (filter.team_changes_only) where += " AND action LIKE 'team.%'";
-  if (filter.config_changes_only) where += " AND revision <> 0 AND (action LIKE 'config.%' OR action LIKE 'gray.%')";
+  if (filter.config_changes_only)
+    where +=
+        " AND revision <> 0 AND (action LIKE 'config.%' OR action IN ('change.start', 'change.step', 'change.pause', "
+        "'change.resume', 'change.stop'))";
   if (!filter.target.empty()) {
     add("(target =", filter.target);
     values.push_back(escape_like(filter.target_prefix()) + "%");
-    where += fmt::format(" OR target LIKE ${}", values.size());
-    if (const AuditFilter::ApplicationScope scope = filter.application_scope(); !scope.application.empty()) {
-      // The targets of change requests form a range of the index: "prod/" and a number. The `after` column is not read
-      // as JSON, because PostgreSQL rejects some of its escapes.
-      constexpr std::string_view kApplications =
-          R"sql(substring(after from '"applications":\[((?:"(?:[^"\\]|\\.)*",?)*)\]'))sql";
-      values.push_back(scope.environment + "/1");
-      values.push_back(scope.environment + "/:");
-      values.push_back("," + boost::json::serialize(boost::json::string(scope.application)));
-      where += fmt::format(
-          " OR (target ~>=~ ${} AND target ~<~ ${} AND action LIKE 'change_request.%' AND strpos(',' || {}, ${}) > 0)",
-          values.size() - 2, values.size() - 1, kApplications, values.size());
-    }
-    where += ")";
+    where += fmt::format(" OR target LIKE ${})", values.size());
   }
   const auto add_time = [&](std::string_view condition, Timestamp time) {
     add(condition, SqlTraits<Timestamp>::to_sql(time));
@@ -133,16 +127,15 @@ ReleasePtr query_release(Connection& connection, const ArchivedConfigRef& config
   return found.empty() ? nullptr : found.front().release;
 }
 
-ReleasePtr query_gray_content(Connection& connection, const ArchivedConfigRef& config, Revision revision) {
+ReleasePtr query_stopped_edit(Connection& connection, const ArchivedConfigRef& config, ChangeNumber change) {
   const pqxx::result rows = connection.execute(
-      fmt::format(
-          "SELECT {}, key, name, encode(content, 'hex') AS content FROM gray_content WHERE key = $1 AND revision = $2 "
-          "AND revision >= (SELECT revision FROM release WHERE key = $1 AND id >= $3 ORDER BY id LIMIT 1)",
-          build_select_list(kGrayContentTable)),
-      {config.address.to_string(), std::to_string(revision), std::to_string(config.first_release_id)});
-  if (rows.empty()) return nullptr;
-  auto content = read_release(kGrayContentTable, rows[0]);
-  content->gray_name = rows[0]["name"].as<std::string>();
+      fmt::format("SELECT {}, key, name, encode(content, 'hex') AS content FROM stopped_edit WHERE {} AND change = $3",
+                  build_select_list(kStoppedEditTable), kIsEditOfConfig),
+      {config.address.to_string(), std::to_string(config.first_release_id), std::to_string(change)});
+  if (rows.empty() || change == 0) return nullptr;
+  auto content = read_release(kStoppedEditTable, rows[0]);
+  content->is_candidate = true;
+  content->change_name = rows[0]["name"].as<std::string>();
   return content;
 }
 
@@ -158,15 +151,17 @@ std::optional<std::vector<EncryptedItem>> query_next_encrypted_items(Connection&
           ? connection.execute(fmt::format("SELECT key, id, {} FROM release WHERE id > $1 ORDER BY id LIMIT {}",
                                            content, kRowsPerQuery),
                                {number})
-          : connection.execute(fmt::format("SELECT key, revision, {} FROM gray_content WHERE (key, revision) > "
-                                           "($1::text, $2::bigint) ORDER BY key, revision LIMIT {}",
-                                           content, kRowsPerQuery),
-                               {cursor.key, number});
+          : connection.execute(
+                fmt::format("SELECT key, revision, {}, change FROM stopped_edit WHERE (key, change, revision) > "
+                            "($1::text, $3::bigint, $2::bigint) ORDER BY key, change, revision LIMIT {}",
+                            content, kRowsPerQuery),
+                {cursor.key, number, cursor.name.empty() ? "0" : cursor.name});
   if (rows.empty()) return std::nullopt;
   std::vector<EncryptedItem> found;
   for (const auto& row : rows) {
     cursor.key = cursor.encryption_context = row[0].as<std::string>();
     cursor.number = row[1].as<std::uint64_t>();
+    if (cursor.kind == EncryptedItem::Kind::edit) cursor.name = row[3].as<std::string>();
     if (const std::string_view hex = row[2].c_str(); !hex.empty()) found.emplace_back(cursor).bytes = from_hex(hex);
   }
   return found;
@@ -174,33 +169,49 @@ std::optional<std::vector<EncryptedItem>> query_next_encrypted_items(Connection&
 
 void update_encrypted_item(Connection& connection, const EncryptedItem& item) {
   const bool is_release = item.kind == EncryptedItem::Kind::release;
+  QueryParams values{item.key, std::to_string(item.number), to_hex(item.bytes), md5_hex(item.bytes),
+                     sha256_hex(item.bytes)};
+  if (!is_release) values.push_back(item.name);
   connection.execute(
       fmt::format("UPDATE {} SET content = decode($3, 'hex'), md5 = $4, sha256 = $5 WHERE key = $1 AND {} = $2",
-                  is_release ? "release" : "gray_content", is_release ? "id" : "revision"),
-      {item.key, std::to_string(item.number), to_hex(item.bytes), md5_hex(item.bytes), sha256_hex(item.bytes)});
+                  is_release ? "release" : "stopped_edit", is_release ? "id" : "change = $6 AND revision"),
+      values);
 }
 
-std::vector<GrayContentInfo> query_gray_content_infos(Connection& connection, const ArchivedConfigRef& config,
-                                                      ReleaseNumber first_release_number,
-                                                      ReleaseNumber last_release_number, std::size_t limit) {
+std::vector<Change> query_stopped_changes(Connection& connection, const ArchivedConfigRef& config,
+                                          ReleaseNumber first_release_number, ReleaseNumber last_release_number,
+                                          std::size_t limit) {
   const std::string select = fmt::format(
-      "SELECT {}, name, status FROM gray_content WHERE key = $1 AND base_version BETWEEN $2 AND $3 "
-      "AND revision >= (SELECT revision FROM release WHERE key = $1 AND id >= $5 ORDER BY id LIMIT 1) "
-      "ORDER BY revision DESC LIMIT $4",
-      build_select_list(kGrayContentTable));
-  std::vector<GrayContentInfo> found;
-  for (const auto& row : connection.execute(select, {config.address.to_string(), std::to_string(first_release_number),
-                                                     std::to_string(last_release_number), std::to_string(limit),
-                                                     std::to_string(config.first_release_id)})) {
-    const ReleaseInfo info = read_row(kGrayContentTable, row);
-    found.push_back({.address = config.address.to_string(),
-                     .name = row["name"].as<std::string>(),
-                     .revision = info.revision,
-                     .base_release = info.number,
-                     .time = info.published_at,
+      "SELECT {}, name FROM stopped_edit WHERE {} AND change <> 0 AND base_version BETWEEN $3 AND $4 "
+      "ORDER BY revision DESC LIMIT $5",
+      build_select_list(kStoppedEditTable), kIsEditOfConfig);
+  std::vector<Change> found;
+  for (const auto& row :
+       connection.execute(select, {config.address.to_string(), std::to_string(config.first_release_id),
+                                   std::to_string(first_release_number), std::to_string(last_release_number),
+                                   std::to_string(limit)})) {
+    const ReleaseInfo info = read_row(kStoppedEditTable, row);
+    found.push_back({.number = info.change_number,
+                     .environment = config.address.environment,
+                     .application = config.address.application,
+                     .state = ChangeState::stopped,
+                     .title = info.comment,
                      .author = info.author,
-                     .comment = info.comment,
-                     .status = row["status"].as<std::string>()});
+                     .created_at = info.published_at,
+                     .revision = info.revision,
+                     .state_revision = info.revision,
+                     .updated_at = info.published_at,
+                     .start_revision = info.revision,
+                     .name = row["name"].as<std::string>(),
+                     .edits = {{.address = config.address,
+                                .remove = info.deleted,
+                                .format = info.format,
+                                .secret = info.is_secret,
+                                .masked = info.is_secret,
+                                .author = info.author,
+                                .source = info.provenance_json,
+                                .base_release = info.number,
+                                .content_id = info.revision}}});
   }
   return found;
 }

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "model/changes/change.h"
 #include "model/encrypted_content.h"
-#include "model/gray_content_info.h"
 #include "model/types.h"
 #include "server/archive/connection.h"
 #include "store/state/feed/change_feed.h"
@@ -33,7 +33,7 @@ std::vector<RowWithId<ReleaseInfo>> query_releases(Connection& connection, const
                                                    std::uint64_t before_id, std::size_t limit);
 std::vector<AuditRecord> query_audit_records(Connection& connection, const AuditFilter& filter, std::uint64_t before_id,
                                              std::size_t limit);
-// Returns the next releases or gray contents after `cursor` that are encrypted or may have encrypted values, and
+// Returns the next releases or stopped edits after `cursor` that are encrypted or may have encrypted values, and
 // advances `cursor` to the last row examined. Returns nullopt if no rows are left. Start with a cursor that has only
 // its kind set.
 std::optional<std::vector<EncryptedItem>> query_next_encrypted_items(Connection& connection, EncryptedItem& cursor);
@@ -41,13 +41,13 @@ std::optional<std::vector<EncryptedItem>> query_next_encrypted_items(Connection&
 void update_encrypted_item(Connection& connection, const EncryptedItem& item);
 // Returns null if there is no such release.
 ReleasePtr query_release(Connection& connection, const ArchivedConfigRef& config, ReleaseNumber release_number);
-// The content that a gray release got in this revision; null if there is none.
-ReleasePtr query_gray_content(Connection& connection, const ArchivedConfigRef& config, Revision revision);
-// The latest `limit` contents of gray releases that are based on the releases `first_release_number` to
-// `last_release_number`, latest first.
-std::vector<GrayContentInfo> query_gray_content_infos(Connection& connection, const ArchivedConfigRef& config,
-                                                      ReleaseNumber first_release_number,
-                                                      ReleaseNumber last_release_number, std::size_t limit);
+// Returns the edit of a stopped change, or null.
+ReleasePtr query_stopped_edit(Connection& connection, const ArchivedConfigRef& config, ChangeNumber change);
+// Returns the latest `limit` stopped changes whose edit of the config is based on the releases `first_release_number`
+// to `last_release_number`, latest first. Each has only that edit, and what the archive knows about the change.
+std::vector<Change> query_stopped_changes(Connection& connection, const ArchivedConfigRef& config,
+                                          ReleaseNumber first_release_number, ReleaseNumber last_release_number,
+                                          std::size_t limit);
 
 // These return the rows with IDs in (after_id, last_id], ordered by ID.
 std::vector<state::FeedRelease> query_release_range(Connection& connection, std::uint64_t after_id,

@@ -4,7 +4,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "model/gray.h"
+#include "model/changes/steps.h"
 #include "server/backup/errors.h"
 #include "store/state/commands/freeze_codec.h"
 
@@ -88,10 +88,10 @@ state::AccessControlSnapshot read_access(const json::object& object) {
   read_strings(object, "subscriptions", access.subscription_hashes);
   read_strings(object, "anonymous_read", access.anonymous_read_scopes);
   read_strings(object, "shared_secrets", access.shared_secret_scopes);
-  for (const json::value& item : object.at("withdrawn").as_array())
-    access.withdrawn_change_request_numbers.insert(item.to_number<std::uint64_t>());
+  for (const json::value& item : object.at("closed").as_array())
+    access.closed_changes.insert(item.to_number<std::uint64_t>());
   for (const json::value& item : object.at("sent_back").as_array())
-    access.sent_back_change_request_numbers.insert(item.to_number<std::uint64_t>());
+    access.sent_back_changes.insert(item.to_number<std::uint64_t>());
   access.wrapped_keyring = base64_member(object, "keyring");
   return access;
 }
@@ -127,10 +127,8 @@ json::object access_to_json(const state::AccessControlSnapshot& access) {
   out["subscriptions"] = json::array(access.subscription_hashes.begin(), access.subscription_hashes.end());
   out["anonymous_read"] = json::array(access.anonymous_read_scopes.begin(), access.anonymous_read_scopes.end());
   out["shared_secrets"] = json::value_from(access.shared_secret_scopes);
-  out["withdrawn"] =
-      json::array(access.withdrawn_change_request_numbers.begin(), access.withdrawn_change_request_numbers.end());
-  out["sent_back"] =
-      json::array(access.sent_back_change_request_numbers.begin(), access.sent_back_change_request_numbers.end());
+  out["closed"] = json::array(access.closed_changes.begin(), access.closed_changes.end());
+  out["sent_back"] = json::array(access.sent_back_changes.begin(), access.sent_back_changes.end());
   out["keyring"] = to_base64(access.wrapped_keyring);
   return out;
 }
@@ -141,7 +139,7 @@ json::object change_rules_to_json(const std::string& environment, const Rules& r
   return {{"environment", environment},
           {"approvals", rules.approvals},
           {"freezes", to_base64(state::encode_freeze_windows(rules.freezes))},
-          {"steps", rules.steps ? serialize(rules.steps->to_gray_steps()) : ""}};
+          {"steps", rules.steps ? serialize(*rules.steps) : ""}};
 }
 
 template <class Rules>
@@ -150,7 +148,7 @@ void read_change_rules(const json::object& object, std::string& environment, Rul
   rules.approvals = object.at("approvals").to_number<std::uint32_t>();
   rules.freezes = state::decode_freeze_windows(base64_member(object, "freezes"));
   if (const std::string steps = string_member(object, "steps"); !steps.empty())
-    rules.steps = RequiredRolloutSteps::from_gray_steps(parse_gray_steps(steps).value());
+    rules.steps = parse_steps(steps).value();
 }
 
 state::PolicySnapshot read_policy(const json::object& object) {
@@ -214,7 +212,7 @@ state::ChangesSinceBackup read_changes(const json::object& object) {
                                     .revision = uint_member(object, "revision"),
                                     .last_release_id = uint_member(object, "last_release"),
                                     .last_audit_id = uint_member(object, "last_audit"),
-                                    .last_change_request_number = uint_member(object, "last_change_request"),
+                                    .last_change_number = uint_member(object, "last_change"),
                                     .release_number_floor = uint_member(object, "version_floor"),
                                     .access_snapshot = read_access(object.at("access").as_object()),
                                     .policy_snapshot = read_policy(object.at("policy").as_object())};
@@ -232,7 +230,7 @@ state::ChangesSinceBackup read_changes(const json::object& object) {
                                       .deleted = config.at("deleted").as_bool(),
                                       .author = string_member(config, "author"),
                                       .time = time_member(config, "time"),
-                                      .only_gray_releases_changed = config.at("only_gray").as_bool()});
+                                      .only_overlay_changed = config.at("only_overlay").as_bool()});
   }
   for (const json::value& item : object.at("others").as_array()) {
     const json::object& other = item.as_object();
@@ -262,7 +260,7 @@ json::object to_json(const state::ChangesSinceBackup& changes) {
                        {"deleted", config.deleted},
                        {"author", config.author},
                        {"time", format_timestamp(config.time)},
-                       {"only_gray", config.only_gray_releases_changed}});
+                       {"only_overlay", config.only_overlay_changed}});
   }
   for (const auto& other : changes.non_config_changes) {
     others.push_back({{"action", other.action},
@@ -277,7 +275,7 @@ json::object to_json(const state::ChangesSinceBackup& changes) {
           {"revision", changes.revision},
           {"last_release", changes.last_release_id},
           {"last_audit", changes.last_audit_id},
-          {"last_change_request", changes.last_change_request_number},
+          {"last_change", changes.last_change_number},
           {"version_floor", changes.release_number_floor},
           {"configs", std::move(configs)},
           {"others", std::move(others)},

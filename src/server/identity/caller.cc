@@ -120,9 +120,11 @@ LocalizedMessage access_key_hint(const Caller& key, Permission permission, const
   if (permission == Permission::reveal) {
     if (!key.has_permission_anywhere(Permission::reveal)) return errors::KeyWithoutSecrets{};
     if (requested.application == key.shared_application &&
-        key.has_permission_anywhere(Permission::reveal, requested.environment))
-      return errors::KeyWithoutSharedSecrets{.application = key.grants.front().scope.application,
+        key.has_permission_anywhere(Permission::reveal, requested.environment)) {
+      const std::string_view application = key.grants.front().scope.application;  // Empty for the key of a team.
+      return errors::KeyWithoutSharedSecrets{.application = application.empty() ? "APP" : application,
                                              .environment = requested.environment};
+    }
   }
   if (permission == Permission::read || permission == Permission::reveal) {
     return errors::KeyForOtherApplications{};

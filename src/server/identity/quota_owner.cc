@@ -8,9 +8,10 @@ namespace cc::identity {
 
 QuotaOwner QuotaOwner::from_access_key(const AccessKey& key, const TeamByApplication& teams) {
   if (key.delegated) return from_user(key.created_by);
-  if (key.applications.empty()) return QuotaOwner("env/" + key.environment);
+  if (key.applications.empty() && key.team.empty()) return QuotaOwner("env/" + key.environment);
   // With the environment: who administers the application only in dev must not use up anything that prod needs.
   const std::string prefix = key.environment.empty() ? "" : key.environment + "/";
+  if (!key.team.empty()) return QuotaOwner("team/" + prefix + key.team);
   const auto team = teams.find(key.applications.front());
   return QuotaOwner(team != teams.end() ? "team/" + prefix + team->second : "app/" + prefix + key.applications.front());
 }

@@ -139,7 +139,7 @@ void UserDirectory::index_keys(std::vector<const AccessKey*> removed, std::span<
   KeyIndex by_hash, by_application;
   for (const AccessKey* key : added) {
     by_hash.emplace_back(key->secret_hash, key);
-    if (key->applications.empty()) by_application.emplace_back("", key);
+    if (key->applications.empty()) by_application.emplace_back(key->team, key);
     for (const std::string& application : key->applications)
       by_application.emplace_back(application, key);
   }
@@ -240,7 +240,7 @@ Result<CallerPtr> UserDirectory::resolve_workload(const WorkloadIdentity& worklo
 }
 
 std::set<std::string> UserDirectory::shared_secret_environments(const AccessKey& key) const {
-  if (policy_.shared_application.empty() || key.applications.empty() ||
+  if (policy_.shared_application.empty() || (key.applications.empty() && key.team.empty()) ||
       std::ranges::binary_search(key.applications, policy_.shared_application))
     return {};  // There is none, or the key's own scope includes it.
   const auto creator_reveals_now = [&] {
@@ -250,10 +250,13 @@ std::set<std::string> UserDirectory::shared_secret_environments(const AccessKey&
   };
   if (key.delegated ? creator_reveals_now() : key.can_read_shared_secrets) return {key.environment};
   std::set<std::string> environments;
-  for (const std::string& application : key.applications) {
-    const auto granted = shared_secret_grants().find(application);
-    if (granted == shared_secret_grants().end()) continue;
-    for (const std::string& environment : granted->second) {
+  const auto is_own = [&](const std::string& application) {
+    if (key.team.empty()) return std::ranges::binary_search(key.applications, application);
+    return anonymous_->application_team(application) == key.team;
+  };
+  for (const auto& [application, granted] : shared_secret_grants()) {
+    if (!is_own(application)) continue;
+    for (const std::string& environment : granted) {
       if (key.environment.empty() || key.environment == environment) environments.insert(environment);
     }
   }
@@ -261,7 +264,7 @@ std::set<std::string> UserDirectory::shared_secret_environments(const AccessKey&
 }
 
 Caller UserDirectory::make_caller(const AccessKey& key) const {
-  const std::vector<AccessScope> scopes = access_key_scopes(key.environment, key.applications);
+  const std::vector<AccessScope> scopes = access_key_scopes(key);
   std::vector<Grant> grants;
   for (const AccessScope& scope : scopes)
     grants.push_back({.role = key.role, .scope = scope});
@@ -356,12 +359,18 @@ CallerPtr UserDirectory::find_caller_by_name(std::string_view name, Timestamp no
 std::vector<const AccessKey*> UserDirectory::find_signing_keys(std::string_view environment,
                                                                std::string_view application, Timestamp now) const {
   std::vector<const AccessKey*> valid;
-  for (const auto& entry :
-       std::ranges::equal_range(keys_by_application_, application, {}, &KeyIndex::value_type::first)) {
-    const AccessKey& key = *entry.second;
-    const bool can_sign = key.role == Role::viewer && is_valid(key, now) && !is_encoded_workload_rule(key.secret_hash);
-    if (can_sign && (key.environment.empty() || key.environment == environment)) valid.push_back(&key);
-  }
+  // The index has the keys of a team under its name, which an application can have too.
+  const auto add = [&](std::string_view name, std::string_view team) {
+    for (const auto& entry : std::ranges::equal_range(keys_by_application_, name, {}, &KeyIndex::value_type::first)) {
+      const AccessKey& key = *entry.second;
+      const bool can_sign =
+          key.role == Role::viewer && is_valid(key, now) && !is_encoded_workload_rule(key.secret_hash);
+      if (can_sign && key.team == team && (key.environment.empty() || key.environment == environment))
+        valid.push_back(&key);
+    }
+  };
+  add(application, "");
+  if (const std::string_view team = anonymous_->application_team(application); !team.empty()) add(team, team);
   return valid;
 }
 
@@ -385,10 +394,10 @@ const Team* UserDirectory::find_team(std::string_view name) const {
   return it == teams().end() || it->name != name ? nullptr : &*it;
 }
 
-bool UserDirectory::requires_rollout(const std::string& environment, const std::string& application,
-                                     const std::string& config_name) const {
-  const auto required = organization_->publish_rules.rollout_teams_by_environment.find(environment);
-  if (required == organization_->publish_rules.rollout_teams_by_environment.end()) return false;
+bool UserDirectory::requires_steps(const std::string& environment, const std::string& application,
+                                   const std::string& config_name) const {
+  const auto required = organization_->publish_rules.step_teams_by_environment.find(environment);
+  if (required == organization_->publish_rules.step_teams_by_environment.end()) return false;
   const auto owner = organization_->application_teams->find(application);
   const TeamByConfigName* const shared =
       application == policy_.shared_application ? organization_->config_teams.get() : nullptr;

@@ -38,9 +38,9 @@ struct ConfigPublishRules {
   using StringListMap = std::unordered_map<std::string, std::vector<std::string>>;
   StringListMap parsers_by_application;           // by application: "spring-boot@3.5"
   StringListMap refused_warnings_by_environment;  // by environment: codes, or "all"
-  // The teams whose applications require a rollout in each environment; "" stands for all applications. This only
+  // The teams whose applications require steps in each environment; "" stands for all applications. This only
   // determines which commands need to carry facts about instances. The state makes the actual decision.
-  StringListMap rollout_teams_by_environment;
+  StringListMap step_teams_by_environment;
 };
 
 // A parsed credential with a verified signature. It stays valid when the directory changes; the caller must be looked
@@ -130,9 +130,9 @@ class UserDirectory {
   // Returns the Application::shared_secret_environments of all applications that have some.
   const EnvironmentsByApplication& shared_secret_grants() const { return organization_->shared_secret_grants; }
   const ConfigPublishRules& publish_rules() const { return organization_->publish_rules; }
-  // Consults ConfigPublishRules::rollout_teams_by_environment. `config_name` is the config's name.
-  bool requires_rollout(const std::string& environment, const std::string& application,
-                        const std::string& config_name) const;
+  // Consults ConfigPublishRules::step_teams_by_environment. `config_name` is the config's name.
+  bool requires_steps(const std::string& environment, const std::string& application,
+                      const std::string& config_name) const;
   const AuthPolicy& auth_policy() const { return policy_; }
 
  private:

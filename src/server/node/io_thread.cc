@@ -30,9 +30,8 @@
 #include "server/node/not_ready.h"
 #include "server/node/settings/allowed_hosts.h"
 #include "server/service/access/user_directory_builder.h"
-#include "server/service/change_requests/change_requests.h"
+#include "server/service/changes/changes.h"
 #include "server/service/cluster/status.h"
-#include "server/service/gray/gray.h"
 
 namespace cc::node {
 
@@ -304,14 +303,14 @@ void IoThread::spawn_task(std::string_view name, Task<> task) {
   tasks_->spawn(name, std::move(task));
 }
 
-void IoThread::publish_scheduled_change(state::DueChangeRequest change_request, std::function<void(Result<>)> on_done) {
-  asio::post(io_, [this, change_request, on_done = std::move(on_done)] {
+void IoThread::publish_due_change(ChangeNumber number, std::function<void(Result<>)> on_done) {
+  asio::post(io_, [this, number, on_done = std::move(on_done)] {
     if (!serving_ || shutdown_tasks_) return on_done(fail(errors::NodeNotReady{}));
-    const auto task = [](service::ServiceContext& services, state::DueChangeRequest request,
+    const auto task = [](service::ServiceContext& services, ChangeNumber change,
                          std::function<void(Result<>)> done) -> Task<> {
-      done(co_await service::publish_due_change_request(services, request));
+      done(co_await service::publish_due_change(services, change));
     };
-    spawn_task("scheduled change request", task(services_, change_request, on_done));
+    spawn_task("pending change", task(services_, number, on_done));
   });
 }
 
@@ -346,16 +345,14 @@ Task<> IoThread::handle_forwarded_request(std::string observer, std::string requ
   }
 }
 
-void IoThread::check_gray_step(std::string address, std::string gray_release_name,
-                               std::function<void(Result<Revision>)> on_done) {
-  asio::post(io_, [this, address = std::move(address), gray_release_name = std::move(gray_release_name),
-                   on_done = std::move(on_done)] {
+void IoThread::check_change_step(ChangeNumber number, std::function<void(Result<Revision>)> on_done) {
+  asio::post(io_, [this, number, on_done = std::move(on_done)] {
     if (!serving_ || shutdown_tasks_) return on_done(fail(errors::NodeNotReady{}));
-    const auto task = [](service::ServiceContext& services, std::string config, std::string gray,
+    const auto task = [](service::ServiceContext& services, ChangeNumber change,
                          std::function<void(Result<Revision>)> done) -> Task<> {
-      done(co_await service::check_gray_step(services, config, gray));
+      done(co_await service::check_change_step(services, change));
     };
-    spawn_task("step of a gray release", task(services_, address, gray_release_name, on_done));
+    spawn_task("step of a change", task(services_, number, on_done));
   });
 }
 

@@ -91,13 +91,12 @@ class IoThread {
   void spawn_task(std::string_view name, Task<> task);
   void start();
 
-  // Thread-safe. Publishes a scheduled change request; `on_done` is called on this thread, unless it stops.
-  void publish_scheduled_change(state::DueChangeRequest change_request, std::function<void(Result<>)> on_done);
+  // Thread-safe. Publishes a pending change; `on_done` is called on this thread, unless it stops.
+  void publish_due_change(ChangeNumber number, std::function<void(Result<>)> on_done);
   // Thread-safe. Implements consensus::Log::ForwardHandler. Do not call it after stop().
   void post_forwarded_request(const NodeId& observer, std::string request, consensus::Log::ResponseCallback respond);
-  // Thread-safe. Runs service::check_gray_step(); `on_done` is called on this thread, unless it stops.
-  void check_gray_step(std::string address, std::string gray_release_name,
-                       std::function<void(Result<Revision>)> on_done);
+  // Thread-safe. Runs service::check_change_step(); `on_done` is called on this thread, unless it stops.
+  void check_change_step(ChangeNumber number, std::function<void(Result<Revision>)> on_done);
 
   // Runs the check behind /livez or /readyz. Blocks for up to five seconds, so call it from another thread.
   Result<> check_health(HealthProbe probe);

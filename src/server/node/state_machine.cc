@@ -44,7 +44,7 @@ view::PackedReleasePtr decrypt_and_pack(const encryption::Keyring* keyring, cons
 
 // Saves an allocation for the many releases that have nothing to decrypt.
 view::PackedReleasePtr decrypt_and_pack(const encryption::Keyring* keyring, Release& release, std::string_view frame) {
-  if (!release.load_error && !release.gray_releases && !is_encrypted(release.content.unchecked_bytes()) &&
+  if (!release.load_error && !release.overlay && !is_encrypted(release.content.unchecked_bytes()) &&
       !encryption::has_encrypted_values(release.content.unchecked_bytes()))
     return view::PackedRelease::pack(std::move(release), frame);
   return decrypt_and_pack(keyring, std::make_shared<const Release>(std::move(release)));
@@ -241,7 +241,7 @@ void StateMachine::update_node_stats(const state::ChangeSet& changes) {
   if (changes.events.empty() && changes.deleted_environments.empty()) return;
   const MutexLock lock(node_stats_.mutex);
   for (const ConfigChangeEvent& event : changes.events) {
-    if (event.release->revision != event.revision) continue;  // only its gray releases have changed
+    if (event.release->revision != event.revision) continue;  // Only its overlay has changed.
     auto& counts = event.release->deleted ? node_stats_.deletes_by_environment : node_stats_.publishes_by_environment;
     ++counts[event.release->address.environment];
   }

@@ -9,7 +9,7 @@
 #include "base/text/text.h"
 #include "documents/formats/format.h"
 #include "model/audit_action.h"
-#include "model/change_request.h"
+#include "model/changes/change.h"
 #include "model/encrypted_content.h"
 #include "server/notifications/redaction.h"
 
@@ -86,7 +86,7 @@ Result<ChangedKeyList> ChangeDescriber::compare_cached(Revision revision, const 
   return keys;
 }
 
-Result<> ChangeDescriber::describe_release(ChangeEvent& change, const Deadline& deadline) const {
+Result<> ChangeDescriber::describe_release(AuditEvent& change, const Deadline& deadline) const {
   const AuditRecord& record = change.record;
   // Read for each message, because the config can have become secret.
   TRY(const auto found, feed_.get_config_change(record.target, record.revision, deadline));
@@ -104,15 +104,15 @@ Result<> ChangeDescriber::describe_release(ChangeEvent& change, const Deadline& 
   return {};
 }
 
-Result<ProposedChange> ChangeDescriber::describe_proposal(const ChangeRequest& request, const ProposedConfig& config,
+Result<ProposedChange> ChangeDescriber::describe_proposal(const Change& change, const Edit& edit,
                                                           const Deadline& deadline) const {
   ProposedChange proposal{
-      .address = config.address.to_string(), .is_deletion = config.remove, .is_new = config.base_release == 0};
-  TRY(const auto base, feed_.get_config_change(proposal.address, config.base_revision, deadline));
-  proposal.is_secret = base.is_secret || config.masked || config.secret.value_or(false);
+      .address = edit.address.to_string(), .is_deletion = edit.remove, .is_new = edit.base_release == 0};
+  TRY(const auto base, feed_.get_config_change(proposal.address, edit.base_revision, deadline));
+  proposal.is_secret = base.is_secret || edit.masked || edit.secret.value_or(false);
   if (proposal.is_secret || proposal.is_deletion || !base.after) return proposal;
   const auto compare = [&]() -> Result<ChangedKeyList> {
-    TRY(std::string content, feed_.get_proposed_content(request, proposal.address, kMaxComparedBytes, deadline));
+    TRY(std::string content, feed_.get_edit_content(change, proposal.address, kMaxComparedBytes, deadline));
     if (content.empty()) return ChangedKeyList{};
     if (is_encrypted(content)) {
       TRY(const encryption::KeyringPtr keyring, get_keyring_());
@@ -121,30 +121,26 @@ Result<ProposedChange> ChangeDescriber::describe_proposal(const ChangeRequest& r
       if (!decrypted) return ChangedKeyList{};  // the message is sent anyway
       content = std::move(decrypted->content);
     }
-    return compare_keys(*base.after, config.format, content);
+    return compare_keys(*base.after, edit.format, content);
   };
-  TRY(proposal.changed_keys, compare_cached(request.revision, proposal.address, compare));
+  TRY(proposal.changed_keys, compare_cached(change.revision, proposal.address, compare));
   return proposal;
 }
 
-Result<> ChangeDescriber::describe_change_request(ChangeEvent& change, const std::string& application,
-                                                  const Deadline& deadline) const {
+Result<> ChangeDescriber::describe_open_change(AuditEvent& change, const Deadline& deadline) const {
   const AuditRecord& record = change.record;
-  const auto number = parse_uint(std::string_view(record.target).substr(record.target.find('/') + 1), "number");
-  TRY(auto request, feed_.find_change_request(number.value_or(0), deadline));
-  if (!request || request->revision > record.revision) return {};
-  remove_hidden_configs(*request, [&](const ConfigAddress& address) {
-    return application.empty() || address.application == application;
-  });
-  if (record.action == AuditAction::change_request_open) change.comment = request->description;
-  for (const ProposedConfig& config : request->configs | std::views::take(kMaxChangeTargetsPerList)) {
-    TRY(ProposedChange proposal, describe_proposal(*request, config, deadline));
+  const auto number = parse_uint(std::string_view(record.target).substr(record.target.find('#') + 1), "number");
+  TRY(const auto opened, feed_.find_change(number.value_or(0), deadline));
+  if (!opened || opened->revision > record.revision) return {};
+  if (record.action == AuditAction::change_open) change.comment = opened->description;
+  for (const Edit& edit : opened->edits | std::views::take(kMaxChangeTargetsPerList)) {
+    TRY(ProposedChange proposal, describe_proposal(*opened, edit, deadline));
     change.proposals.push_back(std::move(proposal));
   }
   return {};
 }
 
-Result<> ChangeDescriber::populate_details(ChangeEvent& change, const Subscription& subscription,
+Result<> ChangeDescriber::populate_details(AuditEvent& change, const Subscription& subscription,
                                            const Deadline& deadline) const {
   AuditRecord& record = change.record;
   change.emergency = parse_emergency_info(record);
@@ -154,11 +150,9 @@ Result<> ChangeDescriber::populate_details(ChangeEvent& change, const Subscripti
     record.after_json.clear();
     return {};
   }
-  if (!subscription.application.empty() && record.action.starts_with("change_request."))
-    restrict_to_application(record, subscription.application);
   const MutexLock lock(mutex_);
-  if (record.action == AuditAction::change_request_open || record.action == AuditAction::change_request_update) {
-    TRYV(describe_change_request(change, subscription.application, deadline));
+  if (record.action == AuditAction::change_open || record.action == AuditAction::change_update) {
+    TRYV(describe_open_change(change, deadline));
   } else if (record.action == AuditAction::config_delete || creates_release(record)) {
     TRYV(describe_release(change, deadline));
   }

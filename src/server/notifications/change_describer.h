@@ -29,14 +29,14 @@ struct ChangedKeyList {
   std::size_t omitted_count = 0;
 };
 
-// What a change request would do to one config.
+// What an open change would do to one config.
 struct ProposedChange {
   std::string address{};
   bool is_deletion = false, is_new = false, is_secret = false;
   ChangedKeyList changed_keys{};
 };
 
-struct ChangeEvent {
+struct AuditEvent {
   AuditRecord record{};
   // In chats and mails, one event represents all records with the same commit and action (see message_batch.h).
   std::size_t record_count = 1;
@@ -44,13 +44,13 @@ struct ChangeEvent {
   std::size_t targets_common_prefix_length = std::string::npos;  // in bytes, across all targets
 
   EmergencyInfo emergency{};
-  std::string comment{};  // of the release, or the description of a new change request
+  std::string comment{};  // of the release, or the description of a new change
   // For changes of a config, if the node still has the release:
   ReleaseNumber release_number = 0;  // 0: unknown
   std::optional<ReleaseNumber> rolled_back_from{};
   bool is_secret = false;
   ChangedKeyList changed_keys{};
-  // The first configs of a change request that was opened or updated, if it still has these contents.
+  // The first configs of a change that was opened or updated, if it still has these contents.
   std::vector<ProposedChange> proposals{};
 };
 
@@ -58,21 +58,19 @@ struct ChangeEvent {
 // receivers do not multiply memory and processor time.
 class ChangeDescriber {
  public:
-  // `feed` must outlive this object. `get_keyring` is needed to decrypt the contents of change requests.
+  // `feed` must outlive this object. `get_keyring` is needed to decrypt the contents of open changes.
   ChangeDescriber(const state::NotificationFeed& feed, std::function<Result<encryption::KeyringPtr>()> get_keyring)
       : feed_(feed), get_keyring_(std::move(get_keyring)) {}
 
   // Adds the details that the subscription may see, and removes those that it may not. Blocks, for some milliseconds
   // with a large config. Fails if the state file cannot be read.
-  Result<> populate_details(ChangeEvent& change, const Subscription& subscription, const Deadline& deadline) const;
+  Result<> populate_details(AuditEvent& change, const Subscription& subscription, const Deadline& deadline) const;
 
  private:
-  Result<> describe_release(ChangeEvent& change, const Deadline& deadline) const REQUIRES(mutex_);
-  // Describes only the configs of `application`, unless that is empty.
-  Result<> describe_change_request(ChangeEvent& change, const std::string& application, const Deadline& deadline) const
+  Result<> describe_release(AuditEvent& change, const Deadline& deadline) const REQUIRES(mutex_);
+  Result<> describe_open_change(AuditEvent& change, const Deadline& deadline) const REQUIRES(mutex_);
+  Result<ProposedChange> describe_proposal(const Change& change, const Edit& edit, const Deadline& deadline) const
       REQUIRES(mutex_);
-  Result<ProposedChange> describe_proposal(const ChangeRequest& request, const ProposedConfig& config,
-                                           const Deadline& deadline) const REQUIRES(mutex_);
   Result<ChangedKeyList> compare_cached(Revision revision, const std::string& address,
                                         const std::function<Result<ChangedKeyList>()>& compare) const REQUIRES(mutex_);
 

@@ -42,7 +42,7 @@ json::array proposals_json(const std::vector<ProposedChange>& proposals) {
   return items;
 }
 
-void add_config(json::object& data, const ChangeEvent& change) {
+void add_config(json::object& data, const AuditEvent& change) {
   // After a restore, the target is an application: "prod/shop".
   const std::string address = change.record.target + (change.record.action == AuditAction::config_restore ? "//" : "");
   const ConfigAddressParts parts = split_config_address(address);
@@ -59,7 +59,7 @@ void add_config(json::object& data, const ChangeEvent& change) {
 
 }  // namespace
 
-std::string render_cloud_event(const ChangeEvent& change, std::string_view source, std::string_view event_id,
+std::string render_cloud_event(const AuditEvent& change, std::string_view source, std::string_view event_id,
                                std::string_view console_url) {
   const AuditRecord& record = change.record;
   json::object data{{"action", record.action},
@@ -68,11 +68,12 @@ std::string render_cloud_event(const ChangeEvent& change, std::string_view sourc
                     {"revision", record.revision},
                     {"emergency", change.emergency.is_emergency}};
   if (!change.emergency.reason.empty()) data["reason"] = change.emergency.reason;
-  if (record.action.starts_with("config.") || creates_release(record)) add_config(data, change);
-  if (!record.action.starts_with("config.")) {
-    json::object details = filter_public_details(record.action, record.after_json);
-    if (!details.empty()) data["details"] = std::move(details);
-  }
+  if (record.action.starts_with("config.")) add_config(data, change);
+  json::object details = filter_public_details(record.action, record.after_json);
+  if (const json::value* const number = details.if_contains("change")) data["change"] = *number;
+  if (const std::optional<Stop> stop = find_stop(details))
+    details["stop"].as_object()["message"] = format_message(MessageArg(describe_stop(*stop)), MessageLanguage::english);
+  if (!record.action.starts_with("config.") && !details.empty()) data["details"] = std::move(details);
   if (!change.proposals.empty()) data["proposed"] = proposals_json(change.proposals);
   if (const std::string url = build_console_link(record, console_url); !url.empty()) data["url"] = url;
   return json::serialize(json::object{{"specversion", "1.0"},

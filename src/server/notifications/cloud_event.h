@@ -9,7 +9,7 @@
 namespace cc::notifications {
 
 // `source` identifies the installation. `event_id` is the same for all attempts.
-std::string render_cloud_event(const ChangeEvent& change, std::string_view source, std::string_view event_id,
+std::string render_cloud_event(const AuditEvent& change, std::string_view source, std::string_view event_id,
                                std::string_view console_url);
 
 }  // namespace cc::notifications

@@ -103,7 +103,7 @@ std::string redact_receiver_endpoint(ReceiverType receiver_type, const std::stri
   return url_origin(receiver_endpoint) + "/…";
 }
 
-Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::span<const ChangeEvent> changes,
+Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::span<const AuditEvent> changes,
                                                 const std::string& message_id, const std::stop_token& stop) {
   const Timestamp now = clock_.wall_time();
   PostRequest post{
@@ -151,7 +151,7 @@ Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::s
   return client_.post(post, stop);
 }
 
-DeliveryAttempt MessageSender::send(const Receiver& receiver, std::span<const ChangeEvent> changes,
+DeliveryAttempt MessageSender::send(const Receiver& receiver, std::span<const AuditEvent> changes,
                                     const std::string& message_id, const std::stop_token& stop) {
   const SteadyTime started_at = clock_.now();
   const auto response = deliver(receiver, changes, message_id, stop);

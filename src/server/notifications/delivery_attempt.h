@@ -53,11 +53,11 @@ class MessageSender {
       : options_(options), cluster_id_(std::move(cluster_id)), clock_(clock), client_(options.outbound) {}
 
   // `message_id` identifies the message, and is the same for all attempts.
-  DeliveryAttempt send(const Receiver& receiver, std::span<const ChangeEvent> changes, const std::string& message_id,
+  DeliveryAttempt send(const Receiver& receiver, std::span<const AuditEvent> changes, const std::string& message_id,
                        const std::stop_token& stop);
 
  private:
-  Result<OutboundResponse> deliver(const Receiver& receiver, std::span<const ChangeEvent> changes,
+  Result<OutboundResponse> deliver(const Receiver& receiver, std::span<const AuditEvent> changes,
                                    const std::string& message_id, const std::stop_token& stop);
 
   const Options& options_;

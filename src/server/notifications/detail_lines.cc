@@ -21,8 +21,8 @@ using Lines = std::vector<std::string>;
 
 // Members that appear in the headline, the comment or another member's line, or that only programs need.
 constexpr auto kMembersWithoutLine = std::to_array<std::string_view>(
-    {"approvals_needed", "comment", "emergency", "format", "held", "held_because", "line", "reason", "revision",
-     "rolled_back_from", "secret", "size", "status", "text", "thread", "title", "version", "weakened", "why"});
+    {"approvals_needed", "comment", "emergency", "format", "line", "reason", "revision", "rolled_back_from", "secret",
+     "size", "state", "stop", "text", "thread", "title", "version", "weakened", "why"});
 
 // The beginning of a list or of the values of an object.
 std::string format_value(const json::value& value, NotificationLanguage language) {
@@ -69,22 +69,26 @@ std::string member_line(const json::object& details, std::string_view member, No
     text += ":" + format_value(*line, language);
   if (member == "waits_for" && text == "guard")
     text = chinese ? "检查服务的有效响应" : "a valid response from its guard";
+  if (member == "waits_for" && text == "change") return {};  // "blocked_by" names it
   if (member == "waits_for" && text == "checks") text = chinese ? "下一步通过检查" : "its next step to be allowed";
   return text.empty() ? text : format_labeled(member, text, language);
 }
 
-bool has_line(const ChangeEvent& change, std::string_view member) {
-  if (member == "applications" && change.record.after_json.contains(R"("configs":[)")) return false;
+bool has_line(const AuditEvent& change, std::string_view member) {
+  const std::string& action = change.record.action;
+  if (member == "change" && action.starts_with("change.")) return false;
+  // The releases have their own lines, and a review is about the configs that its change was opened with.
+  if (member == "configs" &&
+      (action == AuditAction::change_publish || verdict_to_audit_action(action.substr(action.find('.') + 1))))
+    return false;
   if (member == "configs" && !change.proposals.empty()) return false;
   return std::ranges::find(kMembersWithoutLine, member) == kMembersWithoutLine.end();
 }
 
-// For an existing object, shows only what changed. A gray release always shows its name and percentage.
-Lines member_lines(const ChangeEvent& change, NotificationLanguage language) {
+// For an existing object, shows only what changed.
+Lines member_lines(const AuditEvent& change, NotificationLanguage language) {
   const AuditRecord& record = change.record;
-  const bool is_gray_change = record.action == AuditAction::gray_change;
-  const bool compares =
-      is_gray_change || (record.action.ends_with(".update") && !record.action.starts_with("change_request."));
+  const bool compares = record.action.ends_with(".update") && record.action != AuditAction::change_update;
   const json::object before = compares ? filter_public_details(record.action, record.before_json) : json::object();
   const bool removes = record.action == AuditAction::grant_revoke || record.action == AuditAction::team_revoke ||
                        record.action == AuditAction::team_remove_member;
@@ -100,10 +104,10 @@ Lines member_lines(const ChangeEvent& change, NotificationLanguage language) {
     if (!has_line(change, member)) continue;
     const json::value* const old = before.if_contains(member);
     const bool is_same = old != nullptr && *old == item.value();
-    const bool is_state = member != "change_request" && member != "password";  // these say how it was changed
+    const bool is_state = member != "change" && member != "password";  // these say how it was changed
     if (compares && !is_same && is_state) {
       add_change(member, item.value());
-    } else if (!compares || is_gray_change || !is_state) {
+    } else if (!compares || !is_state) {
       lines.push_back(member_line(after, member, language));
     }
   }
@@ -114,20 +118,17 @@ Lines member_lines(const ChangeEvent& change, NotificationLanguage language) {
   return lines;
 }
 
-Lines failure_lines(const AuditRecord& record, NotificationLanguage language) {
+Lines failure_lines(const json::object& details, NotificationLanguage language) {
   const bool chinese = language == NotificationLanguage::chinese;
-  const json::object details = filter_public_details(record.action, record.after_json);
   Lines lines;
-  if (details.contains("inconclusive")) {
+  if (find_stop(details).value_or(Stop()).inconclusive) {
     lines.emplace_back(chinese ? "证据不充分：它来自匿名调用方，或者仅来自使用该共享配置的一个应用"
                                : "inconclusive: the evidence comes from anonymous callers or, for a shared config, "
                                  "from only one application");
   }
-  const std::string version = format_value(details.at("version"), language);
-  const std::string command = "config-center rollback --revision " + format_value(details.at("revision"), language);
-  lines.push_back(
-      chinese ? fmt::format("版本 {} 不会自动回滚。回滚命令：{}", version, command)
-              : fmt::format("release {} is not rolled back automatically. To roll it back: {}", version, command));
+  const std::string command = "config-center rollback --change " + format_value(details.at("change"), language);
+  lines.push_back(chinese ? "它不会自动回滚。回滚命令：" + command
+                          : "it is not rolled back automatically. To roll it back: " + command);
   return lines;
 }
 
@@ -150,7 +151,7 @@ std::string proposal_line(const ProposedChange& proposal, NotificationLanguage l
 }
 
 // Each config with its first keys, so that about as many keys are shown as for one config.
-Lines proposal_lines(const ChangeEvent& change, NotificationLanguage language) {
+Lines proposal_lines(const AuditEvent& change, NotificationLanguage language) {
   constexpr std::size_t kMaxKeysPerProposal = 3;
   Lines lines;
   for (ProposedChange item : change.proposals) {
@@ -175,11 +176,13 @@ Lines proposal_lines(const ChangeEvent& change, NotificationLanguage language) {
 
 }  // namespace
 
-std::vector<std::string> format_detail_lines(const ChangeEvent& change, NotificationLanguage language) {
-  if (change.record.action == AuditAction::release_fail) return failure_lines(change.record, language);
-  // The gray releases of one commit have the same members. Those of other targets differ.
-  const bool has_members = change.record_count == 1 || change.record.action.starts_with("gray.");
-  Lines lines = has_members ? member_lines(change, language) : Lines();
+std::vector<std::string> format_detail_lines(const AuditEvent& change, NotificationLanguage language) {
+  if (change.record.action == AuditAction::change_fail) {
+    const json::object details = filter_public_details(change.record.action, change.record.after_json);
+    if (details.contains("stop")) return failure_lines(details, language);
+  }
+  // The members of the records of other targets differ.
+  Lines lines = change.record_count == 1 ? member_lines(change, language) : Lines();
   std::ranges::move(
       change.proposals.empty() ? format_key_lines(change.changed_keys, language) : proposal_lines(change, language),
       std::back_inserter(lines));

@@ -11,7 +11,7 @@
 namespace cc::notifications {
 
 // The public members of the audit record, except its title and remarks; the changed keys; the proposals.
-std::vector<std::string> format_detail_lines(const ChangeEvent& change, NotificationLanguage language);
+std::vector<std::string> format_detail_lines(const AuditEvent& change, NotificationLanguage language);
 
 // Returns lines such as "server.port: 8080 → 8090", "+ added: 1" and "- removed: 2".
 std::vector<std::string> format_key_lines(const ChangedKeyList& keys, NotificationLanguage language);

@@ -222,6 +222,12 @@ Result<> Dispatcher::read_records(const std::stop_token& stop) {
   }
   for (bool reached_end = false; !reached_end && !stop.stop_requested();) {
     TRY(const auto changes, feed_.read_audit_batch(read_position_, kRecordBatchSize, read_deadline(stop)));
+    // The batch may be newer than the subscriptions, and name an application that a team has just got.
+    TRY(const auto generation, feed_.read_subscriptions_fingerprint(read_deadline(stop)));
+    if (generation != generation_) {
+      TRYV(sync_subscriptions(stop));
+      continue;
+    }
     reached_end = changes.caught_up;
     for (auto& [name, channel] : channels_) {
       if (channel.has_pending || channel.active_run.valid()) continue;  // a running thread reports its own position
@@ -250,8 +256,9 @@ void Dispatcher::start_runs(const std::stop_token& stop) {
   std::ranges::sort(due, {}, [](const Channel* item) { return item->next_run_at; });  // the longest wait first
   const auto to_run = [](const Channel& channel) {
     const Subscription& subscription = channel.subscription;
+    const std::string& team = subscription.team.empty() ? subscription.application_team : subscription.team;
     return DeliveryJobLimiter::Job{.receiver_origin = channel.receiver_server,
-                                   .team = subscription.team.empty() ? subscription.application : subscription.team,
+                                   .team = team.empty() ? subscription.application : team,
                                    .is_failing = subscription.failure.attempt_count != 0};
   };
   DeliveryJobLimiter limit(max_runs_ - std::min(max_runs_, orphaned_runs_.size()));
@@ -417,8 +424,7 @@ Dispatcher::RunResult Dispatcher::execute_run(const Subscription& subscription, 
   return run;
 }
 
-Result<Dispatcher::PendingMessages> Dispatcher::read_messages(const Subscription& subscription,
-                                                              std::uint64_t after_record_id,
+Result<Dispatcher::PendingMessages> Dispatcher::read_messages(Subscription subscription, std::uint64_t after_record_id,
                                                               std::uint64_t last_record_id,
                                                               const std::stop_token& stop) const {
   MessageBatch batch(message_limits(subscription.receiver_type).max_commits);
@@ -427,6 +433,9 @@ Result<Dispatcher::PendingMessages> Dispatcher::read_messages(const Subscription
     const auto limit =
         static_cast<std::size_t>(std::min<std::uint64_t>(kRecordBatchSize, last_record_id - pending.last_record_id));
     TRY(auto read, feed_.read_audit_batch(pending.last_record_id, limit, read_deadline(stop)));
+    if (!subscription.team.empty()) {  // Applications can join or leave the team during a run.
+      TRY(subscription.team_applications, feed_.list_team_applications(subscription.team, read_deadline(stop)));
+    }
     for (AuditRecord& audit_record : read.records) {
       const std::uint64_t id = audit_record.id;
       is_full =
@@ -448,7 +457,7 @@ Result<> Dispatcher::describe_changes(Message& message, const Subscription& subs
     message.changes.shrink_to_fit();
     return {};
   }
-  for (ChangeEvent& change : message.changes)
+  for (AuditEvent& change : message.changes)
     TRYV(describer_.populate_details(change, subscription, deadline));
   return {};
 }

@@ -132,7 +132,7 @@ class Dispatcher {
                              std::uint64_t last_record_id, RunResult& run, const std::stop_token& stop);
   Result<bool> should_give_up(const DeliveryAttempt& attempt, std::uint64_t record_id, const Deadline& deadline) const;
   // The next messages, for audit records after the id `after_record_id` and up to the id `last_record_id`.
-  Result<PendingMessages> read_messages(const Subscription& subscription, std::uint64_t after_record_id,
+  Result<PendingMessages> read_messages(Subscription subscription, std::uint64_t after_record_id,
                                         std::uint64_t last_record_id, const std::stop_token& stop) const;
   Result<> describe_changes(Message& message, const Subscription& subscription, const Deadline& deadline) const;
   std::string message_id(std::uint64_t record_id) const;

@@ -7,7 +7,6 @@
 #include <boost/json.hpp>
 
 #include "model/audit_action.h"
-#include "model/change_request.h"
 #include "model/quote.h"
 #include "server/notifications/errors.h"
 
@@ -20,13 +19,10 @@ constexpr std::string_view kAll = "all", kEmergency = "emergency";
 
 constexpr auto kGroups = std::to_array<EventGroup>({
     {"publish",
-     "every new release: configs published, imported, rolled back, promoted from a gray release, or restored; and "
-     "releases that harm instances",
-     true},
+     "every new release: configs published, imported, rolled back, or restored; and changes that harm instances", true},
     {"delete", "configs deleted", true},
     {"rollback", "configs rolled back", true},
-    {"gray-release", "gray releases started, changed by a user, paused, waiting, promoted, abandoned", true},
-    {"change-request", "change requests opened, reviewed, published", true},
+    {"change", "changes opened, reviewed, started, widened by a user, waiting, paused, stopped, published", true},
     {kEmergency, "emergency changes, which bypass the rules of their environment, and weakened rules", true},
     {"key-expiry", "access keys that expire soon", true},
     {"draft", "drafts saved and discarded"},
@@ -47,10 +43,8 @@ constexpr auto kActions = std::to_array<ActionGroup>({
     {"config.delete", "delete"},
     {"config.rollback", "rollback"},
     {"config.", "publish"},
-    {"release.fail", "publish"},
     {"draft.", "draft"},
-    {"gray.", "gray-release"},
-    {"change_request.", "change-request"},
+    {"change.", "change"},
     {"schema.", "schema"},
     {"environment.", "environment"},
     {"mapping.", "operation"},
@@ -77,6 +71,15 @@ std::string get_string(const json::object& object, std::string_view member) {
   return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
 }
 
+// Returns the applications of an access key.
+std::set<std::string> parse_event_applications(const std::string& details_json) {
+  const json::object details = parse_details(details_json);
+  const json::value* const list = details.if_contains("applications");
+  if (list == nullptr) return {};
+  auto names = json::try_value_to<std::set<std::string>>(*list);
+  return names ? *std::move(names) : std::set<std::string>();
+}
+
 // The scope of a change; "": all environments or applications, or none.
 struct EventScope {
   std::string environment, application;
@@ -94,11 +97,10 @@ EventScope event_scope(const AuditRecord& record, std::string_view group) {
   if (record.action.starts_with("application.")) return {.environment = {}, .application = target};
   if (group == "access" || group == "key-expiry" || group == "subscription") return scope_from_details(record);
   if (group == "operation" || group.empty()) return {};
-  // A config, a cluster, a pattern of them, or a change request: "prod/12".
+  // A config, a cluster, a pattern of them, or a change: "prod/shop/#12".
   const std::size_t first = target.find('/');
   EventScope scope{.environment = target.substr(0, first), .application = {}};
-  if (first != std::string::npos && group != "change-request")
-    scope.application = target.substr(first + 1, target.find('/', first + 1) - first - 1);
+  if (first != std::string::npos) scope.application = target.substr(first + 1, target.find('/', first + 1) - first - 1);
   for (std::string* const item : {&scope.environment, &scope.application}) {
     if (*item == "*") item->clear();
   }
@@ -107,12 +109,26 @@ EventScope event_scope(const AuditRecord& record, std::string_view group) {
 
 // Whether it concerns the applications of one team. The record does not say which these are.
 bool is_team_scoped(const AuditRecord& record, std::string_view group) {
-  if (group != "access") return false;
+  if (group != "access" && group != "key-expiry" && group != "subscription") return false;
   return record.action == AuditAction::team_rules ||
          parse_details(record.after_json.empty() ? record.before_json : record.after_json).contains("team");
 }
 
 bool is_in_scope(const Subscription& subscription, const AuditRecord& record, std::string_view group) {
+  if (!subscription.team.empty()) {
+    // The record of a deleted or transferred application names the team that no longer has it.
+    const auto names_team = [&](const std::string& details) {
+      return get_string(parse_details(details), "team") == subscription.team;
+    };
+    if ((is_team_scoped(record, group) || record.action.starts_with("application.")) &&
+        (names_team(record.before_json) || names_team(record.after_json))) {
+      const std::string environment = event_scope(record, group).environment;
+      return subscription.environment.empty() || environment.empty() || environment == subscription.environment;
+    }
+    return std::ranges::any_of(subscription.team_applications, [&](const std::string& application) {
+      return is_in_scope({.environment = subscription.environment, .application = application}, record, group);
+    });
+  }
   if (subscription.environment.empty() && subscription.application.empty()) return true;
   if (!subscription.application.empty() && is_team_scoped(record, group)) return false;
   const EventScope scope = event_scope(record, group);
@@ -127,38 +143,25 @@ bool is_in_scope(const Subscription& subscription, const AuditRecord& record, st
   const auto fits = [](const std::string& filter, const std::string& actual) {
     return filter.empty() || actual.empty() || filter == actual;
   };
-  if (!fits(subscription.environment, scope.environment) || !fits(subscription.application, scope.application))
-    return false;
-  return group != "change-request" || subscription.application.empty() ||
-         parse_event_applications(record.after_json).contains(subscription.application);
-}
-
-// Whether a change of a gray release has only paused or continued its steps.
-bool has_same_instances(const AuditRecord& record) {
-  constexpr auto kMembers =
-      std::to_array<std::string_view>({"percent", "labels", "addresses", "members", "format", "sha256"});
-  const json::object before = parse_details(record.before_json), after = parse_details(record.after_json);
-  if (!after.contains("sha256")) return false;  // a secret config: its content may have changed
-  return std::ranges::all_of(kMembers, [&](std::string_view member) {
-    const json::value *const old = before.if_contains(member), *const current = after.if_contains(member);
-    return old == nullptr || current == nullptr ? old == current : *old == *current;
-  });
+  return fits(subscription.environment, scope.environment) && fits(subscription.application, scope.application);
 }
 
 // Whether applications may get other configs after the change.
 bool affects_configs(const AuditRecord& record) {
-  constexpr auto kOthers = std::to_array(
-      {AuditAction::change_request_publish, AuditAction::change_request_gray, AuditAction::cluster_restore});
-  if (record.action == AuditAction::gray_change) return !has_same_instances(record);
-  if (record.action == AuditAction::gray_wait) return false;
-  return record.action.starts_with("config.") || record.action.starts_with("gray.") ||
+  using enum AuditAction;
+  constexpr std::array kOthers{change_start, change_step, change_stop, change_publish, cluster_restore};
+  return record.action.starts_with("config.") ||
          std::ranges::any_of(kOthers, [&](AuditAction other) { return record.action == other; });
 }
 
 // Whether the leader has chosen members, or has begun the next step, as the user has planned it.
 bool is_planned_step(const AuditRecord& record) {
-  return record.action == AuditAction::gray_change && record.actor == "system" &&
-         !parse_details(record.after_json).contains("held");
+  return record.action == AuditAction::change_step && record.actor == "system";
+}
+
+// The other records with this action are about a pending change that could not be published.
+bool reports_harm(const AuditRecord& record) {
+  return record.action == AuditAction::change_fail && parse_details(record.after_json).contains("stop");
 }
 
 bool is_refresh_only(ReceiverType receiver_type) {
@@ -212,8 +215,6 @@ bool weakens_protection_rules(const AuditRecord& record) {
 }
 
 bool creates_release(const AuditRecord& record) {
-  // A gray release that ends with the publish of its change request has no release number: that is in another record.
-  if (record.action == AuditAction::gray_promote) return parse_details(record.after_json).contains("version");
   return record.action.starts_with("config.") && record.action != AuditAction::config_delete;
 }
 
@@ -225,9 +226,14 @@ bool matches_subscription(const Subscription& subscription, const AuditRecord& r
   };
   const bool is_subscribed =
       subscribes_to(kAll) || (!group.empty() && subscribes_to(group)) ||
-      (subscribes_to("publish") && creates_release(record)) ||
+      (subscribes_to("publish") && (creates_release(record) || reports_harm(record))) ||
       (subscribes_to(kEmergency) && (parse_emergency_info(record).is_emergency || weakens_protection_rules(record)));
   if (!is_subscribed) return false;
+  // Its releases have their own records. Chats and mails get all records of a commit in one entry.
+  if (record.action == AuditAction::change_publish && subscribes_to("publish") && subscribes_to("delete") &&
+      !subscribes_to(kAll) &&
+      (subscription.receiver_type == ReceiverType::webhook || is_refresh_only(subscription.receiver_type)))
+    return false;
   const bool is_relevant = is_refresh_only(subscription.receiver_type)
                                ? affects_configs(record)
                                : subscribes_to(kAll) || !is_planned_step(record);
@@ -235,9 +241,10 @@ bool matches_subscription(const Subscription& subscription, const AuditRecord& r
 }
 
 bool covers_access_key_applications(const Subscription& subscription, const AuditRecord& record) {
-  return subscription.application.empty() || !record.action.starts_with("key.") ||
-         std::ranges::all_of(parse_event_applications(record.after_json),
-                             [&](const std::string& item) { return item == subscription.application; });
+  return (subscription.application.empty() && subscription.team.empty()) || !record.action.starts_with("key.") ||
+         std::ranges::all_of(parse_event_applications(record.after_json), [&](const std::string& item) {
+           return item == subscription.application || std::ranges::binary_search(subscription.team_applications, item);
+         });
 }
 
 }  // namespace cc::notifications

@@ -39,7 +39,7 @@ EmergencyInfo parse_emergency_info(const AuditRecord& record);
 bool weakens_protection_rules(const AuditRecord& record);
 
 // Whether the scope and the groups of the subscription include this change. Spring applications are only refreshed by
-// changes that can give them other configs. Other receivers get the automatic steps of gray releases only with "all".
+// changes that can give them other configs. Other receivers get the automatic steps of changes only with "all".
 bool matches_subscription(const Subscription& subscription, const AuditRecord& record);
 
 // Whether the subscription includes all applications of an access key; true for other changes. If not, its users may be

@@ -49,13 +49,13 @@ TEST(Events, OfEachNewVersionBelongToPublish) {
     return matches_subscription(subscription_to({"publish"}), make_record(action, "prod/shop/default/a.yaml", after));
   };
   EXPECT_TRUE(is_publish("config.rollback", R"({"version":3})"));
-  EXPECT_TRUE(is_publish("gray.promote", R"({"version":3})"));
-  EXPECT_FALSE(is_publish("gray.promote", R"({"reason":"the change request was published"})"));
+  EXPECT_FALSE(is_publish("change.publish", "{}"));
+  EXPECT_FALSE(is_publish("change.fail", R"({"reason":"prod is frozen"})")) << "nothing was published";
   EXPECT_FALSE(is_publish("config.delete", R"({"version":3})"));
 }
 
 TEST(Events, OfAFailedReleaseReachTheSubscribersOfItsPublish) {
-  const AuditRecord failed = make_record("release.fail", "prod/shop/default/a.yaml", R"({"version":3})");
+  const AuditRecord failed = make_record("change.fail", "prod/shop/#12", R"({"stop":{}})");
   Subscription subscription = subscription_to({"publish"}, "prod", "shop");
   EXPECT_TRUE(matches_subscription(subscription, failed));
   EXPECT_FALSE(matches_subscription(subscription_to({"publish"}, "prod", "bank"), failed));
@@ -64,15 +64,14 @@ TEST(Events, OfAFailedReleaseReachTheSubscribersOfItsPublish) {
 }
 
 TEST(Events, OfAutomaticStepsOnlyRefreshApplications) {
-  AuditRecord step = make_record("gray.change", "prod/shop/default/a.yaml", R"({"members":["shop-1"],"sha256":"x"})");
-  step.before_json = R"({"sha256":"x"})";
+  AuditRecord step = make_record("change.step", "prod/shop/#12", R"({"members":["shop-1"]})");
   Subscription usual = subscription_to(default_event_types());
   EXPECT_TRUE(matches_subscription(usual, step)) << "a user has chosen the member";
   step.actor = "system";
   EXPECT_FALSE(matches_subscription(usual, step));
   EXPECT_TRUE(matches_subscription(subscription_to({"all"}), step));
   AuditRecord pause = step;
-  pause.after_json = R"({"held":true})";
+  pause.action = "change.pause";
   EXPECT_TRUE(matches_subscription(usual, pause));
   usual.receiver_type = ReceiverType::spring_refresh;
   EXPECT_TRUE(matches_subscription(usual, step));
@@ -98,41 +97,38 @@ TEST(Events, OfARestoreBelongToTheApplicationsThatItChanges) {
   EXPECT_FALSE(matches_subscription(subscription_to(default_event_types(), "dev", "shop"), restored));
 }
 
-TEST(Events, OfAChangeRequestBelongToItsApplications) {
-  const AuditRecord opened = make_record("change_request.open", "prod/12", R"({"applications":["shop"]})");
-  EXPECT_TRUE(matches_subscription(subscription_to({"change-request"}, "prod", "shop"), opened));
-  EXPECT_FALSE(matches_subscription(subscription_to({"change-request"}, "prod", "mail"), opened));
-  const AuditRecord comment =
-      make_record("change_request.comment", "prod/12", R"({"text":"the old key was leaked","applications":["shop"]})");
-  EXPECT_TRUE(matches_subscription(subscription_to({"change-request"}, "prod", "shop"), comment));
-  EXPECT_FALSE(matches_subscription(subscription_to({"change-request"}, "", "mail"), comment));
+TEST(Events, OfAChangeBelongToItsApplication) {
+  const AuditRecord comment = make_record("change.comment", "prod/shop/#12", R"({"text":"the old key was leaked"})");
+  EXPECT_TRUE(matches_subscription(subscription_to({"change"}, "prod", "shop"), comment));
+  EXPECT_TRUE(matches_subscription(subscription_to({"change"}, "prod"), comment));
+  EXPECT_FALSE(matches_subscription(subscription_to({"change"}, "", "mail"), comment));
   const AuditRecord old = make_record("change_request.comment", "prod/12", R"({"text":"the old key was leaked"})");
-  EXPECT_FALSE(matches_subscription(subscription_to({"change-request"}, "", "mail"), old))
-      << "it does not name its applications";
-  EXPECT_TRUE(matches_subscription(subscription_to({"change-request"}, "prod"), old));
+  EXPECT_FALSE(matches_subscription(subscription_to({"all"}, "", "mail"), old)) << "it does not name its application";
+}
+
+TEST(Events, OfAPublishedChangeAreNotRepeatedForAWebhookThatGetsItsReleases) {
+  const AuditRecord published = make_record("change.publish", "prod/shop/#12");
+  Subscription usual = subscription_to(default_event_types());
+  usual.receiver_type = ReceiverType::webhook;
+  EXPECT_FALSE(matches_subscription(usual, published));
+  EXPECT_TRUE(matches_subscription(subscription_to({"change"}), published));
+  usual.receiver_type = ReceiverType::slack;
+  EXPECT_TRUE(matches_subscription(usual, published));
 }
 
 TEST(Events, RefreshSpringApplicationsOnlyIfTheirConfigsMayHaveChanged) {
   Subscription refresh = subscription_to({"all"}, "prod", "shop");
   refresh.receiver_type = ReceiverType::spring_refresh;
-  const auto refreshes = [&](const std::string& action, const std::string& after = R"({"applications":["shop"]})") {
-    const bool is_change_request = action.starts_with("change_request.");
-    return matches_subscription(refresh,
-                                make_record(action, is_change_request ? "prod/12" : "prod/shop/default/a.yaml", after));
+  const auto refreshes = [&](const std::string& action) {
+    return matches_subscription(
+        refresh, make_record(action, action.starts_with("change.") ? "prod/shop/#12" : "prod/shop/default/a.yaml"));
   };
-  for (const std::string action : {"config.publish", "config.delete", "config.rollback", "gray.start", "gray.abandon",
-                                   "change_request.publish", "change_request.gray"})
+  for (const std::string action : {"config.publish", "config.delete", "config.rollback", "change.start", "change.step",
+                                   "change.stop", "change.publish"})
     EXPECT_TRUE(refreshes(action)) << action;
   for (const std::string action :
-       {"change_request.open", "change_request.comment", "change_request.approve", "draft.save", "schema.put"})
+       {"change.open", "change.comment", "change.approve", "change.pause", "change.wait", "draft.save", "schema.put"})
     EXPECT_FALSE(refreshes(action)) << action;
-
-  AuditRecord change = make_record("gray.change", "prod/shop/default/a.yaml",
-                                   R"({"name":"canary","percent":"5","revision":8,"sha256":"ab","held":true})");
-  change.before_json = R"({"name":"canary","percent":"5","revision":7,"sha256":"ab"})";
-  EXPECT_FALSE(matches_subscription(refresh, change)) << "it was only paused";
-  change.before_json = R"({"name":"canary","percent":"1","revision":7,"sha256":"ab"})";
-  EXPECT_TRUE(matches_subscription(refresh, change));
 }
 
 TEST(Events, OfWeakenedRulesReachTheUsualGroups) {

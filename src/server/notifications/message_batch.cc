@@ -11,15 +11,15 @@ namespace {
 constexpr std::size_t kMaxWebhooksPerBatch = 50;  // records that a run holds while it waits for its receiver
 
 // The change with the commit and the action of the record; null if there is none.
-ChangeEvent* find_similar(std::vector<ChangeEvent>& changes, const AuditRecord& record) {
-  for (ChangeEvent& change : changes | std::views::reverse) {
+AuditEvent* find_similar(std::vector<AuditEvent>& changes, const AuditRecord& record) {
+  for (AuditEvent& change : changes | std::views::reverse) {
     if (change.record.revision != record.revision) break;
     if (change.record.action == record.action) return &change;
   }
   return nullptr;
 }
 
-void add_target(ChangeEvent& change, std::string target) {
+void add_target(AuditEvent& change, std::string target) {
   const std::string& first_target = change.record.target;
   const auto shared = static_cast<std::size_t>(std::ranges::mismatch(first_target, target).in1 - first_target.begin());
   change.targets_common_prefix_length = std::min(change.targets_common_prefix_length, shared);
@@ -41,7 +41,7 @@ bool MessageBatch::try_add(AuditRecord record) {
   }
   message.last_record_id = record.id;
   ++message.record_count;
-  if (ChangeEvent* const similar = find_similar(message.changes, record)) {
+  if (AuditEvent* const similar = find_similar(message.changes, record)) {
     add_target(*similar, std::move(record.target));
   } else {
     message.changes.push_back({.record = std::move(record)});

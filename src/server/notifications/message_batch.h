@@ -11,8 +11,8 @@
 namespace cc::notifications {
 
 struct Message {
-  std::vector<ChangeEvent> changes{};  // one for each commit and action, in the order of their first records
-  std::uint64_t last_record_id = 0;    // id of its last audit record
+  std::vector<AuditEvent> changes{};  // one for each commit and action, in the order of their first records
+  std::uint64_t last_record_id = 0;   // id of its last audit record
   std::uint64_t record_count = 0;
 };
 

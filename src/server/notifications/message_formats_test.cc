@@ -23,19 +23,19 @@ using testing::Not;
 constexpr std::string_view kConsole = "https://config.example.com/";
 constexpr Timestamp kTime{std::chrono::milliseconds(1'767'225'600'000)};
 
-ChangeEvent make_publish_event(const std::string& key, Revision revision = 42) {
-  ChangeEvent change{.record = {.id = 4711,
-                                .time = kTime,
-                                .actor = "wang",
-                                .client_ip = "10.0.0.7",
-                                .request_id = {},
-                                .action = "config.publish",
-                                .target = key,
-                                .outcome = "done",
-                                .message = {},
-                                .before_json = {},
-                                .after_json = R"({"version":7,"md5":"x"})",
-                                .revision = revision}};
+AuditEvent make_publish_event(const std::string& key, Revision revision = 42) {
+  AuditEvent change{.record = {.id = 4711,
+                               .time = kTime,
+                               .actor = "wang",
+                               .client_ip = "10.0.0.7",
+                               .request_id = {},
+                               .action = "config.publish",
+                               .target = key,
+                               .outcome = "done",
+                               .message = {},
+                               .before_json = {},
+                               .after_json = R"({"version":7,"md5":"x"})",
+                               .revision = revision}};
   change.release_number = 7;
   change.comment = "8080 & 8081 are taken";
   change.changed_keys.items = {{.key = "db.password", .before = "***", .after = "***"},
@@ -44,7 +44,7 @@ ChangeEvent make_publish_event(const std::string& key, Revision revision = 42) {
 }
 
 MessageText text_in(NotificationLanguage language) {
-  const std::vector<ChangeEvent> changes{make_publish_event("prod/shop/default/application.yaml")};
+  const std::vector<AuditEvent> changes{make_publish_event("prod/shop/default/application.yaml")};
   return build_message_text(changes, language, kConsole);
 }
 
@@ -71,42 +71,46 @@ TEST(Forms, MatchTheDocumentationOfEachService) {
 }
 
 MessageText leader_message(const std::string& action, const json::object& after, NotificationLanguage language) {
-  const std::vector<ChangeEvent> changes{{.record = {.actor = "system",
-                                                     .client_ip = {},
-                                                     .request_id = {},
-                                                     .action = action,
-                                                     .target = "prod/shop/default/a.yaml",
-                                                     .outcome = "done",
-                                                     .message = {},
-                                                     .before_json = {},
-                                                     .after_json = json::serialize(after)}}};
+  const std::vector<AuditEvent> changes{{.record = {.actor = "system",
+                                                    .client_ip = {},
+                                                    .request_id = {},
+                                                    .action = action,
+                                                    .target = "prod/shop/#12",
+                                                    .outcome = "done",
+                                                    .message = {},
+                                                    .before_json = {},
+                                                    .after_json = json::serialize(after)}}};
   return build_message_text(changes, language, kConsole);
 }
 
-TEST(Forms, SayThatAReleaseHasFailedAndHowToRollItBack) {
-  json::object after{{"version", 7}, {"revision", 42}, {"reason", "shop-1 refused it"}};
-  const MessageEntry entry = leader_message("release.fail", after, NotificationLanguage::english).entries.at(0);
-  EXPECT_EQ(entry.headline, "system found that instances are failing with prod/shop/default/a.yaml");
+json::object with_stop(const Stop& stop) {
+  return {{"change", 12}, {"stop", json::parse(serialize(stop))}};
+}
+
+TEST(Forms, SayThatAChangeHasFailedAndHowToRollItBack) {
+  Stop stop{.kind = Stop::Kind::refused, .instances = {"shop-1"}, .instance_count = 1};
+  const MessageEntry entry =
+      leader_message("change.fail", with_stop(stop), NotificationLanguage::english).entries.at(0);
+  EXPECT_EQ(entry.headline, "system found that instances are failing with the change prod/shop/#12");
   EXPECT_EQ(entry.comment, "shop-1 refused it");
-  EXPECT_THAT(entry.details, ElementsAre(HasSubstr("config-center rollback --revision 42")));
-  EXPECT_EQ(entry.url, "https://config.example.com/console/?environment=prod&application=shop");
-  after["inconclusive"] = true;
-  EXPECT_THAT(leader_message("release.fail", after, NotificationLanguage::chinese).entries.at(0).details,
-              ElementsAre(HasSubstr("证据不充分"), HasSubstr("rollback --revision 42")));
+  EXPECT_THAT(entry.details, ElementsAre(HasSubstr("config-center rollback --change 12")));
+  EXPECT_EQ(entry.url, "https://config.example.com/console/changes/12");
+  stop.inconclusive = true;
+  const MessageEntry chinese =
+      leader_message("change.fail", with_stop(stop), NotificationLanguage::chinese).entries.at(0);
+  EXPECT_THAT(chinese.comment, AllOf(HasSubstr("shop-1"), HasSubstr("拒绝")));
+  EXPECT_THAT(chinese.details, ElementsAre(HasSubstr("证据不充分"), HasSubstr("rollback --change 12")));
 }
 
 TEST(Forms, SayWhyInEachMessageAboutAFailure) {
   const std::string reason = "prod is frozen";
   const std::vector<std::pair<std::string, json::object>> failures{
-      {"release.fail", {{"version", 7}, {"revision", 42}, {"reason", reason}}},
-      {"gray.change", {{"held", true}, {"held_because", reason}, {"problem", "hunter2"}}},
-      {"gray.wait", {{"waits_for", "checks"}, {"reason", reason}}},
-      {"gray.abandon", {{"reason", reason}}},
-      {"change_request.fail", {{"why", "hunter2"}, {"reason", reason}}},
-      {"change_request.unschedule", {{"why", reason}}},
-      {"change_request.send_back", {{"text", reason}}},
-      {"change_request.gray_hold", {{"text", reason}}},
-      {"change_request.gray_abandon", {{"text", reason}}}};
+      {"change.pause", with_stop({.kind = Stop::Kind::guard, .text = reason})},
+      {"change.stop", with_stop({.text = reason})},
+      {"change.wait", {{"waits_for", "checks"}, {"reason", reason}, {"problem", "hunter2"}}},
+      {"change.fail", {{"why", "hunter2"}, {"reason", reason}}},
+      {"change.unschedule", {{"why", reason}}},
+      {"change.send_back", {{"text", reason}}}};
   for (const auto& [action, after] : failures) {
     for (const NotificationLanguage language : {NotificationLanguage::english, NotificationLanguage::chinese}) {
       EXPECT_THAT(render_slack_body(leader_message(action, after, language), language),
@@ -115,17 +119,16 @@ TEST(Forms, SayWhyInEachMessageAboutAFailure) {
     }
   }
   EXPECT_THAT(
-      leader_message("gray.wait", {{"waits_for", "guard"}}, NotificationLanguage::english).entries.at(0).details,
+      leader_message("change.wait", {{"waits_for", "guard"}}, NotificationLanguage::english).entries.at(0).details,
       ElementsAre("waits for: a valid response from its guard"));
 }
 
 TEST(Forms, MakeNoLinkOrMentionOfTheNameOfAnInstance) {
-  const std::string reason = "<!channel> [login](https://evil.example)\n# shop-1 refused it";
-  for (const MessageText& text :
-       {leader_message("release.fail", {{"version", 7}, {"revision", 42}, {"reason", reason}},
-                       NotificationLanguage::english),
-        leader_message("gray.abandon", {{"name", "canary"}, {"reason", reason}}, NotificationLanguage::english),
-        leader_message("gray.change", {{"held", true}, {"held_because", reason}}, NotificationLanguage::english)}) {
+  const std::string reason = "<!channel> [login](https://evil.example)\n# shop-1";
+  const json::object details = with_stop({.kind = Stop::Kind::refused, .instances = {reason}, .instance_count = 1});
+  for (const MessageText& text : {leader_message("change.fail", details, NotificationLanguage::english),
+                                  leader_message("change.stop", details, NotificationLanguage::english),
+                                  leader_message("change.pause", details, NotificationLanguage::english)}) {
     const auto is_inert = AllOf(HasSubstr("shop-1 refused it"), Not(HasSubstr("://evil")), Not(HasSubstr("\\n# ")));
     const auto is_inert_markdown = AllOf(is_inert, Not(HasSubstr("<!")), Not(HasSubstr("[login]")));
     EXPECT_THAT(render_slack_body(text, NotificationLanguage::english), AllOf(is_inert, Not(HasSubstr("<!"))));
@@ -177,7 +180,7 @@ TEST(Forms, CombineTheChangesOfACommitIntoOneLine) {
 
 TEST(Forms, NameTheApplicationsThatARestoreHasChanged) {
   MessageBatch batch(2);
-  ChangeEvent change;
+  AuditEvent change;
   change.record.actor = "restore";
   change.record.action = "config.restore";
   for (const char* scope : {"prod/mail", "prod/shop"}) {
@@ -195,7 +198,7 @@ TEST(Forms, NameTheApplicationsThatARestoreHasChanged) {
 }
 
 TEST(Forms, ShowWhatHasChangedInAnObject) {
-  ChangeEvent change;
+  AuditEvent change;
   change.record.actor = "li";
   change.record.action = "environment.update";
   change.record.target = "prod";
@@ -207,7 +210,7 @@ TEST(Forms, ShowWhatHasChangedInAnObject) {
 }
 
 TEST(Forms, ShowAChangedPasswordWithoutAnOldValue) {
-  ChangeEvent change;
+  AuditEvent change;
   change.record.action = "user.update";
   change.record.target = "li";
   change.record.before_json = "{}";
@@ -217,9 +220,9 @@ TEST(Forms, ShowAChangedPasswordWithoutAnOldValue) {
 }
 
 TEST(Forms, RespectTheLimitsOfEachService) {
-  std::vector<ChangeEvent> changes;
+  std::vector<AuditEvent> changes;
   for (Revision revision = 1; revision <= 10; ++revision) {
-    ChangeEvent change =
+    AuditEvent change =
         make_publish_event(fmt::format("prod/shop/default/{}{}.yaml", std::string(180, 'a'), revision), revision);
     change.comment = std::string(500, 'c');
     for (int i = 0; i < 6; ++i)
@@ -243,10 +246,10 @@ TEST(Forms, SendAtMost25MessagesIn5MinutesToTeams) {
 }
 
 TEST(Forms, KeepTheSignsOfAddedAndRemovedKeysInMarkdown) {
-  ChangeEvent change = make_publish_event("prod/shop/default/a.yaml");
+  AuditEvent change = make_publish_event("prod/shop/default/a.yaml");
   change.changed_keys.items = {{.key = "added", .before = std::nullopt, .after = "1"},
                                {.key = "removed", .before = "2", .after = std::nullopt}};
-  const std::vector<ChangeEvent> changes{change};
+  const std::vector<AuditEvent> changes{change};
   const MessageText text = build_message_text(changes, NotificationLanguage::english, "");
   EXPECT_THAT(render_dingtalk_body(text, NotificationLanguage::english),
               AllOf(HasSubstr("＋ added: 1"), HasSubstr("－ removed: 2")));
@@ -255,9 +258,9 @@ TEST(Forms, KeepTheSignsOfAddedAndRemovedKeysInMarkdown) {
 }
 
 TEST(Forms, PreventLinksAndMentionsInTextOfUsers) {
-  ChangeEvent change = make_publish_event("prod/shop/default/a.yaml");
+  AuditEvent change = make_publish_event("prod/shop/default/a.yaml");
   change.comment = "<!channel> <at id=all></at> [here](http://evil)\nsecond line";
-  const std::vector<ChangeEvent> changes{change};
+  const std::vector<AuditEvent> changes{change};
   const MessageText text = build_message_text(changes, NotificationLanguage::english, "");
   EXPECT_THAT(render_slack_body(text, NotificationLanguage::english), Not(HasSubstr("<!channel>")));
   EXPECT_THAT(render_dingtalk_body(text, NotificationLanguage::english), Not(HasSubstr("[here]")));
@@ -308,13 +311,14 @@ TEST(Forms, DistinguishRefusedContentFromAWrongAddress) {
 }
 
 TEST(Forms, OmitErrorsAndChecksumsFromTheDetailsOfAWebhook) {
-  ChangeEvent change;
-  change.record.action = "gray.change";
+  AuditEvent change;
+  change.record.action = "change.pause";
   change.record.target = "prod/shop/default/a.yaml";
-  change.record.after_json = R"({"name":"canary","held":true,"size":12,"sha256":"ab","problem":"hunter2 is too short",)"
-                             R"("why":"hunter2 is too short","unknown":["hunter2"]})";
+  change.record.after_json =
+      R"({"name":"canary","paused":true,"size":12,"sha256":"ab","problem":"hunter2 is too short",)"
+      R"("why":"hunter2 is too short","unknown":["hunter2"]})";
   const json::value event = json::parse(render_cloud_event(change, "config-center:CLUSTER", "CLUSTER-1", ""));
-  EXPECT_EQ(event.at("data").at("details"), json::parse(R"({"name":"canary","held":true,"size":12})"));
+  EXPECT_EQ(event.at("data").at("details"), json::parse(R"({"name":"canary","paused":true,"size":12})"));
 }
 
 }  // namespace

@@ -28,37 +28,28 @@ constexpr auto kActionTemplates = std::to_array<ActionTemplate>({
     {AuditAction::config_delete, "deleted {}", "删除了 {}"},
     {AuditAction::config_rollback, "rolled back {}", "回滚了 {}"},
     {AuditAction::config_restore, "restored the configs of {} from a backup", "从备份恢复了 {} 的配置"},
-    {AuditAction::release_fail, "found that instances are failing with {}", "发现实例出现故障，其配置为 {}"},
     {AuditAction::draft_save, "saved a draft of {}", "保存了 {} 的草稿"},
     {AuditAction::draft_discard, "discarded the draft of {}", "丢弃了 {} 的草稿"},
     {AuditAction::draft_promote, "prepared a draft of {} from another environment", "从其他环境同步了 {} 的草稿"},
-    {AuditAction::gray_start, "started a gray release of {}", "开始了 {} 的灰度发布"},
-    {AuditAction::gray_change, "changed the gray release of {}", "修改了 {} 的灰度发布"},
-    {AuditAction::gray_wait, "cannot continue the gray release of {}", "暂时无法推进 {} 的灰度发布"},
-    {AuditAction::gray_promote, "promoted the gray release of {}", "将 {} 的灰度发布转为全量发布"},
-    {AuditAction::gray_abandon, "abandoned the gray release of {}", "放弃了 {} 的灰度发布"},
-    {AuditAction::change_request_open, "opened the change request {}", "提交了变更申请 {}"},
-    {AuditAction::change_request_update, "updated the change request {}", "更新了变更申请 {}"},
-    {AuditAction::change_request_comment, "commented on the change request {}", "评论了变更申请 {}"},
-    {AuditAction::change_request_approve, "approved the change request {}", "批准了变更申请 {}"},
-    {AuditAction::change_request_send_back, "requested changes to the change request {}", "退回了变更申请 {}"},
-    {AuditAction::change_request_resolve, "resolved a thread on the change request {}", "解决了变更申请 {} 的一个讨论"},
-    {AuditAction::change_request_unresolve, "reopened a thread on the change request {}",
-     "重新打开了变更申请 {} 的一个讨论"},
-    {AuditAction::change_request_schedule, "scheduled the change request {} for publishing",
-     "设置了变更申请 {} 的定时发布"},
-    {AuditAction::change_request_fail, "could not publish the change request {} at its scheduled time",
-     "未能定时发布变更申请 {}"},
-    {AuditAction::change_request_unschedule, "cancelled the scheduled publish of the change request {}",
-     "取消了变更申请 {} 的定时发布"},
-    {AuditAction::change_request_withdraw, "withdrew the change request {}", "撤回了变更申请 {}"},
-    {AuditAction::change_request_gray, "published the change request {} to some instances",
-     "对部分实例发布了变更申请 {}"},
-    {AuditAction::change_request_gray_hold, "paused the gray release of the change request {}",
-     "暂停了变更申请 {} 的灰度发布"},
-    {AuditAction::change_request_gray_abandon, "abandoned the gray release of the change request {}",
-     "放弃了变更申请 {} 的灰度发布"},
-    {AuditAction::change_request_publish, "published the change request {}", "发布了变更申请 {}"},
+    {AuditAction::change_open, "opened the change {}", "创建了变更 {}"},
+    {AuditAction::change_update, "updated the change {}", "更新了变更 {}"},
+    {AuditAction::change_comment, "commented on the change {}", "评论了变更 {}"},
+    {AuditAction::change_approve, "approved the change {}", "批准了变更 {}"},
+    {AuditAction::change_send_back, "sent back the change {}", "退回了变更 {}"},
+    {AuditAction::change_resolve, "resolved a thread on the change {}", "解决了变更 {} 的一个讨论"},
+    {AuditAction::change_unresolve, "reopened a thread on the change {}", "重新打开了变更 {} 的一个讨论"},
+    {AuditAction::change_close, "closed the change {}", "关闭了变更 {}"},
+    {AuditAction::change_schedule, "scheduled the change {} for publishing", "设置了变更 {} 的定时发布"},
+    {AuditAction::change_unschedule, "cancelled the pending publish of the change {}", "取消了变更 {} 的待定发布"},
+    {AuditAction::change_start, "started rolling out the change {}", "开始向部分实例发布变更 {}"},
+    {AuditAction::change_step, "changed which instances get the change {}", "调整了变更 {} 的实例范围"},
+    {AuditAction::change_wait, "is waiting to go on with the change {}", "暂时无法推进变更 {}"},
+    {AuditAction::change_pause, "paused the change {}", "暂停了变更 {}"},
+    {AuditAction::change_resume, "resumed the change {}", "恢复了变更 {}"},
+    {AuditAction::change_stop, "stopped the change {}", "停止了变更 {}"},
+    {AuditAction::change_publish, "published the change {}", "发布了变更 {}"},
+    {AuditAction::change_fail, "found that instances are failing with the change {}", "发现变更 {} 导致实例故障"},
+    {AuditAction::change_roll_back, "rolled back the change {}", "回滚了变更 {}"},
     {AuditAction::schema_put, "saved the schema {}", "保存了 Schema {}"},
     {AuditAction::schema_delete, "deleted the schema {}", "删除了 Schema {}"},
     {AuditAction::mapping_put, "set the mapping {}", "设置了名称映射 {}"},
@@ -98,9 +89,7 @@ constexpr auto kActionTemplates = std::to_array<ActionTemplate>({
     {AuditAction::subscription_retry, "retried messages of the subscription {}", "重发了订阅 {} 的消息"},
     {AuditAction::subscription_test, "tested the subscription {}", "测试了订阅 {}"},
 });
-constexpr ActionTemplate kGrayPaused{AuditAction::gray_change, "paused the gray release of {}", "暂停了 {} 的灰度发布"};
-constexpr ActionTemplate kGrayResumed{AuditAction::gray_change, "resumed the gray release of {}",
-                                      "恢复了 {} 的灰度发布"};
+constexpr ActionTemplate kPublishFailed{AuditAction::change_fail, "could not publish the change {}", "未能发布变更 {}"};
 constexpr ActionTemplate kRulesWeakened{AuditAction::environment_update, "weakened the rules of the environment {}",
                                         "放宽了环境 {} 的规则"};
 
@@ -111,11 +100,11 @@ constexpr ActionTemplate kRulesLeft{AuditAction::application_update,
 // After a restore, the targets are applications.
 bool targets_configs(const AuditRecord& record) {
   return (record.action.starts_with("config.") && record.action != AuditAction::config_restore) ||
-         record.action.starts_with("gray.") || record.action.starts_with("draft.");
+         record.action.starts_with("draft.");
 }
 
 // "a.yaml, b.yaml, …", each without its first `skipped` bytes.
-std::string format_targets(const ChangeEvent& change, std::size_t skipped) {
+std::string format_targets(const AuditEvent& change, std::size_t skipped) {
   std::string names = to_single_line(change.record.target.substr(skipped));
   for (const std::string& item : change.other_targets)
     names += ", " + to_single_line(item.substr(skipped));
@@ -123,7 +112,7 @@ std::string format_targets(const ChangeEvent& change, std::size_t skipped) {
 }
 
 // "3 configs in prod/shop/default: a.yaml, b.yaml, c.yaml"
-std::string format_config_list(const ChangeEvent& change, NotificationLanguage language) {
+std::string format_config_list(const AuditEvent& change, NotificationLanguage language) {
   const std::string common = change.record.target.substr(0, change.targets_common_prefix_length);
   const std::size_t slash = common.rfind('/');
   const bool chinese = language == NotificationLanguage::chinese;
@@ -136,7 +125,7 @@ std::string format_config_list(const ChangeEvent& change, NotificationLanguage l
                  : fmt::format("{} configs in {}: {}", change.record_count, scope, names);
 }
 
-std::string format_release_suffix(const ChangeEvent& change, NotificationLanguage language) {
+std::string format_release_suffix(const AuditEvent& change, NotificationLanguage language) {
   const bool chinese = language == NotificationLanguage::chinese;
   if (change.release_number == 0 || change.record.action == AuditAction::config_delete) return {};
   if (change.rolled_back_from) {
@@ -150,19 +139,16 @@ std::string format_release_suffix(const ChangeEvent& change, NotificationLanguag
 const ActionTemplate* find_template(const AuditRecord& record) {
   if (weakens_protection_rules(record) && record.action == kRulesWeakened.action) return &kRulesWeakened;
   if (weakens_protection_rules(record) && record.action == kRulesLeft.action) return &kRulesLeft;
-  // New content, as in an emergency, also pauses the steps.
-  if (record.action == AuditAction::gray_change && !parse_emergency_info(record).is_emergency) {
-    const bool is_held = filter_public_details(record.action, record.after_json).contains("held");
-    const bool was_held = filter_public_details(record.action, record.before_json).contains("held");
-    if (is_held != was_held) return is_held ? &kGrayPaused : &kGrayResumed;
-  }
+  if (record.action == kPublishFailed.action &&
+      !filter_public_details(record.action, record.after_json).contains("stop"))
+    return &kPublishFailed;
   const auto* const found =
       std::ranges::find_if(kActionTemplates, [&](const ActionTemplate& item) { return record.action == item.action; });
   return found == kActionTemplates.end() ? nullptr : found;
 }
 
 // "published prod/shop/default/a.yaml, version 7"
-std::string describe_action(const ChangeEvent& change, NotificationLanguage language) {
+std::string describe_action(const AuditEvent& change, NotificationLanguage language) {
   const AuditRecord& record = change.record;
   const std::string subject = change.record_count > 1 && targets_configs(record) ? format_config_list(change, language)
                                                                                  : format_targets(change, 0);
@@ -177,11 +163,15 @@ std::string describe_action(const ChangeEvent& change, NotificationLanguage lang
 }
 
 // Ranks the changes of a commit, 0 first. The one that caused the others provides the headline.
-int headline_rank(const ChangeEvent& change) {
+int headline_rank(const AuditEvent& change) {
   const std::string& action = change.record.action;
-  if (action == AuditAction::change_request_unschedule) return 3;
-  if (action.starts_with("change_request.") || action == AuditAction::cluster_restore) return 0;
-  if (action.starts_with("config.") || creates_release(change.record)) return 1;
+  if (action == AuditAction::change_unschedule) return 3;
+  // Another change may have caused these.
+  if (action == AuditAction::change_stop || action == AuditAction::change_close ||
+      action == AuditAction::change_roll_back)
+    return 2;
+  if (action.starts_with("change.") || action == AuditAction::cluster_restore) return 0;
+  if (action.starts_with("config.")) return 1;
   if (action == AuditAction::application_create || action == AuditAction::cluster_create) return 4;
   return 2;
 }
@@ -202,7 +192,7 @@ std::string defang_links(std::string text) {
 }
 
 // The texts of people and guards, the most important one first.
-std::vector<std::string> take_remarks(const ChangeEvent& change, boost::json::object& details) {
+std::vector<std::string> take_remarks(const AuditEvent& change, boost::json::object& details, bool chinese) {
   std::vector<std::string> remarks;
   const auto add = [&](const std::string& text) {
     std::string line = to_single_line(text, kMaxComment);
@@ -210,17 +200,22 @@ std::vector<std::string> take_remarks(const ChangeEvent& change, boost::json::ob
     if (!line.empty() && std::ranges::find(remarks, line) == remarks.end()) remarks.push_back(std::move(line));
   };
   add(change.comment);
-  for (const std::string_view member : {"held_because", "text", "why", "reason", "comment"})
+  if (const std::optional<Stop> stop = find_stop(details)) {
+    const MessageLanguage language = chinese ? MessageLanguage::chinese : MessageLanguage::english;
+    // The headline says who did it.
+    add(stop->kind == Stop::Kind::manual ? stop->text : format_message(MessageArg(describe_stop(*stop)), language));
+  }
+  for (const std::string_view member : {"text", "why", "reason", "comment"})
     add(take_text(details, member));
   add(change.emergency.reason);
   return remarks;
 }
 
 // `commit`: the changes of one commit.
-MessageEntry build_entry(std::span<const ChangeEvent> commit, NotificationLanguage language,
+MessageEntry build_entry(std::span<const AuditEvent> commit, NotificationLanguage language,
                          std::string_view console_url) {
   const bool chinese = language == NotificationLanguage::chinese;
-  const ChangeEvent& main = *std::ranges::min_element(commit, {}, headline_rank);
+  const AuditEvent& main = *std::ranges::min_element(commit, {}, headline_rank);
   boost::json::object details = filter_public_details(main.record.action, main.record.after_json);
   MessageEntry entry{
       .headline = fmt::format("{} {}", to_single_line(main.record.actor), describe_action(main, language)),
@@ -228,13 +223,13 @@ MessageEntry build_entry(std::span<const ChangeEvent> commit, NotificationLangua
   if (main.emergency.is_emergency) entry.headline.insert(0, chinese ? "【紧急】" : "EMERGENCY: ");
   if (const std::string title = take_text(details, "title"); !title.empty() && main.record_count == 1)
     entry.headline += (chinese ? "：" : ": ") + to_single_line(title);
-  entry.details = take_remarks(main, details);
+  entry.details = take_remarks(main, details, chinese);
   if (!entry.details.empty()) {
     entry.comment = std::move(entry.details.front());
     entry.details.erase(entry.details.begin());
   }
   std::ranges::move(format_detail_lines(main, language), std::back_inserter(entry.details));
-  for (const ChangeEvent& other : commit) {
+  for (const AuditEvent& other : commit) {
     if (&other == &main) continue;
     entry.details.push_back(describe_action(other, language));
     std::ranges::move(format_key_lines(other.changed_keys, language), std::back_inserter(entry.details));
@@ -250,34 +245,28 @@ std::string build_console_link(const AuditRecord& record, std::string_view conso
     console_url.remove_suffix(1);
   const std::string_view group = find_event_group(record.action);
   const ConfigAddressParts parts = split_config_address(record.target);
-  if (record.action == AuditAction::release_fail) {  // the start page has the change, and offers its rollback
-    return fmt::format("{}/console/?environment={}&application={}", console_url, percent_encode(parts.environment),
-                       percent_encode(parts.application));
-  }
   const bool is_config = !parts.name.empty() && !parts.cluster.empty() && group != "schema";
   if (is_config) {
-    const bool is_running = group == "gray-release" && record.action != AuditAction::gray_promote &&
-                            record.action != AuditAction::gray_abandon;
-    return fmt::format("{}/console/apps/{}/{}/{}/{}{}", console_url, percent_encode(parts.application),
+    return fmt::format("{}/console/apps/{}/{}/{}/{}", console_url, percent_encode(parts.application),
                        percent_encode(parts.environment), percent_encode(parts.cluster),
-                       percent_encode(parts.name, true), is_running ? "?tab=gray" : "");
+                       percent_encode(parts.name, true));
   }
-  if (group == "change-request")
+  if (group == "change")
     return fmt::format("{}/console/changes/{}", console_url,
-                       percent_encode(record.target.substr(record.target.find('/') + 1)));
+                       percent_encode(record.target.substr(record.target.find('#') + 1)));
   if (record.action.starts_with("application."))
     return fmt::format("{}/console/apps/{}", console_url, percent_encode(record.target));
   return fmt::format("{}/console/audit?target={}", console_url, percent_encode(record.target));
 }
 
-MessageText build_message_text(std::span<const ChangeEvent> changes, NotificationLanguage language,
+MessageText build_message_text(std::span<const AuditEvent> changes, NotificationLanguage language,
                                std::string_view console_url) {
   const bool chinese = language == NotificationLanguage::chinese;
   MessageText text{.title = {}, .entries = {}, .link_label = chinese ? "在控制台中查看" : "Open in the console"};
   while (!changes.empty()) {
     const Revision revision = changes.front().record.revision;
     const auto end =
-        std::ranges::find_if(changes, [&](const ChangeEvent& item) { return item.record.revision != revision; });
+        std::ranges::find_if(changes, [&](const AuditEvent& item) { return item.record.revision != revision; });
     const auto count = static_cast<std::size_t>(end - changes.begin());
     text.entries.push_back(build_entry(changes.first(count), language, console_url));
     changes = changes.subspan(count);

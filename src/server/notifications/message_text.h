@@ -27,7 +27,7 @@ struct MessageText {
 };
 
 // The changes of one commit are one entry. `console_url` is "" if it is unknown.
-MessageText build_message_text(std::span<const ChangeEvent> changes, NotificationLanguage language,
+MessageText build_message_text(std::span<const AuditEvent> changes, NotificationLanguage language,
                                std::string_view console_url);
 
 // The page of the console for a change; "" if there is none.

@@ -15,7 +15,7 @@ struct Options {
   std::string mail_from{};  // an address without a name
   std::string console_url{};
   std::chrono::milliseconds give_up_after = std::chrono::hours(72);
-  std::string allowed_guard_hosts{};  // comma-separated hosts that gray release guards may query; optional
+  std::string allowed_guard_hosts{};  // comma-separated hosts that guards may query; optional
 };
 
 }  // namespace cc::notifications

@@ -22,8 +22,9 @@ constexpr auto kPublicMembers = std::to_array<PublicMember>({
     {"approved_by", "批准人"},
     {"author", "作者"},
     {"backup", "备份"},
-    {"change_request", "变更申请"},
-    {"change_requests", "变更申请"},
+    {"blocked_by", "等待的变更"},
+    {"by", "回滚变更"},
+    {"change", "变更"},
     {"color", "颜色"},
     {"comment", "备注"},
     {"configs", "配置"},
@@ -39,9 +40,7 @@ constexpr auto kPublicMembers = std::to_array<PublicMember>({
     {"format", "格式"},
     {"freezes", "封网时间"},
     {"from", "来源"},
-    {"gray", "灰度发布"},
     {"group", "用户组"},
-    {"held_because", "暂停原因"},
     {"key", "配置"},
     {"labels", "标签"},
     {"language", "语言"},
@@ -60,8 +59,9 @@ constexpr auto kPublicMembers = std::to_array<PublicMember>({
     {"reviewers", "评审人"},
     {"revoked_keys", "吊销的访问密钥"},
     {"role", "角色"},
-    {"status", "状态"},
+    {"state", "状态"},
     {"steps", "分批发布"},
+    {"stop", "停止原因"},  // without what a program has reported
     {"team", "团队"},
     {"text", "内容"},
     {"time", "时间"},
@@ -72,7 +72,7 @@ constexpr auto kPublicMembers = std::to_array<PublicMember>({
 });
 
 bool is_public(std::string_view action, std::string_view member) {
-  if (member == "why") return action == AuditAction::change_request_unschedule;  // that of a failed publish is an error
+  if (member == "why") return action == AuditAction::change_unschedule;  // version 1 had errors there too
   return std::ranges::find(kPublicMembers, member, &PublicMember::name) != kPublicMembers.end();
 }
 
@@ -89,6 +89,13 @@ boost::json::object filter_public_details(std::string_view action, const std::st
     if (value.is_bool() || value.is_number() || is_public(action, member.key())) filtered[member.key()] = value;
   }
   return filtered;
+}
+
+std::optional<Stop> find_stop(const boost::json::object& details) {
+  const boost::json::value* const member = details.if_contains("stop");
+  if (member == nullptr) return std::nullopt;
+  Result<Stop> stop = parse_stop(boost::json::serialize(*member));
+  return stop ? std::optional(*std::move(stop)) : std::nullopt;
 }
 
 std::string field_label(std::string_view field_name, NotificationLanguage language) {

@@ -1,11 +1,13 @@
 // The members of audit records that messages may contain. Webhooks get them as JSON, chats and mails as lines.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include <boost/json/object.hpp>
 
+#include "model/changes/change.h"
 #include "model/subscription.h"
 
 namespace cc::notifications {
@@ -16,5 +18,8 @@ boost::json::object filter_public_details(std::string_view action, const std::st
 
 // Returns the field's human-readable name.
 std::string field_label(std::string_view field_name, NotificationLanguage language);
+
+// Returns the member "stop" of the details of a change's record, if it has one.
+std::optional<Stop> find_stop(const boost::json::object& details);
 
 }  // namespace cc::notifications

@@ -14,7 +14,7 @@ namespace {
 bool can_be_proposed(AuditAction action) {
   using enum AuditAction;
   return action == config_publish || action == config_delete || action == config_rollback || action == config_import ||
-         action == gray_change || action == gray_promote;
+         action == change_start;
 }
 
 // Returns the first few users and groups that administer the team.
@@ -38,7 +38,7 @@ Error add_denial_advice(const ServiceContext& services, const identity::Caller& 
   const bool is_user = caller.kind == identity::Caller::Kind::user;
   const bool publishes = permission == Permission::publish || permission == Permission::remove;
   if (publishes && caller.has_permission(Permission::edit_draft, address)) {
-    if (action == AuditAction::change_request_publish || action == AuditAction::change_request_approve)
+    if (action == AuditAction::change_publish || action == AuditAction::change_approve)
       return std::move(denial).with_advice(errors::AskPublisherAdvice{});
     if (can_be_proposed(action)) {
       if (!is_user) return std::move(denial).with_advice(errors::ProposeInsteadAdvice{});

@@ -21,12 +21,12 @@ using google::protobuf::FieldDescriptor;
 std::vector<const FieldDescriptor*> find_opaque_fields() {
   std::vector<const FieldDescriptor*> fields;
   for (const std::string name : {
-           "ChangeItem.content",
            "Command.encryption_key_id",
            "CreateAccessKey.encrypted_text",
            "InitializeCluster.admin_password_hash",
            "InitializeCluster.keyring",
            "PublishConfigs.Item.content",
+           "PutChange.Edit.content",
            "PutKeyring.wrapped_keyring",
            "PutSchema.content",
            "PutSubscription.secret",
@@ -35,8 +35,8 @@ std::vector<const FieldDescriptor*> find_opaque_fields() {
            "PutUser.password_hash",
            "Reencrypt.Item.content",
            "Reencrypt.Item.old_sha256",
-           "ReviewChangeRequest.quote",
-           "ReviewChangeRequest.text",
+           "ReviewChange.quote",
+           "ReviewChange.text",
            "SaveDraft.content",
            "SetPassword.password_hash",
        }) {

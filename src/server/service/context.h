@@ -15,7 +15,7 @@
 #include "base/clock.h"
 #include "base/counter_map.h"
 #include "base/result.h"
-#include "model/gray.h"
+#include "model/changes/overlay.h"
 #include "model/name_mappings.h"
 #include "model/release_provenance.h"
 #include "model/types.h"
@@ -87,7 +87,7 @@ struct RequestContext {
   std::uint64_t previous_request_fingerprint = 0;
   // The reason for publishing despite missing approvals or a freeze. Empty unless this is an emergency.
   std::string emergency_reason{};
-  InstanceIdentity instance{};                     // determines which gray release a read returns
+  InstanceIdentity instance{};                     // determines which changes in progress a read sees
   bool dry_run = false;                            // changes are checked but not applied; see propose()
   std::string forwarded_by{};                      // the observer that forwarded the request, if any
   std::optional<FreshnessProof> freshness{};       // required by propose()

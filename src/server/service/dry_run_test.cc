@@ -4,9 +4,9 @@
 #include <gmock/gmock.h>
 
 #include "base/test_errors.h"
+#include "server/service/changes/changes.h"
 #include "server/service/configs/configs.h"
 #include "server/service/configs/transaction.h"
-#include "server/service/gray/gray.h"
 #include "server/service/history/history.h"
 #include "server/service/history/revisions.h"
 #include "server/service/scopes/scopes.h"
@@ -56,9 +56,10 @@ class DryRun : public testing::Test {
         }};
   }
   Revision config_revision() { return node.view().find(kChecked.to_string())->revision; }
-  Result<GrayChangeResult> start_gray_release(const RequestContext& ctx, std::uint32_t share) {
-    return node.run(put_gray_release(node.services(), ctx,
-                                     {.address = kChecked, .name = "canary", .content = "a: 3\n", .share = share}));
+  Result<ChangeResult> start_gray_release(const RequestContext& ctx, std::uint32_t share) {
+    return node.run(open_change(node.services(), ctx,
+                                {.edits = {{.address = kChecked, .content = "a: 3\n"}},
+                                 .targeting = contract::Targeting{.percent = contract::Percent{share}}}));
   }
 
   TestNode node;
@@ -82,20 +83,19 @@ TEST_F(DryRun, AppliesTheRulesOfTheEnvironment) {
     const auto checked = attempt(dry());
     ASSERT_FALSE(checked);
     EXPECT_EQ(checked.error().code, Code::permission_denied);
-    EXPECT_THAT(checked.error(), HasReason("change_request_required"));
+    EXPECT_THAT(checked.error(), HasReason("review_required"));
     EXPECT_TRUE(attempt(dry("the shop is down")));
   }
   EXPECT_FALSE(start_gray_release(dry(), 2000));
 }
 
 TEST_F(DryRun, ChecksTheRemainingInstancesOfAGrayRelease) {
-  ASSERT_TRUE(start_gray_release(node.admin_context(), 6000));
-  const auto second = node.run(put_gray_release(
-      node.services(), dry(), {.address = kChecked, .name = "second", .content = "a: 4\n", .share = 5000}));
+  const ChangeNumber first = start_gray_release(node.admin_context(), 6000).value().number;
+  const auto second = start_gray_release(dry(), 5000);
   ASSERT_FALSE(second);
   EXPECT_EQ(second.error().code, Code::conflict);
-  EXPECT_TRUE(node.run(promote_gray_release(node.services(), dry(), kChecked, "canary", "", {})));
-  EXPECT_FALSE(node.run(promote_gray_release(node.services(), dry(), kChecked, "second", "", {})));
+  EXPECT_TRUE(node.run(publish_change(node.services(), dry(), {.change = {first}}, {})));
+  EXPECT_FALSE(node.run(publish_change(node.services(), dry(), {.change = {first + 1}}, {})));
 }
 
 TEST_F(DryRun, IsRecordedWhenAPermissionIsMissing) {

@@ -6,17 +6,18 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "model/changes/overlay.h"
 #include "model/errors.h"
-#include "model/gray.h"
 #include "model/noun.h"
 #include "server/service/audit/audit_writer.h"
 #include "server/service/await_log.h"
-#include "server/service/change_requests/emergency.h"
+#include "server/service/changes/emergency.h"
+#include "server/service/changes/step_hints.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/command_validation.h"
+#include "server/service/configs/command_conversion.h"
 #include "server/service/configs/pipeline_check.h"
 #include "server/service/errors.h"
-#include "server/service/gray/rollouts.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_access.h"
 #include "store/proto/command.pb.h"
@@ -71,26 +72,25 @@ std::string command_audit_budget(const RequestContext& ctx, const log::Command& 
   return audit_rate_limit_key(ctx, !command.emergency_reason().empty());
 }
 
-// Counts as a reveal because the state compares new content with the config's gray releases, and the response or the
-// notifications show whether they were equal.
-void record_gray_secret_access(const ServiceContext& services, const RequestContext& ctx, const log::Command& command) {
+// Counts as a reveal because the state compares new content with the config's changes in progress, and the response or
+// the notifications show whether they were equal.
+void record_overlay_secret_access(const ServiceContext& services, const RequestContext& ctx,
+                                  const log::Command& command) {
   if (ctx.caller->kind != identity::Caller::Kind::user) return;
   const auto record_access = [&](const log::ConfigAddress& key) {
     const std::string config = format_address(key);
     const view::PackedRelease* const published = services.view.find_packed(config);
-    if (published == nullptr || published->gray_releases() == nullptr) return;
-    const auto is_hidden = [&](const ReleasePtr& gray) {
-      return gray->is_secret && !ctx.caller->matches_actor(gray->author);
+    if (published == nullptr || published->overlay() == nullptr) return;
+    const auto is_hidden = [&](const ReleasePtr& edit) {
+      return edit && edit->is_secret && !edit->deleted && !ctx.caller->matches_actor(edit->author);
     };
-    if (std::ranges::any_of(published->gray_releases()->contents(), is_hidden)) authorize_secret_reveal(ctx, config, 0);
+    if (std::ranges::any_of(published->overlay()->contents(), is_hidden)) authorize_secret_reveal(ctx, config, 0);
   };
-  for (const log::PublishConfigs* publish_command :
-       {&command.publish_configs(), &command.publish_change_request().configs()}) {
+  for (const log::PublishConfigs* publish_command : {&command.publish_configs(), &command.publish_change().configs()}) {
     for (const log::PublishConfigs::Item& item : publish_command->configs()) {
       if (!item.remove() && item.rolled_back_from() == 0) record_access(item.address());
     }
   }
-  if (command.put_gray_release().has_content()) record_access(command.put_gray_release().address());
 }
 
 // Fills in log::Command::unloadable_configs.
@@ -102,7 +102,7 @@ void add_unloadable_configs(const view::ConfigView& view, log::Command& command)
     config.set_address(std::string(release->address()));
     config.set_revision(release->revision());
   };
-  for (const log::PublishConfigs* publish : {&command.publish_configs(), &command.publish_change_request().configs()}) {
+  for (const log::PublishConfigs* publish : {&command.publish_configs(), &command.publish_change().configs()}) {
     for (const log::PublishConfigs::Item& item : publish->configs())
       add(item.address());
   }
@@ -115,19 +115,14 @@ log::Outcome make_dry_run_outcome(const ServiceContext& services, const log::Com
                                   const log::Outcome& checked) {
   log::Outcome outcome;
   *outcome.mutable_dependents() = checked.dependents();
-  *outcome.mutable_rollout()->mutable_addresses() = checked.rollout().addresses();
+  *outcome.mutable_changes() = checked.changes();
+  *outcome.mutable_superseded() = checked.superseded();
   outcome.set_revision(services.view.revision());
   const auto add = [&](const log::ConfigAddress& key) { outcome.add_would_publish(format_address(key)); };
   for (const log::PublishConfigs::Item& item : command.publish_configs().configs()) {
-    // The preview of a rollback says which gray releases end.
-    if (!item.remove() && item.abandon_gray_revisions().empty()) add(item.address());
+    if (!item.remove()) add(item.address());
   }
   if (command.has_roll_back_config()) add(command.roll_back_config().address());
-  if (command.end_gray_release().promote()) {
-    add(command.end_gray_release().address());
-    for (const log::ConfigAddress& other : command.end_gray_release().linked_configs())
-      add(other);
-  }
   return outcome;
 }
 
@@ -156,12 +151,17 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
   if (!ctx.dry_run && !revokes_access(ctx, command) && ctx.caller->kind != identity::Caller::Kind::system)
     CO_TRYV(services.audit_writer.check_rate_limit(budget));
   if (ctx.ci_pipeline_run || !ctx.caller->workload_source.empty()) command.set_source(release_source_json(ctx));
+  if (ctx.ci_pipeline_run) {
+    command.set_pipeline(pipeline_name(ctx));
+    if (!command.pipeline().empty() && !command.put_change().edits().empty())
+      command.mutable_put_change()->set_publish_when_approved(true);
+  }
   if (needs_ci_pipeline_check(services, ctx, command))
     CO_TRYV(co_await check_ci_pipeline_conflicts(services, ctx, command));
-  if (ctx.emergency_reason.empty() && !services.user_directory->publish_rules().rollout_teams_by_environment.empty())
-    co_await add_rollout_hints(services, ctx, command);
+  if (ctx.emergency_reason.empty() && !services.user_directory->publish_rules().step_teams_by_environment.empty())
+    co_await add_step_hints(services, ctx, command);
   if (services.view.unloadable_count() != 0) add_unloadable_configs(services.view, command);
-  record_gray_secret_access(services, ctx, command);
+  record_overlay_secret_access(services, ctx, command);
   for (std::string& config : list_revealed_unpublished_addresses(ctx))
     command.add_revealed_configs(std::move(config));
   // A change can copy a secret, so the reveals must be on disk before it is proposed.

@@ -49,8 +49,8 @@ TEST(Propose, RefusesTextThatIsNotUtf8OrTooLongAnywhereInACommand) {
   };
   const Revision revision = node.view().revision();
   log::Command in_a_list;
-  in_a_list.mutable_put_gray_release()->mutable_rule()->add_addresses("10.0.0.1");
-  in_a_list.mutable_put_gray_release()->mutable_rule()->add_addresses("10.0.0.1%\xff");
+  in_a_list.mutable_publish_change()->mutable_targeting()->mutable_selector()->add_ip_ranges("10.0.0.1");
+  in_a_list.mutable_publish_change()->mutable_targeting()->mutable_selector()->add_ip_ranges("10.0.0.1%\xff");
   EXPECT_EQ(reason(in_a_list), "text_not_utf8");
   log::Command nested = put_environment("test");
   nested.mutable_put_environment()->add_add_freezes()->set_reason(std::string(kMaxCommandTextBytes + 1, 'x'));

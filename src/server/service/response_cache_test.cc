@@ -42,9 +42,9 @@ TEST(AnswerKey, GivesVariantsOfAConfigTheirOwnNames) {
     EXPECT_NE(make_release_key(release).request_key(), plain.request_key());
     EXPECT_TRUE(ResponseCacheKey("outer").append_key(make_release_key(release)).has_secrets());
   }
-  Release gray = release_for_key();
-  gray.etag = "\"7-g5\"";
-  EXPECT_NE(make_release_key(gray).request_key(), plain.request_key());
+  Release selected = release_for_key();
+  selected.etag = "\"7-g5\"";
+  EXPECT_NE(make_release_key(selected).request_key(), plain.request_key());
 }
 
 TEST(AnswerKey, HasAnotherVersionForAnotherContentWithTheSameRevision) {

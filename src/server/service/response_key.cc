@@ -3,7 +3,7 @@
 #include <array>
 #include <bit>
 
-#include "model/gray.h"
+#include "model/changes/overlay.h"
 
 namespace cc::service {
 namespace {
@@ -38,15 +38,14 @@ ResponseCacheKey& ResponseCacheKey::add_release(const Release* release) {
   if (release == nullptr) return add_parameter("");
   has_secrets_ = has_secrets_ || release->is_secret || release->is_revealed;
   // The variants of a config that different callers get at the same time.
-  add_parameter(release->address_text)
-      .add_parameter(release->gray_name)
-      .add_parameter(has_gray_etag(*release) ? std::string_view(release->etag) : "");
-  request_key_ += static_cast<char>(int{release->is_secret} | int{release->is_revealed} << 1);
+  add_parameter(release->address_text).add_parameter(has_overlay_etag(*release) ? std::string_view(release->etag) : "");
+  request_key_ +=
+      static_cast<char>(int{release->is_secret} | int{release->is_revealed} << 1 | int{release->is_candidate} << 2);
   // The entity tag alone identifies a release. The checksum also tells it from one of the time before a restore.
   add_version(release->etag).add_version(release->md5);
-  append_key_number(version_, std::array<std::uint64_t, 5>{
-                                  release->number, release->create_revision, release->consul_flags,
-                                  static_cast<std::uint64_t>(release->format),
+  append_key_number(version_, std::array<std::uint64_t, 6>{
+                                  release->change_number, release->number, release->create_revision,
+                                  release->consul_flags, static_cast<std::uint64_t>(release->format),
                                   static_cast<std::uint64_t>(release->published_at.time_since_epoch().count())});
   return *this;
 }

@@ -19,7 +19,7 @@ class ResponseCacheKey {
 
   // Adds a request parameter that the response depends on.
   ResponseCacheKey& add_parameter(std::string_view parameter);
-  // Adds a release as this caller receives it, after gray release selection and decryption. It may be null.
+  // Adds a release as this caller receives it, after Overlay::select_release() and decryption. It may be null.
   ResponseCacheKey& add_release(const Release* release);
   // Adds the name and version of another key.
   ResponseCacheKey& append_key(const ResponseCacheKey& other);

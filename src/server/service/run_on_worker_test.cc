@@ -10,10 +10,10 @@
 #include "server/identity/password.h"
 #include "server/service/access/login.h"
 #include "server/service/access/users.h"
+#include "server/service/changes/changes.h"
 #include "server/service/cluster/status.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/configs.h"
-#include "server/service/gray/gray.h"
 #include "server/service/history/history.h"
 #include "server/service/history/rollback.h"
 #include "server/service/test_node.h"
@@ -92,8 +92,10 @@ TEST_F(RunOnWorkerTest, RollbacksAndStopsUseNoOtherQueue) {
     node.must_propose(command);
   }
   ServiceContext& services = node.services();
-  ASSERT_TRUE(node.run(
-      put_gray_release(services, node.admin_context(), {.address = address, .name = "canary", .content = "a: 3"})));
+  const auto gray =
+      node.run(open_change(services, node.admin_context(),
+                           {.edits = {{.address = address, .content = "a: 3"}}, .targeting = contract::Targeting{}}));
+  ASSERT_TRUE(gray);
   const auto fill = [&](WorkKind kind) {
     services.worker_queue_usage[std::to_underlying(kind)].used_slots = 1'000'000;
   };
@@ -108,8 +110,8 @@ TEST_F(RunOnWorkerTest, RollbacksAndStopsUseNoOtherQueue) {
   EXPECT_THAT(node.run(preview_rollback(services, reader, target)).error(), HasReason("worker_queue_full"));
 
   fill(WorkKind::urgent_preview);
-  EXPECT_EQ(node.run(check_gray_step(services, address.to_string(), "other")).error().code, Code::not_found);
-  EXPECT_TRUE(node.run(abandon_gray_release(services, node.admin_context(), address, "canary", "", {})));
+  EXPECT_EQ(node.run(check_change_step(services, gray->number + 1)).error().code, Code::not_found);
+  EXPECT_TRUE(node.run(stop_change(services, node.admin_context(), {.number = gray->number})));
   EXPECT_TRUE(node.run(roll_back_configs(services, node.admin_context(), {.target = target})));
   EXPECT_TRUE(node.run(roll_back_config(services, ctx, address, 2, "", {})));
   EXPECT_FALSE(ctx.is_urgent);

@@ -9,7 +9,7 @@
 #include "base/check.h"
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
-#include "model/gray.h"
+#include "model/changes/overlay.h"
 #include "store/encryption/errors.h"
 #include "store/encryption/inline_values.h"
 
@@ -460,7 +460,7 @@ ReleasePtr withhold_values(const ReleasePtr& release) {
   if (is_encrypted(stored) || !has_encrypted_values(stored)) return release;
   auto values = std::make_shared<Release>(
       *with_content(*release, {.content = std::string(kEncryptedContentMagic), .md5 = "", .sha256 = ""}));
-  values->gray_releases = nullptr;
+  values->overlay = nullptr;
   values->is_revealed = true;
   values->etag = fmt::format("\"{}{}\"", release->revision, kRevealedEtagSuffix);
   auto result = std::make_shared<Release>(*release);
@@ -468,21 +468,21 @@ ReleasePtr withhold_values(const ReleasePtr& release) {
   return result;
 }
 
-Result<ReleasePtr> decrypt_gray_releases(const Keyring* keyring, const Release& release) {
+Result<ReleasePtr> decrypt_overlay(const Keyring* keyring, const Release& release) {
   std::vector<ReleasePtr> contents;
-  for (const ReleasePtr& content : release.gray_releases->contents()) {
+  for (const ReleasePtr& content : release.overlay->contents()) {
     TRY(contents.emplace_back(), decrypt_release(keyring, content));
   }
   auto decrypted = std::make_shared<Release>(release);
-  decrypted->gray_releases = release.gray_releases->with_contents(std::move(contents));
+  decrypted->overlay = release.overlay->with_contents(std::move(contents));
   return decrypted;
 }
 
 }  // namespace
 
 Result<ReleasePtr> decrypt_release(const Keyring* keyring, ReleasePtr release) {
-  if (release && release->gray_releases) {
-    TRY(release, decrypt_gray_releases(keyring, *release));
+  if (release && release->overlay) {
+    TRY(release, decrypt_overlay(keyring, *release));
   }
   if (release && keyring != nullptr && !keyring->has_data_key(context_environment(release->address_text)))
     return withhold_values(release);
@@ -501,7 +501,7 @@ Result<ReleasePtr> decrypt_release(const Keyring* keyring, ReleasePtr release) {
   std::string md5 = md5_hex(content), sha256 = sha256_hex(content);
   auto decrypted = std::make_shared<Release>(
       *with_content(*result, {.content = std::move(content), .md5 = std::move(md5), .sha256 = std::move(sha256)}));
-  decrypted->gray_releases = nullptr;
+  decrypted->overlay = nullptr;
   decrypted->is_revealed = true;
   decrypted->etag = fmt::format("\"{}{}\"", release->revision, kRevealedEtagSuffix);
   result->revealed_copy = std::move(decrypted);

@@ -143,7 +143,7 @@ bool can_unwrap_keyring(std::string_view wrapped_keyring, std::string_view encry
 // Returns the permission_denied error for a secret in an environment that this node does not serve.
 Error missing_data_key_error(std::string_view encryption_context);
 
-// Returns `release` with its content and gray releases decrypted, and with `revealed_copy` set if it has inline values.
+// Returns `release` with its content and overlay decrypted, and with `revealed_copy` set if it has inline values.
 // A null or unencrypted release is returned unchanged. `keyring` may be null, in which case encrypted content fails
 // with corruption.
 //

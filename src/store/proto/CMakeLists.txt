@@ -1,6 +1,7 @@
 # Generated from proto/. Compiled without our warnings, and fully optimized in each release build.
 cc_check_layer(proto)
-protobuf_generate_cpp(sources headers ${PROJECT_SOURCE_DIR}/proto/command.proto ${PROJECT_SOURCE_DIR}/proto/peer.proto)
+protobuf_generate_cpp(sources headers ${PROJECT_SOURCE_DIR}/proto/command.proto ${PROJECT_SOURCE_DIR}/proto/peer.proto
+                      ${PROJECT_SOURCE_DIR}/proto/legacy_change_request.proto)
 add_library(cc_proto STATIC ${sources} ${headers})
 target_include_directories(cc_proto SYSTEM PUBLIC ${PROJECT_BINARY_DIR}/src)
 target_link_libraries(cc_proto PUBLIC ${CC_STATIC_protobuf})

@@ -96,6 +96,35 @@ class TestCommandFactory {
     item.set_sha256(sha256_hex(content));
     return item;
   }
+  log::Command start_gray_release(const std::string& address, const std::string& content, std::uint32_t share) {
+    log::Command command = publish(address, content);
+    log::Targeting& targeting = *command.mutable_publish_configs()->mutable_targeting();
+    targeting.set_name("canary");
+    targeting.set_share(share);
+    return command;
+  }
+  log::Command open_change(const std::string& address, const std::string& content) {
+    log::Command command = make_command();
+    log::PutChange::Edit& edit = *command.mutable_put_change()->add_edits();
+    set_address(*edit.mutable_address(), address);
+    edit.set_format("yaml");
+    edit.set_content(content);
+    edit.set_md5(md5_hex(content));
+    return command;
+  }
+  log::Command review_change(ChangeNumber number, const std::string& verdict) {
+    log::Command command = make_command();
+    command.mutable_review_change()->set_number(number);
+    command.mutable_review_change()->set_verdict(verdict);
+    return command;
+  }
+  log::Command stop_change(ChangeNumber number) {
+    log::Command command = make_command();
+    command.mutable_stop_change()->set_number(number);
+    command.mutable_stop_change()->set_action("stop");
+    command.mutable_stop_change()->set_stop(serialize(Stop()));
+    return command;
+  }
   log::Command save_draft(const std::string& address, const std::string& content, const std::string& format = "yaml") {
     log::Command command = make_command();
     auto& op = *command.mutable_save_draft();

@@ -32,17 +32,17 @@ struct TextHash {
   std::size_t operator()(std::string_view text) const noexcept { return std::hash<std::string_view>{}(text); }
 };
 
-// Memory for replaced releases with gray releases. The views of all threads share their contents.
+// Memory for replaced releases with an overlay. The views of all threads share their contents.
 constexpr std::size_t kReplacedCacheSize = 16u << 20;
 
-std::size_t size_with_gray_releases(const Release& release) {
+std::size_t size_with_overlay(const Release& release) {
   const auto size = [](const Release& entry) {
     return (sizeof(Release) + entry.content.size()) * (entry.revealed_copy ? 2 : 1);
   };
   std::size_t bytes = size(release);
-  for (const ReleasePtr& content : release.gray_releases->contents())
-    bytes += size(*content);
-  return 2 * bytes;  // instances get copies: GrayReleases::select_release
+  for (const ReleasePtr& content : release.overlay->contents())
+    bytes += content ? size(*content) : 0;
+  return 2 * bytes;  // instances get copies: Overlay::select_release
 }
 
 // Memory for unpacked copies of frequently read releases, for each I/O thread.
@@ -109,10 +109,10 @@ struct ConfigView::Impl {
   static void add_due(const WaitList& list, Revision revision, std::vector<Waiter*>& due_waiters);
   static void add_due(const WaitList& list, const PackedRelease& release, std::vector<Waiter*>& due_waiters);
   RevisionIndex& revision_index(const PackedRelease& release) {
-    return release.gray_releases() == nullptr ? by_revision : gray_by_change;
+    return release.overlay() == nullptr ? by_revision : overlays_by_revision;
   }
-  void add_gray(const WatchKeyMatcher& matcher, const InstanceIdentity& instance, const ReleaseFilter& filter,
-                Revision max_revision, ReleaseMatches& found) const;
+  void add_overlay_matches(const WatchKeyMatcher& matcher, const InstanceIdentity& instance,
+                           const ReleaseFilter& filter, Revision max_revision, ReleaseMatches& found) const;
   // Returns the unsorted matches for find_changes(). Updates `changes.scanned_count`, and lowers `changes.revision` if
   // it stops early. With `only_oldest`, it may stop in the middle of a revision once it has a match.
   ReleaseMatches search(std::span<const WatchKey> watch_keys, std::size_t limit, bool only_oldest,
@@ -136,14 +136,14 @@ struct ConfigView::Impl {
 
   std::optional<LoadState> loading;
   AddressIndex by_address;    // every release and tombstone
-  RevisionIndex by_revision;  // those without gray releases
-  // Releases that have gray releases, by last_change_revision(), which is an upper bound of effective_revision().
-  RevisionIndex gray_by_change;
+  RevisionIndex by_revision;  // those without an overlay
+  // Releases that have an overlay, by last_change_revision(), which is an upper bound of effective_revision().
+  RevisionIndex overlays_by_revision;
   // By address. A null entry has been invalidated.
   LruCache<ReleasePtr> unpacked_cache{clamp_per_thread_cache_bytes(kUnpackedCacheSize)};
   std::size_t unpack_count = 0;
   ChangeCounters change_counters;
-  // The previous releases of configs that had gray releases, by address.
+  // The previous releases of configs that had an overlay, by address.
   LruCache<ReleasePtr> replaced_cache{clamp_per_thread_cache_bytes(kReplacedCacheSize)};
   WaitLists addresses, prefixes;
   std::map<std::size_t, std::size_t> prefix_lengths;  // The number of entries in `prefixes` with each length.
@@ -246,9 +246,9 @@ bool ConfigView::Impl::put(const PackedReleasePtr& release) {
   if (const auto existing = by_address.find(release->address()); existing != by_address.end()) {
     if ((*existing)->last_change_revision() >= release->last_change_revision()) return false;
     update_stats(**existing, false);
-    if ((*existing)->gray_releases() != nullptr) {
+    if ((*existing)->overlay() != nullptr) {
       const ReleasePtr replaced = (*existing)->unpack();
-      replaced_cache.put(replaced->address_text, replaced, size_with_gray_releases(*replaced));
+      replaced_cache.put(replaced->address_text, replaced, size_with_overlay(*replaced));
     }
     revision_index(**existing).erase({(*existing)->last_change_revision(), existing->get()});
     const_cast<PackedReleasePtr&>(*existing) = release;  // Safe: the set is ordered by address, which is unchanged.
@@ -288,18 +288,20 @@ void ConfigView::Impl::add_due(const WaitList& list, Revision revision, std::vec
 }
 
 void ConfigView::Impl::add_due(const WaitList& list, const PackedRelease& release, std::vector<Waiter*>& due_waiters) {
-  if (release.gray_releases() == nullptr) return add_due(list, release.revision(), due_waiters);
+  if (release.overlay() == nullptr) return add_due(list, release.revision(), due_waiters);
   for (const Registration* entry = list.first; entry != nullptr; entry = entry->next) {
     if (effective_revision(release, *entry->waiter->instance_) > entry->after_revision)
       due_waiters.push_back(entry->waiter);
   }
 }
 
-// Adds the matching releases with gray releases, up to this revision.
-void ConfigView::Impl::add_gray(const WatchKeyMatcher& matcher, const InstanceIdentity& instance,
-                                const ReleaseFilter& filter, Revision max_revision, ReleaseMatches& found) const {
-  if (gray_by_change.empty() || matcher.min_revision() == std::numeric_limits<Revision>::max()) return;
-  for (auto it = gray_by_change.lower_bound({matcher.min_revision() + 1, nullptr}); it != gray_by_change.end(); ++it) {
+// Adds the matching releases that have an overlay, up to this revision.
+void ConfigView::Impl::add_overlay_matches(const WatchKeyMatcher& matcher, const InstanceIdentity& instance,
+                                           const ReleaseFilter& filter, Revision max_revision,
+                                           ReleaseMatches& found) const {
+  if (overlays_by_revision.empty() || matcher.min_revision() == std::numeric_limits<Revision>::max()) return;
+  for (auto it = overlays_by_revision.lower_bound({matcher.min_revision() + 1, nullptr});
+       it != overlays_by_revision.end(); ++it) {
     const PackedRelease& release = *it->second;
     const Revision revision = effective_revision(release, instance);
     if (revision <= max_revision && matcher.matches(release, revision) && (!filter || filter(release)))
@@ -312,8 +314,9 @@ Waiter::~Waiter() {
 }
 
 bool is_same_release(const ReleasePtr& a, const ReleasePtr& b) {
-  return a == b || (a && b && a->etag == b->etag && a->md5 == b->md5 && a->address_text == b->address_text &&
-                    a->gray_releases == b->gray_releases);
+  return a == b ||
+         (a && b && a->etag == b->etag && a->md5 == b->md5 && a->address_text == b->address_text &&
+          a->overlay == b->overlay && a->is_candidate == b->is_candidate && a->change_number == b->change_number);
 }
 
 ConfigView::ConfigView() : impl_(std::make_unique<Impl>()) {}
@@ -339,7 +342,7 @@ void ConfigView::load(std::span<const PackedReleasePtr> releases, Revision revis
   impl_->loading.reset();
   impl_->by_address.clear();
   impl_->by_revision.clear();
-  impl_->gray_by_change.clear();
+  impl_->overlays_by_revision.clear();
   impl_->unpacked_cache = LruCache<ReleasePtr>(clamp_per_thread_cache_bytes(kUnpackedCacheSize));
   impl_->replaced_cache = LruCache<ReleasePtr>(clamp_per_thread_cache_bytes(kReplacedCacheSize));
   impl_->config_count = impl_->unloadable_count = 0;
@@ -348,10 +351,10 @@ void ConfigView::load(std::span<const PackedReleasePtr> releases, Revision revis
   by_revision.reserve(releases.size());
   for (const PackedReleasePtr& release : releases) {
     impl_->by_address.insert(impl_->by_address.end(), release);  // no search is needed when they are in order
-    if (release->gray_releases() == nullptr) {
+    if (release->overlay() == nullptr) {
       by_revision.emplace_back(release->revision(), release.get());
     } else {
-      impl_->gray_by_change.emplace(release->last_change_revision(), release.get());
+      impl_->overlays_by_revision.emplace(release->last_change_revision(), release.get());
     }
     impl_->update_stats(*release, true);
   }
@@ -368,7 +371,7 @@ void ConfigView::load(std::span<const PackedReleasePtr> releases, Revision revis
     for (auto it = impl_->by_address.lower_bound(std::string_view(text));
          it != impl_->by_address.end() && (*it)->address().starts_with(text); ++it) {
       latest = std::max(latest, (*it)->revision());
-      if ((*it)->gray_releases() != nullptr) Impl::add_due(wait_list, **it, due_waiters);
+      if ((*it)->overlay() != nullptr) Impl::add_due(wait_list, **it, due_waiters);
     }
     Impl::add_due(wait_list, latest, due_waiters);
   }
@@ -461,14 +464,13 @@ ReleasePtr ConfigView::find(std::string_view address) const {
 
 ReleasePtr ConfigView::find(std::string_view address, const InstanceIdentity& instance) const {
   assert_owner_thread();
-  ReleasePtr release = impl_->find_unpacked(address);
-  return release && release->gray_releases ? release->gray_releases->select_release(release, instance) : release;
+  return select_release(impl_->find_unpacked(address), instance);
 }
 
-ReleasePtr ConfigView::find_previous_gray_release(std::string_view address, const InstanceIdentity& instance) const {
+ReleasePtr ConfigView::find_previous(std::string_view address, const InstanceIdentity& instance) const {
   assert_owner_thread();
   const ReleasePtr* const replaced = impl_->replaced_cache.find(address);
-  return replaced == nullptr ? nullptr : (*replaced)->gray_releases->select_release(*replaced, instance);
+  return replaced == nullptr ? nullptr : select_release(*replaced, instance);
 }
 
 const PackedRelease* ConfigView::find_packed(std::string_view address) const {
@@ -521,7 +523,7 @@ ReleaseMatches ConfigView::Impl::search(std::span<const WatchKey> watch_keys, st
     const bool at_end = next == by_revision.end();
     if (at_end || (enough && next->first != scanned_revision) || (only_oldest && !recent.empty())) {
       if (!at_end) changes.revision = scanned_revision;
-      add_gray(matcher, instance, filter, changes.revision, recent);
+      add_overlay_matches(matcher, instance, filter, changes.revision, recent);
       return recent;
     }
     scanned_revision = next->first;
@@ -560,7 +562,10 @@ ConfigView::ChangeBatch ConfigView::find_changes(std::span<const WatchKey> watch
     }
     last = revision;
     unpacked += release->unpacked_size();
-    changes.releases.push_back(find(release->address(), instance));
+    // A watcher whose reads are not known is also told of a config that it may not get.
+    const ReleasePtr published = find(release->address());
+    changes.releases.push_back(published->overlay ? published->overlay->select_release(published, instance)
+                                                  : published);
   }
   return changes;
 }
@@ -637,7 +642,9 @@ std::vector<PackedReleasePtr> ConfigView::list_by_prefix(std::string_view prefix
   auto it =
       after_address.empty() || after_address < prefix ? impl_->seek(prefix, false) : impl_->seek(after_address, true);
   while (it != entries.end() && (*it)->address().starts_with(prefix) && out.size() < limit) {
-    if (tombstones == TombstonePolicy::include || !(*it)->is_deleted()) out.push_back(*it);
+    if (!(*it)->is_deleted() || tombstones == TombstonePolicy::include ||
+        (tombstones == TombstonePolicy::with_overlay && (*it)->overlay() != nullptr))
+      out.push_back(*it);
     it = impl_->loading ? impl_->seek((*it)->address(), true) : std::next(it);
   }
   return out;

@@ -29,10 +29,14 @@ struct WatchKey {
 class ShardLoader;
 class ConfigView;
 
-// Controls whether a listing includes deleted configs.
-enum class TombstonePolicy : unsigned char { omit, include };
+// Controls whether a listing includes tombstones.
+enum class TombstonePolicy : unsigned char {
+  omit,
+  with_overlay,  // Only those that have an overlay, since the config may exist for some instances.
+  include,
+};
 
-// An identity that always gets the published release, never a gray release.
+// An identity that always gets the published release, never that of a change in progress.
 inline const InstanceIdentity kBaselineInstance{};
 
 // A caller-owned handle for one add_change_waiter() or add_revision_waiter(). Destroying it cancels the wait.
@@ -99,13 +103,14 @@ class ConfigView {
 
   Revision revision() const { return revision_; }
   // Returns the published release, a tombstone if the config was deleted, or null if it never existed or was purged.
+  // A config that only a change in progress has created is a tombstone with revision 0, which must not reach clients.
   // Each call may return a different copy, so compare results with is_same_release().
   ReleasePtr find(std::string_view address) const;
-  // Returns the release served to `instance`, which may be a gray release.
+  // Returns the release or tombstone served to `instance`, or null if the config never existed for it.
   ReleasePtr find(std::string_view address, const InstanceIdentity& instance) const;
-  // Returns what `instance` was served before the last change made while the config had gray releases, whose contents
-  // are not in the release history. Returns null if there was no such change or it has been evicted from the cache.
-  ReleasePtr find_previous_gray_release(std::string_view address, const InstanceIdentity& instance) const;
+  // Returns what `instance` was served before the config's overlay was last replaced. That content may not be in the
+  // release history. Returns null if there was no overlay, or it has been evicted from the cache.
+  ReleasePtr find_previous(std::string_view address, const InstanceIdentity& instance) const;
   // Like find(), but avoids unpacking, for callers that need neither content nor checksums. The pointer is valid until
   // the view is next modified.
   const PackedRelease* find_packed(std::string_view address) const;
@@ -114,7 +119,7 @@ class ConfigView {
   std::uint64_t content_bytes() const;   // While loading, counts only the shards merged so far.
   std::size_t unloadable_count() const;  // Configs with a Release::load_error, in the shards merged so far.
   // Returns, in constant time, a counter that increases whenever a config under `prefix` is created, changed or
-  // deleted, or its gray releases change. It also increases for other configs of the same application, and on hash
+  // deleted, or its overlay changes. It also increases for other configs of the same application, and on hash
   // collisions.
   std::uint64_t prefix_generation(std::string_view prefix) const;
   // Returns how often load() was called. An address and a revision identify a release only while this stays the same.

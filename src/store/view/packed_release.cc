@@ -37,22 +37,35 @@ std::string from_hex(std::string_view hex) {
   return bytes;
 }
 
+// Every release has a change number, so it gets only the bytes that it needs. The least significant one comes first.
+std::string pack_number(std::uint64_t number) {
+  std::string bytes;
+  for (; number != 0; number >>= 8)
+    bytes.push_back(static_cast<char>(number));
+  return bytes;
+}
+
+std::uint64_t unpack_number(std::string_view bytes) {
+  std::uint64_t number = 0;
+  for (auto it = bytes.rbegin(); it != bytes.rend(); ++it)
+    number = number << 8 | static_cast<unsigned char>(*it);
+  return number;
+}
+
 // The header of the optional fields. Their strings follow it.
 struct PackedDetails {
-  std::uint64_t change_request, draft_author_size, warnings_size, emergency_size, source_size;
+  std::uint64_t draft_author_size, warnings_size, emergency_size, source_size;
   std::uint32_t declared_type_size, data_key_size;
 };
 
 bool has_details(const ReleaseInfo& info) {
-  return info.change_request_id != 0 || !info.draft_author.empty() || !info.warnings_json.empty() ||
-         !info.emergency_reason.empty() || !info.provenance_json.empty() || !info.declared_type.empty() ||
-         !info.encrypted_data_key.empty();
+  return !info.draft_author.empty() || !info.warnings_json.empty() || !info.emergency_reason.empty() ||
+         !info.provenance_json.empty() || !info.declared_type.empty() || !info.encrypted_data_key.empty();
 }
 
 std::string pack_details(const ReleaseInfo& info) {
   if (!has_details(info)) return "";
-  const PackedDetails head{info.change_request_id,
-                           info.draft_author.size(),
+  const PackedDetails head{info.draft_author.size(),
                            info.warnings_json.size(),
                            info.emergency_reason.size(),
                            info.provenance_json.size(),
@@ -66,8 +79,7 @@ std::string pack_details(const ReleaseInfo& info) {
 bool can_be_packed(const Release& release) {
   const bool has_checksums = release.md5.size() == 2 * kMd5Size && release.sha256.size() == 2 * kSha256Size;
   return (has_checksums || release.deleted) && !release.revealed_copy && !release.is_revealed &&
-         !release.has_undecryptable_values && !release.gray_releases && release.gray_name.empty() &&
-         !release.load_error &&
+         !release.has_undecryptable_values && !release.overlay && !release.is_candidate && !release.load_error &&
          std::max(release.author.size(), release.comment.size()) <= std::numeric_limits<std::uint16_t>::max();
 }
 
@@ -84,7 +96,7 @@ PackedRelease::PackedRelease(const Release& release, Storage storage)
       deleted_(release.deleted),
       secret_(release.is_secret),
       is_from_apollo_(release.declared_type == kApolloNamespaceConfigType),
-      has_gray_releases_(release.gray_releases != nullptr),
+      has_overlay_(release.overlay != nullptr),
       is_unloadable_(release.load_error != nullptr),
       has_optional_fields_(has_details(release)),
       revision_(release.revision),
@@ -117,9 +129,9 @@ PackedReleasePtr PackedRelease::pack_inline(const Release& release, std::optiona
   const std::string md5 = from_hex(release.md5);
   const std::string sha256 = release.content.size() > kMaxRehashedBytes ? from_hex(release.sha256) : "";
   const std::string from = release.rolled_back_from ? std::to_string(*release.rolled_back_from) : "";
-  const std::string details = pack_details(release);
-  const std::array<std::string_view, 8> trailing_fields{
-      release.address_text, content, release.author, release.comment, from, md5, sha256, details};
+  const std::string change = pack_number(release.change_number), details = pack_details(release);
+  const std::array<std::string_view, 9> trailing_fields{
+      release.address_text, content, release.author, release.comment, from, change, md5, sha256, details};
   const InlineHeader header{.number = release.number,
                             .time = release.published_at,
                             .create_revision = release.create_revision,
@@ -128,6 +140,7 @@ PackedReleasePtr PackedRelease::pack_inline(const Release& release, std::optiona
                             .author_size = static_cast<std::uint16_t>(release.author.size()),
                             .comment_size = static_cast<std::uint16_t>(release.comment.size()),
                             .rolled_back_from_size = static_cast<std::uint8_t>(from.size()),
+                            .change_number_size = static_cast<std::uint8_t>(change.size()),
                             .format = static_cast<std::uint8_t>(release.format)};
   return shared ? make(release, std::make_unique<ExternalContent>(header, *std::move(shared)), trailing_fields)
                 : make(release, header, trailing_fields);
@@ -184,8 +197,8 @@ bool PackedRelease::is_revealed() const {
   return wrapped != nullptr && (*wrapped)->is_revealed;
 }
 
-const GrayReleases* PackedRelease::gray_releases() const {
-  return has_gray_releases_ ? std::get<ReleasePtr>(storage_)->gray_releases.get() : nullptr;
+const Overlay* PackedRelease::overlay() const {
+  return has_overlay_ ? std::get<ReleasePtr>(storage_)->overlay.get() : nullptr;
 }
 
 ReleasePtr PackedRelease::unpack() const {
@@ -229,6 +242,7 @@ void PackedRelease::unpack_into(Release& release) const {
   release.comment = next(header.comment_size);
   if (const std::string_view from = next(header.rolled_back_from_size); !from.empty())
     std::from_chars(from.begin(), from.end(), release.rolled_back_from.emplace());
+  release.change_number = unpack_number(next(header.change_number_size));
   if (!deleted_) {
     release.md5 = to_hex(next(kMd5Size));
     release.sha256 = release.size_bytes > kMaxRehashedBytes ? to_hex(next(kSha256Size))
@@ -237,7 +251,6 @@ void PackedRelease::unpack_into(Release& release) const {
   if (has_optional_fields_) {
     PackedDetails head{};
     std::memcpy(&head, std::exchange(pos, pos + sizeof head), sizeof head);
-    release.change_request_id = head.change_request;
     release.draft_author = next(head.draft_author_size);
     release.warnings_json = next(head.warnings_size);
     release.emergency_reason = next(head.emergency_size);
@@ -254,6 +267,12 @@ void PackedRelease::unpack_into(Release& release) const {
 std::size_t PackedRelease::unpacked_size() const {
   constexpr std::size_t kOverheadBytes = 300;
   return inline_header() == nullptr ? kOverheadBytes : sizeof(Release) + kOverheadBytes + content_size();
+}
+
+ReleasePtr select_release(ReleasePtr published, const InstanceIdentity& instance) {
+  if (!published || !published->overlay) return published;
+  ReleasePtr selected = published->overlay->select_release(published, instance);
+  return selected->revision == 0 ? nullptr : selected;
 }
 
 std::vector<PackedReleasePtr> pack_releases(std::span<const ConfigChangeEvent> events) {

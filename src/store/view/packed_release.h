@@ -2,6 +2,7 @@
 // bytes of overhead beyond its address and content, compared with 800 for a Release.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <memory>
@@ -14,8 +15,8 @@
 #include <boost/smart_ptr/intrusive_ptr.hpp>
 
 #include "base/mutex.h"
+#include "model/changes/overlay.h"
 #include "model/config_event.h"
-#include "model/gray.h"
 #include "model/types.h"
 #include "store/view/shared_content.h"
 
@@ -25,8 +26,8 @@ class PackedRelease;
 using PackedReleasePtr = boost::intrusive_ptr<const PackedRelease>;
 
 // Immutable, reference-counted and thread-safe. Small content is stored inline, and larger content is deduplicated
-// (shared_content.h). Some releases just wrap the original Release: large secrets, those with encrypted values or gray
-// releases, and the first to hold a given content that is too large to compress.
+// (shared_content.h). Some releases just wrap the original Release: large secrets, those with encrypted values or an
+// overlay, and the first to hold a given content that is too large to compress.
 class PackedRelease {
  public:
   // If the caller already has zstd_compress() of the content, passing it as `zstd_frame` avoids compressing it again.
@@ -45,14 +46,13 @@ class PackedRelease {
   std::uint64_t content_size() const;
   bool has_encrypted_values() const;  // Returns true if it has a `revealed_copy`, or undecryptable values.
   bool is_revealed() const;
-  // Returns true if some callers get an error or another content instead of this one, apart from gray releases.
+  // Returns true if some callers get an error or another content instead of this one, apart from its overlay.
   bool is_restricted() const { return secret_ || is_unloadable_ || has_encrypted_values(); }
   bool is_unloadable() const { return is_unloadable_; }  // see Release::load_error
-  // Returns null if the config has no gray releases.
-  const GrayReleases* gray_releases() const;
-  // Returns the revision of the last change to the release or to its gray releases.
+  const Overlay* overlay() const;                        // See Release::overlay.
+  // Returns the revision of the last change to the release or to its overlay.
   Revision last_change_revision() const {
-    return has_gray_releases_ ? gray_releases()->last_change_revision() : revision_;
+    return has_overlay_ ? std::max(revision_, overlay()->last_change_revision()) : revision_;
   }
 
   // Returns the full Release. Unless the content is inline, all threads share one copy for as long as any holds it.
@@ -69,7 +69,7 @@ class PackedRelease {
     Revision create_revision;
     std::uint64_t flags;
     std::uint16_t content_size, author_size, comment_size;
-    std::uint8_t rolled_back_from_size, format;
+    std::uint8_t rolled_back_from_size, change_number_size : 4, format : 4;
   };
   struct ExternalContent {
     InlineHeader header;  // Its content_size is 0.
@@ -100,7 +100,7 @@ class PackedRelease {
   mutable std::atomic<std::uint32_t> ref_count_ = 0;
   std::uint16_t address_size_;
   bool deleted_ : 1, secret_ : 1, is_from_apollo_ : 1;
-  bool has_gray_releases_ : 1, is_unloadable_ : 1;
+  bool has_overlay_ : 1, is_unloadable_ : 1;
   bool has_optional_fields_ : 1;  // Rarely used fields are appended to the trailing data.
   Revision revision_;
   Storage storage_;
@@ -108,10 +108,17 @@ class PackedRelease {
 
 std::vector<PackedReleasePtr> pack_releases(std::span<const ConfigChangeEvent> events);
 
-// Returns the revision of the release as `instance` sees it, taking gray releases into account.
+// Returns the revision of the release or tombstone that `instance` gets. It is 0 if the config never existed for it.
 inline Revision effective_revision(const PackedRelease& release, const InstanceIdentity& instance) {
-  const GrayReleases* const gray = release.gray_releases();
-  return gray == nullptr ? release.revision() : gray->select_revision(release.revision(), instance);
+  const Overlay* const overlay = release.overlay();
+  return overlay == nullptr ? release.revision() : overlay->select_revision(release.revision(), instance);
 }
+// Returns true if the config does not exist for `instance`. A change can create or delete it for its audience only.
+inline bool is_deleted_for(const PackedRelease& release, const InstanceIdentity& instance) {
+  const Overlay* const overlay = release.overlay();
+  return overlay == nullptr ? release.is_deleted() : overlay->is_deleted_for(release.is_deleted(), instance);
+}
+// Returns the release or tombstone that `instance` gets, or null if the config never existed for it.
+ReleasePtr select_release(ReleasePtr published, const InstanceIdentity& instance);
 
 }  // namespace cc::view

@@ -118,7 +118,7 @@ TEST(PackedRelease, KeepsHowItWasPublished) {
   Release release = published(std::string(600, 'x'));
   release.draft_author = "li";
   release.warnings_json = R"([{"code":"octal","line":1,"column":7}])";
-  release.change_request_id = 9;
+  release.change_number = 0x1'0000'0089;
   release.emergency_reason = "the shop is down";
   expect_equal(*PackedRelease::pack(Release(release))->unpack(), release);
 }

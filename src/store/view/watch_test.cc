@@ -1,4 +1,4 @@
-// Tests waiting for changes, also with gray releases.
+// Tests waiting for changes, also with overlays.
 #include <algorithm>
 #include <deque>
 #include <list>
@@ -294,22 +294,24 @@ TEST(Watching, AgreesWithASimpleModel) {
   }
 }
 
-// --- gray releases ---
+// --- overlays ---
 
-// `published` at `revision`, with a gray release for `percent` of the instances since `since`.
-ConfigChangeEvent with_gray(std::string address, Revision revision, Revision since, std::uint32_t percent) {
-  auto gray = std::make_shared<Release>(*make_release(address, since, "gray"));
-  gray->gray_name = "canary";
-  GrayRule rule;
-  EXPECT_TRUE(allocate_slots(rule, percent * 100, {}));
-  GrayHistory history(revision);
-  history.add(since, revision, {{.rule = rule, .content = since}});
+// `published` at `revision`, with a change for `percent` of the instances since `since`.
+ConfigChangeEvent with_overlay(std::string address, Revision revision, Revision since, std::uint32_t percent) {
+  auto candidate = std::make_shared<Release>(*make_release(address, since, "new"));
+  candidate->is_candidate = true;
+  Audience audience;
+  EXPECT_TRUE(allocate_slots(audience, percent * 100, {}));
+  OverlayHistory history(revision);
+  history.add({.revision = since, .published_content_id = revision, .layers = {{.change = 1, .content_id = since}}},
+              {audience});
   auto published = std::make_shared<Release>(*make_release(address, revision));
-  published->gray_releases = std::make_shared<const GrayReleases>(address, history, std::vector<ReleasePtr>{gray});
+  published->deleted = revision == 0;
+  published->overlay = std::make_shared<const Overlay>(history, std::vector<ReleasePtr>{candidate});
   return {.revision = since, .release = published};
 }
 
-TEST(GrayReleasesInView, WakeOnlyTheirInstances) {
+TEST(OverlaysInView, WakeOnlyTheirInstances) {
   ConfigView view;
   apply_events(view, {make_event("dev/a", 1)});
   std::vector<InstanceIdentity> instances;
@@ -319,23 +321,42 @@ TEST(GrayReleasesInView, WakeOnlyTheirInstances) {
   const std::vector<WatchKey> watch_keys{make_address_watch_key("dev/a", 1)};
   for (std::size_t i = 0; i < waiting.size(); ++i)
     view.add_change_waiter(waiting[i].waiter, watch_keys, [&entry = waiting[i]] { ++entry.wake_count; }, instances[i]);
-  apply_events(view, {with_gray("dev/a", 1, 2, 10)});
+  apply_events(view, {with_overlay("dev/a", 1, 2, 10)});
   int woken = 0;
   for (std::size_t i = 0; i < waiting.size(); ++i) {
     woken += waiting[i].wake_count;
-    EXPECT_EQ(waiting[i].wake_count == 1, view.find("dev/a", instances[i])->content.unchecked_bytes() == "gray");
+    EXPECT_EQ(waiting[i].wake_count == 1, view.find("dev/a", instances[i])->content.unchecked_bytes() == "new");
   }
   EXPECT_NEAR(woken, 100, 10);
   EXPECT_EQ(view.find("dev/a")->content.unchecked_bytes(), "x") << "what is published, for everything else";
 }
 
+TEST(OverlaysInView, CreateAConfigOnlyForTheirAudience) {
+  ConfigView view;
+  apply_events(view, {with_overlay("dev/a", 0, 2, 50)});
+  const std::vector everything{make_prefix_watch_key("", 0)};
+  EXPECT_EQ(view.config_count(), 0u);
+  EXPECT_TRUE(view.find_changes(everything).releases.empty());
+  EXPECT_TRUE(view.list_by_prefix("", "", 10).empty());
+  const PackedReleasePtr listed = view.list_by_prefix("", "", 10, TombstonePolicy::with_overlay).at(0);
+  int count = 0;
+  for (int i = 0; i < 100; ++i) {
+    const InstanceIdentity instance = make_instance_identity("shop-" + std::to_string(i), "", "");
+    const bool exists = view.find("dev/a", instance) != nullptr;
+    EXPECT_EQ(is_deleted_for(*listed, instance), !exists);
+    EXPECT_EQ(view.find_changes(everything, 0, {}, instance).releases.size(), exists ? 1u : 0u);
+    count += exists ? 1 : 0;
+  }
+  EXPECT_NEAR(count, 50, 3);
+}
+
 // A watcher misses no change, whether it reads the changes in several steps or at once.
-TEST(GrayReleasesInView, ReturnTheSameChangesInParts) {
+TEST(OverlaysInView, ReturnTheSameChangesInParts) {
   ConfigView view;
   std::vector<ReleasePtr> releases;
   for (Revision revision = 1; revision <= 60; ++revision) {
     const std::string name = fmt::format("dev/{:03}", revision * 37 % 100);
-    releases.push_back(revision % 3 == 0 ? with_gray(name, revision, 100 + revision, 50).release
+    releases.push_back(revision % 3 == 0 ? with_overlay(name, revision, 100 + revision, 50).release
                                          : make_release(name, revision));
   }
   std::ranges::sort(releases, {}, &Release::address_text);

@@ -6,7 +6,7 @@ import contextlib
 import itertools
 import types
 
-from harness import change_requests, real_clients
+from harness import changes, real_clients
 from harness.client import Client, config_path, log_in
 from harness.cluster.nemesis import verify_history, wait_for_changes
 from harness.cluster.workload import HEALTHY_TIMEOUT, Workload
@@ -119,7 +119,7 @@ class Shop:
         for node in self.cluster:
             admin = self.cluster.client(node.number)
             for path, earlier in RECORDED["answers"].items():
-                if path.startswith("/v1/configs/"):
+                if path.startswith("/v1/configs/") and "?gray=" not in path:
                     assert fetch_body(admin, path) == earlier, f"node {node.number}: {path}"
             assert admin.get(config_path(GRAY), headers={"X-Config-Labels": "beta"}).json() == {"checkout": "new"}
             assert admin.read(ADDRESS).text == content(self.value)
@@ -143,26 +143,26 @@ class Shop:
         return lost
 
     def _open(self, key, text, **kwargs):
-        return change_requests.open_request(self._author, key, text, **kwargs)
+        return changes.open_change(self._author, key, text, **kwargs)
 
     def _publish(self, request, expect=200):
-        change_requests.review(self.admin, request)
-        return change_requests.publish(self._author, request, expect).json()
+        changes.review(self.admin, request)
+        return changes.publish(self._author, request, expect).json()
 
     def _start_rollout(self, value):
-        """Returns its path when the first instance has the value."""
-        path = "/v1/rollouts/" + self._publish(self._open(ADDRESS, content(value)), expect=202)["rollout"]["name"]
+        """Returns its change when the first instance has the value."""
+        change = self._publish(self._open(ADDRESS, content(value)), expect=202)
         wait_until(lambda: any(client.value == value for client in self.clients), f"an instance gets {value}")
-        assert self.admin.get(path, expect=200).json()["status"] == "rolling out"
-        return path
+        assert changes.read(self.admin, change)["state"] == "rolling_out"
+        return change
 
     def _wait_published(self, rollout, value):
         def poll_finished():
-            body = self.admin.get(rollout, expect=200).json()
-            return body["status"] != "rolling out" and body
+            body = changes.read(self.admin, rollout)
+            return body["state"] not in ("rolling_out", "baking") and body
 
         end = wait_until(poll_finished, f"the rollout of {value} ends", 60)
-        assert end["status"] == "published", end
+        assert end["state"] == "published", end
         self.value = value
         for client in self.clients:
             client.wait_for_value(value)

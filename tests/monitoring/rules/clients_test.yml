@@ -225,6 +225,27 @@ tests:
       - {series: 'config_center_access_keys_expiring{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '1x40 0x40'}
     alert_rule_test:
       - {eval_time: 70m, alertname: ConfigCenterAccessKeyExpiring, exp_alerts: []}
+  - name: 'ConfigCenterChangePaused fires: once for all nodes'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_changes{job="config-center", instance="10.0.0.21:8849", host="app1", environment="prod", state="paused"}', values: '1x30'}
+      - {series: 'config_center_changes{job="config-center", instance="10.0.0.22:8849", host="app2", environment="prod", state="paused"}', values: '1x30'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: ConfigCenterChangePaused
+        exp_alerts:
+          - exp_labels: {job: 'config-center', environment: 'prod', severity: 'warning'}
+            exp_annotations:
+              summary: 'A change in prod is paused'
+              description: 'Some instances run it and others do not, and later changes of its configs wait. For the change: config-center change list'
+              runbook_url: '/docs/runbooks.html#configcenterchangepaused'
+  - name: 'ConfigCenterChangePaused is silent: the change is resumed after ten minutes'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_changes{job="config-center", instance="10.0.0.21:8849", host="app1", environment="prod", state="paused"}', values: '1x10 0x20'}
+      - {series: 'config_center_changes{job="config-center", instance="10.0.0.21:8849", host="app1", environment="prod", state="rolling_out"}', values: '1x30'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: ConfigCenterChangePaused, exp_alerts: []}
   - name: 'ConfigCenterLdapCheckFails fires: also if the leader changes'
     interval: 1m
     input_series:

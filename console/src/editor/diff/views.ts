@@ -5,6 +5,7 @@ import { EditorState, type Extension, type Text } from "@codemirror/state";
 import { EditorView, highlightSpecialChars, keymap, lineNumbers } from "@codemirror/view";
 import { getChunks, getOriginalDoc, MergeView, unifiedMergeView } from "@codemirror/merge";
 
+import { chips } from "../encryptedChips";
 import { replaceText } from "../lines";
 import { editorTheme } from "../theme";
 import { applyGutter, blockButton, type ApplyControls } from "./applyGutter";
@@ -53,6 +54,7 @@ const commonExtensions = (name: string, { language, phrases }: DiffViewOptions):
   keyboardUnfold,
   currentBlock,
   notes,
+  chips,
   language,
   editorTheme,
   diffTheme,

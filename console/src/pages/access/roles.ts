@@ -45,7 +45,7 @@ const permissionMessages = defineMessages("permissions", {
     read_audit: "read the audit log",
     operate: "operate the nodes",
     emergency: "make emergency changes",
-    inspect: "view users, access keys, rules and change requests",
+    inspect: "view users, access keys, rules and changes",
   },
   zh: {
     read: "读取配置",
@@ -60,7 +60,7 @@ const permissionMessages = defineMessages("permissions", {
     manage_keys: "管理访问密钥",
     read_audit: "查看审计日志",
     operate: "运维节点",
-    inspect: "查看用户、访问密钥、规则和变更申请",
+    inspect: "查看用户、访问密钥、规则和变更",
     emergency: "紧急发布",
   },
 });

@@ -2,11 +2,10 @@
 import { useMemo } from "react";
 import { useQuery } from "@tanstack/react-query";
 
-import { getRequestApplications, openRequestsQuery } from "../../api/changeRequests";
+import { activeChangesQuery, type Change } from "../../api/changes";
 import { api, fetchAllPages, type Schemas } from "../../api/client";
 import { dependsOnListed } from "../../api/dependencies";
-import { allGrayQuery } from "../../api/gray";
-import { isComplete, uniqueProcesses, useInstances, type Instance } from "../../api/instances";
+import { configAddresses, isComplete, useInstances, type Instance } from "../../api/instances";
 import { parseAddress } from "../../api/address";
 import { useCan } from "../../api/authorization";
 
@@ -25,9 +24,10 @@ function groupBy<T>(items: readonly T[], getGroupKeys: (item: T) => string[]) {
 
 const applicationKeys = ({ address }: { address: string }) => [parseAddress(address).app];
 
-// Instances in different environments can have the same name and address.
-export const uniqueProcessesByEnvironment = (instances: readonly Instance[]) =>
-  [...groupBy(instances, ({ address }) => [parseAddress(address).env]).values()].flatMap(uniqueProcesses);
+const readApplications = (instance: Instance) => [
+  ...new Set(configAddresses(instance).map((address) => parseAddress(address).app)),
+];
+const changedApplications = ({ application }: Change) => [application];
 
 // The items of an application. undefined: not known, because the list has not loaded or the user may not see them.
 function useByApplication<T>(
@@ -42,15 +42,12 @@ function useByApplication<T>(
 }
 
 export function useActivity() {
-  const can = useCan();
   const { data, isError } = useInstances({});
-  const requests = useQuery({ ...openRequestsQuery, enabled: can("read_draft") });
   return {
-    listInstances: useByApplication({ data: data?.items, isError }, applicationKeys, "read"),
+    listInstances: useByApplication({ data: data?.items, isError }, readApplications, "read"),
     hasAllInstances: data !== undefined && isComplete(data),
     hasTooManyInstances: data?.isTruncated === true,
-    listGrays: useByApplication(useQuery({ ...allGrayQuery, refetchInterval: false }), applicationKeys, "read"),
-    listRequests: useByApplication(requests, getRequestApplications, "read_draft"),
+    listChanges: useByApplication(useQuery(activeChangesQuery), changedApplications, "read"),
     listDrafts: useByApplication(useQuery(draftsQuery), applicationKeys, "read_draft"),
   };
 }

@@ -1,16 +1,16 @@
 import type { ReactNode } from "react";
 import { Badge, Group, Text } from "@mantine/core";
 import { Link } from "@tanstack/react-router";
-import { IconGitPullRequest, IconPencil, IconStairsUp } from "@tabler/icons-react";
+import { IconPencil } from "@tabler/icons-react";
 
 import type { Schemas } from "../../api/client";
-import { groupGrayReleases } from "../../api/gray";
 import { countStates, isComplete, isUnhealthy, useInstances, type Instance } from "../../api/instances";
-import { configRouteParams, parseAddress } from "../../api/address";
+import { changeRoute } from "../../components/changes/ChangeLink";
+import { useChangeFormatters } from "../../components/changes/formatters";
 import type { Column } from "../../components/DataTable";
 import { StateSummary } from "../../components/instances/StateSummary";
 import { useMessages } from "../../i18n";
-import { uniqueProcessesByEnvironment, useActivity } from "./activity";
+import { useActivity } from "./activity";
 import classes from "./Apps.module.css";
 import { messages } from "./messages";
 
@@ -27,11 +27,10 @@ function EmptyCell({ isKnown }: { isKnown: boolean }) {
 function Instances({ app, items, hasAll }: { app: string; items: Instance[] | undefined; hasAll: boolean }) {
   const t = useMessages(messages);
   if (!items?.length) return <EmptyCell isKnown={items !== undefined && hasAll} />;
-  const processes = uniqueProcessesByEnvironment(items);
   return (
     <Link to="/apps/$app" params={{ app }} search={{ tab: "instances" }} className={classes.activity}>
-      {t(hasAll ? "instance_count" : "at_least", { count: processes.length })}{" "}
-      <StateSummary counts={countStates(processes.filter(isUnhealthy))} />
+      {t(hasAll ? "instance_count" : "at_least", { count: items.length })}{" "}
+      <StateSummary counts={countStates(items.filter(isUnhealthy))} />
     </Link>
   );
 }
@@ -54,14 +53,15 @@ const list = <T,>(items: T[] | undefined, show: (item: T) => ReactNode, limit = 
 // If there are too many instances to load them all, a list of a few rows requests them by application.
 export function useActivityColumns(rowCount: number): Column<Schemas["Application"]>[] {
   const t = useMessages(messages);
-  const { listInstances, hasAllInstances, hasTooManyInstances, listGrays, listRequests, listDrafts } = useActivity();
+  const { listInstances, hasAllInstances, hasTooManyInstances, listChanges, listDrafts } = useActivity();
+  const { formatStatus, formatTitle } = useChangeFormatters();
   return [
     {
       id: "instances",
       title: t("instances"),
       width: "17%",
       stacked: true,
-      sortValue: ({ name }) => uniqueProcessesByEnvironment(listInstances(name) ?? []).length,
+      sortValue: ({ name }) => listInstances(name)?.length ?? 0,
       cell: ({ name }) =>
         hasTooManyInstances && rowCount <= 5 ? (
           <RequestedInstances app={name} />
@@ -70,57 +70,27 @@ export function useActivityColumns(rowCount: number): Column<Schemas["Applicatio
         ),
     },
     {
-      id: "grays",
-      title: t("grays"),
-      width: "15%",
+      id: "changes",
+      title: t("changes"),
+      width: "30%",
       stacked: true,
-      sortValue: ({ name }) => listGrays(name)?.length ?? 0,
-      cell: ({ name }) => {
-        const grays = listGrays(name);
-        return list(
-          grays && groupGrayReleases(grays),
-          ({ address, name, held, percent, members = [], labels, addresses }) => {
-            const isShare = labels.length + addresses.length === 0;
-            const reach =
-              percent === 0 ? t("instance_count", { count: members.length }) : isShare ? `${percent}%` : name;
-            return (
-              <Link
-                key={`${address} ${name}`}
-                to="/apps/$app/$env/$cluster/$"
-                params={configRouteParams(parseAddress(address))}
-                search={{ tab: "gray" }}
-                className={classes.activity}
-                title={name}
-              >
-                <Badge color="violet" leftSection={<IconStairsUp size={12} />}>
-                  {parseAddress(address).env} · {held ? t("paused") : reach}
-                </Badge>
-              </Link>
-            );
-          },
-        );
-      },
-    },
-    {
-      id: "requests",
-      title: t("requests"),
-      width: "15%",
-      stacked: true,
-      sortValue: ({ name }) => listRequests(name)?.length ?? 0,
+      sortValue: ({ name }) => listChanges(name)?.length ?? 0,
       cell: ({ name }) =>
-        list(listRequests(name), ({ number, title }) => (
-          <Link
-            key={number}
-            to="/changes/$number"
-            params={{ number: String(number) }}
-            className={classes.activity}
-            title={title}
-          >
-            <Badge color="blue" leftSection={<IconGitPullRequest size={12} />}>
-              #{number}
-            </Badge>
-          </Link>
-        )),
+        list(listChanges(name), (change) => {
+          const { color, label } = formatStatus(change);
+          return (
+            <Link
+              key={change.number}
+              {...changeRoute(change.number)}
+              className={classes.activity}
+              title={formatTitle(change)}
+            >
+              <Badge color={color}>
+                #{change.number} {change.environment} · {label}
+              </Badge>
+            </Link>
+          );
+        }),
     },
     {
       id: "drafts",

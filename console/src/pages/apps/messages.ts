@@ -39,10 +39,8 @@ export const messages = defineMessages("apps", {
     instance_count_other: "{{count}} instances",
     at_least_one: "At least {{count}} instance",
     at_least_other: "At least {{count}} instances",
-    grays: "Rolling out",
-    paused: "paused",
-    requests: "Change requests",
     unknown: "unknown",
+    changes: "Changes",
   },
   zh: {
     title: "应用",
@@ -80,9 +78,7 @@ export const messages = defineMessages("apps", {
     instances: "实例",
     instance_count_other: "{{count}} 个实例",
     at_least_other: "至少 {{count}} 个实例",
-    grays: "灰度中",
-    paused: "已暂停",
-    requests: "变更申请",
     unknown: "未知",
+    changes: "变更",
   },
 });

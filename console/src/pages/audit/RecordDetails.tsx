@@ -7,6 +7,7 @@ import { CopyButton } from "../../components/CopyButton";
 import { AnchorLink, ConfigLink } from "../../components/links";
 import { formatDateTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
+import { ChangeLink } from "../../components/changes/ChangeLink";
 import { RollbackButton } from "../../rollback/RollbackButton";
 import classes from "./Audit.module.css";
 import { ChangedKeys } from "./ChangedKeys";
@@ -81,6 +82,7 @@ export function RecordDetails({ record }: { record: AuditRecord }) {
   const t = useMessages(messages);
   const can = useCan();
   const { env: environment, app: application } = parseAddress(record.target);
+  const change = Number(/^[^/]+\/[^/]+\/#(\d+)$/.exec(record.target)?.[1] ?? 0);
   const isRelease = record.revision > 0 && isRevertibleAction(record.action) && record.target.split("/").length >= 4;
   return (
     <Box className={classes.details}>
@@ -103,6 +105,7 @@ export function RecordDetails({ record }: { record: AuditRecord }) {
           {isRelease && can("edit_draft", { environment, application }) && (
             <RollbackButton revision={record.revision} size="xs" />
           )}
+          {change > 0 && <ChangeLink number={change} />}
           {isConfig(record) && (
             <ConfigLink to={parseAddress(record.target)} tab="history">
               {t("open_config")}

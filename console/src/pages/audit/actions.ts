@@ -1,11 +1,11 @@
 // Names for `action` and `outcome` of audit records.
 import { defineMessages, type Translate } from "../../i18n";
-import { en, zh } from "./actionNames";
+import { currentAction, en, zh } from "./actionNames";
 
 export const actionMessages = defineMessages("audit.actions", { en, zh });
 
 export const actionName = (t: Translate<keyof typeof en>, action: string) =>
-  action in en ? t(action as keyof typeof en) : action;
+  currentAction(action) in en ? t(currentAction(action) as keyof typeof en) : action;
 
 export const outcomes = [
   "done",

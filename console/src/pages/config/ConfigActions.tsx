@@ -14,6 +14,7 @@ import { useNavigate } from "@tanstack/react-router";
 
 import { formatAddress, qualifiedConfigName, configScope, type ConfigAddress } from "../../api/address";
 import { useCan } from "../../api/authorization";
+import { isInProgress, isRollout, useActiveChanges } from "../../api/changes";
 import { usePublishRules } from "../../api/publishRules";
 import { copyText } from "../../components/clipboard";
 import { notifySuccess, notifyError } from "../../components/notify";
@@ -22,7 +23,6 @@ import { usePromote } from "../../promote/usePromote";
 import type { Release } from "./queries";
 import { download } from "./download";
 import { messages } from "./messages";
-import { useRollout } from "./useGrayOverrideWarning";
 import type { usePanel } from "./usePanel";
 import type { EditorBuffer } from "./useBuffer";
 
@@ -39,7 +39,7 @@ interface Props {
 // The toolbar of a config. Its buttons have the same order as in Apollo's portal.
 export function ConfigActions({ address, latest, buffer, canEdit, canPublish, panels, setSecret }: Props) {
   const t = useMessages(messages);
-  const rollout = useRollout(address);
+  const isRollingOut = useActiveChanges(address).some((change) => isInProgress(change) && isRollout(change));
   const can = useCan();
   const navigate = useNavigate();
   const { env, app, cluster, name } = address;
@@ -60,7 +60,7 @@ export function ConfigActions({ address, latest, buffer, canEdit, canPublish, pa
           {t(canPublish && !isBlocked ? "publish" : "request")}
         </Button>
       )}
-      {canPublish && latest && (latest.release > 1 || latest.deleted || rollout) && (
+      {canPublish && latest && (latest.release > 1 || latest.deleted || isRollingOut) && (
         <Button
           variant="default"
           leftSection={<IconArrowBackUp size={16} />}

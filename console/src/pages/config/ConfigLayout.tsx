@@ -5,6 +5,7 @@ import { IconLock } from "@tabler/icons-react";
 import type { ConfigAddress } from "../../api/address";
 import { useSharedApplication } from "../../api/session";
 import { useApplicationLabel } from "../../components/ApplicationName";
+import { Actor } from "../../components/names";
 import { Page } from "../../components/Page";
 import { ReleaseSource } from "../../components/ReleaseSource";
 import { RelativeTime } from "../../components/RelativeTime";
@@ -29,7 +30,7 @@ function ReleaseMeta({ address, latest }: { address: ConfigAddress; latest: Rele
   return (
     <>
       <span>
-        {latest.deleted ? t("deleted") : t("version", { version: latest.release })} · {latest.author} ·{" "}
+        {latest.deleted ? t("deleted") : t("version", { version: latest.release })} · <Actor name={latest.author} /> ·{" "}
         <RelativeTime at={latest.time} />
       </span>
       {latest.source && <ReleaseSource source={latest.source} />}

@@ -3,9 +3,11 @@ import { Alert, Button, Group, Text, TextInput } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
-import { createChangeRequest } from "../../api/changeRequests";
+import { openChange } from "../../api/changes";
 import { formatAddress, qualifiedConfigName, type ConfigAddress } from "../../api/address";
 import { usePublishRules } from "../../api/publishRules";
+import { changeRoute } from "../../components/changes/ChangeLink";
+import { StepsNotice, useFollowChanges } from "../../components/changes/publishing";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { ErrorAlert } from "../../components/ErrorAlert";
 import { useMessages } from "../../i18n";
@@ -25,20 +27,21 @@ export function DeletePanel({ address, latest, onClose }: Props) {
   const t = useMessages(messages);
   const client = useQueryClient();
   const navigate = useNavigate();
+  const followChanges = useFollowChanges();
   const [comment, setComment] = useState("");
   const [error, setError] = useState<unknown>();
   const { env, name } = address;
   const { approvals, isBlocked } = usePublishRules()(env, qualifiedConfigName(address));
 
   const remove = async () => {
-    await deleteConfig(address, comment, { revision: latest.revision, exists: true });
+    followChanges(await deleteConfig(address, comment, { revision: latest.revision, exists: true }));
     void client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
     onClose();
   };
   const propose = async () => {
-    const item = { address: formatAddress(address), delete: true, if_match: latest.revision };
-    const { number } = await createChangeRequest(comment, "", [item]);
-    await navigate({ to: "/changes/$number", params: { number: String(number) } });
+    const item = { address: formatAddress(address), remove: true, expected_revision: latest.revision };
+    const { number } = await openChange({ title: comment, edits: [item] });
+    await navigate(changeRoute(number));
   };
   const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
@@ -56,6 +59,7 @@ export function DeletePanel({ address, latest, onClose }: Props) {
       <Text size="sm">
         <InstanceCount address={address} /> {t("delete_help")}
       </Text>
+      <StepsNotice environments={[env]} apps={[qualifiedConfigName(address)]} />
       {approvals > 0 && (
         <Alert color="blue" py="xs">
           {t("needs_approvals", { env, count: approvals })}

@@ -6,11 +6,11 @@ import { IconHistory, IconRestore } from "@tabler/icons-react";
 
 import { configScope, type ConfigAddress } from "../../api/address";
 import { useCan } from "../../api/authorization";
+import { ChangeLink } from "../../components/changes/ChangeLink";
 import { ErrorAlert } from "../../components/ErrorAlert";
 import { useMessages } from "../../i18n";
 import type { Release } from "./queries";
 import { selectReleases, historyQuery, releaseId, findReleaseIndex, wasRolledBack } from "./history/queries";
-import { GrayContent } from "./history/GrayContent";
 import classes from "./history/History.module.css";
 import { ReleaseDiff } from "./history/ReleaseDiff";
 import { RollbackConfirmation } from "./history/RollbackConfirmation";
@@ -38,11 +38,7 @@ export function History({ address }: { address: ConfigAddress }) {
   const isLoaded = (requested: number | undefined) =>
     requested === undefined || findReleaseIndex(releases, requested) >= 0;
   const selected = selectReleases(releases, revision, base);
-  const gray = isLoaded(revision)
-    ? undefined
-    : releases.flatMap((release) => release.gray_contents ?? []).find((item) => item.revision === revision);
-  const grayBase = gray && releases.find((release) => release.gray_contents?.includes(gray));
-  const needsMore = (!gray && !isLoaded(revision)) || !isLoaded(base) || selected?.after === releases.at(-1);
+  const needsMore = !isLoaded(revision) || !isLoaded(base) || selected?.after === releases.at(-1);
   useEffect(() => {
     if (needsMore && hasNextPage && !isFetching) more();
   }, [needsMore, hasNextPage, isFetching, more]);
@@ -61,7 +57,7 @@ export function History({ address }: { address: ConfigAddress }) {
       />
     );
 
-  const checked = (gray ? [] : [revision, base]).filter((item) => item !== undefined);
+  const checked = [revision, base].filter((item) => item !== undefined);
   const show = (next: { revision?: number | undefined; base?: number | undefined }) => {
     setTarget(undefined);
     void navigate({ search: (previous) => ({ ...previous, revision: next.revision, base: next.base }), replace: true });
@@ -74,9 +70,10 @@ export function History({ address }: { address: ConfigAddress }) {
 
   const earlier = selected.after === live ? selected.before : selected.after;
   const isUserSelected = selected.after !== live || base !== undefined;
+  // After a stop, the live release is the good one, so going back further is not suggested.
   const canRollBack =
     earlier &&
-    (isUserSelected || !wasRolledBack(releases, earlier)) &&
+    (isUserSelected || (!wasRolledBack(releases, earlier) && !live.unpublished)) &&
     !earlier.deleted &&
     (earlier.md5 ? earlier.md5 !== live.md5 : earlier.release !== live.release) &&
     can("publish", configScope(address));
@@ -85,8 +82,7 @@ export function History({ address }: { address: ConfigAddress }) {
       <Box>
         <ReleaseList
           releases={releases}
-          selected={gray ? undefined : selected}
-          shownGray={gray}
+          selected={selected}
           checked={checked}
           onOpen={(id) => show({ revision: id })}
           onToggle={tick}
@@ -98,14 +94,11 @@ export function History({ address }: { address: ConfigAddress }) {
       </Box>
       {target ? (
         <RollbackConfirmation address={address} live={live} target={target} onClose={() => setTarget(undefined)} />
-      ) : gray && grayBase ? (
-        <Box miw={0}>
-          <GrayContent address={address} gray={gray} base={grayBase} height={height} />
-        </Box>
       ) : (
         <Box miw={0}>
-          {canRollBack && (
-            <Group justify="flex-end" mb="xs">
+          <Group justify="space-between" mb="xs" fz="sm">
+            <span>{selected.after.change && <ChangeLink number={selected.after.change} />}</span>
+            {canRollBack && (
               <Button
                 variant="light"
                 size="xs"
@@ -114,8 +107,8 @@ export function History({ address }: { address: ConfigAddress }) {
               >
                 {t("roll_back", { version: earlier.release })}
               </Button>
-            </Group>
-          )}
+            )}
+          </Group>
           <ReleaseDiff address={address} before={selected.before} after={selected.after} height={height} />
         </Box>
       )}

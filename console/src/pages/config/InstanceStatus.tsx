@@ -1,11 +1,10 @@
 import { useEffect } from "react";
 import { Text } from "@mantine/core";
-import { useQuery, useQueryClient } from "@tanstack/react-query";
+import { useQueryClient } from "@tanstack/react-query";
 
-import { grayQuery } from "../../api/gray";
+import { isInProgress, useActiveChanges } from "../../api/changes";
 import { sumStates, totalInstances, useInstanceCounts } from "../../api/instances";
 import type { ConfigAddress } from "../../api/address";
-import { useGrayFormatters } from "../../components/gray/formatters";
 import { StateSummary } from "../../components/instances/StateSummary";
 import { ConfigLink } from "../../components/links";
 import { useMissingNodesMessage } from "../../components/MissingNodesAlert";
@@ -26,9 +25,9 @@ function useInstanceStats(address: ConfigAddress, releaseNumber: number, fastPol
     incomplete: useMissingNodesMessage(counts?.missing_nodes, counts?.filling),
     states,
     total: totalInstances(states),
-    current: countActive(items.filter((item) => !item.gray && item.release >= releaseNumber)),
-    older: countActive(items.filter((item) => !item.gray && item.release < releaseNumber)),
-    countOnGray: (name: string) => countActive(items.filter((item) => item.gray === name)),
+    current: countActive(items.filter((item) => !item.change && item.release >= releaseNumber)),
+    older: countActive(items.filter((item) => !item.change && item.release < releaseNumber)),
+    countWith: (change: number) => countActive(items.filter((item) => item.change === change)),
   };
 }
 
@@ -44,26 +43,25 @@ export function InstanceCount({ address }: { address: ConfigAddress }) {
   );
 }
 
-// "Live on 3 of 3 instances", or "18 have version 1 · 2 have canary (10%)"
+// "Live on 3 of 3 instances", or "18 have version 1 · 2 have change #12"
 export function InstanceStatus({ address, releaseNumber }: { address: ConfigAddress; releaseNumber: number }) {
   const t = useMessages(messages);
-  const { formatName } = useGrayFormatters();
-  const grays = useQuery(grayQuery(address)).data ?? [];
-  const { isKnown, incomplete, total, current, older, states, countOnGray } = useInstanceStats(
+  const changes = useActiveChanges(address).filter(isInProgress);
+  const { isKnown, incomplete, total, current, older, states, countWith } = useInstanceStats(
     address,
     releaseNumber,
-    grays.length > 0,
+    changes.length > 0,
   );
   if (!isKnown) return null;
   if (total === 0 && !incomplete) return <span>{t("no_instances")}</span>;
   const needsAttention =
-    incomplete || (grays.length === 0 ? current < total : older + states.refused + states.lost > 0);
+    incomplete || (changes.length === 0 ? current < total : older + states.refused + states.lost > 0);
   const parts =
-    grays.length === 0
+    changes.length === 0
       ? [t("readers", { current, count: total })]
       : [
           t("on_release", { count: current, version: releaseNumber }),
-          ...grays.map((gray) => t("have_gray", { count: countOnGray(gray.name), name: formatName(gray) })),
+          ...changes.map(({ number }) => t("have_change", { count: countWith(number), number })),
           older > 0 && t("have_older", { count: older }),
         ];
   return (
@@ -72,12 +70,12 @@ export function InstanceStatus({ address, releaseNumber }: { address: ConfigAddr
         <Text
           span
           size="sm"
-          c={needsAttention ? "caution" : grays.length > 0 ? "violet" : states.unknown > 0 ? "dimmed" : "teal"}
+          c={needsAttention ? "caution" : changes.length > 0 ? "violet" : states.unknown > 0 ? "dimmed" : "teal"}
         >
           {[...(total > 0 ? parts : []), incomplete].filter(Boolean).join(" · ")}
         </Text>
       </ConfigLink>
-      <StateSummary counts={states} />
+      <StateSummary counts={{ ...states, applied: 0, running: 0, unknown: 0 }} />
     </>
   );
 }

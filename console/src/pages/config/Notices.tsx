@@ -1,15 +1,13 @@
 import type { ReactNode } from "react";
 import { Alert, Button, Group, Text } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
-import { useSearch } from "@tanstack/react-router";
 
-import { includesConfig, hasDraft, openRequestsQuery, type ChangeRequest } from "../../api/changeRequests";
-import { grayQuery } from "../../api/gray";
-import { configRouteParams, configScope, type ConfigAddress } from "../../api/address";
-import { useCan } from "../../api/authorization";
-import { useGrayFormatters } from "../../components/gray/formatters";
+import { formatAddress, type ConfigAddress } from "../../api/address";
+import { endedChangesQuery, isLastStop, useActiveChanges, type Change } from "../../api/changes";
+import { ChangeLink } from "../../components/changes/ChangeLink";
+import { useChangeFormatters } from "../../components/changes/formatters";
 import { StateSummary } from "../../components/instances/StateSummary";
-import { ButtonLink } from "../../components/links";
+import { formatActor } from "../../components/names";
 import { notifyError } from "../../components/notify";
 import { RelativeTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
@@ -17,11 +15,9 @@ import { usePromote } from "../../promote/usePromote";
 import type { PublishOutcome } from "./mutations";
 import type { Draft, Release } from "./queries";
 import { useAccessHint } from "./AccessDenied";
-import { FailedChangeAlert } from "./OutcomeAlerts";
 import { usePolledInstanceStats } from "./InstanceStatus";
 import type { RemoteChange } from "./remoteChange";
 import { messages } from "./messages";
-import { useGrayOverrideWarning } from "./useGrayOverrideWarning";
 import type { usePanel } from "./usePanel";
 import type { EditorBuffer } from "./useBuffer";
 
@@ -48,7 +44,7 @@ function Notice({ color, at, children, actions, onClose }: NoticeProps) {
       closeButtonLabel={t("close")}
     >
       <Group gap="sm">
-        <span>{children}</span>
+        <span style={{ overflowWrap: "anywhere" }}>{children}</span>
         {at && (
           <Text span size="sm" c="dimmed">
             <RelativeTime at={at} />
@@ -82,7 +78,6 @@ function PublishedNotice({
 }) {
   const t = useMessages(messages);
   const { total, current, states, incomplete } = usePolledInstanceStats(address, outcome.releaseNumber);
-  const grayWarning = useGrayOverrideWarning(address);
   const promote = usePromote(address);
   const { setPanel } = panels;
   return (
@@ -101,60 +96,25 @@ function PublishedNotice({
       {total > 0 && ` ${t("readers", { current, count: total })} `}
       <StateSummary counts={states} />
       {incomplete && ` · ${incomplete}`}
-      {grayWarning && ` ${grayWarning}`}
+      {outcome.overlays.length > 0 &&
+        ` ${t("hidden_by_gray", { names: outcome.overlays.map((number) => `#${number}`).join(", ") })}`}
     </Notice>
   );
 }
 
-// The change requests in which others are asked to look at a change of this config.
-function useRequests(address: ConfigAddress) {
-  const can = useCan();
-  const isAllowed = can("read_draft", configScope(address));
-  const requests = useQuery({ ...openRequestsQuery, enabled: isAllowed }).data ?? [];
-  return requests.filter((request) => includesConfig(request, address));
-}
-
-function RequestNotices({ requests }: { requests: ChangeRequest[] }) {
-  const t = useMessages(messages);
-  return requests.map(({ number, author, updated }) => (
-    <Notice
-      key={number}
-      color="blue"
-      at={updated}
-      actions={
-        <ButtonLink size="compact-sm" variant="default" to="/changes/$number" params={{ number: String(number) }}>
-          {t("show_request")}
-        </ButtonLink>
-      }
-    >
-      {t("in_request", { number, author })}
-    </Notice>
-  ));
-}
-
-// Some instances do not have the text that the editor shows.
-function GrayNotice({ address }: { address: ConfigAddress }) {
-  const t = useMessages(messages);
-  const { formatName } = useGrayFormatters();
-  const { tab } = useSearch({ strict: false });
-  const grays = useQuery(grayQuery(address)).data ?? [];
-  if (grays.length === 0 || tab === "gray") return null;
+// Links to a change of this config that is open, in progress, or the last to have been stopped.
+function ChangeNotice({ change }: { change: Change }) {
+  const { formatStatus, formatStop, formatTitle } = useChangeFormatters();
+  const { color, label } = formatStatus(change);
   return (
-    <Notice
-      color="violet"
-      actions={
-        <ButtonLink
-          size="compact-sm"
-          variant="default"
-          to="/apps/$app/$env/$cluster/$"
-          params={configRouteParams(address)}
-          search={{ tab: "gray" }}
-        >
-          {t("show_gray")}
-        </ButtonLink>
-      }
-    >
-      {t("in_gray", { name: grays.map(formatName).join(", ") })}
+    <Notice color={color} at={change.updated_at}>
+      <b>{change.stop ? formatStop(change) : label}</b>
+      {" · "}
+      <ChangeLink number={change.number} underline="always" c="inherit">
+        {formatTitle(change)} #{change.number}
+      </ChangeLink>
+      {" · "}
+      {formatActor(change.author)}
     </Notice>
   );
 }
@@ -188,7 +148,13 @@ export function Notices({
 }: Props) {
   const t = useMessages(messages);
   const accessHint = useAccessHint(address.app);
-  const requests = useRequests(address);
+  const active = useActiveChanges(address);
+  const filter = { environment: address.env, application: address.app, config: formatAddress(address), limit: 1 };
+  const stopped = useQuery(endedChangesQuery(filter)).data?.filter(isLastStop) ?? [];
+  const isProposed = (draft: Draft) =>
+    active.some(({ edits }) =>
+      edits.some((edit) => edit.address === draft.address && edit.draft_revision === draft.revision),
+    );
   const { mergeTheirs, setPanel } = panels;
   const choices = (theirs: RemoteChange) => (
     <>
@@ -204,18 +170,18 @@ export function Notices({
       {published && (
         <PublishedNotice address={address} outcome={published} panels={panels} onClose={onDismissPublished} />
       )}
-      {latest && <FailedChangeAlert address={address} />}
-      {latest && <GrayNotice address={address} />}
-      <RequestNotices requests={requests} />
+      {[...active, ...stopped].map((change) => (
+        <ChangeNotice key={change.number} change={change} />
+      ))}
       {release && (
         <Notice color="caution" at={release.time} actions={canEdit && choices({ release })}>
           {t(release.deleted ? "others_deletion" : "remote_release", {
-            author: release.author,
+            author: formatActor(release.author),
             version: release.release,
           })}
         </Notice>
       )}
-      {other && !requests.some((request) => hasDraft(request, other)) && (
+      {other && !isProposed(other) && (
         <Notice color="blue" at={other.time} actions={canEdit && choices({ draft: other })}>
           {t(other.base_release === 0 ? "others_new_draft" : "others_draft", {
             author: other.author,
@@ -241,7 +207,7 @@ export function Notices({
             latest.release > 0 && <Action label={t("restore")} onClick={() => setPanel({ name: "roll-back" })} />
           }
         >
-          {t("is_deleted", { author: latest.author })}
+          {t("is_deleted", { author: formatActor(latest.author) })}
         </Notice>
       )}
       {isHidden && (

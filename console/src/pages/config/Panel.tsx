@@ -24,10 +24,9 @@ interface Props {
   check: { problems: readonly Problem[]; hasErrors: boolean };
   isOutdated: boolean;
   onPublished: (now: PublishOutcome) => void;
-  onSubmitted?: (() => void) | undefined; // as a release, a rollout or a change request
+  onSubmitted?: (() => void) | undefined; // as a release, or as a change that is not published yet
   save: ((replacedRevision?: number) => Promise<number>) | undefined; // the text as a draft: its revision
   canPublish: boolean;
-  onStartGray: () => void; // with the text as it is
 }
 
 export function Panel({
@@ -42,7 +41,6 @@ export function Panel({
   onSubmitted,
   save,
   canPublish,
-  onStartGray,
 }: Props) {
   const common = { address, buffer, format, onClose: close };
   switch (panel?.name) {
@@ -57,7 +55,6 @@ export function Panel({
           onSubmitted={onSubmitted}
           save={save}
           canPublish={canPublish}
-          onStartGray={onStartGray}
         />
       );
     case "roll-back":

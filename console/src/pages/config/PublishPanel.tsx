@@ -1,17 +1,17 @@
-import { useRef, useState, type FormEvent } from "react";
+import { lazy, Suspense, useRef, useState, type FormEvent } from "react";
 import { Alert, Anchor, Button, Group, Text, Textarea, TextInput } from "@mantine/core";
 import { useHotkeys } from "@mantine/hooks";
 import { useQueryClient } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
-import { createChangeRequest } from "../../api/changeRequests";
+import { openChange, type NewChange } from "../../api/changes";
 import { isConflict } from "../../api/errors";
 import { formatAddress, qualifiedConfigName, type ConfigAddress } from "../../api/address";
 import { useStore } from "../../api/store";
 import { offlineSince } from "../../api/transport";
-import { EnvironmentBadge } from "../../components/EnvironmentBadge";
+import { changeRoute } from "../../components/changes/ChangeLink";
 import { ErrorAlert } from "../../components/ErrorAlert";
-import { StepsNotice, useAnnounceRollout } from "../../components/gray/rollouts";
+import { StepsNotice, useFollowChanges } from "../../components/changes/publishing";
 import { usePublishMode } from "../../components/usePublishMode";
 import { Diff } from "../../editor/Diff";
 import type { Format, Problem } from "../../editor/types";
@@ -24,6 +24,8 @@ import { InstanceCount } from "./InstanceStatus";
 import { messages } from "./messages";
 import type { EditorBuffer } from "./useBuffer";
 
+const GrayReleaseDialog = lazy(() => import("./GrayReleaseDialog"));
+
 interface Props {
   address: ConfigAddress;
   latest: Release | null;
@@ -34,10 +36,9 @@ interface Props {
   isOutdated: boolean; // the config was published after the text was opened
   onClose: () => void;
   onPublished: (now: PublishOutcome) => void;
-  onSubmitted?: (() => void) | undefined; // as a release, a rollout or a change request
+  onSubmitted?: (() => void) | undefined; // as a release, or as a change that is not published yet
   save: (() => Promise<number>) | undefined;
   canPublish: boolean;
-  onStartGray: () => void;
 }
 
 export function PublishPanel({
@@ -53,7 +54,6 @@ export function PublishPanel({
   onSubmitted,
   save,
   canPublish,
-  onStartGray,
 }: Props) {
   const t = useMessages(messages);
   const client = useQueryClient();
@@ -62,7 +62,8 @@ export function PublishPanel({
   const [error, setError] = useState<unknown>();
   const [stop, setStop] = useState<AbortController>();
   const form = useRef<HTMLFormElement>(null);
-  const announceRollout = useAnnounceRollout();
+  const followChanges = useFollowChanges();
+  const [isTargeting, setTargeting] = useState(false);
   const { mode, setMode, notes, alternatives } = usePublishMode([address], canPublish, save !== undefined);
   const { origin, draft } = buffer;
   const { env } = address;
@@ -70,18 +71,18 @@ export function PublishPanel({
   // The draft, if it has this text and the chosen format.
   const savedAs = (text: string) => (draft?.text === text && draft.format === format ? draft : null);
 
-  // Others see the text as a draft until it is published with the request.
-  const propose = async (title: string, description: string) => {
-    if (!save) return;
-    const revision = savedAs(buffer.getText())?.revision ?? (await save());
-    const item = {
+  // Others see the text as a draft until it is published with the change.
+  const propose = async (change: NewChange) => {
+    const content = buffer.getText();
+    const revision = savedAs(content)?.revision ?? (await save?.());
+    const edit = {
       address: formatAddress(address),
-      draft_revision: revision,
-      if_match: origin.exists ? origin.revision : 0,
+      expected_revision: origin.exists ? origin.revision : 0,
+      ...(revision ? { draft_revision: revision } : { content, format }),
     };
-    const { number } = await createChangeRequest(title, description, [item]);
-    void client.invalidateQueries({ queryKey: ["change-requests"] });
-    await navigate({ to: "/changes/$number", params: { number: String(number) } });
+    const { number } = await openChange({ ...change, edits: [edit] });
+    void client.invalidateQueries({ queryKey: ["changes"] });
+    await navigate(changeRoute(number));
   };
 
   const publish = async (comment: string, emergency: string | undefined, signal: AbortSignal) => {
@@ -90,8 +91,8 @@ export function PublishPanel({
     const done = saved
       ? await publishDraft(address, saved.revision, { comment, expected: origin, emergency, signal })
       : await publishText(address, { text, format, comment, expected: origin, emergency, signal });
-    announceRollout({ rollout: done.rollout, published: [done] });
-    // The text and its draft stay until the rollout is published: after a stop, they can be mended.
+    followChanges(done);
+    // The text and its draft stay until the change is published: after a stop, they can be mended.
     if (done.release === undefined) return onClose();
     // Its text, and more, is live now. One that was saved meanwhile stays.
     if (draft && !saved) await discardDraft(address, draft.revision).catch(() => undefined);
@@ -101,7 +102,11 @@ export function PublishPanel({
       draft: null,
     });
     void client.invalidateQueries({ queryKey: ["config"], predicate: (query) => query.meta?.["live"] !== false });
-    onPublished({ releaseNumber: done.release, before: latest && !latest.deleted ? latest.release : 0 });
+    onPublished({
+      releaseNumber: done.release,
+      before: latest && !latest.deleted ? latest.release : 0,
+      overlays: done.overlays ?? [],
+    });
   };
 
   const handleSubmit = async (event: FormEvent<HTMLFormElement>) => {
@@ -112,7 +117,7 @@ export function PublishPanel({
     setStop(abort);
     setError(undefined);
     try {
-      if (mode === "request") await propose(line, String(fields.get("description")));
+      if (mode === "request") await propose({ title: line, description: String(fields.get("description")) });
       else if (mode === "emergency") await publish("", line, abort.signal);
       else await publish(line, undefined, abort.signal);
       onSubmitted?.();
@@ -126,7 +131,7 @@ export function PublishPanel({
     }
   };
 
-  useHotkeys([["mod+Enter", () => form.current?.requestSubmit()]], [], true);
+  useHotkeys([["mod+Enter", () => !isTargeting && form.current?.requestSubmit()]], [], true);
 
   const action = { publish: t("publish_to", { env }), request: t("open_request"), emergency: t("emergency") }[mode];
   return (
@@ -143,9 +148,39 @@ export function PublishPanel({
           {t("from_pipeline")}
         </Alert>
       )}
-      {mode !== "emergency" && origin.exists && (
-        <StepsNotice environments={[env]} apps={[qualifiedConfigName(address)]} />
+      {mode !== "emergency" && <StepsNotice environments={[env]} apps={[qualifiedConfigName(address)]} />}
+      <ProblemList problems={problems} onSelect={(at) => buffer.editor.current?.goTo(at.line ?? 1, at.column)} />
+      {isSame ? (
+        <Text size="sm">{t("same_as_live")}</Text>
+      ) : (
+        <Diff
+          before={origin.text}
+          after={buffer.text}
+          format={format}
+          beforeLabel={{
+            name: origin.exists ? t("live_release", { env, version: origin.releaseNumber }) : t("nothing"),
+          }}
+          afterLabel={{ name: t("new_release", { version: (latest?.release ?? 0) + 1 }) }}
+          height="100%"
+        />
       )}
+      <Group gap="xs">
+        <Text size="sm" c="dimmed">
+          <InstanceCount address={address} />
+        </Text>
+        <Group gap="md" ml="auto">
+          {mode === "publish" && !isSame && !hasErrors && (
+            <Anchor component="button" type="button" size="sm" onClick={() => setTargeting(true)}>
+              {t("some_first")}
+            </Anchor>
+          )}
+          {alternatives.map((item) => (
+            <Anchor key={item.mode} component="button" type="button" size="sm" onClick={() => setMode(item.mode)}>
+              {item.label}
+            </Anchor>
+          ))}
+        </Group>
+      </Group>
       <form
         ref={form}
         onSubmit={(event) =>
@@ -188,38 +223,19 @@ export function PublishPanel({
         </Alert>
       )}
       {error !== undefined && !isOutdated && <ErrorAlert error={error} />}
-      <Group gap="xs">
-        <EnvironmentBadge name={env} />
-        <Text size="sm" c="dimmed">
-          <InstanceCount address={address} />
-        </Text>
-        <Group gap="md" ml="auto">
-          {mode === "publish" && origin.exists && !isSame && (
-            <Anchor component="button" type="button" size="sm" onClick={onStartGray}>
-              {t("some_first")}
-            </Anchor>
-          )}
-          {alternatives.map((item) => (
-            <Anchor key={item.mode} component="button" type="button" size="sm" onClick={() => setMode(item.mode)}>
-              {item.label}
-            </Anchor>
-          ))}
-        </Group>
-      </Group>
-      <ProblemList problems={problems} onSelect={(at) => buffer.editor.current?.goTo(at.line ?? 1, at.column)} />
-      {isSame ? (
-        <Text size="sm">{t("same_as_live")}</Text>
-      ) : (
-        <Diff
-          before={origin.text}
-          after={buffer.text}
-          format={format}
-          beforeLabel={{
-            name: origin.exists ? t("live_release", { env, version: origin.releaseNumber }) : t("nothing"),
-          }}
-          afterLabel={{ name: t("new_release", { version: (latest?.release ?? 0) + 1 }) }}
-          height="100%"
-        />
+      {isTargeting && (
+        <Suspense>
+          <GrayReleaseDialog
+            config={formatAddress(address)}
+            onStart={(targeting) =>
+              propose({
+                title: String(new FormData(form.current ?? undefined).get("comment") ?? "").slice(0, 200),
+                targeting,
+              }).then(onSubmitted)
+            }
+            onClose={() => setTargeting(false)}
+          />
+        </Suspense>
       )}
     </PanelFrame>
   );

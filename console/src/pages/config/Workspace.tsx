@@ -1,10 +1,9 @@
 import { lazy, Suspense, useCallback, useEffect, useEffectEvent, useState } from "react";
-import { Badge, Loader, Tabs } from "@mantine/core";
+import { Loader, Tabs } from "@mantine/core";
 import { useHotkeys } from "@mantine/hooks";
 import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { getRouteApi } from "@tanstack/react-router";
 
-import { grayQuery } from "../../api/gray";
 import { formatAddress, configScope, type ConfigAddress } from "../../api/address";
 import { environmentsQuery, useCan } from "../../api/authorization";
 import { effectiveSchemaQuery } from "../../api/schemas";
@@ -42,11 +41,10 @@ import classes from "./Workspace.module.css";
 
 const SchemaTab = lazy(() => import("./schema/SchemaTab"));
 const EncryptDialog = lazy(() => import("./values/EncryptDialog"));
-const GrayReleases = lazy(() => import("./gray/GrayReleases"));
 
 const route = getRouteApi("/apps/$app/$env/$cluster/$");
 
-export type Tab = "text" | "table" | "history" | "instances" | "gray" | "schema";
+export type Tab = "text" | "table" | "history" | "instances" | "schema";
 
 interface Props {
   address: ConfigAddress;
@@ -81,19 +79,12 @@ export function Workspace({ address, latest, opened }: Props) {
   const check = useValidation(address, buffer.text, format, canEdit && buffer.text !== "");
   const panels = usePanel(address, buffer, latest, others.release);
   const schema = useQuery({ ...effectiveSchemaQuery(address), enabled: canEdit }).data;
-  const grays = useQuery({ ...grayQuery(address), enabled: latest !== null }).data?.length ?? 0;
-  const [isStartingGray, setStartingGray] = useState(false);
   const [published, setPublished] = useState<PublishOutcome | null>(null);
   const isHidden = latest?.secret === true && !canReveal && buffer.text.trim() === "***";
 
-  // Their tabs are loaded when they are first opened. After that they stay, and with them what is typed in their forms.
+  // This tab is loaded when it is first opened. After that it stays, and with it what is typed in its form.
   const [hasSchemaTab, setHasSchemaTab] = useState(false);
   if (tab === "schema" && !hasSchemaTab) setHasSchemaTab(true);
-  const [hasGrayTab, setHasGrayTab] = useState(false);
-  if (tab === "gray" && !hasGrayTab) setHasGrayTab(true);
-  // What a gray release begins with. While its tab is hidden, it does not follow each key.
-  const [grayText, setGrayText] = useState(buffer.text);
-  if (tab === "gray" && grayText !== buffer.text) setGrayText(buffer.text);
 
   // A panel stands beside the text; history and instances need the width for themselves.
   const isText = tab === "text" || tab === "table";
@@ -210,11 +201,6 @@ export function Workspace({ address, latest, opened }: Props) {
             {supportsTableView(format) && <Tabs.Tab value="table">{t("table")}</Tabs.Tab>}
             <Tabs.Tab value="history">{t("history")}</Tabs.Tab>
             <Tabs.Tab value="instances">{t("instances")}</Tabs.Tab>
-            {latest && (
-              <Tabs.Tab value="gray" rightSection={grays > 0 && <Badge size="sm">{grays}</Badge>}>
-                {t("gray")}
-              </Tabs.Tab>
-            )}
             <Tabs.Tab value="schema">{t("schema")}</Tabs.Tab>
           </Tabs.List>
           {/* Stays while another tab is open: with it what was typed, the cursor, and what Ctrl-Z takes back. Mantine's
@@ -280,21 +266,6 @@ export function Workspace({ address, latest, opened }: Props) {
           <Tabs.Panel value="instances" pt="md">
             <InstanceTable config={address} />
           </Tabs.Panel>
-          {latest && (
-            <Tabs.Panel value="gray" pt="md" keepMounted={hasGrayTab}>
-              <Suspense fallback={<Loader m="md" />}>
-                <GrayReleases
-                  address={address}
-                  latest={latest}
-                  text={grayText}
-                  format={format}
-                  canChange={canPublish && !latest.deleted}
-                  isStarting={isStartingGray}
-                  setStarting={setStartingGray}
-                />
-              </Suspense>
-            </Tabs.Panel>
-          )}
           <Tabs.Panel value="schema" pt="md" keepMounted={hasSchemaTab}>
             <Suspense fallback={<Loader m="md" />}>
               <SchemaTab address={address} format={format} canChange={can("manage_applications", scope)} />
@@ -309,10 +280,6 @@ export function Workspace({ address, latest, opened }: Props) {
           format={format}
           check={check}
           isOutdated={others.release !== null}
-          onStartGray={() => {
-            setStartingGray(true);
-            setTab("gray");
-          }}
           save={canEdit ? save : undefined}
           canPublish={canPublish}
           onPublished={(now) => {

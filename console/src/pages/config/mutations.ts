@@ -128,4 +128,5 @@ export const discardDraft = (address: ConfigAddress, revision: number) =>
 export interface PublishOutcome {
   releaseNumber: number;
   before: number; // what a roll back leads to; 0: nothing
+  overlays: number[]; // the gray releases whose instances do not get it
 }

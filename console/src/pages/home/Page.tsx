@@ -1,22 +1,34 @@
 import { lazy, Suspense, useState } from "react";
-import { Button, Checkbox, EmptyState, Group, NativeSelect, Skeleton, Stack } from "@mantine/core";
-import { IconActivity, IconHistory, IconX } from "@tabler/icons-react";
-import { useQuery } from "@tanstack/react-query";
-import { getRouteApi, Navigate } from "@tanstack/react-router";
+import {
+  ActionIcon,
+  Button,
+  Checkbox,
+  EmptyState,
+  Group,
+  NativeSelect,
+  SegmentedControl,
+  Skeleton,
+  Stack,
+} from "@mantine/core";
+import { IconActivity, IconFilter, IconHistory, IconX } from "@tabler/icons-react";
+import { useInfiniteQuery, useQuery } from "@tanstack/react-query";
+import { getRouteApi } from "@tanstack/react-router";
 
-import { applicationsQuery, useCan, useIsAuditOnly } from "../../api/authorization";
+import { applicationsQuery, useCan } from "../../api/authorization";
+import { activeChangesQuery, isInProgress, listChanges, useWaitingChanges, type Change } from "../../api/changes";
+import { dependsOn } from "../../api/dependencies";
 import { ErrorAlert } from "../../components/ErrorAlert";
-import { RunningGrayReleases } from "../../components/gray/RunningGrayReleases";
 import { ButtonLink } from "../../components/links";
+import { formatActor } from "../../components/names";
 import { Page as Frame } from "../../components/Page";
 import { ScopeFilter } from "../../components/ScopeFilter";
+import { minutesAgo } from "../../components/TimeInput";
 import { useMessages } from "../../i18n";
 import PointInTimeRollbackDialog from "../../rollback/PointInTimeRollbackDialog";
-import { RollbackDialog, type RevisionTarget } from "../../rollback/RollbackButton";
+import { RollbackDialog } from "../../rollback/RollbackButton";
 import { Onboarding } from "../apps/Onboarding";
 import { RecentConfigs } from "../apps/RecentConfigs";
-import { periods, useRecentChanges, type Filters } from "./changes";
-import { ActiveFreezes, WaitingRequests } from "./Notices";
+import { ActiveFreezes } from "./ActiveFreezes";
 import { ChangeRow } from "./ChangeRow";
 import classes from "./Home.module.css";
 import { messages } from "./messages";
@@ -27,35 +39,134 @@ const ExampleDialog = lazy(() => import("../apps/example/ExampleDialog"));
 const ImportDialog = lazy(() => import("../../import/ImportDialog"));
 const NewApplicationDialog = lazy(() => import("../apps/NewApplicationDialog"));
 
+// As in the address.
+interface Filters {
+  show?: Exclude<keyof typeof views, "all"> | undefined;
+  environment?: string | undefined;
+  application?: string | undefined;
+  author?: string | undefined;
+  config?: string | undefined;
+  since?: keyof typeof periods | undefined;
+  only?: "emergencies" | undefined;
+}
+
+const periods = { "1h": 60, "24h": 24 * 60, "7d": 7 * 24 * 60 }; // minutes
+const views = {
+  all: {},
+  waiting: { waiting: true },
+  in_progress: { state: "in_progress" },
+  open: { state: "open" },
+  stopped: { state: "stopped,rolled_back" },
+};
+
+// Latest first, a page at a time.
+function useChanges(filters: Filters) {
+  const { show = "all", since, only, ...scope } = filters;
+  return useInfiniteQuery({
+    queryKey: ["changes", "list", filters],
+    queryFn: ({ pageParam: cursor, signal }) =>
+      listChanges(
+        {
+          ...scope,
+          ...views[show],
+          since: since && minutesAgo(periods[since]),
+          emergency: only && true,
+          limit: 20,
+          cursor,
+        },
+        signal,
+      ),
+    initialPageParam: undefined as string | undefined,
+    getNextPageParam: (page) => page.next,
+    // Instances get a change without a commit. Each page is work for all nodes.
+    refetchInterval: ({ state }) => 10_000 * (state.data?.pages.length ?? 1),
+    meta: dependsOn(["config"], { env: scope.environment, app: scope.application }),
+  });
+}
+
+function Views({ show }: Pick<Filters, "show">) {
+  const t = useMessages(messages);
+  const navigate = route.useNavigate();
+  const counts: Record<string, number | undefined> = {
+    waiting: useWaitingChanges().length,
+    in_progress: useQuery(activeChangesQuery).data?.filter(isInProgress).length,
+  };
+  const select = (value: string) => (value === "all" ? undefined : (value as Filters["show"]));
+  return (
+    <SegmentedControl
+      className={classes.views}
+      aria-label={t("show")}
+      value={show ?? "all"}
+      onChange={(value) => void navigate({ search: (before) => ({ ...before, show: select(value) }), replace: true })}
+      data={(Object.keys(views) as (keyof typeof views)[]).map((value) => ({
+        value,
+        label: [t(value), counts[value]].filter(Boolean).join(" "),
+      }))}
+    />
+  );
+}
+
+// On a phone, the fields are behind a button until one is set.
 function FilterBar({ filters }: { filters: Filters }) {
   const t = useMessages(messages);
   const navigate = route.useNavigate();
   const set = (changed: Filters) =>
     void navigate({ search: (before) => ({ ...before, ...changed }), replace: true, resetScroll: false });
-  const { environment, application, author, since, only } = filters;
+  const { environment, application, author, config, since, only } = filters;
+  const [isOpen, setOpen] = useState(Boolean(environment ?? application ?? author ?? config ?? since ?? only));
   return (
-    <Group gap="xs" role="search" aria-label={t("filters")}>
-      <ScopeFilter environment={environment} application={application} onChange={set} />
-      <NativeSelect
-        aria-label={t("period")}
-        value={since ?? ""}
-        data={[
-          { value: "", label: t("any_time") },
-          ...(Object.keys(periods) as (keyof typeof periods)[]).map((value) => ({ value, label: t(value) })),
-        ]}
-        onChange={(event) => set({ since: (event.currentTarget.value || undefined) as Filters["since"] })}
-      />
-      <Checkbox
-        label={t("only_emergencies")}
-        checked={only !== undefined}
-        onChange={() => set({ only: only ? undefined : "emergencies" })}
-      />
-      {author && (
-        <Button variant="light" size="xs" rightSection={<IconX size={14} />} onClick={() => set({ author: undefined })}>
-          {t("by", { author })}
-        </Button>
-      )}
-    </Group>
+    <>
+      <Group gap="xs" wrap="nowrap">
+        <Views show={filters.show} />
+        <ActionIcon
+          variant="default"
+          size={36}
+          hiddenFrom="sm"
+          aria-label={t("filters")}
+          aria-expanded={isOpen}
+          onClick={() => setOpen(!isOpen)}
+        >
+          <IconFilter size={18} />
+        </ActionIcon>
+      </Group>
+      <Group gap="xs" role="search" aria-label={t("filters")} visibleFrom={isOpen ? undefined : "sm"}>
+        <ScopeFilter environment={environment} application={application} onChange={set} />
+        <NativeSelect
+          aria-label={t("period")}
+          value={since ?? ""}
+          data={[
+            { value: "", label: t("any_time") },
+            ...(Object.keys(periods) as (keyof typeof periods)[]).map((value) => ({ value, label: t(value) })),
+          ]}
+          onChange={(event) => set({ since: (event.currentTarget.value || undefined) as Filters["since"] })}
+        />
+        <Checkbox
+          label={t("only_emergencies")}
+          checked={only !== undefined}
+          onChange={() => set({ only: only ? undefined : "emergencies" })}
+        />
+        {author && (
+          <Button
+            variant="light"
+            size="xs"
+            rightSection={<IconX size={14} />}
+            onClick={() => set({ author: undefined })}
+          >
+            {t("by", { author: formatActor(author) })}
+          </Button>
+        )}
+        {config && (
+          <Button
+            variant="light"
+            size="xs"
+            rightSection={<IconX size={14} />}
+            onClick={() => set({ config: undefined })}
+          >
+            {config}
+          </Button>
+        )}
+      </Group>
+    </>
   );
 }
 
@@ -77,9 +188,11 @@ function NoChanges({ isFiltered }: { isFiltered: boolean }) {
 
 function Changes({ filters }: { filters: Filters }) {
   const t = useMessages(messages);
-  const { data, error, refetch, hasNextPage, isFetchingNextPage, fetchNextPage } = useRecentChanges(filters);
-  const [rolledBack, setRolledBack] = useState<RevisionTarget>();
+  const { data, error, refetch, hasNextPage, isFetchingNextPage, fetchNextPage } = useChanges(filters);
+  const [rolledBack, setRolledBack] = useState<Change>();
   const changes = data?.pages.flatMap((page) => page.items) ?? [];
+  const sharesRevision =
+    changes.filter((change) => change.published_revision === rolledBack?.published_revision).length > 1;
   return (
     <>
       {error && <ErrorAlert error={error} onRetry={() => void refetch()} />}
@@ -88,11 +201,17 @@ function Changes({ filters }: { filters: Filters }) {
       {changes.length > 0 && (
         <ol className={classes.changes} aria-label={t("title")}>
           {changes.map((change) => (
-            <ChangeRow key={change.revision} change={change} onRollBack={setRolledBack} />
+            <ChangeRow key={change.number} change={change} onRollBack={() => setRolledBack(change)} />
           ))}
         </ol>
       )}
-      {rolledBack && <RollbackDialog {...rolledBack} onClose={() => setRolledBack(undefined)} />}
+      {rolledBack && (
+        <RollbackDialog
+          change={rolledBack.number}
+          revision={sharesRevision ? rolledBack.published_revision : undefined}
+          onClose={() => setRolledBack(undefined)}
+        />
+      )}
       {hasNextPage && (
         <Button variant="default" mx="auto" loading={isFetchingNextPage} onClick={() => void fetchNextPage()}>
           {t("older")}
@@ -109,7 +228,6 @@ export default function Page() {
   const isEmpty = useQuery(applicationsQuery).data?.length === 0;
   const [dialog, setDialog] = useState<"back" | "new" | "import" | "example">();
   const close = () => setDialog(undefined);
-  if (useIsAuditOnly()) return <Navigate to="/apps" replace />;
   return (
     <Frame
       title={t("title")}
@@ -133,10 +251,8 @@ export default function Page() {
       ) : (
         <>
           <RecentConfigs filter="" />
-          <WaitingRequests />
-          <RunningGrayReleases limit={5} />
-          <ActiveFreezes />
           <Stack gap="sm">
+            <ActiveFreezes />
             <FilterBar filters={filters} />
             <Changes filters={filters} />
           </Stack>

@@ -6,7 +6,7 @@ import {
   countStates,
   isComplete,
   isUnhealthy,
-  uniqueProcesses,
+  configAddresses,
   useInstances,
   type Instance,
 } from "../../api/instances";
@@ -21,18 +21,17 @@ import { messages } from "./messages";
 
 const route = getRouteApi("/instances");
 
-const configName = ({ address }: Instance) => parseAddress(address).name;
+const configNames = (instance: Instance) => configAddresses(instance).map((address) => parseAddress(address).name);
 
 function Summary({ instances, isAll }: { instances: readonly Instance[]; isAll: boolean }) {
   const t = useMessages(messages);
-  const outdated = uniqueProcesses(instances.filter(({ behind }) => behind)).length;
-  const processes = uniqueProcesses(instances);
+  const outdated = instances.filter(({ behind }) => behind).length;
   return (
     <Group gap="xs" role="status">
-      {t("count", { count: processes.length })}
-      <StateSummary counts={countStates(processes)} />
+      {t("count", { count: instances.length })}
+      <StateSummary counts={countStates(instances)} />
       {outdated > 0 && <Badge color="caution">{t("outdated", { number: outdated })}</Badge>}
-      {outdated === 0 && isAll && !processes.some(isUnhealthy) && <Badge color="teal">{t("all_newest")}</Badge>}
+      {outdated === 0 && isAll && !instances.some(isUnhealthy) && <Badge color="teal">{t("all_newest")}</Badge>}
     </Group>
   );
 }
@@ -45,10 +44,10 @@ export default function InstancesPage() {
     void navigate({ search: (previous) => ({ ...previous, ...change }), replace: true });
   const { data, error, refetch } = useInstances({ environment, application });
 
-  const matching = (data?.items ?? []).filter((instance) => !config || configName(instance) === config);
+  const matching = (data?.items ?? []).filter((instance) => !config || configNames(instance).includes(config));
   const isAll = data !== undefined && !error && isComplete(data);
   const visible = only ? matching.filter(({ behind }) => behind) : matching;
-  const names = [...new Set([...(data?.items ?? []).map(configName), ...(config ? [config] : [])])].sort();
+  const names = [...new Set([...(data?.items ?? []).flatMap(configNames), ...(config ? [config] : [])])].sort();
 
   return (
     <Page

@@ -132,6 +132,15 @@ groups:
       summary: 'Access keys that expire soon: {{ $value }}'
       description: 'Programs with such an access key lose access when it expires. For the access keys: config-center key list --replace'
       runbook_url: /docs/runbooks.html#configcenteraccesskeyexpiring
+  - alert: ConfigCenterChangePaused
+    expr: max by (job, environment) (config_center_changes{state="paused"}) > 0
+    for: 15m
+    labels:
+      severity: warning
+    annotations:
+      summary: A change in {{ $labels.environment }} is paused
+      description: 'Some instances run it and others do not, and later changes of its configs wait. For the change: config-center change list'
+      runbook_url: /docs/runbooks.html#configcenterchangepaused
   - alert: ConfigCenterLdapCheckFails
     expr: max by (job) (config_center_ldap_check_failing) > 0
     for: 10m

@@ -12,14 +12,14 @@
 #include "base/text/text.h"
 #include "base/zip.h"
 #include "cli/address.h"
+#include "cli/changes/change_option.h"
+#include "cli/changes/change_wait.h"
 #include "cli/commands.h"
 #include "cli/configs/confirm_new_application.h"
 #include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/i18n.h"
-#include "cli/releases/open_change_request.h"
-#include "cli/releases/rollout_wait.h"
 #include "cli/releases/transfer/base_revisions.h"
 #include "cli/releases/transfer/config_tree.h"
 #include "cli/releases/transfer/directory_manifest.h"
@@ -94,7 +94,7 @@ std::string format_import_change(const contract::ImportedConfig& config, bool dr
   if (config.unchanged) return tr("unchanged");
   if (config.release_number == 1) return tr("new");
   if (dry_run) return tr("would change");
-  return config.release_number == 0 ? tr("rolling out") : tr("changed");
+  return config.release_number == 0 ? tr("not published yet") : tr("changed");
 }
 
 // The differences between the files and the published configs, in the format of `diff`.
@@ -147,6 +147,9 @@ void warn_about_plaintext_secrets(const contract::ImportResponse& outcome, const
 void report_import_caveats(const contract::ImportResponse& outcome) {
   for (const std::string& address : outcome.imported_as_text)
     fmt::print(stderr, "{}", tr("JSON with comments is treated as text: {}\n", escape_for_terminal(address)));
+  for (const std::string& address : outcome.not_deleted)
+    fmt::print(stderr, "{}",
+               tr("not deleted, because this pipeline has not published it: {}\n", escape_for_terminal(address)));
   if (!outcome.other_sources.empty()) {
     fmt::print(stderr, "{}\n",
                tr("this environment also has configs from {}: clients get the configs from all sources",
@@ -169,10 +172,27 @@ void report_import_warnings(Session& session, const contract::ImportResponse& ou
   std::vector<contract::PublishResponse> configs;
   configs.reserve(outcome.published.size());
   for (const contract::ImportedConfig& config : outcome.published)
-    configs.push_back({.address = config.address, .warnings = config.warnings, .gray_releases = config.gray_releases});
+    configs.push_back({.address = config.address, .warnings = config.warnings, .overlays = config.overlays});
   report_warnings(session, configs);
-  if (session.dry_run && outcome.rollout)
+  const auto has_steps = [](const contract::ChangeStatus& change) { return !is_under_review(change); };
+  if (session.dry_run && std::ranges::any_of(outcome.changes, has_steps))
     session.add_notice(tr("the environment requires steps: this change would be rolled out"));
+  if (!session.dry_run) return;  // Session::call() has named the changes that the run supersedes.
+  for (const ChangeNumber number : outcome.superseded_changes)
+    session.add_notice(tr("this would supersede change {}", number));
+}
+
+// Returns a line for each change that is not published. Adds a notice if a review cannot go on by itself.
+std::string format_changes_of_import(Session& session, const contract::ImportResponse& outcome) {
+  std::string out;
+  for (const contract::ChangeStatus& status : outcome.changes) {
+    std::optional<contract::ChangeResponse> change;
+    if (is_under_review(status)) {
+      if (auto read = session.call(contract::kReadChange, {.number = status.number})) change = *std::move(read);
+    }
+    out += change ? report_submitted_change(session, *change) : format_unpublished_changes({status});
+  }
+  return out;
 }
 
 Result<> print_import_result(Session& session, ImportResult outcome, const ImportOptions& options,
@@ -184,6 +204,7 @@ Result<> print_import_result(Session& session, ImportResult outcome, const Impor
   }
   if (options.show_diff) outcome.json.as_object()["diff"] = diff;
   report_import_warnings(session, outcome);
+  const std::string unpublished = session.dry_run ? "" : format_changes_of_import(session, outcome);
   return session.print(outcome.json, [&] {
     std::array<std::size_t, 2> counts{};  // changed, unchanged
     const bool foreign = !options.source_flags.product.empty();
@@ -201,10 +222,15 @@ Result<> print_import_result(Session& session, ImportResult outcome, const Impor
       }
     }
     for (const std::string& address : outcome.deleted)
-      table.add_row({session.dry_run ? tr("would be deleted") : tr("deleted"), "", address});
+      table.add_row({session.dry_run                    ? tr("would be deleted")
+                     : is_unpublished(outcome, address) ? tr("to be deleted")
+                                                        : tr("deleted"),
+                     "", address});
     const auto [changed, unchanged] = counts;
-    if (!session.dry_run && is_rolling_out(outcome.rollout))
-      return table.render() + format_rollout_started(*outcome.rollout);
+    if (!unpublished.empty()) return table.render() + unpublished;
+    if (options.review.is_set() && outcome.changes.empty() && outcome.refused_applications.empty() &&
+        !outcome.rejection)
+      return tr("{} already matches {}; no change is needed\n", options.target_scope, options.source_path);
     if (!session.dry_run) {
       // A row for each config would hide what the verification has found.
       return (verification.empty() ? table.render() : "") +
@@ -214,14 +240,13 @@ Result<> print_import_result(Session& session, ImportResult outcome, const Impor
              verification;
     }
     const std::string summary =
-        !options.change_request.is_set()
+        !options.review.is_set() && std::ranges::none_of(outcome.changes, is_under_review)
             ? tr_plural(changed, "would publish {} config from {}; {} unchanged; nothing was changed\n",
                         "would publish {} configs from {}; {} unchanged; nothing was changed\n", changed,
                         options.source_path, unchanged)
-            : tr_plural(changed,
-                        "would open a change request for {} config from {}; {} unchanged; nothing was changed\n",
-                        "would open a change request for {} configs from {}; {} unchanged; nothing was changed\n",
-                        changed, options.source_path, unchanged);
+            : tr_plural(changed, "would ask for a review of {} config from {}; {} unchanged; nothing was changed\n",
+                        "would ask for a review of {} configs from {}; {} unchanged; nothing was changed\n", changed,
+                        options.source_path, unchanged);
     return render_diff_for_terminal(diff) + table.render() + summary;
   });
 }
@@ -265,21 +290,46 @@ Result<> mark_pruned_configs(Session& session, const ImportOptions& options, con
   for (const ZipEntry& entry : tree.entries)
     files.insert(entry.name);
   TRY(const auto existing, session.list_all(contract::kListConfigs, {scope}));
-  std::size_t count = 0;
-  for (const contract::ConfigInfo& config : existing) {
-    const std::string name = config.address.substr(options.target_scope.size() + 1);
+  ConfigTree removals;
+  removals.manifest.origin = tree.manifest.origin;
+  const auto mark = [&](const std::string& address) {
+    if (!address.starts_with(options.target_scope + "/")) return false;
+    const std::string name = address.substr(options.target_scope.size() + 1);
     if (files.contains(name) || is_unread(tree, name) ||
         matches_any_pattern(name, options.source_flags.exclude_patterns))
-      continue;
+      return false;
     // Skips hidden files, except for exported ones.
-    if (!options.read_options.include_hidden && is_hidden_path(name) && tree.manifest.find(name) == nullptr) continue;
+    if (!options.read_options.include_hidden && is_hidden_path(name) && tree.manifest.find(name) == nullptr)
+      return false;
     tree.manifest.configs[name].removed = true;
-    const std::string address = fmt::format("{}/{}", options.target_scope, escape_for_terminal(name));
-    fmt::print(stderr, "{}",
-               session.dry_run ? tr("would be deleted: {}\n", address) : tr("to be deleted: {}\n", address));
-    ++count;
+    removals.manifest.configs[name] = tree.manifest.configs[name];
+    return true;
+  };
+  std::vector<std::string> deleted;
+  for (const contract::ConfigInfo& config : existing) {
+    if (mark(config.address)) deleted.push_back(config.address);
   }
-  if (count == 0) return {};
+  if (!deleted.empty()) {
+    if (!scope.cluster.empty()) removals = prefix_tree(scope.cluster, std::move(removals));
+    for (const std::string& kept : find_kept_removals(session, options, scope.environment, scope.application, removals))
+      std::erase(deleted, kept);
+  }
+  // A reverted commit may have added a file that is not published yet. The server ignores the changes of others.
+  TRY(const auto active,
+      session.list_all(contract::kListChanges,
+                       {.environment = scope.environment, .application = scope.application, .state = "active"}));
+  for (const contract::ChangeResponse& change : active) {
+    for (const contract::EditResponse& edit : change.edits) {
+      if (edit.create) mark(edit.address.to_string());
+    }
+  }
+  for (const std::string& address : deleted) {
+    fmt::print(stderr, "{}",
+               session.dry_run ? tr("would be deleted: {}\n", escape_for_terminal(address))
+                               : tr("to be deleted: {}\n", escape_for_terminal(address)));
+  }
+  const std::size_t count = deleted.size();
+  if (count == 0 || options.review.is_set()) return {};
   return session.confirm(tr_plural(count, "delete {} config that is not in {}", "delete {} configs that are not in {}",
                                    count, options.source_path));
 }
@@ -300,32 +350,14 @@ Result<> validate_import_options(Session& session, const ImportOptions& options,
   return {};
 }
 
-// The differences that a dry run has found, for a change request.
-Result<ChangeProposal> build_import_proposal(const ImportOptions& options, const contract::ImportResponse& outcome,
-                                             const std::map<std::string, std::string>& contents,
-                                             const std::set<std::string>& secrets) {
-  ChangeProposal proposal{.environment = options.target_scope.substr(0, options.target_scope.find('/')),
-                          .title = options.change_request.title,
-                          .description = options.message,
-                          .reviewers = options.change_request.reviewers,
-                          .is_in_scope = [scope = options.target_scope + "/"](const std::string& address) {
-                            return address.starts_with(scope);
-                          }};
-  for (const contract::ImportedConfig& imported : outcome.published) {
-    const std::string& address = imported.address;
-    const auto content = contents.find(address);
-    if (imported.unchanged || content == contents.end()) continue;
-    contract::ChangeRequestItem config{.address = {}, .content = content->second, .allow_empty = options.force};
-    TRY(config.address, parse_config_address(address));
-    TRY(config.format, parse_format(imported.format));
-    if (secrets.contains(address)) config.secret = true;
-    proposal.configs.push_back(std::move(config));
-  }
-  for (const std::string& address : outcome.deleted) {
-    TRY(ConfigAddress deleted, parse_config_address(address));
-    proposal.configs.push_back({.address = std::move(deleted), .remove = true});
-  }
-  return proposal;
+// Fails if the import was not complete. The reason for each application has been printed.
+Result<> check_nothing_refused(const contract::ImportResponse& outcome, bool is_dry_run) {
+  if (is_dry_run && outcome.rejection) return fail(*outcome.rejection);
+  std::vector<std::string> scopes;
+  for (const contract::ImportConflict& refused : outcome.refused_applications)
+    scopes.push_back(refused.address);
+  if (scopes.empty()) return {};
+  return fail(Code::conflict, tr("refused: {}; the other applications are not affected", format_list(scopes)));
 }
 
 void warn_if_not_recorded(Session& session, const Result<>& recorded) {
@@ -334,20 +366,9 @@ void warn_if_not_recorded(Session& session, const Result<>& recorded) {
         tr("{}: export again before you import this directory again", localize_error(recorded.error()));
 }
 
-// Opens or updates a change request instead of publishing.
-Result<> propose_import(Session& session, const ImportOptions& options, const ChangeRequestPlan& request,
-                        const contract::ImportResponse& outcome) {
-  TRYV(submit_change_request(
-      session, request,
-      tr("{} already matches {}; no change request is needed\n", options.target_scope, options.source_path)));
-  if (options.source_flags.product.empty())
-    warn_if_not_recorded(session, record_proposed_changes(options.source_path, options.target_scope, outcome));
-  return {};
-}
-
 Result<> import_configs(Session& session, ImportOptions options) {
-  const bool proposes = options.change_request.is_set(), is_dry_run = session.dry_run;
-  session.dry_run = session.dry_run || options.show_diff || proposes;
+  const bool proposes = options.review.is_set(), is_dry_run = session.dry_run;
+  session.dry_run = session.dry_run || options.show_diff;
   TRY(AddressFilter scope, parse_import_scope(options.target_scope));
   TRYV(validate_import_options(session, options, scope));
   if (!scope.application.empty())
@@ -356,8 +377,9 @@ Result<> import_configs(Session& session, ImportOptions options) {
   OriginalNamesByPath sources;
   ThirdPartySource source;
   if (options.source_flags.product.empty()) {
-    session.pipeline_header =
-        format_ci_pipeline_header({.provenance = detect_release_source(options.source_path), .force = options.force});
+    const ReleaseProvenance provenance = detect_release_source(options.source_path);
+    session.pipeline_header = format_ci_pipeline_header({.provenance = provenance, .force = options.force});
+    if (options.message.empty()) options.message = read_commit_subject(options.source_path, provenance.commit);
     TRYV(refresh_base_revisions(session, options.source_path));
     TRY(tree, read_tree(options, make_import_target(session, scope)));
     report_tree_summary(tree);
@@ -383,8 +405,7 @@ Result<> import_configs(Session& session, ImportOptions options) {
   if (options.as_drafts || proposes) TRYV(check_no_new_nacos_encryption_keys(session, options, tree));
   if (options.as_drafts) return import_as_drafts(session, options, tree, sources);
 
-  const auto contents =
-      options.show_diff || proposes ? contents_by_address(options, tree) : std::map<std::string, std::string>();
+  const auto contents = options.show_diff ? contents_by_address(options, tree) : std::map<std::string, std::string>();
   std::set<std::string> secrets;
   for (const auto& [name, config] : tree.manifest.configs) {
     if (config.secret) secrets.insert(fmt::format("{}/{}", options.target_scope, name));
@@ -396,12 +417,6 @@ Result<> import_configs(Session& session, ImportOptions options) {
                                 : import_tree(session, options, scope.environment, scope.application, std::move(tree)));
   report_import_caveats(outcome);
   warn_about_plaintext_secrets(outcome, options.target_scope);
-  ChangeRequestPlan request;
-  if (proposes) {
-    TRY(ChangeProposal proposal, build_import_proposal(options, outcome, contents, secrets));
-    TRY(request, plan_change_request(session, std::move(proposal)));
-    if (!is_dry_run) return propose_import(session, options, request, outcome);
-  }
   if (!session.dry_run && options.source_flags.product.empty())
     warn_if_not_recorded(session, record_imported_revisions(options.source_path, options.target_scope, outcome));
   std::string diff;
@@ -411,11 +426,11 @@ Result<> import_configs(Session& session, ImportOptions options) {
   const Result<> gray_result = proposes ? Result<>()
                                         : import_gray_releases(session, options.source_flags.product, scope.environment,
                                                                source.imported.configs, outcome, options.force);
-  const Result<> validation = proposes                          ? dry_run_change_request(session, request)
-                              : is_dry_run && outcome.rejection ? fail(*outcome.rejection)
-                                                                : Result<>();
-  if (options.verify && gray_result)
-    return verify_and_print_import(session, std::move(outcome), options, sources, source);
+  const Result<> validation = check_nothing_refused(outcome, is_dry_run);
+  if (options.verify && gray_result) {
+    const Result<> verified = verify_and_print_import(session, std::move(outcome), options, sources, source);
+    return validation ? verified : validation;
+  }
   TRYV(print_import_result(session, std::move(outcome), options, sources, diff));
   return validation ? gray_result : validation;
 }
@@ -466,7 +481,7 @@ void add_apply_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<ImportOptions>();
   CLI::App* command = add_command(
       root, "apply",
-      "Publish a directory or zip file, or import from another product; uses one revision unless steps are required");
+      "Publish a directory or zip file, or import from another product; makes one change for each application");
   command
       ->add_option(
           "source", options->source_path,
@@ -478,7 +493,7 @@ void add_apply_command(CLI::App& root, Session& session) {
       ->add_option("--to", options->target_scope,
                    "environment[/application[/cluster]]; default: where it was exported from, or the directory name")
       ->type_name("PREFIX");
-  command->add_option("-m,--message", options->message, "Reason to record in the history, such as the commit")
+  command->add_option("-m,--message", options->message, "Title of the changes; default: the message of the commit")
       ->type_name("TEXT");
   command->add_option("--include", options->read_options.include_glob, "Only files whose names match")
       ->type_name("'*.yml'");
@@ -491,7 +506,7 @@ void add_apply_command(CLI::App& root, Session& session) {
       "Overwrite rollbacks, manual changes and changes since the export, and let empty files replace content");
   command->add_flag("--prune", options->prune,
                     "Delete configs that are not in the directory or zip, or no longer on a plan's source server; asks "
-                    "for confirmation");
+                    "for confirmation. A pipeline deletes only what it has published");
   command->add_flag("--draft", options->as_drafts, "Save drafts instead of publishing");
   command->add_flag("--diff", options->show_diff,
                     "Show the differences without publishing; without --from, --dry-run shows them too");
@@ -503,8 +518,7 @@ void add_apply_command(CLI::App& root, Session& session) {
   add_no_wait_flag(*command, session);
   add_emergency_option(*command, session);
   command->get_option("--emergency")->excludes("--draft");
-  add_change_request_options(*command, options->change_request)
-      ->excludes("--draft", "--diff", "--by-application", "--in-parts");
+  add_review_options(*command, options->review)->excludes("--draft", "--diff", "--by-application", "--in-parts");
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);
   command
@@ -523,7 +537,7 @@ void add_apply_command(CLI::App& root, Session& session) {
                  "--application", "--include", "--format");
   command->footer(format_examples({
       "config-center apply ./prod --dry-run                     shows the differences",
-      "config-center apply ./prod --prune --yes -m \"$(git log -1 --format=%s)\"",
+      "config-center apply ./prod --prune --yes                 in a pipeline",
       "config-center apply ./prod --prune --change-request \"Release 2.1\"",
       "config-center apply ./configs --to dev                   layout: application/cluster/name",
       "config-center apply shop.zip --to dev/shop               layout: cluster/name",

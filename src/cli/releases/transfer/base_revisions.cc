@@ -10,6 +10,7 @@
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/releases/transfer/directory_manifest.h"
+#include "cli/releases/transfer/import_request.h"
 #include "contract/cluster/nodes.h"
 #include "contract/configs/releases.h"
 
@@ -72,21 +73,14 @@ Result<> record_imported_revisions(const Path& directory, std::string_view scope
   for (const contract::ImportedConfig& config : import_result.published)
     TRYV(update_manifest_entry(manifest.configs[path_relative_to_scope(scope, config.address)], config,
                                config.release_number != 0 || config.unchanged));
-  for (const std::string& address : import_result.deleted)
-    manifest.configs.erase(path_relative_to_scope(scope, address));
-  return write_directory_manifest(directory, manifest);
-}
-
-Result<> record_proposed_changes(const Path& directory, std::string_view scope,
-                                 const contract::ImportResponse& import_result) {
-  TRY(ExportManifest manifest, load_export_manifest(directory, scope));
-  if (manifest.origin.cluster_id.empty() || !import_result.was_conflict_checked) return {};
-  for (const contract::ImportedConfig& config : import_result.published)
-    TRYV(update_manifest_entry(manifest.configs[path_relative_to_scope(scope, config.address)], config,
-                               config.unchanged));
   for (const std::string& address : import_result.deleted) {
     const auto manifest_entry = manifest.configs.find(path_relative_to_scope(scope, address));
-    if (manifest_entry != manifest.configs.end()) manifest_entry->second.proposed_md5 = kDeletionMd5Sentinel;
+    if (manifest_entry == manifest.configs.end()) continue;
+    if (is_unpublished(import_result, address)) {
+      manifest_entry->second.proposed_md5 = kDeletionMd5Sentinel;
+    } else {
+      manifest.configs.erase(manifest_entry);
+    }
   }
   return write_directory_manifest(directory, manifest);
 }

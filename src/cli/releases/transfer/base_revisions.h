@@ -14,21 +14,17 @@
 
 namespace cc::cli {
 
-// Makes the revisions in the server's `import_result` the new base.
+// Makes the revisions in the server's `import_result` the new base. What is not published yet becomes the base
+// when it is; see refresh_base_revisions().
 Result<> record_imported_revisions(const Path& directory, std::string_view scope,
                                    const contract::ImportResponse& import_result);
-
-// After a change request: the proposed contents become the base when they are published, see refresh_base_revisions().
-// `import_result`: the response to the dry run of the import.
-Result<> record_proposed_changes(const Path& directory, std::string_view scope,
-                                 const contract::ImportResponse& import_result);
 
 struct DraftDigest {
   std::string address;
   ConfigFormat format = ConfigFormat::text;
   std::string md5;
 };
-// Like record_proposed_changes(), but for contents saved as drafts.
+// Like record_imported_revisions(), but for contents saved as drafts.
 Result<> record_saved_drafts(const Path& directory, std::string_view scope, const std::vector<DraftDigest>& drafts);
 
 // Must be called before the revisions are used. If proposed contents were published since, the directory is based on

@@ -10,14 +10,13 @@
 #include "base/crypto/crypto.h"
 #include "base/text/table.h"
 #include "cli/i18n.h"
-#include "contract/gray/gray.h"
 
 namespace cc::cli {
 namespace {
 
-constexpr auto kImportedGrayComment = "imported gray release";
+constexpr auto kImportedGrayTitle = "imported gray release";
 
-// The name of the gray release follows. The value is "DIGEST@REVISION".
+// The name of the gray release follows. The value is "DIGEST@REVISION", with the state revision of its change.
 std::string gray_mark_prefix(const ConfigAddress& address) {
   return fmt::format("gray/{}//", address.to_string());
 }
@@ -30,10 +29,14 @@ void report_gray_change(const std::string& line) {
 
 Result<GrayReleaseImporter> GrayReleaseImporter::create(Session& session, ImportStateStore& marks,
                                                         const std::string& environment, bool force) {
-  TRY(const auto response, session.call(contract::kListGrayReleases, {.prefix = environment + "/"}));
+  TRY(const auto changes,
+      session.list_all(contract::kListChanges, {.environment = environment, .state = "in_progress"}));
   GrayReleaseImporter grays(session, marks, force);
-  for (const GrayRelease& gray : response.items)
-    grays.running_[gray.address].emplace(gray.name, gray);
+  for (const contract::ChangeResponse& change : changes) {
+    for (const contract::EditResponse& edit : change.edits) {
+      if (!change.name.empty()) grays.running_[edit.address.to_string()].emplace(change.name, change);
+    }
+  }
   return grays;
 }
 
@@ -44,9 +47,9 @@ Result<> GrayReleaseImporter::sync(const ConfigAddress& address,
   };
   auto& running = running_[address.to_string()];
   for (const auto& [name, gray] : std::map(running)) {
-    if (has_ended(name) && gray.comment == kImportedGrayComment &&
-        !is_locally_modified(gray_mark_prefix(address) + name, gray.revision)) {
-      TRYV(abandon(address, gray));
+    if (has_ended(name) && gray.title == kImportedGrayTitle &&
+        !is_locally_modified(gray_mark_prefix(address) + name, gray.state_revision)) {
+      TRYV(stop(address, gray));
       running.erase(name);
     }
   }
@@ -68,13 +71,13 @@ Result<> GrayReleaseImporter::upsert(const ConfigAddress& address, const importe
   const std::string config = address.to_string(), mark = gray_mark_prefix(address) + gray.name;
   const auto& running = running_[config];
   const auto local = running.find(gray.name);
-  const Revision current_revision = local == running.end() ? 0 : local->second.revision;
+  const Revision current_revision = local == running.end() ? 0 : local->second.state_revision;
   if (is_locally_modified(mark, current_revision)) {
     report_gray_change(tr("{}: the gray release {} was changed or ended here, and is left as is", config, gray.name));
     return {};
   }
-  if (current_revision != 0 && local->second.comment != kImportedGrayComment)
-    return fail(Code::conflict, tr("a gray release {} was started here: promote or abandon it first", gray.name));
+  if (current_revision != 0 && local->second.title != kImportedGrayTitle)
+    return fail(Code::conflict, tr("a gray release {} was started here: publish or stop it first", gray.name));
   // The digest of a secret would confirm a guess, so a secret is sent each time.
   const std::string digest = is_secret ? "" : sha256_hex(fmt::format("{}{}{}", gray.ips, gray.labels, gray.content));
   if (!is_secret && marks_.get(mark) == fmt::format("{}@{}", digest, current_revision)) return {};
@@ -82,32 +85,31 @@ Result<> GrayReleaseImporter::upsert(const ConfigAddress& address, const importe
     report_gray_change(tr("{}: would start the gray release {}", config, gray.name));
     return {};
   }
-  TRY(const auto saved,
-      session_.call(
-          contract::kPutGrayRelease,
-          {.gray = {address, gray.name},
-           .precondition = contract::make_precondition(current_revision),
-           .content = gray.content,
-           .comment = kImportedGrayComment,
-           .targeting = {.percent = contract::Percent{kGraySlotCount}, .labels = gray.labels, .ip_ranges = gray.ips},
-           .allow_empty = true}));
+  const contract::OpenChangeRequest request{
+      .title = kImportedGrayTitle,
+      .edits = {{.address = address, .content = gray.content, .allow_empty = true}},
+      .targeting = contract::Targeting{.percent = contract::Percent{kSlotCount},
+                                       .labels = gray.labels,
+                                       .ip_ranges = gray.ips,
+                                       .members = std::vector<std::string>(),
+                                       .name = gray.name}};
+  TRY(const auto saved, session_.call(contract::kOpenChange, request));
   ++change_count_;
   report_gray_change(tr("{}: the gray release {} is running", config, gray.name));
-  TRYV(marks_.set(mark, fmt::format("{}@{}", digest, saved.revision)));
+  TRYV(marks_.set(mark, fmt::format("{}@{}", digest, saved.state_revision)));
   return marks_.flush();
 }
 
-Result<> GrayReleaseImporter::abandon(const ConfigAddress& address, const GrayRelease& gray) {
+Result<> GrayReleaseImporter::stop(const ConfigAddress& address, const contract::ChangeResponse& gray) {
   if (session_.dry_run) {
     report_gray_change(
-        tr("{}: would abandon the gray release {}, which has ended on the old server", gray.address, gray.name));
+        tr("{}: would stop the gray release {}, which has ended on the old server", address.to_string(), gray.name));
     return {};
   }
-  TRYV(session_.call(contract::kAbandonGrayRelease,
-                     {.gray = {address, gray.name}, .if_match = contract::make_precondition(gray.revision).if_match}));
+  TRYV(session_.call(contract::kStopChange, {.number = gray.number, .comment = "it has ended on the old server"}));
   ++change_count_;
   report_gray_change(
-      tr("{}: abandoned the gray release {}, which has ended on the old server", gray.address, gray.name));
+      tr("{}: stopped the gray release {}, which has ended on the old server", address.to_string(), gray.name));
   return {};
 }
 

@@ -9,9 +9,9 @@
 #include "base/result.h"
 #include "cli/releases/transfer/import_state_store.h"
 #include "cli/session.h"
+#include "contract/changes/changes.h"
 #include "contract/configs/import_export.h"
 #include "importers/source.h"
-#include "model/gray.h"
 
 namespace cc::cli {
 
@@ -21,7 +21,7 @@ class GrayReleaseImporter {
   static Result<GrayReleaseImporter> create(Session& session, ImportStateStore& marks, const std::string& environment,
                                             bool force);
 
-  // Starts, changes and abandons the gray releases of one config. Returns conflict if one of the same name was started
+  // Starts, supersedes and stops the gray releases of one config. Returns conflict if one of the same name was started
   // here.
   Result<> sync(const ConfigAddress& address, const std::vector<importers::SourceGrayRelease>& desired, bool is_secret);
   std::size_t change_count() const { return change_count_; }
@@ -31,12 +31,12 @@ class GrayReleaseImporter {
       : session_(session), marks_(marks), force_(force) {}
   bool is_locally_modified(const std::string& mark, Revision current_revision) const;
   Result<> upsert(const ConfigAddress& address, const importers::SourceGrayRelease& gray, bool is_secret);
-  Result<> abandon(const ConfigAddress& address, const GrayRelease& gray);
+  Result<> stop(const ConfigAddress& address, const contract::ChangeResponse& gray);
 
   Session& session_;
   ImportStateStore& marks_;
   bool force_;
-  std::map<std::string, std::map<std::string, GrayRelease>> running_;  // by config and name
+  std::map<std::string, std::map<std::string, contract::ChangeResponse>> running_;  // by config and name
   std::size_t change_count_ = 0;
 };
 

@@ -12,7 +12,7 @@ namespace cc::cli {
 Result<> import_as_drafts(Session& session, const ImportOptions& options, const ConfigTree& tree,
                           const OriginalNamesByPath& source_names);
 
-// Drafts and change requests cannot carry the data key of a content that a Nacos client has encrypted.
+// Drafts and open changes cannot carry the data key of a content that a Nacos client has encrypted.
 Result<> check_no_new_nacos_encryption_keys(Session& session, const ImportOptions& options, const ConfigTree& tree);
 
 }  // namespace cc::cli

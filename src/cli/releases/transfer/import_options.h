@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/releases/change_request_option.h"
+#include "cli/changes/change_option.h"
 #include "cli/releases/transfer/config_tree.h"
 #include "cli/releases/transfer/import_source.h"
 
@@ -13,7 +13,7 @@ namespace cc::cli {
 
 struct ImportOptions {
   std::string target_scope, source_path, message;
-  ChangeRequestOptions change_request;
+  ReviewOptions review;
   TreeReadOptions read_options;
   std::vector<std::string> format_overrides;  // "PATTERN=FORMAT"
   ImportSourceFlags source_flags;
@@ -22,8 +22,9 @@ struct ImportOptions {
   bool verify = false, verify_only = false;
   std::string plan_file;  // the file to write
 
-  // These are set by migrations, not on the command line.
+  // These are not set on the command line.
   std::string migration_source;
+  bool is_part = false;       // the tree is a part of a larger one
   bool is_migration = false;  // skips conflicts, and prints no line for each config
 };
 

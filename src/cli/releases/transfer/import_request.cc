@@ -1,5 +1,6 @@
 #include "cli/releases/transfer/import_request.h"
 
+#include <algorithm>
 #include <chrono>
 #include <iterator>
 #include <map>
@@ -7,13 +8,15 @@
 #include <vector>
 
 #include <boost/json.hpp>
+#include <fmt/ranges.h>
 
 #include "base/error_json.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "base/zip.h"
+#include "cli/changes/change_wait.h"
+#include "cli/configs/git_source.h"
 #include "cli/i18n.h"
-#include "cli/releases/rollout_wait.h"
 #include "cli/releases/transfer/base_revisions.h"
 #include "cli/releases/transfer/directory_manifest.h"
 #include "cli/terminal.h"
@@ -52,7 +55,6 @@ Error append_file_errors(Error error) {
   return std::move(error).with_advice(others);
 }
 
-// Sends one request, which imports everything or nothing.
 Result<ImportResult> send_zip(Session& session, const ImportOptions& options, const std::string& environment,
                               const std::string& application, ConfigTree& tree) {
   const std::size_t count = tree.entries.size();
@@ -63,14 +65,19 @@ Result<ImportResult> send_zip(Session& session, const ImportOptions& options, co
   TRY(std::string zip, std::move(encoded));
   const WaitIndicator waiting(
       tr_plural(count, "importing {} file, {}", "importing {} files, {}", count, format_byte_size(zip.size())));
-  contract::ImportParams body{.environment = environment,
-                              .application = application,
-                              .zip = std::move(zip),
-                              .comment = options.message,
-                              .force = options.force,
-                              .migration = !options.source_flags.product.empty(),
-                              .source = options.migration_source,
-                              .skip_conflicts = options.is_migration};
+  contract::ImportParams body{
+      .environment = environment,
+      .application = application,
+      .zip = std::move(zip),
+      .comment = options.message,
+      .force = options.force,
+      .migration = !options.source_flags.product.empty(),
+      .source = options.migration_source,
+      .skip_conflicts = options.is_migration,
+      .part = options.is_part,
+      .directory = options.source_flags.product.empty() ? find_path_in_checkout(options.source_path) : "",
+      .title = options.review.title,
+      .reviewers = fmt::to_string(fmt::join(options.review.reviewers, ","))};
   http::ClientRequest request =
       application.empty() ? api_client::make_request(contract::kImportEnvironment, {std::move(body), session.dry_run})
                           : api_client::make_request(contract::kImportApplication, {std::move(body), session.dry_run});
@@ -81,28 +88,34 @@ Result<ImportResult> send_zip(Session& session, const ImportOptions& options, co
   return api_client::parse_response(contract::kImportEnvironment, *response);
 }
 
-// The same, and waits for its rollout: a later part is not sent if an earlier one was stopped.
+// Also waits for the changes, so that a later part is not sent if an earlier one was stopped.
 Result<ImportResult> send_zip_and_wait(Session& session, const ImportOptions& options, const std::string& environment,
                                        const std::string& application, ConfigTree& tree) {
   TRY(ImportResult outcome, send_zip(session, options, environment, application, tree));
-  if (session.dry_run) return outcome;
-  if (!outcome.rollout) {
-    if (options.is_migration) return outcome;
-    for (const contract::ImportedConfig& config : outcome.published)
-      report_skipped_rollout(config.address, config.rollout_skip_reason);
-    return outcome;
-  }
+  for (const contract::ImportConflict& refused : outcome.refused_applications)
+    fmt::print(
+        stderr, "{}\n",
+        escape_lines_for_terminal(localize_error(append_file_errors(refused.error).with_context(refused.address))));
+  if (outcome.rejection) outcome.rejection = append_file_errors(*std::move(outcome.rejection));
+  if (session.dry_run || (outcome.changes.empty() && options.is_migration)) return outcome;
   // The wait can end with a stop or a signal. After a success, this is done again, and an error is reported.
-  if (options.source_flags.product.empty())
+  if (!outcome.changes.empty() && options.source_flags.product.empty())
     static_cast<void>(record_imported_revisions(options.source_path, options.target_scope, outcome));
-  for (const std::string& address : outcome.deleted)
-    report_skipped_rollout(address, "no_instances");  // the rule allows no other deletion
-  TRYV(wait_for_commit_rollout(session, outcome));
-  return outcome;
+  Result<> waited = wait_for_commit(session, outcome);
+  if (waited) return outcome;
+  // The error is only about the changes that have failed.
+  for (const contract::ImportedConfig& config : outcome.published) {
+    if (!config.unchanged && !is_unpublished(outcome, config.address))
+      fmt::print(stderr, "{}", tr("{} was published\n", escape_for_terminal(config.address)));
+  }
+  std::erase_if(outcome.changes,
+                [](const contract::ChangeStatus& change) { return change.state != ChangeState::open; });
+  fmt::print(stderr, "{}", format_unpublished_changes(outcome.changes));
+  return fail(std::move(waited).error());
 }
 
 // Adds the response of a later request.
-void merge_import_result(Session& session, ImportResult& to, const contract::ImportResponse& from) {
+void merge_import_result(ImportResult& to, const contract::ImportResponse& from) {
   const auto append = [](auto& combined, const auto& more) {
     combined.insert(combined.end(), more.begin(), more.end());
   };
@@ -114,11 +127,10 @@ void merge_import_result(Session& session, ImportResult& to, const contract::Imp
   to.imported_history_count += from.imported_history_count;
   to.skipped_history_count += from.skipped_history_count;
   to.revision = from.revision;
-  if (from.rollout) {
-    // The response has room for one.
-    if (is_rolling_out(to.rollout) && !session.dry_run) session.add_notice(trim(format_rollout_started(*to.rollout)));
-    to.rollout = from.rollout;
-  }
+  append(to.changes, from.changes);
+  append(to.superseded_changes, from.superseded_changes);
+  append(to.refused_applications, from.refused_applications);
+  append(to.not_deleted, from.not_deleted);
   if (from.rejection) to.rejection = from.rejection;
   to.json = contract::to_json<contract::ImportResponse>(to);
 }
@@ -144,6 +156,22 @@ bool is_too_large_error(const Error& error) {
   return error.code == Code::exhausted && !parse_error_details(error).contains("retry_after_seconds");
 }
 
+bool is_unpublished(const contract::ImportResponse& response, const std::string& address) {
+  return std::ranges::any_of(response.changes, [&](const contract::ChangeStatus& change) {
+    return change.state != ChangeState::published &&
+           address.starts_with(change.environment + "/" + change.application + "/");
+  });
+}
+
+std::vector<std::string> find_kept_removals(Session& session, const ImportOptions& options,
+                                            const std::string& environment, const std::string& application,
+                                            ConfigTree tree) {
+  const bool was_dry_run = std::exchange(session.dry_run, true);
+  const auto outcome = send_zip(session, options, environment, application, tree);
+  session.dry_run = was_dry_run;
+  return outcome ? outcome->not_deleted : std::vector<std::string>();
+}
+
 Result<ImportResult> import_tree(Session& session, const ImportOptions& options, const std::string& environment,
                                  const std::string& application, ConfigTree tree) {
   auto outcome = send_zip_and_wait(session, options, environment, application, tree);
@@ -157,14 +185,16 @@ Result<ImportResult> import_tree(Session& session, const ImportOptions& options,
     return outcome;
   }
   const std::size_t files = tree.entries.size();
+  ImportOptions part = options;
+  part.is_part = true;
   ConfigTree rest = take_second_half(tree);
-  TRY(ImportResult combined, import_tree(session, options, environment, application, std::move(tree)));
-  auto second = import_tree(session, options, environment, application, std::move(rest));
+  TRY(ImportResult combined, import_tree(session, part, environment, application, std::move(tree)));
+  auto second = import_tree(session, part, environment, application, std::move(rest));
   if (!second) {
     return fail(std::move(second).error().with_context(
         tr("{} of {} files were imported, but the rest were not; fix the problem and import again", files / 2, files)));
   }
-  merge_import_result(session, combined, *second);
+  merge_import_result(combined, *second);
   return combined;
 }
 
@@ -183,7 +213,7 @@ Result<ImportResult> import_tree_by_application(Session& session, const ImportOp
     if (completed.empty()) {
       combined = *std::move(outcome);
     } else {
-      merge_import_result(session, combined, *outcome);
+      merge_import_result(combined, *outcome);
     }
     completed.push_back(application);
   }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "cli/releases/transfer/import_options.h"
@@ -15,9 +16,18 @@ using ImportResult = api_client::ParsedResponse<contract::ImportResponse>;
 // Returns false if the server is merely busy, since the same request can then be retried.
 bool is_too_large_error(const Error& error);
 
-// Imports everything or nothing, in one revision. With ImportOptions::allow_split, a tree that is too large for one
-// request is sent in several, each with its own revision. If `application` is "", the directories of the tree are
-// applications. Returns the response of the server; for several requests, their combined responses.
+// Returns true if the application of this config has a change in the response that is not published.
+bool is_unpublished(const contract::ImportResponse& response, const std::string& address);
+
+// Returns the configs among the removals of `tree` that the server would not delete, or none if it cannot tell.
+std::vector<std::string> find_kept_removals(Session& session, const ImportOptions& options,
+                                            const std::string& environment, const std::string& application,
+                                            ConfigTree tree);
+
+// Imports the tree, prints the applications that are refused, and waits for the changes that take steps. With
+// ImportOptions::allow_split, a tree that is too large for one request is sent in several, each with its own revision.
+// If `application` is "", the directories of the tree are applications. Returns the response of the server; for several
+// requests, their combined responses.
 Result<ImportResult> import_tree(Session& session, const ImportOptions& options, const std::string& environment,
                                  const std::string& application, ConfigTree tree);
 

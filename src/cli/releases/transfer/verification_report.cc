@@ -83,7 +83,7 @@ CauseDescription describe_finding_kind(const verification::Finding& first) {
     case FindingKind::target_gray_release:
       return {"new_gray_release",
               tr("Not compared: a gray release here has a rule that the old server does not support"),
-              tr("promote or abandon it")};
+              tr("publish or stop it")};
     case FindingKind::encrypted_in_export:
       return {"encrypted_in_export",
               tr("Not compared: an export does not show whether a client has encrypted a config"),

@@ -15,8 +15,8 @@
 #include "cli/address.h"
 #include "cli/i18n.h"
 #include "cli/terminal.h"
+#include "contract/changes/changes.h"
 #include "contract/configs/migration.h"
-#include "contract/gray/gray.h"
 #include "importers/verification/probe_runner.h"
 #include "importers/verification/probes.h"
 #include "model/migration.h"
@@ -65,10 +65,16 @@ Result<> load_target_configs(Session& session, const std::string& product, verif
     if (scope.target_configs.contains(address))
       scope.target_configs[address].is_imported = is_same_migration_source(config.source, product);
   }
-  TRY(const auto gray, session.call(contract::kListGrayReleases, {.prefix = environment + "/"}));
-  for (const GrayRelease& release : gray.items) {
-    TRY(const ConfigAddress address, parse_config_address(release.address));
-    scope.target_configs[address].gray_rules.push_back(release.rule);
+  TRY(const auto changes,
+      session.list_all(contract::kListChanges, {.environment = environment, .state = "in_progress"}));
+  for (const contract::ChangeResponse& change : changes) {
+    const contract::AudienceResponse audience = change.audience.value_or(contract::AudienceResponse());
+    for (const contract::EditResponse& edit : change.edits) {
+      scope.target_configs[edit.address].audiences.push_back({.labels = audience.labels,
+                                                              .ip_ranges = audience.ip_ranges,
+                                                              .slots = {{0, audience.percent.share}},
+                                                              .members = audience.members});
+    }
   }
   return {};
 }

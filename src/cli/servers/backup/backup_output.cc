@@ -101,7 +101,7 @@ std::string format_changes_since_backup(const state::ChangesSinceBackup& changes
                    changes.non_config_changes.size()));
   TextTable table(translate_table_headers({"WHAT", "CHANGED", "BY", "AT"}));
   for (const auto& config : changes.config_changes) {
-    if (config.only_gray_releases_changed) continue;  // the changes of its gray releases are among the others
+    if (config.only_overlay_changed) continue;  // the events of its changes are among the others
     table.add_row({config.address, config.deleted ? tr("deleted") : tr("now release {}", config.release_number),
                    config.author, format_display_time(config.time)});
   }

@@ -41,8 +41,8 @@ std::string welcome_text(const std::string& console, const Path& env_file) {
          tr("Things to try:\n"
             "  1. Publish a bad value, retries: -1, for petclinic-gateway in staging. One instance refuses it,\n"
             "     and the others never get it. Then publish retries: 3, and watch it roll out in steps.\n"
-            "  2. Review and publish the change request that is waiting for you.\n"
-            "  3. Promote or abandon the gray release of petclinic-gateway in prod.\n"
+            "  2. Review and publish the change that is waiting for you.\n"
+            "  3. Publish or stop the gray release of petclinic-gateway in prod.\n"
             "  4. Roll back one of the recent changes.") +
          "\n\n" + tr("To use the command line, run this in another terminal:") +
          fmt::format("\n  source {}\n  config-center list prod\n\n", deploy::shell_quote(env_file.string())) +

@@ -13,6 +13,7 @@
 #include "contract/identity/login.h"
 #include "contract/identity/users.h"
 #include "embedded/petclinic.h"
+#include "model/release_provenance.h"
 
 namespace cc::cli::demo {
 namespace {
@@ -58,15 +59,14 @@ Result<> inline_files(boost::json::value& value) {
   return {};
 }
 
-// `last_change_request`: the last change request that a step has returned.
-http::ClientRequest build_example_request(const boost::json::object& step,
-                                          const boost::json::value& last_change_request) {
+// `last_change`: the last change that a step has returned.
+http::ClientRequest build_example_request(const boost::json::object& step, const boost::json::value& last_change) {
   http::ClientRequest request;
   request.method = step.at("method").as_string();
   request.target = step.at("path").as_string();
-  if (!last_change_request.is_null() &&
-      replace_first(request.target, "{number}", boost::json::serialize(last_change_request.at("number"))))
-    request.headers.emplace_back("If-Match", '"' + boost::json::serialize(last_change_request.at("revision")) + '"');
+  if (!last_change.is_null() &&
+      replace_first(request.target, "{number}", boost::json::serialize(last_change.at("number"))))
+    request.headers.emplace_back("If-Match", '"' + boost::json::serialize(last_change.at("revision")) + '"');
   if (const boost::json::value* query = step.if_contains("query")) {
     char separator = '?';
     for (const auto& member : query->as_object()) {
@@ -87,15 +87,21 @@ struct UserLogin {
 };
 using Logins = std::map<std::string, UserLogin>;  // by user
 
+Result<> add_login(Logins& logins, const std::string& url, const std::string& name, const std::string& token) {
+  http::ClientOptions options;
+  options.url = url;
+  options.bearer_token = token;
+  TRY(http::Client connection, http::Client::create(options));
+  logins.emplace(name, UserLogin{token, std::move(connection)});
+  return {};
+}
+
 Result<> log_in_as(Logins& logins, const std::string& url, const std::string& user, const std::string& password) {
   http::ClientOptions options;
   options.url = url;
   TRY(http::Client anonymous, http::Client::create(options));
   TRY(const auto login, api_client::call(anonymous, contract::kLogIn, {user, password}));
-  options.bearer_token = login.token;
-  TRY(http::Client connection, http::Client::create(options));
-  logins.emplace(user, UserLogin{login.token, std::move(connection)});
-  return {};
+  return add_login(logins, url, user, login.token);
 }
 
 Result<> add_example_user(http::Client& admin, const boost::json::value& user, const std::string& password) {
@@ -107,14 +113,39 @@ Result<> add_example_user(http::Client& admin, const boost::json::value& user, c
   return {};
 }
 
-Result<> send_steps(Logins& logins, const boost::json::array& steps) {
-  boost::json::value last_change_request;
-  for (const boost::json::value& step : steps) {
-    const http::ClientRequest request = build_example_request(step.as_object(), last_change_request);
+// The access key needs its application, so it is created at its first step.
+Result<> log_in_pipeline(Logins& logins, const std::string& url, const boost::json::value& pipeline) {
+  const std::string name = get_string(pipeline, "name");
+  if (logins.contains(name)) return {};
+  TRY(const auto key, api_client::call(logins.at(kDemoUser).client, contract::kCreateAccessKey,
+                                       {.application = get_string(pipeline, "application"),
+                                        .description = "Pipeline of the demo",
+                                        .role = Role::publisher,
+                                        .name = name}));
+  return add_login(logins, url, name, key.token);
+}
+
+std::string make_example_pipeline_header(const boost::json::value& pipeline, const boost::json::value& step) {
+  const std::string repository = get_string(pipeline, "repository");
+  return format_ci_pipeline_header(
+      {.provenance = {.repository = repository,
+                      .commit = get_string(step, "commit"),
+                      .run_url = fmt::format("{}/actions/runs/{}", repository, step.at("run").as_int64())}});
+}
+
+Result<> send_steps(Logins& logins, const std::string& url, const boost::json::value& example) {
+  boost::json::value last_change;
+  for (const boost::json::value& step : example.at("steps").as_array()) {
+    if (step.as_object().contains("console_only")) continue;
+    http::ClientRequest request = build_example_request(step.as_object(), last_change);
+    if (step.as_object().contains("commit")) {
+      TRYV(log_in_pipeline(logins, url, example.at("pipeline")));
+      request.headers.emplace_back(kCiPipelineHeader, make_example_pipeline_header(example.at("pipeline"), step));
+    }
     TRY(const http::ClientResponse response, logins.at(get_string(step, "by")).client.send(request));
     if (response.status >= 400) return fail(http::parse_response_error(response).with_context(request.target));
     if (boost::json::value body = boost::json::parse(response.body); body.as_object().contains("number"))
-      last_change_request = std::move(body);
+      last_change = std::move(body);
   }
   return {};
 }
@@ -133,7 +164,7 @@ Result<DemoData> seed_demo_data(const std::string& url, const std::string& passw
     TRYV(add_example_user(admin, user, password));
     TRYV(log_in_as(logins, url, get_string(user, "name"), password));
   }
-  TRYV(send_steps(logins, example.at("steps").as_array()));
+  TRYV(send_steps(logins, url, example));
 
   const std::string reviewer = get_string(example, "reviewer");
   DemoData loaded{.demo_user_token = logins.at(kDemoUser).token,
@@ -149,9 +180,10 @@ Result<DemoData> seed_demo_data(const std::string& url, const std::string& passw
         api_client::call(
             admin, contract::kCreateAccessKey,
             {.application = application, .environment = environment, .description = "Instances of the demo"}));
-    for (std::int64_t number = 1; number <= group.at("count").as_int64(); ++number) {
-      loaded.instances.push_back({fmt::format("{}-{}", get_string(group, "name"), number), environment, key.token,
-                                  refusal_reason_by_substring});
+    for (const boost::json::value& pod : group.at("pods").as_array()) {
+      const std::string name =
+          fmt::format("{}-{}-{}", application, get_string(group, "replica_set"), std::string(pod.as_string()));
+      loaded.instances.push_back({name, environment, application, key.token, refusal_reason_by_substring});
     }
   }
   return loaded;

@@ -12,7 +12,7 @@ namespace cc::cli::demo {
 inline constexpr const char* kDemoUser = "admin";
 
 struct DemoInstance {
-  std::string name, environment, access_key;
+  std::string name, environment, application, access_key;
   // The instance refuses configs that contain one of these substrings, and reports the mapped reason.
   std::map<std::string, std::string> refusal_reason_by_substring;
 };

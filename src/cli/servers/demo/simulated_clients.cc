@@ -14,7 +14,7 @@
 #include "base/async/interruptible_sleep.h"
 #include "base/text/text.h"
 #include "cli/i18n.h"
-#include "contract/change_requests/change_requests.h"
+#include "contract/changes/changes.h"
 #include "contract/cluster/instances.h"
 #include "contract/configs/watch.h"
 
@@ -41,13 +41,13 @@ ReceivedConfig evaluate_config(const DemoInstance& instance, const std::string& 
                           .revision = parse_uint(config.header("X-Config-Revision"), "revision").value_or(0)};
   for (const auto& [text, reason] : instance.refusal_reason_by_substring)
     if (config.body.contains(text)) received.refusal = reason;
-  const std::string_view gray = config.header("X-Config-Gray");
+  const std::string_view change = config.header("X-Config-Change");
   if (!received.refusal.empty()) {
     received.message = tr("{} refuses the new content of {}: {}", instance.name, address, received.refusal);
-  } else if (gray.empty()) {
+  } else if (change.empty()) {
     received.message = tr("{} has release {} of {}", instance.name, config.header("X-Config-Release"), address);
   } else {
-    received.message = tr("{} has the gray release {} of {}", instance.name, gray, address);
+    received.message = tr("{} has change {} of {}", instance.name, change, address);
   }
   return received;
 }
@@ -55,15 +55,21 @@ ReceivedConfig evaluate_config(const DemoInstance& instance, const std::string& 
 // Waits for changes, reads the changed configs, and reports on all: a node keeps reports only in memory.
 Result<> poll_changes(SimulatedInstance& instance, const EventCallback& on_event) {
   constexpr std::chrono::seconds kLongPollTimeout{60};
-  http::ClientRequest watch = api_client::make_request(
-      contract::kWatch, {.wait_timeout = fmt::format("{}s", kLongPollTimeout.count()),
-                         .items = {{.prefix = instance.spec.environment + "/", .revision = instance.revision}}});
+  contract::WatchRequest request{.wait_timeout = fmt::format("{}s", kLongPollTimeout.count()), .items = {}};
+  // The second is the shared application.
+  for (const std::string& application : {instance.spec.application, std::string("application")})
+    request.items.push_back(
+        {.prefix = fmt::format("{}/{}/", instance.spec.environment, application), .revision = instance.revision});
+  http::ClientRequest watch = api_client::make_request(contract::kWatch, request);
   watch.long_poll_timeout = kLongPollTimeout;
   TRY(const http::ClientResponse response, instance.server.send(watch));
   TRY(const auto changed, api_client::parse_response(contract::kWatch, response));
   for (const contract::WatchEvent& change : changed.changes) {
     if (change.deleted) {
       instance.configs.erase(change.address);
+      TRYV(api_client::call(instance.server, contract::kReportInstanceState,
+                            {.state = ReportedApplyState::applied,
+                             .configs = {{.address = change.address, .revision = change.revision}}}));
     } else {
       instance.configs.try_emplace(change.address);
     }
@@ -97,19 +103,17 @@ struct SimulatedReviewer {
   std::set<std::pair<std::uint64_t, Timestamp>> attempted{};
 };
 
-Result<> approve_demo_requests(SimulatedReviewer& reviewer, const EventCallback& on_event) {
-  contract::ChangeRequestQuery query;
-  query.filter.status = "open";
-  TRY(const auto open, api_client::call(reviewer.server, contract::kListChangeRequests, query));
-  for (const ChangeRequest& request : open.items) {
-    if (!std::ranges::count(request.authors, kDemoUser) || std::ranges::count(request.approvals, reviewer.name) ||
-        !reviewer.attempted.emplace(request.number, request.updated_at).second)
+Result<> approve_demo_changes(SimulatedReviewer& reviewer, const EventCallback& on_event) {
+  TRY(const auto open, api_client::call(reviewer.server, contract::kListChanges, {.state = "open"}));
+  for (const contract::ChangeResponse& change : open.items) {
+    if (!std::ranges::count(change.authors, kDemoUser) || std::ranges::count(change.approvals, reviewer.name) ||
+        !reviewer.attempted.emplace(change.number, change.updated_at).second)
       continue;
-    TRYV(api_client::call(reviewer.server, contract::kReviewChangeRequest,
-                          {.request = contract::make_change_request_ref(request.number, request.revision),
+    TRYV(api_client::call(reviewer.server, contract::kReviewChange,
+                          {.change = contract::make_change_ref(change.number, change.revision),
                            .verdict = "approve",
                            .text = "In the demo, I approve all your changes automatically."}));
-    on_event(tr("{} has approved change request {}", reviewer.name, request.number));
+    on_event(tr("{} has approved change {}", reviewer.name, change.number));
   }
   return {};
 }
@@ -137,7 +141,7 @@ Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url
   options.bearer_token = demo_data.reviewer_token;
   TRY(http::Client reviewer_client, http::Client::create(options));
   threads.push_back(start_actor_loop(SimulatedReviewer{demo_data.reviewer_name, std::move(reviewer_client)},
-                                     approve_demo_requests, seconds(2), on_event));
+                                     approve_demo_changes, seconds(2), on_event));
   for (const DemoInstance& spec : demo_data.instances) {
     options.bearer_token = spec.access_key;
     options.headers = {{"X-Config-Instance", spec.name}, {"User-Agent", "demo"}};

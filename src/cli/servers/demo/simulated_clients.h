@@ -15,7 +15,7 @@ namespace cc::cli::demo {
 using EventCallback = std::function<void(const std::string& message)>;
 
 // Starts the instances, which watch, read and report on all configs that their access keys permit, and the reviewer,
-// who approves kDemoUser's change requests. Blocks until each instance has its configs. Destroying a returned thread
+// who approves kDemoUser's changes. Blocks until each instance has its configs. Destroying a returned thread
 // stops its client.
 Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url, const DemoData& demo_data,
                                                           const EventCallback& on_event);

@@ -100,7 +100,7 @@ InstanceIdentity identify_apollo_instance(const http::Request& request, const id
   InstanceIdentity instance = make_instance_identity(request.header("X-Config-Instance"),
                                                      label.empty() ? request.header("X-Config-Labels") : label,
                                                      parse_ip(ip) ? ip : request.remote_address);
-  instance.application.clear();  // a long poll has no labels, and must get the same gray releases
+  instance.application.clear();  // a long poll has no labels, and must get the same changes
   service::assign_instance_application(instance, caller, application);
   return instance;
 }
@@ -158,9 +158,9 @@ Result<service::RequestContext> authorize_client(service::ServiceContext& servic
 
 InstanceIdentity identify_polling_instance(const http::Request& request, InstanceIdentity instance) {
   if (request.query_param("ip").value_or("").empty()) {
-    instance.visibility = InstanceIdentity::GrayVisibility::any;
+    instance.visibility = InstanceIdentity::Visibility::any;
   } else if (instance.labels.empty()) {
-    instance.visibility = InstanceIdentity::GrayVisibility::unlabelled;
+    instance.visibility = InstanceIdentity::Visibility::unlabelled;
   }
   return instance;
 }

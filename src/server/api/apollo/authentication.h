@@ -38,7 +38,7 @@ Result<service::RequestContext> authorize_client(service::ServiceContext& servic
                                                  std::string_view application);
 
 // Derives a long poll's identity from `instance`, the one in its request context. Clients omit some parameters when
-// polling, so the result matches more gray releases in order not to miss a change.
+// polling, so the result matches more audiences in order not to miss a change.
 InstanceIdentity identify_polling_instance(const http::Request& request, InstanceIdentity instance);
 
 bool can_read_shared_application(const service::ServiceContext& services, const identity::Caller& caller,

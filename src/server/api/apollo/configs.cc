@@ -40,6 +40,7 @@ struct NamespaceSelection {
   NamespaceName name;
   NamespaceReleases published;
   std::string release_key;  // of `published`
+  bool include_shared = false;
 };
 using NamespaceCache = service::ReleaseSelectionCache<NamespaceSelection>;
 
@@ -63,8 +64,10 @@ NamespaceCache::Ptr select_namespace(const service::ServiceContext& services, Na
   auto selected = std::make_shared<NamespaceSelection>();
   selected->scope = make_search_scope(environment, application, request.path_params.at(2), data_center);
   selected->name = NamespaceName::parse(request.path_params.at(3));
-  selected->published = find_namespace_releases(services, selected->scope, selected->name, include_shared);
-  const auto& [own, shared] = selected->published;
+  selected->include_shared = include_shared;
+  selected->published =
+      find_namespace_releases(services, selected->scope, selected->name, include_shared, view::kBaselineInstance);
+  const ReleasePtr &own = selected->published.application_release, &shared = selected->published.shared_release;
   selected->release_key = make_release_key(own, shared);
   std::size_t bytes = sizeof(NamespaceSelection) + (1 + selected->name.candidate_config_names.size()) * name.size();
   for (const ReleasePtr& release : {own, shared})
@@ -86,6 +89,18 @@ void record_reads(service::ServiceContext& services, const http::Request& reques
     service::record_instance_read(services, requester, **release,
                                   request.query_param("releaseKey").value_or("").empty());
   }
+}
+
+// agollo does not acknowledge the notification of a config that is gone, so only its read shows that it has a deletion.
+void record_deletions(service::ServiceContext& services, const http::Request& request,
+                      const service::RequestContext& ctx, const NamespaceReleases& published) {
+  const auto find_deletion = [&](const ReleasePtr& release) {
+    const ReleasePtr served = release ? services.view.find(release->address_text, ctx.instance) : nullptr;
+    return served && served->deleted ? served : nullptr;
+  };
+  record_reads(services, request, ctx,
+               {.application_release = find_deletion(published.application_release),
+                .shared_release = find_deletion(published.shared_release)});
 }
 
 // --- building a response ---
@@ -176,9 +191,13 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
   }
 
   const NamespaceCache::Ptr selected = select_namespace(services, selections, ctx, request, application);
+  const NamespaceReleases found =
+      selected->published.depends_on_instance
+          ? find_namespace_releases(services, selected->scope, selected->name, selected->include_shared, ctx.instance)
+          : selected->published;
+  if (selected->published.depends_on_instance) record_deletions(services, request, ctx, selected->published);
   if (!service::is_fully_propagated(services))
     co_await service::await_applications_propagated(services, environment, {&application, 1});
-  const NamespaceReleases found = resolve_gray_releases(selected->published, ctx.instance);
   if (!found) {
     co_return fail(Code::not_found, fmt::format("No config {} in {}/{}, cluster {} or default",
                                                 selected->name.candidate_config_names.front(), environment, application,

@@ -87,7 +87,7 @@ service::ResponseCacheKey make_comparison_key(const std::vector<BaseCandidate>& 
                                               const NamespaceReleases& served_releases) {
   service::ResponseCacheKey key("apollo comparison");
   key.add_release(served_releases.application_release.get()).add_release(served_releases.shared_release.get());
-  // A base in the view can be a gray release, which other instances must not find.
+  // A base in the view can be the edit of a change, which other instances must not find.
   for (const BaseCandidate& candidate : candidates)
     key.add_parameter(std::to_string(candidate.part))
         .add_parameter(candidate.fingerprint)

@@ -29,8 +29,7 @@ Task<Result<service::ClientPropertySources>> select_namespace_sources(service::S
       make_search_scope(request.environment, request.application, request.cluster, request.data_center);
   const NamespaceName name = NamespaceName::parse(request.apollo_namespace);
   const bool include_shared = can_read_shared_application(services, *ctx.caller, request.environment);
-  const NamespaceReleases served =
-      resolve_gray_releases(find_namespace_releases(services, scope, name, include_shared), ctx.instance);
+  const NamespaceReleases served = find_namespace_releases(services, scope, name, include_shared, ctx.instance);
 
   service::ClientPropertySources found;
   found.has_hidden_shared_configs =

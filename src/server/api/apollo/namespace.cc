@@ -31,10 +31,10 @@ NamespaceLocation make_location(const view::ConfigView& view, std::string_view p
   return location;
 }
 
-// `prefix`: of one cluster. Returns whether the namespace is published in the client's spelling.
+// `prefix`: of one cluster. Returns whether the namespace exists in the client's spelling.
 bool add_locations(const view::ConfigView& view, std::string_view prefix, const NamespaceName& name,
-                   std::vector<NamespaceLocation>& locations) {
-  if (locations.emplace_back(make_location(view, prefix, name.name, name)).first_published_release() != nullptr)
+                   const InstanceIdentity& instance, std::vector<NamespaceLocation>& locations) {
+  if (locations.emplace_back(make_location(view, prefix, name.name, name)).first_existing(instance) != nullptr)
     return true;
   for (std::string& spelling : find_case_variants(view, prefix, name.is_text ? name.name : name.name + '.')) {
     spelling.resize(name.name.size());
@@ -91,24 +91,25 @@ bool can_read_application(const service::ServiceContext& services, const service
   return caller && (*caller)->has_permission(Permission::read, environment, application);
 }
 
-const view::PackedRelease* NamespaceLocation::first_published_release() const {
+const view::PackedRelease* NamespaceLocation::first_existing(const InstanceIdentity& instance) const {
   for (const view::PackedRelease* const release : releases) {
-    if (release != nullptr && !release->is_deleted()) return release;
+    if (release != nullptr && !view::is_deleted_for(*release, instance)) return release;
   }
   return nullptr;
 }
 
 std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& view, const NamespaceSearchScope& scope,
-                                                        std::string_view application, const NamespaceName& name) {
+                                                        std::string_view application, const NamespaceName& name,
+                                                        const InstanceIdentity& instance) {
   std::vector<NamespaceLocation> locations;
   locations.reserve(scope.clusters.size());
   for (const std::string& cluster : scope.clusters) {
     const std::string prefix = fmt::format(FMT_COMPILE("{}/{}/{}/"), scope.environment, application, cluster);
-    if (add_locations(view, prefix, name, locations) || cluster == service::kDefaultCluster) continue;
+    if (add_locations(view, prefix, name, instance, locations) || cluster == service::kDefaultCluster) continue;
     const std::string_view parent_prefix = std::string_view(prefix).substr(0, prefix.size() - cluster.size() - 1);
     const std::string_view sent = std::string_view(prefix).substr(parent_prefix.size());
     for (const std::string& spelling : find_case_variants(view, parent_prefix, sent)) {
-      if (spelling != sent) add_locations(view, std::string(parent_prefix) + spelling, name, locations);
+      if (spelling != sent) add_locations(view, std::string(parent_prefix) + spelling, name, instance, locations);
     }
   }
   separate_imported(locations);
@@ -117,10 +118,11 @@ std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& 
 
 std::vector<NamespaceLocation> find_all_namespace_locations(const service::ServiceContext& services,
                                                             const NamespaceSearchScope& scope,
-                                                            const NamespaceName& name, bool include_shared) {
+                                                            const NamespaceName& name, bool include_shared,
+                                                            const InstanceIdentity& instance) {
   std::vector<NamespaceLocation> locations;
   for (const std::string& application : applications_to_search(services, scope, name, include_shared)) {
-    std::vector<NamespaceLocation> more = find_namespace_locations(services.view, scope, application, name);
+    std::vector<NamespaceLocation> more = find_namespace_locations(services.view, scope, application, name, instance);
     if (locations.empty()) {
       locations = std::move(more);
     } else {
@@ -131,10 +133,11 @@ std::vector<NamespaceLocation> find_all_namespace_locations(const service::Servi
 }
 
 std::vector<const view::PackedRelease*> select_served_releases(const std::vector<NamespaceLocation>& locations,
-                                                               const NamespaceName& name) {
+                                                               const NamespaceName& name,
+                                                               const InstanceIdentity& instance) {
   std::vector<const view::PackedRelease*> served;
   for (const NamespaceLocation& location : locations) {
-    const view::PackedRelease* const release = location.first_published_release();
+    const view::PackedRelease* const release = location.first_existing(instance);
     if (release == nullptr) continue;
     if (served.empty() || split_config_address(served.back()->address()).application !=
                               split_config_address(release->address()).application)
@@ -145,29 +148,21 @@ std::vector<const view::PackedRelease*> select_served_releases(const std::vector
 }
 
 NamespaceReleases find_namespace_releases(const service::ServiceContext& services, const NamespaceSearchScope& scope,
-                                          const NamespaceName& name, bool include_shared) {
+                                          const NamespaceName& name, bool include_shared,
+                                          const InstanceIdentity& instance) {
   NamespaceReleases found;
   // A name with '/' must not lead to another application.
   if (scope.environment.contains('/') || scope.application.contains('/')) return found;
-  for (const view::PackedRelease* const release :
-       select_served_releases(find_all_namespace_locations(services, scope, name, include_shared), name)) {
+  const auto locations = find_all_namespace_locations(services, scope, name, include_shared, instance);
+  for (const NamespaceLocation& location : locations) {
+    for (const view::PackedRelease* const release : location.releases)
+      if (release != nullptr && release->overlay() != nullptr) found.depends_on_instance = true;
+  }
+  for (const view::PackedRelease* const release : select_served_releases(locations, name, instance)) {
     const bool is_own = split_config_address(release->address()).application == scope.application;
-    (is_own ? found.application_release : found.shared_release) = services.view.find(release->address());
+    (is_own ? found.application_release : found.shared_release) = services.view.find(release->address(), instance);
   }
   return found;
-}
-
-bool has_gray_releases(const NamespaceReleases& releases) {
-  return (releases.application_release && releases.application_release->gray_releases) ||
-         (releases.shared_release && releases.shared_release->gray_releases);
-}
-
-NamespaceReleases resolve_gray_releases(const NamespaceReleases& main_releases, const InstanceIdentity& instance) {
-  const auto resolve = [&](const ReleasePtr& release) {
-    return release && release->gray_releases ? release->gray_releases->select_release(release, instance) : release;
-  };
-  return {.application_release = resolve(main_releases.application_release),
-          .shared_release = resolve(main_releases.shared_release)};
 }
 
 std::vector<ReleasePtr> releases_in_merge_order(const NamespaceReleases& namespace_releases) {

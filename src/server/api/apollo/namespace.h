@@ -38,35 +38,39 @@ struct NamespaceLocation {
   std::array<const view::PackedRelease*, NamespaceName::kMaxCandidateConfigs> releases{};
   bool is_imported_from_apollo = false;  // in any cluster; if set, only the first of `config_names` is used
 
-  const view::PackedRelease* first_published_release() const;  // null if there is none
+  // Returns the first of them that exists for the instance, or null.
+  const view::PackedRelease* first_existing(const InstanceIdentity& instance) const;
+  bool is_published() const { return first_existing(view::kBaselineInstance) != nullptr; }
 };
 // Returns the locations in order of precedence: by cluster, with the client's spelling (always included) first.
 std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& view, const NamespaceSearchScope& scope,
-                                                        std::string_view application, const NamespaceName& name);
+                                                        std::string_view application, const NamespaceName& name,
+                                                        const InstanceIdentity& instance);
 // Returns the locations in the client's application, followed by those in the shared application.
 std::vector<NamespaceLocation> find_all_namespace_locations(const service::ServiceContext& services,
                                                             const NamespaceSearchScope& scope,
-                                                            const NamespaceName& name, bool include_shared);
-// Returns the configs that form the namespace: the first published one of each application.
+                                                            const NamespaceName& name, bool include_shared,
+                                                            const InstanceIdentity& instance);
+// Returns the configs that form the namespace: the first one of each application that exists for the instance.
 std::vector<const view::PackedRelease*> select_served_releases(const std::vector<NamespaceLocation>& locations,
-                                                               const NamespaceName& name);
+                                                               const NamespaceName& name,
+                                                               const InstanceIdentity& instance);
 
 struct NamespaceReleases {
   // The configs of the application and of the shared application. Either may be null.
   ReleasePtr application_release, shared_release;
+  bool depends_on_instance = false;  // True if a config that the name can refer to has an overlay.
   explicit operator bool() const { return application_release || shared_release; }
   bool operator==(const NamespaceReleases& other) const {
     return view::is_same_release(application_release, other.application_release) &&
            view::is_same_release(shared_release, other.shared_release);
   }
 };
-// Returns the published configs of a namespace. Set `include_shared` if the caller may read the shared application.
+// Returns the configs of a namespace as the instance gets them. Set `include_shared` if the caller may read the shared
+// application.
 NamespaceReleases find_namespace_releases(const service::ServiceContext& services, const NamespaceSearchScope& scope,
-                                          const NamespaceName& name, bool include_shared);
-
-bool has_gray_releases(const NamespaceReleases& releases);
-// Replaces each published release by the gray release that selects `instance`, if there is one.
-NamespaceReleases resolve_gray_releases(const NamespaceReleases& main_releases, const InstanceIdentity& instance);
+                                          const NamespaceName& name, bool include_shared,
+                                          const InstanceIdentity& instance);
 
 // Returns the non-null releases, the shared one first.
 std::vector<ReleasePtr> releases_in_merge_order(const NamespaceReleases& namespace_releases);

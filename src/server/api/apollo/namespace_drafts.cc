@@ -67,8 +67,9 @@ bool is_public_namespace(const service::ServiceContext& services, const service:
   if (address.application == services.user_directory->auth_policy().shared_application) return true;
   const NamespaceSearchScope scope = make_search_scope(address.environment, kNoAppIdPlaceholder, address.cluster, {});
   const bool include_shared = can_read_shared_application(services, *ctx.caller, address.environment);
-  return std::ranges::any_of(find_all_namespace_locations(services, scope, address.name, include_shared),
-                             &NamespaceLocation::first_published_release);
+  return std::ranges::any_of(
+      find_all_namespace_locations(services, scope, address.name, include_shared, view::kBaselineInstance),
+      &NamespaceLocation::is_published);
 }
 
 // The pipeline of its owner would otherwise make an override, and reach no other application.
@@ -168,8 +169,8 @@ Task<Result<NamespaceAddress>> resolve_namespace_address(service::ServiceContext
                                     .clusters = clusters_with_configs(services.view, address)};
   all_clusters.clusters.insert(all_clusters.clusters.begin(), address.cluster);
   const std::vector<NamespaceLocation> locations =
-      find_namespace_locations(services.view, all_clusters, address.application, address.name);
-  const auto first = std::ranges::find_if(locations, &NamespaceLocation::first_published_release);
+      find_namespace_locations(services.view, all_clusters, address.application, address.name, view::kBaselineInstance);
+  const auto first = std::ranges::find_if(locations, &NamespaceLocation::is_published);
   if (first != locations.end()) address.name.use_case_variant(split_config_address(first->address_prefix).name);
   if (locations.front().is_imported_from_apollo) address.name.candidate_config_names.resize(1);
   address.exists_in_application = first != locations.end() || address.name.name == "application";
@@ -181,7 +182,8 @@ ReleasePtr find_published_release(const service::ServiceContext& services, const
   const NamespaceSearchScope scope{
       .environment = address.environment, .application = address.application, .clusters = {address.cluster}};
   const ReleasePtr found =
-      find_namespace_releases(services, scope, address.name, /*include_shared=*/false).application_release;
+      find_namespace_releases(services, scope, address.name, /*include_shared=*/false, view::kBaselineInstance)
+          .application_release;
   return found && found->address.cluster == address.cluster ? found : nullptr;
 }
 

@@ -68,18 +68,18 @@ std::optional<http::Response> build_notifications(const service::ServiceContext&
   for (const WatchedNamespace& entry : *watched) {
     const Revision seen = last_seen_revision(entry, services.view.revision());
     Revision latest = 0;
-    bool is_published = false;
+    bool exists = false;
     json::object details;
     for (const NamespaceLocation& location :
-         find_all_namespace_locations(services, scope, entry.name, include_shared)) {
+         find_all_namespace_locations(services, scope, entry.name, include_shared, instance)) {
       const Revision revision = latest_revision(location, instance);
       if (revision == 0) continue;
       latest = std::max(latest, revision);
-      is_published = is_published || location.first_published_release() != nullptr;
+      exists = exists || location.first_existing(instance) != nullptr;
       const ConfigAddressParts parts = split_config_address(location.address_prefix);
       details[fmt::format("{}+{}+{}", parts.application, parts.cluster, entry.name.name)] = revision;
     }
-    if ((latest <= seen && !(renotify && is_published)) || (seen == 0 && !is_published)) continue;
+    if ((latest <= seen && !(renotify && exists)) || (seen == 0 && !exists)) continue;
     // The release may be newer than what the client has read. With an older ID its next poll is answered, too.
     const Revision id = entry.client_ignores_first_response && latest > 1 ? latest - 1 : std::max(latest, seen);
     notifications.push_back({{"namespaceName", entry.name.name},
@@ -106,17 +106,23 @@ struct Poll {
 struct PolledConfig {
   std::string address;
   Revision after = 0;
+  bool is_prefix = false;  // The client would read a new config with this prefix.
 };
 
-// A client is an instance of the configs that it gets, not of all that could take their place.
+// A client is an instance of the configs that it gets, and of new ones that would take their place.
 void record_poll(service::ServiceContext& services, const http::Request& request, const identity::Caller& caller,
                  const std::vector<PolledConfig>& configs, Poll& poll) {
   const service::Requester requester = make_requester(request, caller, kProtocol.name, poll.instance);
   // The clients without an address in their polls take an ID only after they have read.
-  const bool is_notification = poll.instance.visibility != InstanceIdentity::GrayVisibility::any;
-  for (const PolledConfig& entry : configs)
-    poll.instance_wait.track(services, requester, entry.address,
-                             {.known_revision = entry.after, .is_revision_from_notification = is_notification});
+  const bool is_notification = poll.instance.visibility != InstanceIdentity::Visibility::any;
+  for (const PolledConfig& entry : configs) {
+    if (entry.is_prefix) {
+      poll.instance_wait.track_prefix(services, requester, entry.address);
+    } else {
+      poll.instance_wait.track(services, requester, entry.address,
+                               {.known_revision = entry.after, .is_revision_from_notification = is_notification});
+    }
+  }
   poll.is_java = is_java_client(request);
 }
 
@@ -140,11 +146,21 @@ Result<Poll> prepare_poll(service::ServiceContext& services, http::Request& requ
   for (const WatchedNamespace& entry : watched) {
     poll.latest_id = std::max(poll.latest_id, entry.notification_id);
     std::vector<NamespaceLocation> locations =
-        find_all_namespace_locations(services, scope, entry.name, poll.include_shared);
-    for (const view::PackedRelease* const release : select_served_releases(locations, entry.name))
+        find_all_namespace_locations(services, scope, entry.name, poll.include_shared, ctx.instance);
+    auto tracked = select_served_releases(locations, entry.name, ctx.instance);
+    // A client remains an instance of a config that a change in progress takes from it.
+    for (const view::PackedRelease* const release :
+         select_served_releases(locations, entry.name, view::kBaselineInstance))
+      if (view::is_deleted_for(*release, ctx.instance)) tracked.push_back(release);
+    for (const view::PackedRelease* const release : tracked)
       configs.push_back({.address = std::string(release->address()), .after = entry.notification_id});
+    std::string served_application;  // Its later locations are hidden.
     for (NamespaceLocation& location : locations) {
+      const std::string application(split_config_address(location.address_prefix).application);
+      if (location.first_existing(ctx.instance) != nullptr) served_application = application;
       if (!entry.name.is_text) location.address_prefix += '.';
+      if (application != served_application)
+        configs.push_back({.address = location.address_prefix, .is_prefix = !entry.name.is_text});
       poll.watch_keys.push_back({.address = std::move(location.address_prefix),
                                  .is_prefix = !entry.name.is_text,
                                  .after_revision = last_seen_revision(entry, latest)});
@@ -157,7 +173,7 @@ Result<Poll> prepare_poll(service::ServiceContext& services, http::Request& requ
 
 // Since when the client may have missed a read; nothing if it has not.
 std::optional<Timestamp> unread_since(const service::ServiceContext& services, service::Watch& watch, bool is_java) {
-  if (watch.instance().visibility == InstanceIdentity::GrayVisibility::any) return std::nullopt;
+  if (watch.instance().visibility == InstanceIdentity::Visibility::any) return std::nullopt;
   const std::optional<Timestamp> since = watch.wait_guard().notification_unread_since(is_java);
   return since && services.clock.wall_time() - *since < service::kApolloRenotifyWindow ? since : std::nullopt;
 }

@@ -295,7 +295,7 @@ Task<Result<http::Response>> serve_open_api(service::ServiceContext& services, c
   }
   CO_TRY(service::RequestContext ctx, authenticate(services, http, authorization));
   if (current) current->attach_to(ctx);
-  ctx.instance = {};            // the main release, not a gray one
+  ctx.instance = {};            // the published release
   ctx.idempotency_key.clear();  // one request can make several commands
   OpenApiRequest request{.services = services, .ctx = std::move(ctx), .http = http, .address = {}};
   std::optional<service::UrgentScope> urgent;  // also for finding the environment and the release
@@ -331,7 +331,7 @@ http::Response reject_unsupported_route(const service::ServiceContext& services,
       services,
       {Code::invalid_argument,
        "config-center serves only items, releases and reading namespaces of Apollo's Open API; the first item "
-       "creates its namespace. For the rest, use the commands config-center app, env, gray, instances, key "
+       "creates its namespace. For the rest, use the commands config-center app, env, change, instances, key "
        "and delete, or their requests below /v1"},
       request);
 }

@@ -130,7 +130,7 @@ std::string listing_json(const http::Request& request, const std::vector<view::P
   return json;
 }
 
-// An instance of a directory that is too large for that is still one of its configs with gray releases.
+// An instance of a directory that is too large for that is still one of its configs with an overlay.
 void record_prefix_read(service::ServiceContext& services, const service::RequestContext& ctx,
                         const http::Request& request, const service::ConfigListing& listing) {
   const std::string_view prefix = requested_key(request);
@@ -144,8 +144,8 @@ void record_prefix_read(service::ServiceContext& services, const service::Reques
     service::record_instance_reads(services, requester, service::list_tracked_configs(services, *ctx.caller, prefix),
                                    !request.is_long_polling());
   } else {
-    const std::size_t count = std::min(listing.gray_addresses.size(), service::kMaxTrackedConfigsPerPrefix);
-    service::record_instance_reads(services, requester, std::span(listing.gray_addresses).first(count),
+    const std::size_t count = std::min(listing.overlay_addresses.size(), service::kMaxTrackedConfigsPerPrefix);
+    service::record_instance_reads(services, requester, std::span(listing.overlay_addresses).first(count),
                                    !request.is_long_polling());
   }
 }

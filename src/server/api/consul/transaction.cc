@@ -90,7 +90,9 @@ class Planner {
   using Entry = std::optional<TxnResult>;
 
   Entry find(const std::string& key) const;
-  Result<std::vector<view::PackedReleasePtr>> list_published(const std::string& prefix);
+  // A compare-and-swap must not be based on what only this instance sees.
+  bool sees_candidate(const std::string& key) const;
+  Result<std::vector<view::PackedReleasePtr>> list_tree(const std::string& prefix, view::TombstonePolicy tombstones);
   void track_read(const std::string& text, bool prefix);
   Result<> require(Permission permission, const std::string& key_or_prefix);
   Result<> require_for_key(Permission permission, const std::string& key);
@@ -120,7 +122,7 @@ TxnResult make_result(const ReleasePtr& release, const identity::Caller& caller)
           .flags = release->consul_flags,
           .create_index = release->create_revision,
           .modify_index = release->revision,
-          .is_gray = !release->gray_name.empty(),
+          .is_candidate = release->is_candidate,
           .release = visible,
           .etag = visible->etag};
 }
@@ -132,15 +134,21 @@ Planner::Entry Planner::find(const std::string& key) const {
   return make_result(release, caller_);
 }
 
+bool Planner::sees_candidate(const std::string& key) const {
+  const ReleasePtr release = changed_.contains(key) ? nullptr : view_.find(key, instance_);
+  return release && release->is_candidate;
+}
+
 // Without the changes of the previous operations.
-Result<std::vector<view::PackedReleasePtr>> Planner::list_published(const std::string& prefix) {
+Result<std::vector<view::PackedReleasePtr>> Planner::list_tree(const std::string& prefix,
+                                                               view::TombstonePolicy tombstones) {
   if (tree_config_count_ >= kMaxTreeKeysPerTxn) {
     return fail(Code::exhausted,
                 fmt::format("the previous operations cover {} keys, and the limit is {}: use several transactions",
                             tree_config_count_, kMaxTreeKeysPerTxn));
   }
   track_read(prefix, true);
-  std::vector<view::PackedReleasePtr> releases = service::list_readable_configs(view_, caller_, prefix);
+  std::vector<view::PackedReleasePtr> releases = service::list_readable_configs(view_, caller_, prefix, tombstones);
   tree_config_count_ += releases.size();
   return releases;
 }
@@ -199,11 +207,11 @@ Result<> Planner::get(const TxnOperation& operation) {
 
 // Configs that the caller may not read are omitted, which does not count as a denial.
 Result<> Planner::get_tree(const TxnOperation& operation) {
-  TRY(std::vector<view::PackedReleasePtr> releases, list_published(operation.key));
+  TRY(std::vector<view::PackedReleasePtr> releases, list_tree(operation.key, view::TombstonePolicy::with_overlay));
   const auto first = static_cast<std::ptrdiff_t>(plan.results.size());
   for (view::PackedReleasePtr& release : releases) {
     if (changed_.contains(release->address())) continue;
-    if (!release->is_restricted() && release->gray_releases() == nullptr) {
+    if (!release->is_restricted() && release->overlay() == nullptr) {
       const Revision modified = release->revision();
       TRYV(add_result({.modify_index = modified, .packed_release = std::move(release)}, true));
       continue;
@@ -246,8 +254,8 @@ Result<> Planner::set(const TxnOperation& operation) {
   const auto before = find(operation.key);
   if (operation.verb == "cas") {
     track_read(operation.key, false);
-    if (before ? before->modify_index != operation.index || operation.index == 0 || before->is_gray
-               : operation.index != 0)
+    if (sees_candidate(operation.key) ||
+        (before ? before->modify_index != operation.index || operation.index == 0 : operation.index != 0))
       return fail(Code::conflict, fmt::format("failed to set key \"{}\", index is stale", operation.key));
   }
   TxnResult updated{.key = operation.key,
@@ -266,7 +274,7 @@ Result<> Planner::remove(const TxnOperation& operation) {
   const auto before = find(operation.key);
   if (operation.verb == "delete-cas") {
     track_read(operation.key, false);
-    if (before && (before->modify_index != operation.index || operation.index == 0 || before->is_gray))
+    if (sees_candidate(operation.key) || (before && (before->modify_index != operation.index || operation.index == 0)))
       return fail(Code::conflict, fmt::format("failed to delete key \"{}\", index is stale", operation.key));
   }
   changed_[operation.key] = std::nullopt;
@@ -276,7 +284,7 @@ Result<> Planner::remove(const TxnOperation& operation) {
 
 Result<> Planner::remove_tree(const TxnOperation& operation) {
   TRYV(require(Permission::remove, operation.key));
-  TRY(const std::vector<view::PackedReleasePtr> releases, list_published(operation.key));
+  TRY(const std::vector<view::PackedReleasePtr> releases, list_tree(operation.key, view::TombstonePolicy::omit));
   for (auto it = changed_.lower_bound(operation.key); it != changed_.end() && it->first.starts_with(operation.key);
        ++it)
     it->second = std::nullopt;
@@ -377,7 +385,7 @@ service::ResponseCacheKey txn_response_cache_key(const std::vector<TxnOperation>
   if (plan.has_secrets) key.mark_secret();
   key.add_version(view.load_generation());
   for (const TxnResult& result : plan.results) {
-    if (result.is_gray) key.add_parameter(result.etag);
+    if (result.is_candidate) key.add_parameter(result.etag);
     key.add_version(result.packed_release ? result.packed_release->address() : std::string_view(result.key))
         .add_version(result.modify_index);
     key.add_version(result.etag).add_version(result.value ? "value" : "");

@@ -33,7 +33,7 @@ struct TxnResult {
   // 0 for a missing key, and until the commit if it is `is_written_by_txn`.
   Revision create_index = 0, modify_index = 0;
   bool is_written_by_txn = false;  // by an operation of this transaction
-  bool is_gray = false;            // from a gray release, which other clients may not get
+  bool is_candidate = false;       // from a change in progress, which other clients may not get
   ReleasePtr release{};            // holds the value until it is revealed
   std::string etag{};              // of the release, unless it is `packed_release`
   // Instead of the key and the value: get-tree leaves unpacking to render_results_json().

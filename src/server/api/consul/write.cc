@@ -87,7 +87,7 @@ void record_transaction_read(service::ServiceContext& services, const service::R
   const bool is_large = plan.results.size() > service::kMaxTrackedConfigsPerPrefix;
   std::vector<std::string> keys;
   for (const TxnResult& result : plan.results) {
-    if ((result.value || result.packed_release) && (result.is_gray || !is_large) &&
+    if ((result.value || result.packed_release) && (result.is_candidate || !is_large) &&
         keys.size() < service::kMaxTrackedConfigsPerPrefix)
       keys.emplace_back(result.packed_release ? result.packed_release->address() : std::string_view(result.key));
   }

@@ -15,8 +15,10 @@
 #include "server/api/nacos/configs.h"
 #include "server/api/nacos/handler.h"
 #include "server/service/authorization.h"
-#include "server/service/gray/gray.h"
+#include "server/service/changes/changes.h"
+#include "server/service/changes/targeting.h"
 #include "server/service/reads/readable_configs.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api::nacos {
@@ -170,7 +172,7 @@ http::Response beta_response_v1(std::string_view message, json::value data) {
 }
 
 json::object beta_json(const service::RequestContext& ctx, ApiVersion version, const ConfigId& address,
-                       const Release& release, const GrayRule& rule) {
+                       const Release& release, const Audience& rule) {
   const std::string addresses = fmt::format("{}", fmt::join(rule.ip_ranges, ","));
   if (version == ApiVersion::v1) {
     return {{"dataId", address.data_id}, {"group", address.group},
@@ -185,31 +187,42 @@ json::object beta_json(const service::RequestContext& ctx, ApiVersion version, c
   return beta;
 }
 
+// Checks no permissions.
+Task<Result<std::optional<Change>>> find_beta(service::ServiceContext& services, const service::RequestContext& ctx,
+                                              const ConfigAddress& address) {
+  CO_TRY(auto changes,
+         co_await service::query_state(services, ctx, service::WorkKind::sql_query, [&](const state::Queries& queries) {
+           return queries.list_active_changes(address.environment, address.application);
+         }));
+  for (Change& change : changes) {
+    if (is_in_progress(change.state) && change.name == kBetaReleaseName && change.find_edit(address) != nullptr)
+      co_return std::move(change);
+  }
+  co_return std::nullopt;
+}
+
 }  // namespace
 
 Task<Result<http::Response>> handle_get_beta(HttpExchange& exchange) {
   auto& [services, names, request, parameters, version, authorization, ctx] = exchange;
   CO_TRY(const ConfigAddress address, exchange.config_address());
   CO_TRYV(service::authorize(services, ctx, Permission::read_draft, AuditAction::config_read, address));
-  CO_TRY(const auto gray_releases, co_await service::list_gray_releases(services, ctx, address.to_string(), false));
-  const auto beta = std::ranges::find(gray_releases, kBetaReleaseName, &GrayRelease::name);
-  const ReleasePtr published = services.view.find(address.to_string());
-  ReleasePtr release =
-      published && published->gray_releases ? published->gray_releases->find(kBetaReleaseName) : nullptr;
+  CO_TRY(const auto beta, co_await find_beta(services, ctx, address));
+  ReleasePtr release = service::find_gray_content(services, address, kBetaReleaseName);
   const bool is_v1 = version == ApiVersion::v1;
-  if (beta == gray_releases.end() || !release)
+  if (!beta || !release || release->deleted)
     co_return is_v1 ? beta_response_v1("query beta ok", nullptr) : not_found_response("Config is not in beta.");
   CO_TRY(release, service::reveal_release(services, ctx, service::inherit_secret_flag(services, std::move(release)),
                                           service::Recipient::program));
-  json::object data = beta_json(ctx, version, parameters.config_id(), *release, beta->rule);
+  json::object data = beta_json(ctx, version, parameters.config_id(), *release, beta->audience);
   co_return is_v1 ? beta_response_v1("query beta ok", std::move(data)) : data_response(std::move(data));
 }
 
 Task<Result<http::Response>> handle_delete_beta(HttpExchange& exchange) {
   CO_TRY(const ConfigAddress address, exchange.config_address());
-  const auto stopped = co_await service::abandon_gray_release(exchange.services, exchange.ctx, address,
-                                                              std::string(kBetaReleaseName), "", {});
-  if (!stopped && stopped.error().code != Code::not_found) co_return fail(stopped.error());
+  CO_TRYV(service::authorize(exchange.services, exchange.ctx, Permission::publish, AuditAction::change_stop, address));
+  CO_TRY(const auto beta, co_await find_beta(exchange.services, exchange.ctx, address));
+  if (beta) CO_TRYV(co_await service::stop_change(exchange.services, exchange.ctx, {.number = beta->number}));
   co_return exchange.version == ApiVersion::v1 ? beta_response_v1("stop beta ok", true) : data_response(true);
 }
 

@@ -25,8 +25,10 @@ Result<> check_name_pattern(std::string pattern, NameMappingKind kind) {
 
 }  // namespace
 
-bool is_visible_to(const identity::Caller& caller, const view::PackedRelease& release) {
-  if (release.is_deleted() || (release.is_secret() && !service::can_list_secret_configs(caller))) return false;
+bool is_visible_to(const identity::Caller& caller, const view::PackedRelease& release,
+                   const InstanceIdentity& instance) {
+  if (view::is_deleted_for(release, instance) || (release.is_secret() && !service::can_list_secret_configs(caller)))
+    return false;
   const ConfigAddressParts scope = split_config_address(release.address());
   return caller.has_permission(Permission::read, scope.environment, scope.application);
 }

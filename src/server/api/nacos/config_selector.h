@@ -18,8 +18,9 @@
 
 namespace cc::api::nacos {
 
-// Whether lists contain the config: it exists, and the caller may know its name.
-bool is_visible_to(const identity::Caller& caller, const view::PackedRelease& release);
+// Whether lists contain the config: it exists for the instance, and the caller may know its name.
+bool is_visible_to(const identity::Caller& caller, const view::PackedRelease& release,
+                   const InstanceIdentity& instance = {});
 
 class ConfigSelector {
  public:

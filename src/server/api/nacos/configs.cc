@@ -11,11 +11,11 @@
 #include "documents/import/third_party_export.h"
 #include "model/quote.h"
 #include "server/service/authorization.h"
+#include "server/service/changes/changes.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/configs.h"
 #include "server/service/configs/transaction.h"
-#include "server/service/gray/gray.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/scopes/scopes.h"
 #include "server/service/secrets/secret_visibility.h"
@@ -26,7 +26,8 @@ namespace {
 struct UnsupportedParameter {
   std::string_view name, advice;
 };
-constexpr std::string_view kUseGrayRelease = "Use betaIps, or a gray release with labels (config-center gray start)",
+constexpr std::string_view kUseGrayRelease =
+                               "Use betaIps, or a gray release with labels (config-center change open --label)",
                            kUseExport = "Use config-center export";
 constexpr std::array<UnsupportedParameter, 10> kUnsupportedParameters{
     {{"tag", kUseGrayRelease},
@@ -46,8 +47,8 @@ bool is_dubbo_test(const ConfigAddress& address) {
   return address.application == kName && address.name == kName;
 }
 
-Result<GrayRule> parse_beta_rule(std::string_view addresses) {
-  GrayRule rule;
+Result<Audience> parse_beta_rule(std::string_view addresses) {
+  Audience rule;
   for (const std::string_view item : split(addresses, ',')) {
     const std::string_view address = trim(item);
     if (address.empty()) continue;
@@ -103,6 +104,15 @@ Task<Result<std::optional<service::ExpectedRevision>>> resolve_expected_revision
   co_return service::ExpectedRevision(existing->revision);
 }
 
+// True for a new config that Nacos would encrypt. An existing config stays as it is, since its readers may not have the
+// permission for secrets.
+std::optional<bool> infer_secret_flag(const service::ServiceContext& services, const ConfigAddress& address,
+                                      std::string_view data_id) {
+  if (!is_encrypted_in_nacos(data_id)) return std::nullopt;
+  const view::PackedRelease* const existing = services.view.find_packed(address.to_string());
+  return existing == nullptr || existing->is_deleted() ? std::optional(true) : std::nullopt;
+}
+
 // Replaces the beta release completely, also the percentage and the steps that a user has given it here.
 Task<Result<service::PublishResult>> publish_beta(service::ServiceContext& services, const service::RequestContext& ctx,
                                                   const ConfigAddress& address, PublishRequest request) {
@@ -111,27 +121,19 @@ Task<Result<service::PublishResult>> publish_beta(service::ServiceContext& servi
   if (!request.encrypted_data_key.empty())
     co_return fail(Code::invalid_argument,
                    "encryptedDataKey is not supported for a beta release: publish the content for all clients");
-  CO_TRY(GrayRule rule, parse_beta_rule(request.beta_ips));
+  CO_TRY(Audience rule, parse_beta_rule(request.beta_ips));
   CO_TRY(const ConfigFormat format, co_await find_format(services, ctx, address, request));
-  CO_TRYV(co_await service::put_gray_release(services, ctx,
-                                             {.address = address,
-                                              .name = std::string(kBetaReleaseName),
-                                              .content = std::move(request.content),
-                                              .format = format,
-                                              .rule = std::move(rule),
-                                              .share = kGraySlotCount,
-                                              .comment = std::move(request.description),
-                                              .steps = GraySteps()}));
+  contract::OpenChangeRequest beta{.title = std::move(request.description),
+                                   .targeting = contract::Targeting{.percent = contract::Percent{kSlotCount},
+                                                                    .ip_ranges = std::move(rule.ip_ranges),
+                                                                    .steps = contract::NullableSteps{},
+                                                                    .name = std::string(kBetaReleaseName)}};
+  beta.edits.push_back({.address = address,
+                        .content = std::move(request.content),
+                        .format = format,
+                        .secret = infer_secret_flag(services, address, request.data_id)});
+  CO_TRYV(co_await service::open_change(services, ctx, std::move(beta)));
   co_return service::PublishResult{};
-}
-
-// True for a new config that Nacos would encrypt. An existing config stays as it is, since its readers may not have the
-// permission for secrets.
-std::optional<bool> infer_secret_flag(const service::ServiceContext& services, const ConfigAddress& address,
-                                      std::string_view data_id) {
-  if (!is_encrypted_in_nacos(data_id)) return std::nullopt;
-  const view::PackedRelease* const existing = services.view.find_packed(address.to_string());
-  return existing == nullptr || existing->is_deleted() ? std::optional(true) : std::nullopt;
 }
 
 // For compatibility: in Nacos namespaces need not be created first. False when it exists, or the caller may not create

@@ -60,10 +60,12 @@ Result<ConfigId> parse_fuzzy_pattern(std::string_view text) {
 class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
  public:
   // Follows the changes after the current revision.
-  Watch(service::ServiceContext& services, grpc::Peer& peer, service::SessionPtr session, ConfigSelector selection)
+  Watch(service::ServiceContext& services, grpc::Peer& peer, service::SessionPtr session, InstanceIdentity instance,
+        ConfigSelector selection)
       : services_(services),
         peer_(peer),
         session_(std::move(session)),
+        instance_(std::move(instance)),
         selection_(std::move(selection)),
         watch_key_{
             .address = selection_.address_prefix(), .is_prefix = true, .after_revision = services.view.revision()} {}
@@ -74,9 +76,10 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
   Task<Result<bool>> load(identity::CallerPtr caller) {
     CO_TRYV(reserve(selection_.memory_bytes()));
     for (std::string after;;) {
-      const auto batch = service::list_readable_configs(services_.view, *caller, watch_key_.address, after, kBatchSize);
+      const auto batch = service::list_readable_configs(services_.view, *caller, watch_key_.address, after, kBatchSize,
+                                                        view::TombstonePolicy::with_overlay);
       for (const view::PackedReleasePtr& release : batch) {
-        if (!is_visible_to(*caller, *release)) continue;
+        if (!is_visible_to(*caller, *release, instance_)) continue;
         for (const ConfigId& config_id : selection_.matching_ids(release->address()))
           CO_TRYV(add(make_group_key(config_id)));
         if (known_.size() > kMaxMatches) co_return false;
@@ -124,7 +127,7 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
     const auto has_updates = [&](const view::PackedRelease& release) {
       return !compute_updates(**caller, release).empty();
     };
-    const auto changes = services_.view.find_changes({&watch_key_, 1}, kBatchSize, has_updates);
+    const auto changes = services_.view.find_changes({&watch_key_, 1}, kBatchSize, has_updates, instance_);
     const Revision propagated = service::propagated_revision(services_);
     for (const ReleasePtr& changed : changes.releases) {
       if (changed->revision > propagated) break;
@@ -136,7 +139,7 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
     }
     watch_key_.after_revision = std::max(watch_key_.after_revision, std::min(changes.revision, propagated));
     if (watch_key_.after_revision < services_.view.revision()) return schedule_push();
-    services_.view.add_change_waiter(waiter_, {&watch_key_, 1}, [this] { schedule_push(); });
+    services_.view.add_change_waiter(waiter_, {&watch_key_, 1}, [this] { schedule_push(); }, instance_);
   }
 
  private:
@@ -152,7 +155,7 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
     std::vector<std::pair<std::string, bool>> updates;
     const ConfigAddressParts scope = split_config_address(release.address());
     if (!caller.has_permission(Permission::read, scope.environment, scope.application)) return updates;
-    const bool exists = is_visible_to(caller, release);
+    const bool exists = is_visible_to(caller, release, instance_);
     for (const ConfigId& config_id : selection_.matching_ids(release.address())) {
       std::string name = make_group_key(config_id);
       if (known_.contains(name) != exists) updates.emplace_back(std::move(name), exists);
@@ -200,6 +203,7 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
   service::ServiceContext& services_;
   grpc::Peer& peer_;
   const service::SessionPtr session_;
+  const InstanceIdentity instance_;
   const ConfigSelector selection_;
   view::WatchKey watch_key_;
   GroupKeys known_;  // by the client
@@ -218,7 +222,7 @@ Task<Result<std::optional<FuzzyWatchSet::LimitError>>> FuzzyWatchSet::watch(cons
   CO_TRY(ConfigSelector selection, ConfigSelector::create(services_, patterns));
   CO_TRYV(service::authorize_in_any_scope(services_, ctx, Permission::read, AuditAction::config_watch,
                                           selection.environment(), selection.application()));
-  const auto watch = std::make_shared<Watch>(services_, peer_, ctx.session, std::move(selection));
+  const auto watch = std::make_shared<Watch>(services_, peer_, ctx.session, ctx.instance, std::move(selection));
   CO_TRY(const bool is_complete, co_await watch->load(ctx.caller));
   if (!is_complete || request.known_group_keys.size() > 2 * kMaxMatches) {
     co_return LimitError{.code = ErrorCode::too_many_matches,

@@ -228,7 +228,7 @@ Task<Result<std::string>> GrpcClient::handle_call(std::string path, std::string 
   if (!subscriber_) {
     co_return encode_error_reply("ErrorResponse", "", ErrorCode::unregistered, "Connection is unregistered.");
   }
-  // It would get the gray releases of the client that has registered.
+  // It would get the changes of the client that has registered.
   if (const auto sender = parse_ip(payload.client_ip); sender && registered_ip_ && *sender != *registered_ip_) {
     peer_.log_l7_proxy_detected("a call is from another client than the registered one, and was refused");
     co_return fail(Code::invalid_argument, std::string(grpc::kL7ProxyErrorMessage));
@@ -376,6 +376,8 @@ Task<Result<std::string>> GrpcClient::query(const service::RequestContext& ctx, 
   if (*release && subscriber_ && subscriber_->should_record_instance_wait(config_id))
     subscriber_->record_instance_wait(build_requester(ctx, config_id), config_id,
                                       service::PollRequest::kStaleRevisionSentinel);
+  // It now knows that the config does not exist for it.
+  if (!*release && subscriber_) subscriber_->record_instance_wait(build_requester(ctx, config_id), config_id, 0);
   // The client listens with the MD5 of this text. A node that lacks it would return the client to the older one.
   if (!service::is_fully_propagated(registry_.services_))
     co_await service::await_config_propagated(registry_.services_, address);

@@ -14,8 +14,8 @@
 #include "base/test_errors.h"
 #include "server/api/nacos/payload.h"
 #include "server/service/access/users.h"
+#include "server/service/changes/changes.h"
 #include "server/service/configs/configs.h"
-#include "server/service/gray/gray.h"
 #include "server/service/instances/test_instances.h"
 #include "server/service/test_node.h"
 
@@ -206,9 +206,10 @@ TEST_F(NacosClients, AreNotifiedOfTheirGrayReleases) {
   EXPECT_THAT(listen(labelled, "a", md5_hex("1")), IsEmpty());
   EXPECT_THAT(listen(other, "a", md5_hex("1")), IsEmpty());
   const ConfigAddress address = ConfigAddress::parse("dev/shop/default/a").value();
-  const auto started = node.run(service::put_gray_release(
-      node.services(), node.admin_context(),
-      {.address = address, .name = "canary", .content = "2", .rule = GrayRule{.labels = {"zone=a"}}}));
+  const auto started =
+      node.run(service::open_change(node.services(), node.admin_context(),
+                                    {.edits = {{.address = address, .content = "2"}},
+                                     .targeting = contract::Targeting{.labels = std::vector<std::string>{"zone=a"}}}));
   ASSERT_TRUE(started) << started.error().message;
   node.run_until_idle();
   EXPECT_THAT(labelled.peer->pushed(), ElementsAre("a"));
@@ -216,8 +217,7 @@ TEST_F(NacosClients, AreNotifiedOfTheirGrayReleases) {
   EXPECT_EQ(send_request(labelled, "ConfigQueryRequest", config("a")).body.at("content"), "2");
   EXPECT_EQ(send_request(other, "ConfigQueryRequest", config("a")).body.at("content"), "1");
   EXPECT_THAT(listen(labelled, "a", md5_hex("2")), IsEmpty());
-  ASSERT_TRUE(
-      node.run(service::abandon_gray_release(node.services(), node.admin_context(), address, "canary", "", {})));
+  ASSERT_TRUE(node.run(service::stop_change(node.services(), node.admin_context(), {.number = started->number})));
   node.run_until_idle();
   EXPECT_THAT(labelled.peer->pushed(), ElementsAre("a"));
   EXPECT_THAT(other.peer->pushed(), IsEmpty());

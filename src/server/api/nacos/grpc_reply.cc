@@ -44,7 +44,7 @@ std::string render_config_json_members(const service::RequestContext& ctx, const
       R"(,"content":{},"md5":"{}","contentType":"{}","lastModified":{},"encryptedDataKey":"{}","beta":{})",
       quote_json(service::reveal_content(ctx, release)), release.md5, config_type(release),
       release.published_at.time_since_epoch().count(), release.encrypted_data_key,
-      release.gray_name == kBetaReleaseName);
+      release.change_name == kBetaReleaseName);
 }
 
 std::string encode_config_reply(std::string_view request_id, std::string_view json_members) {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "model/gray.h"
+#include "model/changes/overlay.h"
 #include "net/http/message/request_response.h"
 #include "server/api/nacos/credentials.h"
 #include "server/api/nacos/name_mapping.h"

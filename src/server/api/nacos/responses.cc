@@ -53,7 +53,7 @@ json::object config_details_json(const service::RequestContext& ctx, const Relea
           {"md5", release.md5},
           {"lastModified", release.published_at.time_since_epoch().count()},
           {"encryptedDataKey", release.encrypted_data_key},
-          {"beta", release.gray_name == kBetaReleaseName}};
+          {"beta", release.change_name == kBetaReleaseName}};
 }
 
 }  // namespace
@@ -72,7 +72,7 @@ http::Response config_response(const service::RequestContext& ctx, ApiVersion ve
       .add_header("Content-MD5", release->md5)
       .add_header("Encrypted-Data-Key", release->encrypted_data_key)
       .add_header("Cache-Control", "no-cache,no-store");
-  if (release->gray_name == kBetaReleaseName) response.add_header("isBeta", "true");
+  if (release->change_name == kBetaReleaseName) response.add_header("isBeta", "true");
   response.set_release_body(std::move(release));
   return response;
 }

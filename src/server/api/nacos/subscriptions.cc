@@ -19,7 +19,7 @@ struct Topic {
   std::optional<std::string> md5;  // published_md5() at the last push
   Revision seen_revision = 0;      // revision of the view at that time
   Revision wake_revision = 0;      // revision of the view when it was added to SubscriptionRegistry::changed_topics_
-  bool was_gray = false;           // there were gray releases at that time
+  bool had_overlay = false;        // at that time
   view::Waiter waiter;
   boost::intrusive::list<Subscription, boost::intrusive::constant_time_size<false>> subscriptions;
 };
@@ -53,13 +53,13 @@ std::optional<std::string> published_md5(const view::ConfigView& view, std::stri
 }
 
 // Whether different clients may get different content.
-bool is_gray(const view::ConfigView& view, std::string_view address) {
+bool has_overlay(const view::ConfigView& view, std::string_view address) {
   const view::PackedRelease* const release = view.find_packed(address);
-  return release != nullptr && release->gray_releases() != nullptr;
+  return release != nullptr && release->overlay() != nullptr;
 }
 
 // Matches every change, whichever instances get it.
-const InstanceIdentity kAnyInstance{.visibility = InstanceIdentity::GrayVisibility::any};
+const InstanceIdentity kAnyInstance{.visibility = InstanceIdentity::Visibility::any};
 
 // A part of `max` that differs between clients.
 SteadyTime::duration jitter(const void* seed, std::chrono::milliseconds max) {
@@ -219,7 +219,7 @@ void SubscriptionRegistry::watch(Topic& topic, std::string address) {
   topic.address = std::move(address);
   topic.md5 = published_md5(services_.view, topic.address);
   topic.seen_revision = services_.view.revision();
-  topic.was_gray = is_gray(services_.view, topic.address);
+  topic.had_overlay = has_overlay(services_.view, topic.address);
   register_waiter(topic);
 }
 
@@ -294,8 +294,8 @@ void SubscriptionRegistry::push_changes() {
     register_waiter(*topic);
     std::optional<std::string> md5 = published_md5(services_.view, topic->address);
     const Revision seen = std::exchange(topic->seen_revision, services_.view.revision());
-    const bool was_gray = std::exchange(topic->was_gray, is_gray(services_.view, topic->address));
-    if (!topic->was_gray && !was_gray && md5 && md5 == topic->md5) {  // the same text was published again
+    const bool had_overlay = std::exchange(topic->had_overlay, has_overlay(services_.view, topic->address));
+    if (!topic->had_overlay && !had_overlay && md5 && md5 == topic->md5) {  // the same text was published again
       for (Subscription& subscription : topic->subscriptions) {
         if (!subscription.is_push_pending) subscription.instance_wait.record_delivery(topic->address);
       }
@@ -304,8 +304,8 @@ void SubscriptionRegistry::push_changes() {
     topic->md5 = std::move(md5);
     const std::string push = encode_push(*topic);
     for (Subscription& subscription : topic->subscriptions) {
-      if (topic->was_gray && view::effective_revision(*services_.view.find_packed(topic->address),
-                                                      subscription.subscriber->instance_) <= seen)
+      if (topic->had_overlay && view::effective_revision(*services_.view.find_packed(topic->address),
+                                                         subscription.subscriber->instance_) <= seen)
         continue;
       subscription.subscriber->mark_pending(subscription);
       // If it is not sent, check_client() repeats it or disconnects the client.

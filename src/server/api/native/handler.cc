@@ -9,8 +9,8 @@
 
 #include "base/text/text.h"
 #include "contract/errors.h"
+#include "model/changes/overlay.h"
 #include "model/encrypted_content.h"
-#include "model/gray.h"
 #include "model/quote.h"
 #include "net/http/message/etag.h"
 #include "server/api/errors.h"
@@ -91,7 +91,7 @@ Result<Revision> parse_if_match_revision(std::string_view if_match) {
   std::string_view revision = etags->tags.front().opaque_tag;
   for (const std::string_view tag : {service::kMaskedEtagSuffix, kRevealedEtagSuffix})
     if (revision.ends_with(tag)) revision.remove_suffix(tag.size());
-  revision = revision.substr(0, revision.find(kGrayEtagSuffix));
+  revision = revision.substr(0, revision.find(kOverlayEtagSuffix));
   return parse_uint(revision, errors::RevisionInIfMatch{});
 }
 

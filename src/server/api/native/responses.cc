@@ -57,21 +57,26 @@ contract::PublishResponse to_publish_record(const service::PublishedConfig& publ
           .sha256 = published.sha256,
           .unchanged = published.unchanged,
           .warnings = contract::to_warnings(published.warnings),
-          .gray_releases = published.gray_releases,
-          .rollout_skip_reason = published.rollout_skip_reason};
+          .change = published.change,
+          .overlays = published.overlays,
+          .steps_skipped = published.steps_skipped};
 }
 
 }  // namespace
 
+void add_superseded_header(ReplyMetadata& metadata, const std::vector<ChangeNumber>& superseded) {
+  std::string list;
+  for (const ChangeNumber number : superseded)
+    append_bounded_header_item(list, std::to_string(number));
+  if (!list.empty()) metadata.headers.emplace_back(contract::kSupersededHeader, std::move(list));
+}
+
 ReplyMetadata make_publish_reply_metadata(const service::PublishResult& result) {
-  ReplyMetadata head{.status = result.rollout ? 202U : 0U, .is_idempotent_replay = result.replayed};
-  std::string abandoned;
-  for (const std::string& name : result.abandoned_rollouts)
-    append_bounded_header_item(abandoned, name);
-  if (!abandoned.empty()) head.headers.emplace_back(contract::kAbandonedHeader, std::move(abandoned));
+  ReplyMetadata head{.status = result.changes.empty() ? 0U : 202U, .is_idempotent_replay = result.replayed};
+  add_superseded_header(head, result.superseded);
   if (!result.dry_run) return head;
-  if (result.rollout)
-    head.headers.emplace_back(contract::kRolloutHeader, std::to_string(result.rollout->configs.size()));
+  if (!result.changes.empty())
+    head.headers.emplace_back(contract::kRolloutHeader, std::to_string(result.changes.size()));
   if (std::string header = format_gray_releases_header(result); !header.empty())
     head.headers.emplace_back(kGrayReleasesHeader, std::move(header));
   return head;
@@ -88,7 +93,7 @@ http::Response content_response(const http::Request& request, ReleasePtr release
   if (not_modified) return response;
   response.add_header_lines(format_header_lines(release->format));
   if (release->is_secret || release->is_revealed) response.add_header("X-Config-Secret", "true");
-  if (!release->gray_name.empty()) response.add_header("X-Config-Gray", release->gray_name);
+  if (release->is_candidate) response.add_header("X-Config-Change", Digits(release->change_number));
   if (service::is_content_masked(*release)) {
     response.add_header("X-Config-Masked", "true");
   } else {
@@ -100,10 +105,12 @@ http::Response content_response(const http::Request& request, ReleasePtr release
 
 http::Response config_not_found_response(const http::Request& request, std::string_view address,
                                          const ReleasePtr& tombstone) {
-  if (!tombstone) return http::Response::error(errors::ConfigNotFound{.key = address}, request.request_id);
+  if (!tombstone || tombstone->revision == 0)
+    return http::Response::error(errors::ConfigNotFound{.key = address}, request.request_id);
   http::Response response = http::Response::error(
       errors::ConfigWasDeleted{.key = address, .revision = tombstone->revision}, request.request_id);
   response.add_header("X-Config-Revision", Digits(tombstone->revision)).add_header("X-Config-Deleted", "true");
+  if (tombstone->is_candidate) response.add_header("X-Config-Change", Digits(tombstone->change_number));
   if (tombstone->is_secret) response.add_header("X-Config-Secret", "true");
   return response;
 }
@@ -111,20 +118,19 @@ http::Response config_not_found_response(const http::Request& request, std::stri
 Result<Reply<contract::PublishResponse>> make_publish_reply(const service::PublishResult& result) {
   Reply<contract::PublishResponse> reply{.body = {}, .metadata = make_publish_reply_metadata(result)};
   if (result.dry_run) return reply;
-  if (result.published.size() != 1 + result.other_gray_release_addresses.size())
+  if (result.published.size() != 1)
     return fail(Code::internal,
                 "the log did not return the published configs: check that all nodes have the same version");
   reply.body = to_publish_record(result.published.front());
   reply.body.emergency = result.is_emergency;
-  reply.body.grouped_configs = result.other_gray_release_addresses;
-  reply.body.rollout = result.rollout;
-  if (result.published.front().is_first_release) reply.metadata.status = 201;
+  reply.body.changes = result.changes;
+  if (result.changes.empty() && result.published.front().is_first_release) reply.metadata.status = 201;
   return reply;
 }
 
 Reply<contract::CommitResponse> make_commit_reply(const service::PublishResult& result) {
   contract::CommitResponse committed{
-      .revision = result.revision, .published = {}, .emergency = result.is_emergency, .rollout = result.rollout};
+      .revision = result.revision, .published = {}, .emergency = result.is_emergency, .changes = result.changes};
   for (const service::PublishedConfig& published : result.published)
     committed.published.emplace_back(to_publish_record(published)).deleted = published.deleted;
   return {.body = std::move(committed), .metadata = make_publish_reply_metadata(result)};
@@ -148,7 +154,7 @@ contract::WatchEvent to_watch_event(const Release& release) {
           .sha256 = release.sha256,
           .size = content_size_unless_masked(release),
           .deleted = release.deleted,
-          .gray_name = release.gray_name};
+          .change = release.is_candidate ? release.change_number : 0};
 }
 
 }  // namespace cc::api::native

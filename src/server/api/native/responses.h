@@ -18,10 +18,11 @@ http::Response content_response(const http::Request& request, ReleasePtr release
 http::Response config_not_found_response(const http::Request& request, std::string_view address,
                                          const ReleasePtr& tombstone);
 
+void add_superseded_header(ReplyMetadata& metadata, const std::vector<ChangeNumber>& superseded);
 // The status and the headers of a change of published configs.
 ReplyMetadata make_publish_reply_metadata(const service::PublishResult& result);
-// Describes the single config that was published. The status is 201 if it is new, and 202 if it is rolling out. After a
-// dry run, the reply lists the gray releases that would hide it.
+// Describes the single config that was published. The status is 201 if it is new, and 202 if it is not published yet.
+// After a dry run, the reply lists the gray releases that would hide it.
 Result<Reply<contract::PublishResponse>> make_publish_reply(const service::PublishResult& result);
 // Like make_publish_reply(), but describes every config in the commit.
 Reply<contract::CommitResponse> make_commit_reply(const service::PublishResult& result);

@@ -27,11 +27,9 @@ void add_all_routes(http::Router& router, service::ServiceContext& services) {
   add_merged_config_routes(routes);
   add_snapshot_routes(routes);
   add_explain_routes(routes);
-  add_gray_release_routes(routes);
-  add_rollout_routes(routes);
   add_schema_routes(routes);
   add_draft_routes(routes);
-  add_change_request_routes(routes);
+  add_change_routes(routes);
   add_release_routes(routes);
   add_revision_routes(routes);
   add_watch_routes(routes);

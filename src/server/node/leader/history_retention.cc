@@ -59,7 +59,7 @@ Result<bool> purge_batch(const HistoryRetentionDependencies& dependencies, Elaps
     expired.max_audit_id = std::min(expired.max_audit_id, archive_position.audit_id);
   }
   const bool is_empty = expired.release_ids.empty() && expired.tombstone_ids.empty() &&
-                        expired.change_request_numbers.empty() && expired.max_audit_id == 0 &&
+                        expired.change_numbers.empty() && expired.max_audit_id == 0 &&
                         expired.revoked_token_ids.empty() && expired.access_key_ids.empty();
   const auto clock_update = elapsed.pending_update(expired.cluster_uptime);
   if (is_empty && archived == expired.archive_progress && !clock_update) return false;
@@ -90,8 +90,8 @@ log::Command make_purge_command(const state::Queries::PurgeCandidates& expired, 
     operation.add_releases(id);
   for (const std::uint64_t id : expired.tombstone_ids)
     operation.add_tombstones(id);
-  for (const std::uint64_t number : expired.change_request_numbers)
-    operation.add_change_requests(number);
+  for (const std::uint64_t number : expired.change_numbers)
+    operation.add_changes(number);
   operation.set_max_audit_id(expired.max_audit_id);
   for (const std::string& token : expired.revoked_token_ids)
     operation.add_tokens(token);

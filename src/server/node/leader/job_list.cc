@@ -3,34 +3,85 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/async/interruptible_sleep.h"
 #include "base/system/thread_priority.h"
 #include "server/node/leader/access_key_monitor.h"
 #include "server/node/leader/account_expiry.h"
+#include "server/node/leader/changes/guard_client.h"
+#include "server/node/leader/changes/pending_changes.h"
+#include "server/node/leader/changes/release_health_monitor.h"
+#include "server/node/leader/changes/stepper.h"
 #include "server/node/leader/cluster_version.h"
-#include "server/node/leader/gray_health_check.h"
-#include "server/node/leader/gray_steps.h"
 #include "server/node/leader/history_retention.h"
 #include "server/node/leader/keyring_job.h"
 #include "server/node/leader/ldap_user_sync.h"
 #include "server/node/leader/notification_job.h"
-#include "server/node/leader/release_health_monitor.h"
-#include "server/node/leader/scheduled_changes.h"
 #include "server/node/leader/timeline_id.h"
 #include "server/node/leader/token_key_sync.h"
 #include "server/node/raft_future.h"
 #include "server/service/access/key_usage.h"
-#include "server/service/gray/gray_guard.h"
 #include "store/encryption/keyring.h"
 
 namespace cc::node {
 namespace {
 
-Result<GuardVerdict> query_release_guard(const LeaderJobContext& context, const GrayRelease& release,
-                                         const std::stop_token& stop) {
-  const encryption::KeyringPtr keyring = context.get_keyring();
-  TRY(const service::GuardCredentials guard,
-      service::decrypt_guard(keyring ? *keyring : encryption::Keyring(), release.steps));
-  return GuardClient(make_notification_options(context.settings)).query(release, guard, stop);
+void add_change_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
+  const auto query_instances = [sources = context.fan_out_sources](const std::string& address,
+                                                                   std::optional<ConfigFormat> created_format) {
+    return service::query_config_instances(sources, address, created_format);
+  };
+  const auto query_changed_configs = [sources = context.fan_out_sources] {
+    return service::query_recently_changed_configs(sources);
+  };
+  jobs.add("pending changes", [context](const std::stop_token& stop, consensus::Term) {
+    run_pending_changes({.queries = context.queries, .clock = context.clock, .io_thread = context.io_thread}, stop);
+  });
+  jobs.add("steps of changes", [=](const std::stop_token& stop, consensus::Term) {
+    const auto query_guard = [&](const Change& change) {
+      const encryption::KeyringPtr keyring = context.get_keyring();
+      return GuardClient(make_notification_options(context.settings))
+          .query(change, keyring ? *keyring : encryption::Keyring(), stop);
+    };
+    const auto check_step = [&](ChangeNumber number) {
+      RaftFuture<Revision> checked;
+      context.io_thread.check_change_step(number, checked.make_completion_callback());
+      return checked.get(stop);
+    };
+    run_stepper({.log = context.log,
+                 .queries = context.queries,
+                 .clock = context.clock,
+                 .query_guard = query_guard,
+                 .check_step = check_step,
+                 .query_config_instances = query_instances,
+                 .changed_configs = query_changed_configs,
+                 .shared_application = context.settings.security.shared_application,
+                 .get_keyring = context.get_keyring},
+                stop);
+  });
+  jobs.add("watch published changes", [=](const std::stop_token& stop, consensus::Term) {
+    run_release_health_monitor({.log = context.log,
+                                .queries = context.queries,
+                                .clock = context.clock,
+                                .shared_application = context.settings.security.shared_application,
+                                .query_changed_configs = query_changed_configs,
+                                .query_instances = query_instances,
+                                .get_keyring = context.get_keyring},
+                               stop);
+  });
+  jobs.add("count instances", [context](const std::stop_token& stop, consensus::Term) {
+    // The scan visits every record of every node, so the more there are, the rarer it is.
+    constexpr int kPauseFactor = 100;
+    constexpr std::chrono::milliseconds kMinPause{5'000}, kMaxPause{120'000};
+    while (!stop.stop_requested()) {
+      const SteadyTime started_at = context.clock.now();
+      if (const auto counts = service::query_program_states(context.fan_out_sources)) {
+        const MutexLock lock(context.node_stats.mutex);
+        context.node_stats.program_states = *counts;
+      }
+      const auto elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(context.clock.now() - started_at);
+      interruptible_sleep(std::clamp(elapsed * kPauseFactor, kMinPause, kMaxPause), stop);
+    }
+  });
 }
 
 }  // namespace
@@ -70,43 +121,7 @@ void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
                                           context.settings.security.jwt_expiration, std::chrono::hours(24))}},
                           stop);
   });
-  jobs.add("scheduled changes", [context](const std::stop_token& stop, consensus::Term) {
-    run_scheduled_changes({.queries = context.queries, .clock = context.clock, .io_thread = context.io_thread}, stop);
-  });
-  jobs.add("steps of gray releases", [context](const std::stop_token& stop, consensus::Term) {
-    const auto query_guard = [&](const GrayRelease& release) { return query_release_guard(context, release, stop); };
-    const auto check_step = [&](const GrayRelease& release) {
-      RaftFuture<Revision> checked;
-      context.io_thread.check_gray_step(release.address, release.name, checked.make_completion_callback());
-      return checked.get(stop);
-    };
-    run_gray_stepper(
-        {.log = context.log,
-         .queries = context.queries,
-         .clock = context.clock,
-         .query_guard = query_guard,
-         .check_step = check_step,
-         .query_config_instances =
-             [&](const std::string& address) {
-               return service::query_config_instances(context.fan_out_sources, address);
-             },
-         .changed_configs = [&] { return service::query_recently_changed_configs(context.fan_out_sources); },
-         .shared_application = context.settings.security.shared_application},
-        stop);
-  });
-  jobs.add("watch changes for all", [context](const std::stop_token& stop, consensus::Term) {
-    run_release_health_monitor(
-        {.log = context.log,
-         .queries = context.queries,
-         .clock = context.clock,
-         .shared_application = context.settings.security.shared_application,
-         .query_changed_configs = [&] { return service::query_recently_changed_configs(context.fan_out_sources); },
-         .query_instances =
-             [&](const std::string& address) {
-               return service::query_config_instances(context.fan_out_sources, address);
-             }},
-        stop);
-  });
+  add_change_jobs(jobs, context);
   jobs.add("watch access keys", [context](const std::stop_token& stop, consensus::Term) {
     const auto query_last_used = [&](const std::vector<std::string>& ids) {
       service::FanOut fan_out(context.fan_out_sources, Deadline{});

@@ -172,6 +172,35 @@ void add_counters(monitoring::ExpositionBuilder& page, const NodeStats& counters
   page.add("config_center_failed_commands_total", static_cast<double>(counters.failed_command_count.load()));
 }
 
+// Adds the changes that have ended since the last call. The query runs without the lock, which the log thread needs.
+state::ChangeCounts update_change_counts(const MetricsSources& sources) {
+  NodeStats& stats = sources.node_stats;
+  const Revision after = [&] {
+    const MutexLock lock(stats.mutex);
+    return stats.changes.revision;
+  }();
+  const auto latest = sources.queries.count_changes(after, stats.started_at);
+  const MutexLock lock(stats.mutex);
+  if (latest && stats.changes.revision == after) {
+    stats.changes.active = latest->active;
+    stats.changes.revision = latest->revision;
+    for (const auto& [labels, count] : latest->ended)
+      stats.changes.ended[labels] += count;
+  }
+  return stats.changes;
+}
+
+void add_instances(monitoring::ExpositionBuilder& page, NodeStats& stats) {
+  const MutexLock lock(stats.mutex);
+  const InstanceStateCounts counts = stats.program_states;
+  for (const auto& [name, count] : {std::pair("applied", counts.applied),
+                                    {"running", counts.running},
+                                    {"refused", counts.refused},
+                                    {"lost", counts.lost},
+                                    {"unknown", counts.unknown}})
+    page.add("config_center_instances", static_cast<double>(count), {{"state", name}});
+}
+
 // Each environment is exported from the start: Prometheus shows no increase for a series that begins with a value
 // above 0.
 void add_environments(monitoring::ExpositionBuilder& page, const MetricsSources& sources) {
@@ -183,7 +212,16 @@ void add_environments(monitoring::ExpositionBuilder& page, const MetricsSources&
     publishes = sources.node_stats.publishes_by_environment;
     deletes = sources.node_stats.deletes_by_environment;
   }
+  state::ChangeCounts changes = update_change_counts(sources);
   for (const Environment& environment : sources.queries.list_environments().value_or(std::vector<Environment>())) {
+    for (const char* const outcome : {"published", "stopped", "rolled_back", "closed"}) {
+      page.add("config_center_changes_total", static_cast<double>(changes.ended[{environment.name, outcome}]),
+               {{"environment", environment.name}, {"outcome", outcome}});
+    }
+    for (const char* const name : {"open", "rolling_out", "paused", "baking"}) {
+      page.add("config_center_changes", static_cast<double>(changes.active[{environment.name, name}]),
+               {{"environment", environment.name}, {"state", name}});
+    }
     page.add("config_center_reads_total", static_cast<double>(reads[environment.name]),
              {{"environment", environment.name}});
     page.add("config_center_publishes_total", static_cast<double>(publishes[environment.name]),
@@ -299,6 +337,7 @@ void add_security(monitoring::ExpositionBuilder& page, const MetricsSources& sou
 std::string render_metrics(const MetricsSources& sources, std::size_t watchers, const IoThread::Stats& stats) {
   monitoring::ExpositionBuilder page;
   page.add("config_center_info", 1, {{"version", CC_VERSION}, {"node_id", sources.settings.raft.node_id.text()}});
+  if (sources.log.status().role == consensus::Role::leader) add_instances(page, sources.node_stats);
   page.add("config_center_watchers", static_cast<double>(watchers));
   page.add("config_center_configs", static_cast<double>(stats.config_count));
   page.add("config_center_unloadable_configs", static_cast<double>(stats.unloadable_count));

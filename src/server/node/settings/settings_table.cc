@@ -224,8 +224,8 @@ std::vector<SettingDescriptor> make_table() {
           AT(history.releases), std::uint64_t{1}, std::uint64_t{1'000'000'000}),
       make_range_setting(
           "history.age", "730d",
-          "how long a node keeps a release after it is replaced, a config after it is deleted, a change request "
-          "after it is closed, and an access key after it is revoked. With an archive, nothing is removed until it "
+          "how long a node keeps a release after it is replaced, a config after it is deleted, a change without "
+          "releases after it ends, and an access key after it is revoked. With an archive, nothing is removed until it "
           "is archived. The leader's value applies to all nodes",
           AT(history.age), milliseconds(1s), milliseconds(24h * 36500)),
       make_range_setting(

@@ -47,7 +47,7 @@ bool can_reveal_shared_secrets(const identity::Caller& caller, const std::string
 
 // The role `keys` gives no power over other users' keys, since revoking one stops an application.
 bool can_manage_key(const identity::Caller& caller, const AccessKey& key) {
-  const std::vector<AccessScope> scopes = access_key_scopes(key.environment, key.applications);
+  const std::vector<AccessScope> scopes = access_key_scopes(key);
   return administers_all(caller, scopes) ||
          (key.created_by == caller.name && is_permitted_in_all_scopes(caller, Permission::manage_keys, scopes));
 }
@@ -57,9 +57,7 @@ bool can_manage_key(const identity::Caller& caller, const AccessKey& key) {
 bool is_orphaned_key(const identity::UserDirectory& directory, const AccessKey& key, Timestamp now) {
   if (key.requires_creator_permissions()) return false;
   const identity::CallerPtr creator = directory.find_caller_by_name(key.created_by, now);
-  if (!creator || !is_permitted_in_all_scopes(*creator, Permission::manage_keys,
-                                              access_key_scopes(key.environment, key.applications)))
-    return true;
+  if (!creator || !is_permitted_in_all_scopes(*creator, Permission::manage_keys, access_key_scopes(key))) return true;
   return key.can_read_secrets && key.can_read_shared_secrets && !can_reveal_shared_secrets(*creator, key.environment);
 }
 
@@ -85,13 +83,15 @@ Result<> validate_key_request(const contract::CreateAccessKeyRequest& request, R
     return fail(errors::AccessKeyRoleOfUsers{.role = to_string(role)});
   if (role != Role::viewer && request.can_read_secrets.value_or(false))
     return fail(errors::AccessKeySecretsNeedViewer{});
-  if (request.applications.empty() && request.environment.empty()) return fail(errors::AccessKeyScopeMissing{});
+  if (request.applications.empty() && request.environment.empty() && request.team.empty())
+    return fail(errors::AccessKeyScopeMissing{});
   if (request.applications.size() > kMaxKeyApplications) {
     return fail(errors::AccessKeyTooManyApplications{.limit = kMaxKeyApplications});
   }
   for (const std::string& application : request.applications)
     TRYV(validate_new_name(application, "application", limits.max_name_bytes));
   if (!request.environment.empty()) TRYV(validate_new_name(request.environment, "environment", limits.max_name_bytes));
+  if (!request.team.empty()) TRYV(validate_name(request.team, "team", limits.max_name_bytes));
   if (!request.name.empty()) TRYV(validate_new_name(request.name, "name of the access key", kMaxAccessKeyName));
   TRYV(validate_text_field(limits, request.description, "description"));
   if (request.allowed_ips.size() > kMaxAddresses)
@@ -163,8 +163,7 @@ Result<Page<AccessKey>> list_access_keys(ServiceContext& services, const Request
       services.user_directory->access_keys(), page, [](const AccessKey& key) -> const std::string& { return key.id; },
       [&](const AccessKey& key) {
         return can_manage_key(*ctx.caller, key) ||
-               is_permitted_in_all_scopes(*ctx.caller, Permission::inspect,
-                                          access_key_scopes(key.environment, key.applications));
+               is_permitted_in_all_scopes(*ctx.caller, Permission::inspect, access_key_scopes(key));
       });
 }
 
@@ -200,8 +199,10 @@ Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext
   if (request.application) request.applications.push_back(*request.application);
   std::ranges::sort(request.applications);
   request.applications.erase(std::ranges::unique(request.applications).begin(), request.applications.end());
-  const std::vector<AccessScope> scopes = access_key_scopes(request.environment, request.applications);
+  const std::vector<AccessScope> scopes = access_key_scopes(
+      {.applications = request.applications, .environment = request.environment, .team = request.team});
   for (const AccessScope& scope : scopes) {
+    if (!scope.team.empty() && ctx.caller->has_permission_in_entire_scope(Permission::manage_keys, scope)) continue;
     CO_TRYV(authorize(services, ctx, Permission::manage_keys, AuditAction::key_create, scope.application,
                       scope.environment, scope.application));
   }
@@ -240,6 +241,7 @@ Task<Result<contract::CreateAccessKeyResponse>> create_access_key(ServiceContext
   payload.set_exclude_shared_secrets(secrets && !can_reveal_shared_secrets(*ctx.caller, request.environment));
   payload.set_delegated(!administers_all(*ctx.caller, scopes));
   payload.set_environment(request.environment);
+  payload.set_team(request.team);
   if (role != Role::viewer) payload.set_role(std::string(to_string(role)));
   for (const std::string& range : request.allowed_ips)
     payload.add_allowed_ips(range);

@@ -1,5 +1,5 @@
 // Manages access keys, the credentials of programs that read configs and of CI pipelines, which have a role. Changes
-// require the permission `manage_keys` for every application of the key.
+// require the permission `manage_keys` for every application of the key, or for its whole team.
 #pragma once
 
 #include <string>

@@ -68,6 +68,8 @@ class TeamVisibility {
         });
       }
       std::erase_if(team.rules, [&](const TeamRules& rules) { return !can_see_scope(rules.environment, ""); });
+      for (TeamRules& rules : team.rules)
+        redact_required_guards(caller_, {.environment = rules.environment, .team = team.name}, rules.steps);
       std::vector<std::string>& names = applications[team.name];
       std::ranges::sort(names);
       described.push_back(contract::TeamResponse{std::move(team), std::move(names)});
@@ -274,7 +276,12 @@ Task<Result<CommitResult>> put_team_rules(ServiceContext& services, const Reques
                           .freezes = std::move(request.freezes),
                           .added_freezes = std::move(request.added_freezes),
                           .steps = std::move(request.steps)};
-  CO_TRYV(validate_and_resolve_environment_rules(services, rules));
+  std::optional<Steps> steps_before;
+  if (const Team* const team = services.user_directory->find_team(name)) {
+    const auto before = std::ranges::find(team->rules, request.environment, &TeamRules::environment);
+    if (before != team->rules.end()) steps_before = before->steps;
+  }
+  CO_TRYV(validate_and_resolve_environment_rules(services, steps_before, rules));
   log::Command command;
   log::PutTeamRules& payload = *command.mutable_put_team_rules();
   payload.set_team(name);

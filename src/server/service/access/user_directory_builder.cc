@@ -11,14 +11,14 @@ identity::UserDirectoryPtr make_user_directory(state::IdentityData identity_data
   identity::TeamByApplication teams;
   identity::ConfigPublishRules rules;
   for (Environment& environment : identity_data.environments) {
-    if (environment.steps) rules.rollout_teams_by_environment[environment.name].emplace_back();
+    if (environment.steps) rules.step_teams_by_environment[environment.name].emplace_back();
     if (!environment.refuse_warnings.empty())
       rules.refused_warnings_by_environment.emplace(std::move(environment.name),
                                                     std::move(environment.refuse_warnings));
   }
   for (const Team& team : identity_data.teams) {
     for (const TeamRules& added : team.rules) {
-      if (added.steps) rules.rollout_teams_by_environment[added.environment].push_back(team.name);
+      if (added.steps) rules.step_teams_by_environment[added.environment].push_back(team.name);
     }
   }
   std::shared_ptr<const TeamByConfigName> config_teams;

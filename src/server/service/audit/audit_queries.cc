@@ -1,11 +1,8 @@
 #include "server/service/audit/audit_queries.h"
 
-#include <algorithm>
-
 #include <boost/json.hpp>
 
 #include "base/error_json.h"
-#include "model/change_request.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/errors.h"
 #include "server/service/run_on_worker.h"
@@ -36,7 +33,8 @@ void hide_checksums(const ServiceContext& services, const identity::Caller& call
     remove_checksums(record);
 }
 
-// A comment on a config, and the error of a scheduled publish, can quote a content of the change request.
+// A comment on a config can quote a content of the change. So can the error of a scheduled publish, which only version
+// 1 has audited.
 void redact_draft_quotes(const identity::Caller& caller, AuditRecord& record) {
   boost::json::object details = parse_json_object_or_empty(record.after_json);
   std::size_t removed = 0;
@@ -44,14 +42,17 @@ void redact_draft_quotes(const identity::Caller& caller, AuditRecord& record) {
     const ConfigAddress config = ConfigAddress::from_parts(split_config_address(std::string_view(key->get_string())));
     if (!caller.has_permission(Permission::read_draft, config)) removed += details.erase("text");
   }
-  if (record.action == AuditAction::change_request_fail) {
-    const std::string_view environment = split_config_address(record.target).environment;
-    const auto is_readable = [&](const std::string& application) {
-      return caller.has_permission(Permission::read_draft, environment, application);
-    };
-    if (!std::ranges::all_of(parse_event_applications(record.after_json), is_readable)) removed += details.erase("why");
+  if (record.action == "change_request.fail" &&
+      !caller.has_permission(Permission::read_draft, split_config_address(record.target).environment))
+    removed += details.erase("why");
+  // Version 1 has records with targets like "prod/12", which say nothing about an application with the name "12".
+  if (record.action.starts_with("change_request.") &&
+      !caller.has_permission(Permission::read_audit, split_config_address(record.target).environment)) {
+    record.before_json.clear();
+    record.after_json.clear();
+  } else if (removed != 0) {
+    record.after_json = boost::json::serialize(details);
   }
-  if (removed != 0) record.after_json = boost::json::serialize(details);
 }
 
 // A comment belongs to the history of a config, and needs the same permission.
@@ -107,13 +108,9 @@ Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& 
   CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
            return source.list_audit_records(filter, page);
          }));
-  const bool reads_only_application =
-      !scope.application.empty() && !ctx.caller->has_permission(Permission::read_audit, scope.environment);
   for (AuditRecord& record : found.value.items) {
     hide_checksums(services, *ctx.caller, record);
-    if (!record.action.starts_with("change_request.")) continue;
-    if (reads_only_application) restrict_to_application(record, std::string(scope.application));
-    redact_draft_quotes(*ctx.caller, record);
+    if (record.action.starts_with("change")) redact_draft_quotes(*ctx.caller, record);
   }
   CO_TRYV(co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
     return add_comments(queries, ctx, found.value.items);

@@ -231,7 +231,7 @@ ContentPolicy make_content_policy(const ServiceContext& services, const ConfigAd
   policy.is_from_apollo = published != nullptr && published->is_from_apollo();
   if (!policy.refused_warnings.empty() || !policy.schemas.empty()) {
     // A deletion does not end the schemas.
-    if (published != nullptr && (!published->is_deleted() || !policy.schemas.empty()))
+    if (published != nullptr && published->revision() != 0 && (!published->is_deleted() || !policy.schemas.empty()))
       policy.published_format = published->format();
   }
   return policy;

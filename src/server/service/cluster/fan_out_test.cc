@@ -9,6 +9,7 @@
 #include <gmock/gmock.h>
 
 #include "server/service/cluster/cluster_metrics.h"
+#include "server/service/configs/configs.h"
 #include "server/service/instances/instance_queries.h"
 #include "server/service/test_node.h"
 #include "store/consensus/wire.h"
@@ -27,6 +28,11 @@ class FanOutTest : public testing::Test {
   static constexpr auto kKey = "dev/shop/default/a.yaml";
 
   FanOutTest() {
+    // Instances are listed only for configs that exist.
+    for (const char* address : {"dev/bill/default/a", "dev/hidden/default/a", "prod/mail/default/a", kKey}) {
+      EXPECT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
+                                          {.address = ConfigAddress::parse(address).value(), .content = "a: 1\n"})));
+    }
     ahead.advance(1h);
     node.services().instances = &tables[1];
     node.services().recent_metrics = &metrics[1];
@@ -137,7 +143,8 @@ TEST_F(FanOutTest, AConfigHasInstancesUntilAWholeListHasNotEvenLostOnes) {
   const Timestamp outage = node_clock(3).wall_time() - 2min;
   tables[3].record_read(sender, kKey, {.release_number = 1, .revision = 1, .content_id = 1}, true,
                         {.time = outage - 1s});
-  tables[3].finish_poll(tables[3].record_poll(sender, nullptr, {}, {.time = outage - 1s}), true, false, outage);
+  tables[3].finish_poll(tables[3].record_poll(sender, kConsulDirectoryWildcard, nullptr, {}, {.time = outage - 1s}),
+                        true, false, outage);
   ASSERT_THAT(count(admin).items,
               ElementsAre(ReleaseInstanceCounts{.address = kKey, .release_number = 1, .state_counts = {.lost = 1}}));
   EXPECT_THAT(without(), SizeIs(0));
@@ -156,7 +163,7 @@ TEST_F(FanOutTest, CountsTheWaitForAnotherDirectoryAtAnotherNode) {
   tables[3].record_read(sender, kKey, {.release_number = 1, .revision = 1, .content_id = 1}, true,
                         {.time = node_clock(3).wall_time() - 2min});
   const InstanceRegistry::RecordHandle wait =
-      tables[2].record_poll(sender, nullptr, {}, {.time = node_clock(2).wall_time() - 50s});
+      tables[2].record_poll(sender, kConsulDirectoryWildcard, nullptr, {}, {.time = node_clock(2).wall_time() - 50s});
   EXPECT_THAT(query_config_instances(own, kKey).instances,
               ElementsAre(testing::Field(&ClientInstance::state, InstanceState::running)));
   EXPECT_THAT(list(admin).items, SizeIs(1)) << "the wait itself is no instance";
@@ -181,8 +188,8 @@ TEST_F(FanOutTest, GivesTheWaitsFromAProxyToNoneOfSeveralInstancesBehindIt) {
   release.number = release.revision = 1;
   release.etag = "\"1\"";
   const view::PackedReleasePtr published = view::PackedRelease::pack(std::move(release));
-  const InstanceRegistry::RecordHandle wait =
-      tables[3].record_poll(poller, published.get(), {.known_revision = 1}, {.time = node_clock(3).wall_time()});
+  const InstanceRegistry::RecordHandle wait = tables[3].record_poll(
+      poller, published->address(), published.get(), {.known_revision = 1}, {.time = node_clock(3).wall_time()});
   EXPECT_EQ(read_behind_proxy("10.0.0.7"), InstanceStateCounts{.running = 1});
   EXPECT_EQ(read_behind_proxy("10.0.0.8"), InstanceStateCounts{.unknown = 2});
   tables[3].finish_poll(wait, false, false, node_clock(3).wall_time());

@@ -72,7 +72,7 @@ void run_after_propagation(ServiceContext& services, Revision revision, std::fun
 }
 
 Task<> await_configs_propagated(ServiceContext& services, std::vector<view::WatchKey> watch_keys) {
-  static const InstanceIdentity kAnyInstance{.visibility = InstanceIdentity::GrayVisibility::any};
+  static const InstanceIdentity kAnyInstance{.visibility = InstanceIdentity::Visibility::any};
   const Revision propagated = propagated_revision(services), latest = services.view.revision();
   for (view::WatchKey& watch_key : watch_keys)
     watch_key.after_revision = propagated;

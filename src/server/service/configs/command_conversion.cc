@@ -21,37 +21,53 @@ void hide_secret_checksums(const ServiceContext& services, const identity::Calle
 
 }  // namespace
 
-std::vector<std::string> gray_release_names(const ServiceContext& services, std::string_view address) {
-  std::vector<std::string> names;
-  const view::PackedRelease* const published = services.view.find_packed(address);
-  if (published == nullptr || published->gray_releases() == nullptr) return names;
-  for (const ReleasePtr& gray : published->gray_releases()->contents()) {
-    if (!parse_rollout_revision(gray->gray_name)) names.push_back(gray->gray_name);
-  }
-  return names;
+ReleasePtr find_release_or_tombstone(const ServiceContext& services, const ConfigAddress& address) {
+  if (ReleasePtr current = services.view.find(address.to_string())) return current;
+  auto absent = std::make_shared<Release>();
+  absent->address = address;
+  absent->address_text = address.to_string();
+  absent->deleted = true;
+  return absent;
 }
 
-std::optional<RolloutStatus> to_rollout_status(const log::Outcome& outcome) {
-  if (outcome.rollout().addresses().empty()) return std::nullopt;
-  const Revision start = outcome.rollout().start_revision();
-  RolloutStatus rollout{.name = start != 0 ? make_rollout_name(start) : "", .revision = start};
-  for (const std::string& address : outcome.rollout().addresses())
-    rollout.configs.push_back({.address = address});
-  return rollout;
+std::vector<ChangeNumber> find_overlays(const ServiceContext& services, const log::Outcome& outcome,
+                                        std::string_view address) {
+  const view::PackedRelease* const published = services.view.find_packed(address);
+  if (published == nullptr || published->overlay() == nullptr) return {};
+  std::vector<ChangeNumber> numbers = published->overlay()->changes();
+  // The view cannot tell rollouts from gray releases, but a command supersedes, joins or waits for each rollout.
+  for (const ChangeNumber superseded : outcome.superseded())
+    std::erase(numbers, superseded);
+  for (const log::ChangeResult& change : outcome.changes())
+    std::erase_if(numbers,
+                  [&](ChangeNumber number) { return number == change.number() || number == change.blocked_by(); });
+  return numbers;
+}
+
+std::vector<contract::ChangeStatus> to_change_statuses(const log::Outcome& outcome) {
+  std::vector<contract::ChangeStatus> changes;
+  for (const log::ChangeResult& change : outcome.changes()) {
+    const ChangeState state = parse_change_state(change.state()).value_or(ChangeState::open);
+    if (has_ended(state)) continue;
+    changes.push_back({.number = change.number(),
+                       .environment = change.environment(),
+                       .application = change.application(),
+                       .state = state,
+                       .blocked_by = change.blocked_by()});
+  }
+  return changes;
 }
 
 PublishResult to_publish_result(const ServiceContext& services, const RequestContext& ctx, log::Outcome outcome,
                                 WarningsByAddress warnings) {
-  PublishResult change{
-      .published = {},
-      .revision = outcome.revision(),
-      .created = outcome.created(),
-      .replayed = outcome.is_duplicate(),
-      .is_emergency = !ctx.emergency_reason.empty(),
-      .dry_run = ctx.dry_run,
-      .other_gray_release_addresses = {outcome.linked_configs().begin(), outcome.linked_configs().end()},
-      .rollout = to_rollout_status(outcome),
-      .abandoned_rollouts = {outcome.abandoned_rollouts().begin(), outcome.abandoned_rollouts().end()}};
+  PublishResult change{.published = {},
+                       .revision = outcome.revision(),
+                       .created = outcome.created(),
+                       .replayed = outcome.is_duplicate(),
+                       .is_emergency = !ctx.emergency_reason.empty(),
+                       .dry_run = ctx.dry_run,
+                       .changes = to_change_statuses(outcome),
+                       .superseded = {outcome.superseded().begin(), outcome.superseded().end()}};
   change.published.reserve(static_cast<std::size_t>(outcome.published_size()));
   for (log::PublishResult& item : *outcome.mutable_published()) {
     const bool deleted = item.sha256().empty();
@@ -64,16 +80,17 @@ PublishResult to_publish_result(const ServiceContext& services, const RequestCon
                                 .format = std::move(*item.mutable_format()),
                                 .deleted = deleted,
                                 .is_first_release = item.is_first_release(),
-                                .rollout_skip_reason = item.immediate_reason()});
+                                .change = item.change(),
+                                .steps_skipped = item.immediate_reason()});
     if (const auto found = warnings.find(change.published.back().address);
         found != warnings.end() && !is_validating_hidden_content(ctx))
       change.published.back().warnings = std::move(found->second);
     hide_secret_checksums(services, *ctx.caller, change.published.back());
-    change.published.back().gray_releases = gray_release_names(services, change.published.back().address);
+    change.published.back().overlays = find_overlays(services, outcome, change.published.back().address);
   }
   for (const std::string& address : outcome.would_publish()) {
-    std::vector<std::string> names = gray_release_names(services, address);
-    if (!names.empty()) change.shadowed_by_gray.push_back({.address = address, .gray_releases = std::move(names)});
+    std::vector<ChangeNumber> overlays = find_overlays(services, outcome, address);
+    if (!overlays.empty()) change.overlaid.push_back({.address = address, .overlays = std::move(overlays)});
   }
   return change;
 }
@@ -85,15 +102,19 @@ void to_proto(const ConfigAddress& address, log::ConfigAddress& out) {
   out.set_name(address.name);
 }
 
+ConfigAddress from_proto(const log::ConfigAddress& address) {
+  return {address.environment(), address.application(), address.cluster(), address.name()};
+}
+
 Result<> resolve_expected_revision(const ServiceContext& services, const RequestContext& ctx,
                                    const ConfigAddress& address, std::optional<ExpectedRevision>& expected) {
   if (!expected || expected->match_any || expected->revision == 0) return {};
   const view::PackedRelease* const published = services.view.find_packed(address.to_string());
-  if (published == nullptr || published->gray_releases() == nullptr) return {};
+  if (published == nullptr || published->overlay() == nullptr) return {};
   const ReleasePtr seen = services.view.find(published->address(), ctx.instance);
-  if (seen->revision != expected->revision) return {};
-  if (!seen->gray_name.empty()) {
-    return fail(errors::InstanceHasGrayRelease{.name = seen->gray_name, .key = seen->address_text});
+  if (!seen || seen->revision != expected->revision) return {};
+  if (seen->is_candidate) {
+    return fail(errors::InstanceHasChange{.number = seen->change_number, .key = seen->address_text});
   }
   expected->revision = published->revision();
   return {};

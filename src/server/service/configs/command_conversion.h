@@ -23,21 +23,26 @@ using WarningsByAddress = std::map<std::string, std::vector<lint::Problem>>;
 Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
                                     std::string_view display_name, bool force, log::PublishConfigs::Item& out,
                                     WarningsByAddress& warnings);
-std::optional<RolloutStatus> to_rollout_status(const log::Outcome& outcome);
-// Returns the names of a config's gray releases, whose instances do not receive the published release. Omits a rollout,
-// since any other change ends it.
-std::vector<std::string> gray_release_names(const ServiceContext& services, std::string_view address);
+// Returns the changes of the outcome that are not published yet.
+std::vector<contract::ChangeStatus> to_change_statuses(const log::Outcome& outcome);
+// Returns the gray releases that edit a config, whose instances do not receive what `outcome` publishes.
+std::vector<ChangeNumber> find_overlays(const ServiceContext& services, const log::Outcome& outcome,
+                                        std::string_view address);
 PublishResult to_publish_result(const ServiceContext& services, const RequestContext& ctx, log::Outcome outcome,
                                 WarningsByAddress warnings = {});
 void to_proto(const ConfigAddress& address, log::ConfigAddress& out);
+ConfigAddress from_proto(const log::ConfigAddress& address);
 void to_proto(const ExpectedRevision& expected, log::Precondition& out);
-// Translates the revision that an instance expects into the one that the state compares. With gray releases, the
-// instance may have received the published release under a later revision (see GrayReleases::select_release()). Fails
-// with conflict if the instance is on a gray release, since it has not seen the content that it would replace.
+// Translates the revision that an instance expects into the one that the state compares. With an overlay, the
+// instance may have received the published release under a later revision (see Overlay::select_release()). Fails
+// with conflict if the instance gets a change in progress, since it has not seen the content that it would replace.
 Result<> resolve_expected_revision(const ServiceContext& services, const RequestContext& ctx,
                                    const ConfigAddress& address, std::optional<ExpectedRevision>& expected);
 
 // Copies the format, declared type and encrypted data key, for publishing the content of `release` again.
 void copy_format_metadata(const ReleaseInfo& release, log::PublishConfigs::Item& out);
+
+// Never returns null: a config that has never existed gets a tombstone with revision 0.
+ReleasePtr find_release_or_tombstone(const ServiceContext& services, const ConfigAddress& address);
 
 }  // namespace cc::service

@@ -61,8 +61,10 @@ std::vector<view::PackedReleasePtr> list_compared_releases(const ServiceContext&
     found = services.view.list_by_prefix(scope, "", 1, view::TombstonePolicy::include);
     std::erase_if(found, [&](const view::PackedReleasePtr& first) { return first->address() != scope; });
   }
-  if (!can_list_secret_configs(*ctx.caller))
-    std::erase_if(found, [](const view::PackedReleasePtr& entry) { return entry->is_secret(); });
+  const bool lists_secrets = can_list_secret_configs(*ctx.caller);
+  std::erase_if(found, [&](const view::PackedReleasePtr& entry) {
+    return entry->revision() == 0 || (entry->is_secret() && !lists_secrets);
+  });
   return found;
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "contract/changes/change_status.h"
 #include "documents/lint/problem.h"
 #include "model/types.h"
 #include "server/service/configs/expected_revision.h"
@@ -21,7 +22,7 @@ namespace cc::service {
 // The result of a commit for one config. A secret config's checksums require the permission `reveal`.
 struct PublishedConfig {
   std::string address;
-  ReleaseNumber release_number = 0;  // 0 while it is rolling out
+  ReleaseNumber release_number = 0;  // 0 while its change is not published
   Revision revision = 0;
   std::string md5, sha256;
   bool unchanged = false;  // the same content was already published
@@ -29,9 +30,10 @@ struct PublishedConfig {
   bool deleted = false;
   // The config has never existed before. After a restore, its release number can still be higher than 1.
   bool is_first_release = false;
-  std::vector<lint::Problem> warnings{};     // about the given content, even if it was already published
-  std::vector<std::string> gray_releases{};  // names of the gray releases whose instances do not get this release
-  std::string rollout_skip_reason{};         // why it was exempt from the rollout that its environment requires
+  std::vector<lint::Problem> warnings{};  // about the given content, even if it was already published
+  ChangeNumber change = 0;                // 0 if it is unchanged
+  std::vector<ChangeNumber> overlays{};   // the gray releases whose instances do not get this release
+  std::string steps_skipped{};            // why it took no steps, although its policy requires them
 };
 
 struct PublishResult {
@@ -41,11 +43,10 @@ struct PublishResult {
   bool replayed = false;      // the result of an earlier request with the same idempotency key
   bool is_emergency = false;  // published despite missing approvals or a freeze time
   bool dry_run = false;       // the change would be accepted; nothing was changed, and `published` is empty
-  std::vector<std::string> other_gray_release_addresses{};  // other configs affected by the same gray release operation
-  // In a dry run, the configs that have gray releases. Only `address` and `gray_releases` are set.
-  std::vector<PublishedConfig> shadowed_by_gray{};
-  std::optional<RolloutStatus> rollout{};         // has no name in a dry run
-  std::vector<std::string> abandoned_rollouts{};  // names of the rollouts that it has replaced
+  // In a dry run, the configs that have gray releases. Only `address` and `overlays` are set.
+  std::vector<PublishedConfig> overlaid{};
+  std::vector<contract::ChangeStatus> changes{};  // those that are not published yet
+  std::vector<ChangeNumber> superseded{};         // the changes that it has stopped or closed
 };
 
 struct PublishRequest {
@@ -57,7 +58,7 @@ struct PublishRequest {
   std::optional<ExpectedRevision> expected_revision;
   bool force = false;                // makes a new release of the same content, so that watchers are notified again
   bool allow_empty = false;          // accepts blank content for a config that has content
-  bool via_compat_protocol = false;  // such clients read back their writes, so fail if a rollout is needed
+  bool via_compat_protocol = false;  // such clients read back their writes, so fail if steps are needed
   std::string declared_type{}, encrypted_data_key{};  // see log::PublishConfigs::Item
 };
 

@@ -17,15 +17,14 @@
 #include "base/text/text.h"
 #include "documents/diff/key_diff.h"
 #include "documents/keys/verbatim_keys.h"
-#include "model/audit_action.h"
 #include "model/release_provenance.h"
-#include "model/rollout.h"
+#include "model/roles.h"
+#include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
 #include "server/service/history/history_source.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/proto/command.pb.h"
-#include "store/state/gray/gray_periods.h"
 
 namespace cc::service {
 namespace {
@@ -34,9 +33,9 @@ namespace {
 constexpr std::size_t kMaxReplacedContents = 20, kMaxReleasesSincePipeline = 200;
 constexpr std::size_t kMaxListedConflicts = 100, kMaxQuotedReasonBytes = 80;
 
-// What the command does to an existing or deleted config.
+// What the command does to a config.
 struct PipelineFile {
-  ReleasePtr current;
+  ReleasePtr current;  // a tombstone with revision 0 if it has never existed
   bool remove = false;
   ConfigFormat format = ConfigFormat::text;
   std::string_view stored;  // the content in the command, possibly encrypted
@@ -49,6 +48,8 @@ struct ReplacedContent {
   ReleasePtr content;  // null: the config was deleted then
   Error description;   // who did what
   bool is_manual = false;
+  bool is_stopped = false;    // it was never published
+  std::string refused_key{};  // the only key of it that is known to be bad, or empty
 };
 
 enum class EffectKind : unsigned char { added, replaced, removed };
@@ -183,6 +184,16 @@ std::optional<std::string> find_undone_key(const ValueEffects& proposed, const V
   return std::nullopt;
 }
 
+// Leaves only the effects on the key and on what is below it. Returns false, and changes nothing, if there are none.
+bool narrow_to_key(ValueEffects& effects, const std::string& key) {
+  const auto is_other = [&](const ValueEffect& effect) {
+    return effect.key != key && !effect.key.starts_with(key + ".") && !effect.key.starts_with(key + "[");
+  };
+  if (key.empty() || std::ranges::all_of(effects, is_other)) return false;
+  std::erase_if(effects, is_other);
+  return true;
+}
+
 Error intervention_error(const ReleaseInfo& release) {
   const std::string time = format_timestamp(release.published_at);
   Error description = errors::PipelineChangedByHand{.author = release.author, .time = time, .version = release.number};
@@ -197,18 +208,18 @@ Error intervention_error(const ReleaseInfo& release) {
 class PipelineCheck {
  public:
   // `is_reviewed`: people will see the differences before they are published.
-  PipelineCheck(const RequestContext& ctx, const HistorySource& history, const state::Queries& queries,
-                const encryption::Keyring* keyring, bool is_reviewed)
+  PipelineCheck(const RequestContext& ctx, const HistorySource& history, const encryption::Keyring* keyring,
+                bool is_reviewed)
       : ctx_(ctx),
         caller_(*ctx.caller),
         history_(history),
-        queries_(queries),
+        queries_(history.local_queries()),
         keyring_(keyring),
         is_pipeline_(ctx.ci_pipeline_run && !release_source_json(ctx).empty()),
         is_reviewed_(is_reviewed) {}
 
-  // What the file would undo; nullopt: nothing.
-  Result<std::optional<Error>> find_conflict(const PipelineFile& file) const {
+  // What the file would undo; nullopt: nothing. With `stopped_after`, only later stops count.
+  Result<std::optional<Error>> find_conflict(const PipelineFile& file, std::optional<Revision> stopped_after) const {
     const Release& current = *file.current;
     std::optional<std::string> content;
     if (!file.remove) {
@@ -217,7 +228,12 @@ class PipelineCheck {
     }
     const bool is_equal = current.deleted ? !content : content == read_content_for_validation(ctx_, current);
     if (is_equal && !is_hidden(current)) return std::nullopt;
-    TRY(const Interventions since, find_interventions(current));
+    Interventions since{.replaced = {}, .has_base = false, .latest = current};
+    if (stopped_after) {
+      TRYV(add_stopped(current, *stopped_after, since.replaced));
+    } else {
+      TRY(since, find_interventions(current));
+    }
     if (since.replaced.empty()) return std::nullopt;
     // A comparison with a hidden content of others confirms a guess, if the caller can have the guess replaced by it.
     ReleasePtr known = file.current;
@@ -230,22 +246,30 @@ class PipelineCheck {
     TRY(const ValueEffects proposed,
         compute_effects(ctx_, baseline, file.format, content, is_exact, history_.deadline()));
     bool keeps_newer = since.has_base && !is_reviewed_;
-    for (const auto& [old, description, is_manual] : since.replaced) {
+    for (const ReplacedContent& replaced : since.replaced) {
+      const auto& [old, description, is_manual, is_stopped, refused_key] = replaced;
       const bool hidden = is_hidden(current) || (old && is_hidden(*old));
       const bool is_unknown = hidden && old && !is_own(*old);
       if (is_unknown && (old->provenance_json.empty() || old->rolled_back_from)) continue;
       if (is_unknown || (old && !known && (!is_manual || since.latest.rolled_back_from)))
         return std::optional<Error>(Error(description).with_advice(errors::PipelineCannotCompare{}));
       keeps_newer = keeps_newer && is_manual && !hidden;
-      TRY(const ValueEffects reverting,
+      if (is_stopped && current.deleted && old && content) {
+        TRY(const bool repeats, repeats_creation(file.format, *content, replaced));
+        if (repeats) return std::optional<Error>(description);
+        continue;
+      }
+      TRY(ValueEffects reverting,
           compute_effects(ctx_, baseline, old ? old->format : baseline.format,
                           old ? std::optional<std::string_view>(read_content_for_validation(ctx_, *old)) : std::nullopt,
                           is_exact, history_.deadline()));
+      const bool is_narrowed = narrow_to_key(reverting, refused_key);
       const auto key = find_undone_key(proposed, reverting, keeps_newer);
       if (!key) continue;
       if (hidden || key->empty()) return std::optional<Error>(description);
       Error undone = Error(description).with_advice(errors::PipelineUndoesKey{.key = *key});
-      if (is_manual || std::ranges::includes(proposed, reverting, std::less<>())) return std::optional<Error>(undone);
+      if (is_manual || is_narrowed || std::ranges::includes(proposed, reverting, std::less<>()))
+        return std::optional<Error>(undone);
       return std::optional<Error>(std::move(undone).with_advice(errors::PipelineHasPartOfChange{}));
     }
     return std::nullopt;
@@ -253,12 +277,24 @@ class PipelineCheck {
 
  private:
   struct Interventions {
-    std::vector<ReplacedContent> replaced;  // releases from the latest to the oldest, then rollouts
+    std::vector<ReplacedContent> replaced;  // releases from the latest to the oldest, then stopped edits
     bool has_base = false;                  // it is known when the pipeline last had the config
     ReleaseInfo latest{};                   // the latest release that is not the copy of a restore
   };
 
   bool is_hidden(const Release& release) const { return is_hidden_from_caller(ctx_, release); }
+
+  // All values of a new config are new. So unless it is known which was bad, correcting any one of them is enough.
+  Result<bool> repeats_creation(ConfigFormat format, std::string_view content, const ReplacedContent& stopped) const {
+    Release empty;
+    empty.format = format;
+    TRY(const ValueEffects proposed, compute_effects(ctx_, empty, format, content, false, history_.deadline()));
+    TRY(ValueEffects bad,
+        compute_effects(ctx_, empty, stopped.content->format, read_content_for_validation(ctx_, *stopped.content),
+                        false, history_.deadline()));
+    if (narrow_to_key(bad, stopped.refused_key)) return find_undone_key(proposed, bad, false).has_value();
+    return std::ranges::includes(proposed, bad, std::less<>());
+  }
 
   // Returns nullopt for a draft that is not checked: a person's, a hidden one, or one that the state will reject.
   Result<std::optional<std::string>> load_content(const PipelineFile& file) const {
@@ -304,8 +340,8 @@ class PipelineCheck {
     TRY(const Revision mark, queries_.get_last_ci_sync_revision(current.address_text));
     // A user who applies files without Git cannot tell own changes from those of others. Only rollbacks count then.
     const auto is_base = [&](const ReleaseInfo& release) {
-      const bool is_user_draft = is_access_key(release.author) && release.change_request_id == 0 &&
-                                 !release.draft_author.empty() && !is_access_key(release.draft_author);
+      const bool is_user_draft =
+          is_access_key(release.author) && !release.draft_author.empty() && !is_access_key(release.draft_author);
       const bool is_from_files = !release.provenance_json.empty() && !is_user_draft;
       return release.revision <= mark || (!release.rolled_back_from && (!is_pipeline_ || is_from_files));
     };
@@ -337,24 +373,45 @@ class PipelineCheck {
     return found;
   }
 
-  // The contents of gray releases that were abandoned after a revision: of rollouts, of those that the leader stopped,
-  // and of a pipeline's that another user stopped.
+  // Returns true if the stop says that something is wrong with the change. It does not if a newer version took its
+  // place, or if a gray release has merely ended: that of a person, or the caller's own.
+  Result<bool> is_verdict(const Change& change) const {
+    const Stop& stop = *change.stop;
+    if (stop.kind == Stop::Kind::manual && !change.is_rollout())
+      return !caller_.matches_actor(stop.actor) && !change.edits.front().source.empty();
+    if (stop.kind != Stop::Kind::superseded) return true;
+    if (!change.is_rollout() && change.edits.front().source.empty()) return false;
+    const auto successor = queries_.get_change(stop.superseded_by, stop.time);
+    if (!successor) return successor.error().code == Code::not_found ? Result<bool>(false) : fail(successor.error());
+    if (successor->kind == ChangeKind::rollback) return true;
+    return !successor->emergency_reason.empty() && (change.pipeline.empty() || successor->pipeline != change.pipeline);
+  }
+
+  // Adds the edits of the config that were stopped after a revision, unless the stop blames another edit.
   Result<> add_stopped(const Release& current, Revision after, std::vector<ReplacedContent>& replaced) const {
-    TRY(const auto periods, queries_.list_gray_periods(current.address_text));
+    TRY(const std::vector<Change> changes, queries_.list_started_changes(current.address_text));
     std::size_t count = 0;
-    for (auto period = periods.rbegin(); period != periods.rend() && count < kMaxReplacedContents; ++period) {
-      if (period->end_revision <= after || period->end_action != AuditAction::gray_abandon) continue;
-      const bool is_manual = !parse_rollout_revision(period->name) && period->ended_by != "system";
-      if (is_manual && caller_.matches_actor(period->ended_by)) continue;
+    for (const Change& change : changes) {
+      if (change.state_revision <= after || count == kMaxReplacedContents) break;
+      if (!has_ended(change.state) || change.first_release_id != 0 || !change.stop) continue;
+      const Stop& stop = *change.stop;
+      TRY(const bool counts, is_verdict(change));
+      if (!counts) continue;
+      const bool is_blamed = stop.config == current.address_text;
+      if (const auto other = ConfigAddress::parse(stop.config); other && !is_blamed) {
+        TRY(const ReleasePtr blamed, queries_.get_edit_content(*other, change.number));
+        if (blamed) continue;
+      }
+      auto content = history_.load_edit_content(current.address, change.number);
+      if (!content && content.error().code != Code::not_found) return fail(content.error());
+      if (!content || !*content) continue;  // purged
       ++count;
-      TRY(ReleasePtr content, history_.load_gray_content(current.address, period->content_revision));
-      if (is_manual && content->provenance_json.empty()) continue;
-      if (content->change_request_id != 0 && caller_.matches_actor(period->ended_by))
-        continue;  // it has updated its own request
-      replaced.push_back(
-          {std::move(content),
-           errors::PipelineRolloutStopped{
-               .name = period->name, .author = period->ended_by, .time = format_timestamp(period->ended_at)}});
+      replaced.push_back({.content = (*content)->deleted ? nullptr : *std::move(content),
+                          .description =
+                              errors::PipelineChangeStopped{
+                                  .number = change.number, .author = stop.actor, .time = format_timestamp(stop.time)},
+                          .is_stopped = true,
+                          .refused_key = is_blamed ? stop.key : ""});
     }
     return {};
   }
@@ -367,42 +424,63 @@ class PipelineCheck {
   const bool is_pipeline_, is_reviewed_;
 };
 
-std::string format_log_address(const log::ConfigAddress& key) {
-  return ConfigAddress{key.environment(), key.application(), key.cluster(), key.name()}.to_string();
-}
-
 std::vector<PipelineFile> pipeline_files(const ServiceContext& services, const log::Command& command) {
   std::vector<PipelineFile> files;
-  const auto add = [&](const log::ConfigAddress& key, const auto& item, bool from_draft, std::string_view draft_md5) {
-    ReleasePtr current = services.view.find(format_log_address(key));
-    if (!current || current->load_error || item.rolled_back_from() != 0) return;
+  const auto add = [&](const auto& item, bool from_draft, std::string_view draft_md5) {
+    ReleasePtr current = find_release_or_tombstone(services, from_proto(item.address()));
+    if (current->load_error || item.rolled_back_from() != 0) return;
     files.push_back({std::move(current), item.remove(), parse_format(item.format()).value_or(ConfigFormat::text),
                      item.content(), from_draft, draft_md5});
   };
   for (const log::PublishConfigs::Item& item : command.publish_configs().configs())
-    add(item.address(), item, item.from_draft(), item.from_draft() ? std::string_view(item.md5()) : "");
-  for (const log::ChangeItem& item : command.put_change_request().items()) {
-    if (!item.keep()) add(item.address(), item, item.draft_revision() != 0, "");
+    add(item, item.from_draft(), item.from_draft() ? std::string_view(item.md5()) : "");
+  for (const log::PutChange::Edit& edit : command.put_change().edits()) {
+    if (!edit.keep()) add(edit, edit.draft_revision() != 0, "");
   }
-  if (const log::PutGrayRelease& gray = command.put_gray_release(); gray.has_content())
-    add(gray.address(), gray.content(), false, "");
   return files;
 }
 
+// In a request's context, the pipeline's directory follows the stated repository after this character, which
+// sanitize_provenance() never leaves in a repository.
+constexpr char kPipelineDirectorySeparator = '\n';
+
 }  // namespace
+
+void set_pipeline_directory(RequestContext& ctx, const std::string& directory) {
+  constexpr std::size_t kMaxDirectoryBytes = 1000;
+  if (!ctx.ci_pipeline_run || directory.empty()) return;
+  ctx.ci_pipeline_run->provenance.repository +=
+      kPipelineDirectorySeparator + escape_unprintable(directory, kMaxDirectoryBytes);
+}
 
 std::string release_source_json(const RequestContext& ctx) {
   if (!ctx.caller->workload_source.empty() || !ctx.ci_pipeline_run) return ctx.caller->workload_source;
-  const ReleaseProvenance& stated = ctx.ci_pipeline_run->provenance;
+  ReleaseProvenance stated = ctx.ci_pipeline_run->provenance;
+  stated.repository = stated.repository.substr(0, stated.repository.find(kPipelineDirectorySeparator));
   const bool is_manual = stated.commit.empty() && ctx.caller->kind != identity::Caller::Kind::access_key;
   return is_manual ? "" : serialize_provenance(stated);
 }
 
-bool needs_ci_pipeline_check(const ServiceContext& services, const RequestContext& ctx, const log::Command& command) {
-  if (ctx.ci_pipeline_run) {
-    return !ctx.ci_pipeline_run->force && (command.has_publish_configs() || command.has_put_change_request() ||
-                                           command.put_gray_release().has_content());
+std::string pipeline_name(const RequestContext& ctx) {
+  if (!ctx.ci_pipeline_run) return "";
+  const ReleaseProvenance source = parse_provenance(release_source_json(ctx));
+  if (ctx.caller->kind != identity::Caller::Kind::access_key && source.run_url.empty()) return "";
+  const std::string& stated = ctx.ci_pipeline_run->provenance.repository;
+  const std::size_t separator = stated.find(kPipelineDirectorySeparator);
+  const std::string directory = separator == std::string::npos ? "" : "//" + stated.substr(separator + 1);
+  if (std::string name = source.repository; !name.empty()) {
+    // One repository has several addresses, such as https://host/a/b and host:a/b.
+    if (const std::size_t scheme = name.find("://"); scheme != std::string::npos) name.erase(0, scheme + 3);
+    std::ranges::replace(name, ':', '/');
+    return name + directory;
   }
+  const std::string_view key_name = parse_access_key_actor(ctx.caller->name).name;
+  return (key_name.empty() ? ctx.caller->name : "key:" + std::string(key_name)) + directory;
+}
+
+bool needs_ci_pipeline_check(const ServiceContext& services, const RequestContext& ctx, const log::Command& command) {
+  if (ctx.ci_pipeline_run)
+    return !ctx.ci_pipeline_run->force && (command.has_publish_configs() || command.has_put_change());
   // force=true does not skip unchanged contents. Rollbacks and imports have an action.
   const log::PublishConfigs& publishing = command.publish_configs();
   if (ctx.caller->kind != identity::Caller::Kind::access_key || !publishing.skip_unchanged() ||
@@ -410,10 +488,10 @@ bool needs_ci_pipeline_check(const ServiceContext& services, const RequestContex
     return false;
   // Most publishes need no look at the history.
   return std::ranges::any_of(publishing.configs(), [&](const log::PublishConfigs::Item& item) {
-    if (services.user_directory->requires_rollout(item.address().environment(), item.address().application(),
-                                                  item.address().name()))
+    if (services.user_directory->requires_steps(item.address().environment(), item.address().application(),
+                                                item.address().name()))
       return true;
-    const ReleasePtr current = services.view.find(format_log_address(item.address()));
+    const ReleasePtr current = services.view.find(from_proto(item.address()).to_string());
     return current && current->rolled_back_from;
   });
 }
@@ -425,13 +503,12 @@ Task<Result<>> check_ci_pipeline_conflicts(ServiceContext& services, const Reque
   if (files.empty()) co_return Result<>{};
   co_return co_await query_history(
       services, ctx, WorkKind::parse, [&, keyring = services.keyring](const HistorySource& history) -> Result<> {
-        const state::Queries queries = services.queries.with_deadline(history.deadline());
-        const PipelineCheck check(ctx, history, queries, keyring.get(), command.has_put_change_request());
+        const PipelineCheck check(ctx, history, keyring.get(), command.has_put_change());
         std::size_t count = 0;
         Error first;
         boost::json::array listed;
         for (const PipelineFile& file : files) {
-          TRY(const std::optional<Error> undone, check.find_conflict(file));
+          TRY(const std::optional<Error> undone, check.find_conflict(file, std::nullopt));
           if (!undone || ++count > kMaxListedConflicts) continue;
           if (count == 1) first = Error(*undone).with_context(file.current->address_text);
           boost::json::object conflict = error_to_problem_json(*undone);
@@ -442,6 +519,35 @@ Task<Result<>> check_ci_pipeline_conflicts(ServiceContext& services, const Reque
         if (count == 0) return {};
         return fail(errors::PipelineUndoesChanges{.count = count, .first = first},
                     boost::json::serialize(boost::json::object{{"count", count}, {"errors", listed}}));
+      });
+}
+
+Task<Result<>> check_no_stopped_values(ServiceContext& services, const RequestContext& ctx, const Change& change) {
+  std::vector<ReleasePtr> published;
+  for (const Edit& edit : change.edits)
+    published.push_back(find_release_or_tombstone(services, edit.address));
+  co_return co_await query_history(
+      services, ctx, WorkKind::parse, [&, keyring = services.keyring](const HistorySource& history) -> Result<> {
+        const PipelineCheck check(ctx, history, keyring.get(), true);
+        std::optional<Error> carried;
+        for (std::size_t i = 0; i < change.edits.size() && !carried; ++i) {
+          const Edit& edit = change.edits[i];
+          TRY(const std::vector<Change> started,
+              history.local_queries().list_started_changes(published[i]->address_text));
+          if (started.empty() || started.front().state_revision <= change.revision) continue;
+          // A comparison would tell the caller something about a secret that it may not see.
+          const bool is_hidden = (edit.masked || published[i]->is_secret) && !ctx.caller->matches_actor(edit.author) &&
+                                 !can_reveal_secret(*ctx.caller, edit.address);
+          if (is_hidden || published[i]->load_error || edit.rolled_back_from != 0) continue;
+          TRY(const ReleasePtr edited, history.load_edit_content(edit.address, change.number));
+          const std::string content(read_content_for_validation(ctx, *edited));
+          const PipelineFile file{published[i], edit.remove, edit.format, content};
+          TRY(carried, check.find_conflict(file, change.revision));
+          if (carried) carried = std::move(*carried).with_context(published[i]->address_text);
+        }
+        end_secret_validation(ctx);
+        if (!carried) return {};
+        return fail(errors::ChangeHasStoppedValue{.number = change.number, .cause = *carried});
       });
 }
 

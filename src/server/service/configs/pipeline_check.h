@@ -5,6 +5,7 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "model/changes/change.h"
 #include "server/service/context.h"
 
 namespace cc::service {
@@ -13,17 +14,29 @@ namespace cc::service {
 // request states. Returns "" for a user who names no commit, which counts as a manual change.
 std::string release_source_json(const RequestContext& ctx);
 
+// Returns log::Command::pipeline for a run with files by an access key or in CI: the repository, or else the name of
+// the access key, so that it outlasts the key. Returns "" for people, also if their files are in Git.
+std::string pipeline_name(const RequestContext& ctx);
+
+// Makes the directory part of pipeline_name(), so that one repository can have several pipelines. Call it at most once.
+void set_pipeline_directory(RequestContext& ctx, const std::string& directory);
+
 // Returns true if the command carries content from a pipeline and is not forced. An access key's publish through /v1
-// counts even without the pipeline header, but only rollbacks and stopped rollouts block it.
+// counts even without the pipeline header, but only rollbacks and stopped changes block it.
 bool needs_ci_pipeline_check(const ServiceContext& services, const RequestContext& ctx, const log::Command& command);
 
-// Fails with conflict if the command (a publish, gray release or change request) would bring back a value that was
-// rolled back, stopped in a rollout or manually replaced since the pipeline last synced the config. A publish must not
+// Fails with conflict if the command (PublishConfigs or PutChange) would bring back a value that was
+// rolled back, stopped or manually replaced since the pipeline last synced the config. A publish must not
 // overwrite a manually set value either. The error names keys but no values, and the result cannot confirm a guessed
 // secret.
 //
 // Stamps a pipeline's command with the checked revision, so that the state rejects it if such an intervention happens
 // before it is applied. The caller must have checked permissions.
 Task<Result<>> check_ci_pipeline_conflicts(ServiceContext& services, const RequestContext& ctx, log::Command& command);
+
+// Fails with conflict if an edit of the open change has a value of another change that was stopped after
+// Change::revision. Call it before a rebase, which sets that revision. It reads the contents itself, so `change` needs
+// only its edits.
+Task<Result<>> check_no_stopped_values(ServiceContext& services, const RequestContext& ctx, const Change& change);
 
 }  // namespace cc::service

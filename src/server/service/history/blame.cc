@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
-#include <ranges>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -29,7 +28,7 @@ ChangeAttribution to_last_change(const ReleaseInfo& release) {
           .author = release.author,
           .draft_author = release.draft_author,
           .comment = release.comment,
-          .change_request = release.change_request_id,
+          .change_number = release.change_number,
           .emergency_reason = release.emergency_reason,
           .rolled_back_from = release.rolled_back_from,
           .source = release.provenance_json};
@@ -40,7 +39,8 @@ ChangeAttribution make_unknown_change(const ChangeAttribution& oldest, const cha
           .release_number = oldest.release_number,
           .revision = oldest.revision,
           .time = oldest.time,
-          .gray_name = oldest.gray_name};
+          .change_number = oldest.in_progress ? oldest.change_number : 0,
+          .in_progress = oldest.in_progress};
 }
 
 Result<FlatConfig> flatten_release_verbatim(const RequestContext& ctx, const ReleasePtr& release) {
@@ -72,8 +72,8 @@ class HistoryWalker {
   // `change`: the one that made `from`. Unless `visit` ends the walk, its last call has no older release.
   Result<> walk(ReleasePtr from, ChangeAttribution change, const Visitor& visit) {
     const ConfigAddress address = from->address;
-    // A gray release has the release number of its base.
-    ReleaseNumber expected = change.gray_name.empty() ? from->number - 1 : from->number;
+    // A candidate has the release number of its base.
+    ReleaseNumber expected = change.in_progress ? from->number : from->number - 1;
     const auto finish = [&](const char* unknown) -> Result<> {
       visit(unknown == nullptr ? change : make_unknown_change(change, unknown), nullptr);
       return {};
@@ -83,10 +83,9 @@ class HistoryWalker {
       TRY(auto found, source_.list_releases(address, page));
       for (const ReleaseInfo& info : found.value.items) {
         if (!spend(kEntryCost)) return finish(contract::kUnknownReasonHistoryTooLong);
-        // The view has another revision for instances that have left a gray release.
-        if (change.gray_name.empty() && info.number == change.release_number && !info.deleted)
-          change = to_last_change(info);
-        if (info.number > expected || (info.deleted && !change.gray_name.empty())) continue;
+        // The view has another revision for instances that have left the audience of a change.
+        if (!change.in_progress && info.number == change.release_number && !info.deleted) change = to_last_change(info);
+        if (info.number > expected || (info.deleted && change.in_progress)) continue;
         if (info.deleted)
           return finish(info.number == expected || is_first(change) ? nullptr : contract::kUnknownReasonHistoryDeleted);
         auto older = source_.load_release(address, info.number);
@@ -122,7 +121,8 @@ class HistoryWalker {
   static constexpr std::size_t kMaxWork = 20u << 20, kReleaseCost = 16u << 10, kEntryCost = 1u << 10;
 
   bool is_first(const ChangeAttribution& change) const {
-    return change.gray_name.empty() && (change.release_number == 1 || change.revision == options_.created);
+    return change.in_progress ? change.release_number == 0
+                              : change.release_number == 1 || change.revision == options_.created;
   }
 
   bool spend(std::size_t work) {
@@ -216,17 +216,6 @@ Result<ChangeAttribution> trace_origin(HistoryWalker& walker, const HistorySourc
     TRYV(restored);
     TRY(KeyBlame found, trace_value(walker, restored->value, to_last_change(*restored->value), value));
     change = std::move(found.last_change);
-  }
-  return change;
-}
-
-Result<ChangeAttribution> gray_last_change(const state::Queries& queries, const Release& release) {
-  ChangeAttribution change = to_last_change(release);
-  change.gray_name = release.gray_name;
-  TRY(const auto running, queries.list_gray_releases(release.address_text, false, {}));
-  if (const auto gray = std::ranges::find(running, release.gray_name, &GrayRelease::name); gray != running.end()) {
-    change.revision = gray->content_revision;
-    change.change_request = gray->change_request;
   }
   return change;
 }
@@ -354,9 +343,8 @@ Task<Result<KeyBlame>> blame_key(ServiceContext& services, const RequestContext&
         const FlatKeyValues& keys = written.documents[document_index].keys;
         ValueTracker value(written, {{document_index, *std::ranges::find(keys, key, &FlatKeyValue::key)}});
         ChangeAttribution change = to_last_change(release);
-        if (!release.gray_name.empty()) {
-          TRY(change, gray_last_change(services.queries.with_deadline(source.deadline()), release));
-        }
+        change.in_progress = release.is_candidate;
+        if (release.is_candidate) change.revision = content_id(release);
         HistoryWalker walker(ctx, source, options);
         TRY(KeyBlame found, trace_value(walker, config.release, std::move(change), value));
         if (found.last_change.rolled_back_from) {

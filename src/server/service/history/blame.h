@@ -26,7 +26,7 @@ struct KeyBlame {
   // If `last_change` is a rollback, the change that it restored.
   std::optional<contract::ChangeAttribution> restored_change{};
 };
-// Finds the last change of `key` in a published or gray release. The document must contain the key, and the caller must
+// Finds the last change of `key` in a release or candidate. The document must contain the key, and the caller must
 // already be authorized to see it.
 Task<Result<KeyBlame>> blame_key(ServiceContext& services, const RequestContext& ctx, const FlatConfig& config,
                                  std::size_t document_index, const std::string& key);

@@ -47,7 +47,7 @@ Task<Result<IdentifiedInstance>> identify_instance(ServiceContext& services, con
   const ClientInstance* latest = nullptr;
   for (const ClientInstance& item : listing.items) {
     const bool matches = address ? item.identity.ip == *address : item.name == query.instance;
-    if (matches && item.identity.visibility == InstanceIdentity::GrayVisibility::matching &&
+    if (matches && item.identity.visibility == InstanceIdentity::Visibility::matching &&
         (latest == nullptr || item.last_seen_at > latest->last_seen_at))
       latest = &item;
   }
@@ -108,7 +108,7 @@ Task<Result<ClientPropertySources>> select_instance_configs(ServiceContext& serv
 
 // --- the key in the sources ---
 
-// Sources that the instance would get without its gray releases, or in the cluster `default`.
+// Sources that the instance would get without the changes in progress, or in the cluster `default`.
 struct ReplacedSources {
   const char* overridden_by;  // contract::KeySource::overridden_by
   PropertySources sources;
@@ -116,6 +116,10 @@ struct ReplacedSources {
 
 std::size_t document_index(const PropertySource& source) {
   return static_cast<std::size_t>(source.document - source.config->documents.data());
+}
+
+ChangeNumber candidate_change(const Release& release) {
+  return release.is_candidate ? release.change_number : 0;
 }
 
 // Finds the key in documents, in each only once.
@@ -127,7 +131,8 @@ class KeyLocator {
     const Release& release = *source.config->release;
     const FlatKeyValues& keys = source.document->keys;
     const auto found = std::ranges::find(keys, key_, &FlatKeyValue::key);
-    if (found == keys.end() || !seen_.emplace(release.address_text, release.gray_name, document_index(source)).second)
+    if (found == keys.end() ||
+        !seen_.emplace(release.address_text, candidate_change(release), document_index(source)).second)
       return std::nullopt;
     TRY(contract::KeySource located, locate(source, static_cast<std::size_t>(found - keys.begin())));
     return std::optional(std::move(located));
@@ -144,7 +149,7 @@ class KeyLocator {
     return contract::KeySource{.config = release.address_text,
                                .line = with_lines_.at(document_index(source)).line_numbers.at(index),
                                .release_number = release.number,
-                               .gray_name = release.gray_name,
+                               .change_number = candidate_change(release),
                                .value = value,
                                .secret = release.is_secret || encryption::has_encrypted_values(value)};
   }
@@ -152,7 +157,7 @@ class KeyLocator {
  private:
   const RequestContext& ctx_;
   std::string_view key_;
-  std::set<std::tuple<std::string, std::string, std::size_t>> seen_;  // config, gray release, document
+  std::set<std::tuple<std::string, ChangeNumber, std::size_t>> seen_;  // config, change, document
   FlatConfigPtr parsed_;
   FlatDocuments with_lines_;
 };
@@ -304,8 +309,7 @@ Task<std::vector<ReplacedSources>> select_replaced(ServiceContext& services, Req
   std::vector<ReplacedSources> replaced;
   if (std::exchange(ctx.instance, {}) != InstanceIdentity{}) {
     if (auto published = co_await selector(services, ctx, query))
-      replaced.push_back(
-          {.overridden_by = contract::kOverriddenByGrayRelease, .sources = std::move(published->sources)});
+      replaced.push_back({.overridden_by = contract::kOverriddenByChange, .sources = std::move(published->sources)});
   }
   if (query.cluster != kDefaultCluster || !query.data_center.empty()) {
     query.cluster = kDefaultCluster;
@@ -350,11 +354,10 @@ Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services,
   std::vector<ReplacedSources> replaced;
   if (reads_other_configs(instance, query, client_sources.sources)) {
     CO_TRY(client_sources, co_await select_instance_configs(services, ctx, query, instance.configs));
-    RequestContext without_gray = ctx;
-    without_gray.instance = {};
-    if (auto published = co_await select_instance_configs(services, without_gray, query, instance.configs))
-      replaced.push_back(
-          {.overridden_by = contract::kOverriddenByGrayRelease, .sources = std::move(published->sources)});
+    RequestContext published_ctx = ctx;
+    published_ctx.instance = {};
+    if (auto published = co_await select_instance_configs(services, published_ctx, query, instance.configs))
+      replaced.push_back({.overridden_by = contract::kOverriddenByChange, .sources = std::move(published->sources)});
   } else if (!query.key.empty()) {
     replaced = co_await select_replaced(services, ctx, query, selector);
   }

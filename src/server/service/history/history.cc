@@ -36,8 +36,8 @@ Result<VisibleContent> load_diff_side(const RequestContext& ctx, const HistorySo
     TRY(auto found, source.load_release(address, side.release_number));
     release = std::move(found.value);
   }
-  if (side.kind == DiffSide::Kind::gray) {
-    TRY(release, source.load_gray_content(address, side.revision));
+  if (side.kind == DiffSide::Kind::edit) {
+    TRY(release, source.load_edit_content(address, side.change));
   }
   if (!release || release->deleted) return VisibleContent{};
   if (is_hidden_from_caller(ctx, *release)) return VisibleContent{.content = {}, .masked = true};
@@ -65,10 +65,10 @@ void mask_diff_contents(DiffContents& sides, bool before, bool after, bool same)
 Result<DiffSide> DiffSide::parse(std::string_view text) {
   if (text == "draft") return DiffSide{.kind = Kind::draft};
   if (text == "published") return DiffSide{.kind = Kind::published};
-  if (text.starts_with('@')) {
-    const auto revision = parse_uint(text.substr(1), "a revision");
-    if (!revision || !std::in_range<std::int64_t>(*revision)) return fail(errors::InvalidDiffSide{.text = text});
-    return DiffSide{.kind = Kind::gray, .revision = *revision};
+  if (text.starts_with('#')) {
+    const auto change = parse_uint(text.substr(1), "a change");
+    if (!change || !std::in_range<std::int64_t>(*change)) return fail(errors::InvalidDiffSide{.text = text});
+    return DiffSide{.kind = Kind::edit, .change = *change};
   }
   const auto version = parse_uint(text, "a release");
   if (!version || *version == 0) {
@@ -85,8 +85,8 @@ std::string DiffSide::to_string() const {
       return "published";
     case Kind::release:
       return fmt::format("{}", release_number);
-    case Kind::gray:
-      return fmt::format("@{}", revision);
+    case Kind::edit:
+      return fmt::format("#{}", change);
   }
   std::unreachable();
 }
@@ -104,21 +104,24 @@ Task<Result<QueryResult<Page<ReleaseInfo>>>> list_releases(ServiceContext& servi
   co_return found;
 }
 
-Task<Result<std::vector<GrayContentInfo>>> list_gray_contents(ServiceContext& services, const RequestContext& ctx,
-                                                              const ConfigAddress& address,
-                                                              const std::vector<ReleaseInfo>& releases) {
+Task<Result<std::vector<Change>>> list_unpublished_changes(ServiceContext& services, const RequestContext& ctx,
+                                                           const ConfigAddress& address,
+                                                           const std::vector<ReleaseInfo>& releases) {
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_history, address));
-  if (releases.empty()) co_return std::vector<GrayContentInfo>();
+  if (releases.empty()) co_return std::vector<Change>();
   co_return co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
-    return source.list_gray_contents(address, releases.back().number, releases.front().number);
+    return source.list_unpublished_changes(address, releases.back().number, releases.front().number);
   });
 }
 
-Task<Result<ReleasePtr>> read_gray_content(ServiceContext& services, const RequestContext& ctx,
-                                           const ConfigAddress& address, Revision revision, Recipient recipient) {
+Task<Result<ReleasePtr>> read_edit_content(ServiceContext& services, const RequestContext& ctx,
+                                           const ConfigAddress& address, ChangeNumber change, Recipient recipient) {
   CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::config_read, address));
+  const ReleasePtr published = services.view.find(address.to_string());
+  if (ReleasePtr served = published && published->overlay ? published->overlay->find(change) : nullptr)
+    co_return reveal_release(services, ctx, inherit_secret_flag(services, std::move(served)), recipient);
   CO_TRY(ReleasePtr found, co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
-           return source.load_gray_content(address, revision);
+           return source.load_edit_content(address, change);
          }));
   co_return reveal_past_release(services, ctx, std::move(found), recipient);
 }
@@ -127,7 +130,7 @@ Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const Re
                                               const ConfigAddress& address, DiffSide before, DiffSide after) {
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_diff, address));
   const auto is_unpublished = [](DiffSide side) {
-    return side.kind == DiffSide::Kind::draft || side.kind == DiffSide::Kind::gray;
+    return side.kind == DiffSide::Kind::draft || side.kind == DiffSide::Kind::edit;
   };
   if (is_unpublished(before) || is_unpublished(after)) {
     CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::config_diff, address));

@@ -21,24 +21,24 @@ namespace cc::service {
 Task<Result<QueryResult<Page<ReleaseInfo>>>> list_releases(ServiceContext& services, const RequestContext& ctx,
                                                            const ConfigAddress& address, PageRequest page);
 
-// Lists the contents that a config's gray releases have had, latest first. Includes at least those based on `releases`,
-// a page from list_releases().
-Task<Result<std::vector<GrayContentInfo>>> list_gray_contents(ServiceContext& services, const RequestContext& ctx,
-                                                              const ConfigAddress& address,
-                                                              const std::vector<ReleaseInfo>& releases);
-// Returns the content that a gray release received in `revision`. Requires the permission to read drafts, even if it
-// has ended.
-Task<Result<ReleasePtr>> read_gray_content(ServiceContext& services, const RequestContext& ctx,
-                                           const ConfigAddress& address, Revision revision, Recipient recipient);
+// Lists the changes that have edited a config for some instances without being published, latest first. Includes at
+// least those based on `releases`, a page from list_releases(). Each has only that edit.
+Task<Result<std::vector<Change>>> list_unpublished_changes(ServiceContext& services, const RequestContext& ctx,
+                                                           const ConfigAddress& address,
+                                                           const std::vector<ReleaseInfo>& releases);
+// Returns the unpublished edit of a change, which is a tombstone if it deletes the config. Requires the permission to
+// read drafts, even if the change has ended.
+Task<Result<ReleasePtr>> read_edit_content(ServiceContext& services, const RequestContext& ctx,
+                                           const ConfigAddress& address, ChangeNumber change, Recipient recipient);
 
 // One side of a comparison.
 struct DiffSide {
-  enum class Kind { draft, published, release, gray } kind = Kind::published;
+  enum class Kind { draft, published, release, edit } kind = Kind::published;
   ReleaseNumber release_number = 0;
-  Revision revision = 0;  // for Kind::gray, the revision that set the content
+  ChangeNumber change = 0;  // for Kind::edit
 
   bool operator==(const DiffSide&) const = default;
-  static Result<DiffSide> parse(std::string_view text);  // "draft", "published", "12", "@42"
+  static Result<DiffSide> parse(std::string_view text);  // "draft", "published", "12", "#42"
   std::string to_string() const;
 };
 

@@ -87,19 +87,23 @@ Result<QueryResult<ReleasePtr>> HistorySource::load_release(const ConfigAddress&
   return found;
 }
 
-Result<ReleasePtr> HistorySource::load_gray_content(const ConfigAddress& address, Revision revision) const {
-  TRY(ReleasePtr found, archive_ != nullptr ? archive_->get_gray_content(local_queries_, address, revision, deadline_)
-                                            : local_queries_.get_gray_content(address, revision));
-  if (!found) return fail(errors::GrayContentNotFound{.key = address.to_string(), .revision = revision});
+Result<ReleasePtr> HistorySource::load_edit_content(const ConfigAddress& address, ChangeNumber change) const {
+  TRY(ReleasePtr found, archive_ != nullptr ? archive_->get_edit_content(local_queries_, address, change, deadline_)
+                                            : local_queries_.get_edit_content(address, change));
+  if (!found) return fail(errors::EditContentNotFound{.number = change, .key = address.to_string()});
   return decrypt(std::move(found));
 }
 
-Result<std::vector<GrayContentInfo>> HistorySource::list_gray_contents(const ConfigAddress& address,
-                                                                       ReleaseNumber first_release,
-                                                                       ReleaseNumber last_release) const {
-  return archive_ != nullptr
-             ? archive_->list_gray_contents(local_queries_, address, first_release, last_release, deadline_)
-             : local_queries_.list_gray_contents(address);
+Result<std::vector<Change>> HistorySource::list_unpublished_changes(const ConfigAddress& address,
+                                                                    ReleaseNumber first_release,
+                                                                    ReleaseNumber last_release) const {
+  TRY(auto found, archive_ != nullptr
+                      ? archive_->list_started_changes(local_queries_, address, first_release, last_release, deadline_)
+                      : local_queries_.list_started_changes(address.to_string()));
+  std::erase_if(found, [](const Change& change) {
+    return change.first_release_id != 0 || change.state == ChangeState::published;
+  });
+  return found;
 }
 
 Result<ReleasePtr> HistorySource::decrypt(ReleasePtr stored) const {

@@ -47,12 +47,13 @@ class HistorySource {
   Result<ReleaseNumber> release_number_at(const ConfigAddress& address, const contract::PointInTime& as_of,
                                           HistoryGapPolicy gap_policy = HistoryGapPolicy::ignore) const;
 
-  // Returns the content that a gray release received in `revision`. Fails with not_found if there is none or it was
-  // purged.
-  Result<ReleasePtr> load_gray_content(const ConfigAddress& address, Revision revision) const;
-  // Returns, latest first, at least the contents based on the releases from `first_release` to `last_release`.
-  Result<std::vector<GrayContentInfo>> list_gray_contents(const ConfigAddress& address, ReleaseNumber first_release,
-                                                          ReleaseNumber last_release) const;
+  // Returns the unpublished edit of a change, as in state::Queries::get_edit_content(). Fails with not_found if there
+  // is none or it was purged.
+  Result<ReleasePtr> load_edit_content(const ConfigAddress& address, ChangeNumber change) const;
+  // Returns the changes that are in progress or were stopped, each with only its edit of this config, latest first.
+  // Includes at least the edits that are based on the releases from `first_release` to `last_release`.
+  Result<std::vector<Change>> list_unpublished_changes(const ConfigAddress& address, ReleaseNumber first_release,
+                                                       ReleaseNumber last_release) const;
   // Loads the draft and passes it through reveal_draft().
   Result<Draft> load_draft(const RequestContext& ctx, const ConfigAddress& address, bool is_config_secret) const;
 

@@ -1,6 +1,5 @@
 #include "server/service/history/revisions.h"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,23 +11,13 @@
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::service {
-namespace {
-
-Task<Result<std::vector<state::ConfigChange>>> load_revision_changes(ServiceContext& services,
-                                                                     const RequestContext& ctx, Revision revision) {
-  CO_TRY(auto changes, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-           return queries.list_changes_in_revision(revision);
-         }));
-  if (changes.empty()) co_return fail(errors::RevisionWithoutVisibleChange{.revision = revision});
-  co_return changes;
-}
-
-}  // namespace
 
 Task<Result<std::vector<state::ConfigChange>>> list_revision_changes(ServiceContext& services,
                                                                      const RequestContext& ctx, Revision revision) {
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::revision_read));
-  CO_TRY(auto changes, co_await load_revision_changes(services, ctx, revision));
+  CO_TRY(auto changes, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
+           return queries.list_changes_in_revision(revision);
+         }));
   const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read);
   std::erase_if(changes, [&](const auto& change) {
     const ConfigAddress address = ConfigAddress::from_parts(split_config_address(change.release.address_text));
@@ -43,32 +32,20 @@ Task<Result<std::vector<state::ConfigChange>>> list_revision_changes(ServiceCont
 
 Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& services, const RequestContext& ctx,
                                                           contract::ReadRevisionRequest request) {
-  const auto changes = co_await list_revision_changes(services, ctx, request.revision);
-  if (!changes && changes.error().code != Code::not_found) co_return fail(changes.error());
+  CO_TRY(const auto changes, co_await list_revision_changes(services, ctx, request.revision));
   contract::RevisionChanges response{.revision = request.revision, .changes = {}};
-  CO_TRY(response.gray_contents,
-         co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-           return queries.list_gray_contents_in_revision(request.revision);
-         }));
-  const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read);
-  std::erase_if(response.gray_contents, [&](const GrayContentInfo& gray) {
-    const ConfigAddress address = ConfigAddress::from_parts(split_config_address(gray.address));
-    return !visible(address) || is_unlisted(services, *ctx.caller, gray.address);
-  });
-  if (!changes && response.gray_contents.empty()) co_return fail(changes.error());
-  if (changes) {
-    for (const state::ConfigChange& change : *changes)
-      response.changes.push_back({change.release, change.previous_release_number});
-  }
+  for (const state::ConfigChange& change : changes)
+    response.changes.push_back({change.release, change.previous_release_number});
   co_return response;
 }
 
 Task<Result<PublishResult>> roll_back_revision(ServiceContext& services, const RequestContext& ctx,
                                                contract::RollbackRevisionRequest request) {
   if (request.revision == 0) co_return fail(errors::RevisionWithoutVisibleChange{.revision = request.revision});
-  co_return co_await roll_back_configs(
-      services, ctx,
-      {.target = {.revision = request.revision, .force = request.force}, .comment = std::move(request.comment)});
+  contract::RollbackRequest rollback{.target = {.revision = request.revision, .force = request.force},
+                                     .comment = std::move(request.comment)};
+  CO_TRY(RollbackResult result, co_await roll_back_configs(services, ctx, std::move(rollback)));
+  co_return std::move(result.commit);
 }
 
 }  // namespace cc::service

@@ -18,8 +18,7 @@ namespace cc::service {
 Task<Result<std::vector<state::ConfigChange>>> list_revision_changes(ServiceContext& services,
                                                                      const RequestContext& ctx, Revision revision);
 
-// Like list_revision_changes(), but also includes the gray release contents of the commit. Fails with not_found if it
-// has neither.
+// Like list_revision_changes(), as a response.
 Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& services, const RequestContext& ctx,
                                                           contract::ReadRevisionRequest request);
 

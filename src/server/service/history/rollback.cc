@@ -4,16 +4,23 @@
 #include <iterator>
 #include <limits>
 #include <map>
+#include <ranges>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include <boost/json.hpp>
+#include <fmt/format.h>
 
 #include "base/text/text.h"
 #include "documents/diff/diff_budget.h"
 #include "documents/merge/source_selection.h"
-#include "model/rollout.h"
+#include "model/changes/overlay.h"
+#include "model/migration.h"
 #include "server/service/authorization.h"
+#include "server/service/changes/change_queries.h"
+#include "server/service/changes/changes.h"
+#include "server/service/changes/rebase.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/content_policy.h"
 #include "server/service/cluster/read_consistency.h"
@@ -22,13 +29,12 @@
 #include "server/service/configs/errors.h"
 #include "server/service/history/history.h"
 #include "server/service/history/history_source.h"
-#include "server/service/history/recent_changes.h"
 #include "server/service/history/rollback_passwords.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "store/state/changes/change_list.h"
 #include "store/state/errors.h"
-#include "store/state/gray/gray_periods.h"
 #include "store/state/tables/mapping_rows.h"
 
 namespace cc::service {
@@ -45,7 +51,7 @@ struct RollbackItem {
   ReleasePtr restored;    // null: it did not exist
   Revision expected = 0;  // of the config; 0: it must not exist
   bool changed_since = false;
-  std::vector<GrayRelease> abandoned_grays{};  // also if `restored` is the published release
+  ChangeNumber stopped_change = 0;  // One that the rollback stops, and that edits this config.
 
   bool keeps_release() const {
     return restored && !current->deleted && !current->load_error && restored->number == current->number;
@@ -54,7 +60,7 @@ struct RollbackItem {
   bool is_hidden_from(const identity::Caller& caller) const {
     return is_secret() && !can_reveal_secret(caller, current->address);
   }
-  bool has_changes(const RequestContext& ctx) const { return !abandoned_grays.empty() || changes_release(ctx); }
+  bool has_changes(const RequestContext& ctx) const { return stopped_change != 0 || changes_release(ctx); }
   // Hidden contents are not compared: the result would confirm a guess.
   bool changes_release(const RequestContext& ctx) const {
     if (!restored || current->deleted) return restored || !current->deleted;
@@ -68,7 +74,10 @@ struct RollbackItem {
 struct RollbackPlan {
   Revision revision = 0;  // of the view from which it was made
   std::vector<RollbackItem> configs{};
-  std::vector<GrayRelease> running{};  // the gray releases of all configs
+  std::vector<Change> in_progress{};  // As far as the caller may see them.
+  std::set<ChangeNumber> stops{};
+  std::optional<Change> change{};  // The target, if it is a change.
+  std::optional<Error> already_undone{};
   std::vector<Error> warnings{};
 };
 
@@ -92,58 +101,86 @@ std::vector<view::PackedReleasePtr> find_latest_release(const ServiceContext& se
   return found;
 }
 
-Result<std::vector<GrayRelease>> running_gray_releases(const state::Queries& queries, const identity::Caller& caller) {
-  TRY(std::vector<GrayRelease> running, queries.list_gray_releases("", true, {}));
-  if (!can_list_secret_configs(caller)) std::erase_if(running, [](const GrayRelease& gray) { return gray.secret; });
-  return running;
-}
-
-// `running` must be sorted by address.
-auto config_gray_releases(const std::vector<GrayRelease>& running, const std::string& address) {
-  return std::ranges::equal_range(running, address, {}, &GrayRelease::address);
-}
-
-bool ends_together(const GrayRelease& gray, const GrayRelease& other) {
-  return gray.name == other.name && gray.rule.group == other.rule.group &&
-         (gray.rule.group != 0 || gray.address == other.address);
-}
-
-bool has_config_permission(const identity::Caller& caller, Permission permission, std::string_view address) {
-  return caller.has_permission(permission, ConfigAddress::from_parts(split_config_address(address)));
-}
-
-// A group that was started by hand needs the permission for all its configs. Any rollback ends a rollout.
-bool can_end_group(const identity::Caller& caller, const std::vector<GrayRelease>& running, const GrayRelease& gray) {
-  return gray.rule.group == 0 || parse_rollout_revision(gray.name) ||
-         std::ranges::all_of(running, [&](const GrayRelease& entry) {
-           return entry.address == gray.address || !ends_together(gray, entry) ||
-                  has_config_permission(caller, Permission::publish, entry.address);
-         });
-}
-
-// Selects the gray releases of the config that have begun after `moment`, and names the others that differ from then.
-Result<> plan_gray_releases(const identity::Caller& caller, const state::Queries& queries,
-                            const contract::PointInTime& moment, RollbackItem& item, RollbackPlan& plan) {
-  const std::string& address = item.current->address_text;
-  TRY(auto periods, queries.list_gray_periods(address));
-  std::erase_if(periods, [&](const state::GrayPeriod& entry) {
-    return !is_committed_as_of(entry.revision, entry.time, moment) ||
-           (entry.end_revision != 0 && is_committed_as_of(entry.end_revision, entry.ended_at, moment));
+// Removes the edits that the caller may not see.
+void remove_unreadable_edits(const ServiceContext& services, const identity::Caller& caller, Change& change) {
+  std::erase_if(change.edits, [&](const Edit& edit) {
+    return !caller.has_permission(Permission::read, edit.address) ||
+           (!can_list_secret_configs(caller) && is_secret_edit(services, edit));
   });
-  for (const GrayRelease& gray : config_gray_releases(plan.running, address)) {
-    if (!is_committed_as_of(gray.start_revision, gray.started_at, moment) &&
-        can_end_group(caller, plan.running, gray)) {
-      item.abandoned_grays.push_back(gray);
-      continue;
+}
+
+Task<Result<std::vector<Change>>> list_visible_changes_in_progress(ServiceContext& services,
+                                                                   const RequestContext& ctx) {
+  CO_TRY(auto changes, co_await query_state(services, ctx, WorkKind::sql_query, [](const state::Queries& queries) {
+           return queries.list_active_changes();
+         }));
+  for (Change& change : changes)
+    remove_unreadable_edits(services, *ctx.caller, change);
+  std::erase_if(changes, [](const Change& change) { return !is_in_progress(change.state) || change.edits.empty(); });
+  co_return changes;
+}
+
+bool edits_rollback_scope(const Change& change, const RollbackTarget& target) {
+  return std::ranges::any_of(change.edits,
+                             [&](const Edit& edit) { return is_in_rollback_scope(target, edit.address.to_string()); });
+}
+
+// Gives each config of the stopped changes an item, which keeps its release unless it already has one. The rollback
+// also stops the rollouts of its configs, the gray releases of those that it deletes, and with `stop_gray` all of them.
+void complete_stops(const ServiceContext& services, const RequestContext& ctx, const RollbackTarget& target,
+                    RollbackPlan& plan) {
+  std::map<ConfigAddress, std::size_t> positions;
+  for (std::size_t i = 0; i < plan.configs.size(); ++i)
+    positions.emplace(plan.configs[i].current->address, i);
+  for (const Change& change : plan.in_progress) {
+    for (const Edit& edit : change.edits) {
+      const auto position = positions.find(edit.address);
+      if (position == positions.end()) continue;
+      const RollbackItem& item = plan.configs[position->second];
+      if (target.stop_gray || change.is_rollout() || (!item.restored && item.changes_release(ctx)))
+        plan.stops.insert(change.number);
     }
-    const auto period = std::ranges::find(periods, gray.start_revision, &state::GrayPeriod::start_revision);
-    if (period == periods.end() || period->content_revision != gray.content_revision || period->rule != gray.rule)
-      plan.warnings.push_back(errors::RollbackLeavesChangedGray{.name = gray.name, .key = address});
-    if (period != periods.end()) periods.erase(period);
   }
-  for (const state::GrayPeriod& ended : periods)
-    plan.warnings.push_back(
-        errors::RollbackLeavesEndedGray{.name = ended.name, .key = address, .revision = ended.content_revision});
+  for (const Change& change : plan.in_progress) {
+    if (!plan.stops.contains(change.number)) continue;
+    for (const Edit& edit : change.edits) {
+      if (!positions.contains(edit.address)) {
+        if (!is_in_rollback_scope(target, edit.address.to_string())) continue;
+        const ReleasePtr current = find_release_or_tombstone(services, edit.address);
+        positions.emplace(edit.address, plan.configs.size());
+        plan.configs.push_back({.current = current,
+                                .restored = current->deleted ? nullptr : current,
+                                .expected = current->deleted ? 0 : current->revision});
+      }
+      plan.configs[positions.at(edit.address)].stopped_change = change.number;
+    }
+  }
+}
+
+// Returns true if instances could read the change at `moment`, or before. Only its events have the time of its start.
+Result<bool> has_started_as_of(const state::Queries& queries, const Change& change,
+                               const contract::PointInTime& moment) {
+  if (!is_committed_as_of(change.start_revision, change.created_at, moment)) return false;
+  if (is_committed_as_of(change.start_revision, change.updated_at, moment)) return true;
+  TRY(const auto details, queries.get_change(change.number, change.updated_at));
+  const auto start = std::ranges::find(details.events, "start", &ChangeEvent::action);
+  return start == details.events.end() || is_committed_as_of(change.start_revision, start->time, moment);
+}
+
+// Names the changes that some instances of the config read at `moment`, and that have ended or changed since.
+Result<> warn_earlier_changes(const state::Queries& queries, const std::string& address,
+                              const contract::PointInTime& moment, RollbackPlan& plan) {
+  TRY(const auto changes, queries.list_started_changes(address));
+  for (const Change& change : changes) {
+    if (is_committed_as_of(change.state_revision, change.updated_at, moment)) continue;
+    TRY(const bool has_started, has_started_as_of(queries, change, moment));
+    if (!has_started) continue;
+    if (is_in_progress(change.state)) {
+      plan.warnings.push_back(errors::RollbackLeavesChangedGray{.number = change.number, .key = address});
+    } else {
+      plan.warnings.push_back(errors::RollbackLeavesEndedGray{.number = change.number, .key = address});
+    }
+  }
   return {};
 }
 
@@ -177,35 +214,57 @@ Result<> require_readable(ServiceContext& services, const RequestContext& ctx, R
                                 ConfigAddress::from_parts(split_config_address(hidden->release.address_text)));
   if (std::ranges::none_of(changes, is_readable))
     TRYV(mask_denial_as_not_found(denial, errors::RevisionWithoutVisibleChange{.revision = revision}));
-  return fail(errors::RevisionHasHiddenConfigs{.revision = revision});
+  const ConfigAddressParts own = split_config_address(std::ranges::find_if(changes, is_readable)->release.address_text);
+  return fail(errors::RevisionHasHiddenConfigs{.revision = revision,
+                                               .scope = fmt::format("{}/{}", own.environment, own.application)});
 }
 
-// Whether the revision has started the gray release. A later content is only undone with `force`.
-bool is_undone_with_revision(const identity::Caller& caller, const RollbackTarget& target,
-                             const std::vector<GrayRelease>& running, const GrayRelease& gray) {
-  if (!is_in_rollback_scope(target, gray.address) || !has_config_permission(caller, Permission::read, gray.address))
-    return false;
-  if (const auto start = parse_rollout_revision(gray.name)) return *start == target.revision;
-  return gray.start_revision == target.revision && (target.force || gray.content_revision == target.revision) &&
-         can_end_group(caller, running, gray);
-}
-
-// Warns about the gray releases that `change` abandoned, since a rollback does not restart them.
-Result<> warn_abandoned_grays(const state::Queries& queries, const state::ConfigChange& change, RollbackPlan& plan) {
-  TRY(const auto periods, queries.list_gray_periods(change.release.address_text));
-  for (const state::GrayPeriod& entry : periods) {
-    if (entry.end_revision != change.release.revision || entry.end_action != AuditAction::gray_abandon) continue;
-    plan.warnings.push_back(
-        errors::RollbackLeavesEndedGray{.name = entry.name, .key = entry.address, .revision = entry.content_revision});
+// Warns about the changes that were stopped together with a release, since a rollback does not restart them.
+Result<> warn_superseded_changes(const state::Queries& queries, const ReleaseInfo& release, RollbackPlan& plan) {
+  TRY(const auto changes, queries.list_started_changes(release.address_text));
+  for (const Change& change : changes) {
+    if (change.state == ChangeState::stopped && change.state_revision == release.revision)
+      plan.warnings.push_back(errors::RollbackLeavesEndedGray{.number = change.number, .key = release.address_text});
   }
   return {};
+}
+
+// Returns the release that first had the published content: it follows rollbacks, and restores that have published the
+// same content again. Returns 0 if the config is deleted.
+Result<ReleaseNumber> find_origin_release(const HistorySource& source, const ConfigAddress& address) {
+  TRY(const auto found, source.list_releases(address, {.limit = 100, .cursor = {}}));
+  const std::vector<ReleaseInfo>& releases = found.value.items;
+  if (releases.empty() || releases.front().deleted) return 0;
+  ReleaseNumber origin = releases.front().number;
+  for (auto release = releases.begin(); release != releases.end(); ++release) {
+    if (release->deleted || release->number != origin) continue;
+    if (release->rolled_back_from) {
+      origin = *release->rolled_back_from;
+    } else if (release->author == "restore") {
+      const auto same = std::ranges::find(std::next(release), releases.end(), release->sha256, &ReleaseInfo::sha256);
+      if (same != releases.end()) origin = same->number;
+    }
+  }
+  return origin;
+}
+
+// For the rollback of a change. A config that was rolled back to the release of that change counts as unchanged, so
+// that changes can be undone one after the other. Returns false if the config is already rolled back.
+Result<bool> follow_earlier_rollbacks(const HistorySource& source, const ReleaseInfo& after, RollbackItem& item) {
+  const Release& current = *item.current;
+  if (item.restored ? !current.deleted && current.rolled_back_from == item.restored->number : current.deleted)
+    return false;
+  TRY(const ReleaseNumber origin, find_origin_release(source, current.address));
+  if (origin != (after.deleted ? 0 : after.number)) return true;
+  item.changed_since = false;
+  item.expected = current.deleted ? 0 : current.revision;
+  return true;
 }
 
 Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, const RequestContext& ctx,
                                                   const RollbackTarget& target) {
   const std::string prefix = rollback_prefix(target);
   std::vector<state::ConfigChange> changes;
-  std::vector<GrayRelease> running;
   bool is_complete = false;
   CO_TRYV(co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) -> Result<> {
     TRY(changes, queries.list_changes_in_revision(target.revision));
@@ -219,32 +278,27 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
     is_complete = changes.size() >= release_count;
     std::erase_if(changes,
                   [&](const auto& change) { return !is_in_rollback_scope(target, change.release.address_text); });
-    TRY(running, running_gray_releases(queries, *ctx.caller));
     return {};
   }));
   std::erase_if(changes, [&](const state::ConfigChange& change) {
     return is_unlisted(services, *ctx.caller, change.release.address_text) ||
            (change.release.is_secret && !can_list_secret_configs(*ctx.caller));
   });
-  std::vector<GrayRelease> started;
-  for (const GrayRelease& gray : running) {
-    if (is_undone_with_revision(*ctx.caller, target, running, gray)) started.push_back(gray);
+  RollbackPlan plan;
+  CO_TRY(plan.in_progress, co_await list_visible_changes_in_progress(services, ctx));
+  for (const Change& change : plan.in_progress) {
+    if (change.start_revision == target.revision && edits_rollback_scope(change, target))
+      plan.stops.insert(change.number);
   }
-  if (!changes.empty() || started.empty()) CO_TRYV(require_readable(services, ctx, target.revision, changes));
+  if (!changes.empty() || plan.stops.empty()) CO_TRYV(require_readable(services, ctx, target.revision, changes));
   if (!is_complete) co_return fail(errors::RevisionNotKept{.revision = target.revision});
   CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.min_revision = target.revision}));
-  RollbackPlan plan{.revision = services.view.revision(), .running = std::move(running)};
+  plan.revision = services.view.revision();
   std::vector<view::PackedReleasePtr> latest;
   for (const state::ConfigChange& change : changes) {
     const auto found = find_latest_release(services, change.release.address_text);
     if (found.empty()) co_return fail(errors::ConfigNotFound{.key = change.release.address_text});
     latest.push_back(found.front());
-  }
-  // The part of the revision that has no releases yet.
-  for (const GrayRelease& gray : started) {
-    if (const ReleasePtr current = services.view.find(gray.address))
-      plan.configs.push_back(
-          {.current = current, .restored = current, .expected = current->revision, .abandoned_grays = {gray}});
   }
   CO_TRYV(co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) -> Result<> {
     std::uint64_t bytes = 0;
@@ -260,13 +314,125 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
       const ReleaseInfo& replaced = target.force ? static_cast<const ReleaseInfo&>(*item.current) : after;
       item.expected = replaced.deleted ? 0 : replaced.revision;
       item.changed_since = item.current->revision != target.revision;
-      if (ctx.dry_run) TRYV(warn_abandoned_grays(source.local_queries(), changes[i], plan));
+      if (item.changed_since && target.change != 0) {
+        TRY(const bool needs_rollback, follow_earlier_rollbacks(source, after, item));
+        if (!needs_rollback) continue;
+      }
+      if (ctx.dry_run) TRYV(warn_superseded_changes(source.local_queries(), after, plan));
       TRYV(add_rollback_item(services.limits, std::move(item), bytes, plan));
     }
     return {};
   }));
   co_return plan;
 }
+
+// --- the rollback of a change ---
+
+// Returns the changes in the scope that instances have read, the latest first. A restore is left out: it is not what a
+// person wants to undo.
+Result<std::vector<state::ListedChange>> list_latest_changes(const state::Queries& queries, const RequestContext& ctx,
+                                                             const RollbackTarget& target, Timestamp now) {
+  using enum ChangeState;
+  const std::string prefix = rollback_prefix(target);
+  const ConfigAddressParts scope = split_config_address(prefix);
+  const state::ChangeFilter filter{.scopes = {{std::string(scope.environment), std::string(scope.application)}},
+                                   .states = {rolling_out, paused, baking, published, stopped, rolled_back},
+                                   .config = targets_single_config(target) ? target.scope : "",
+                                   .exclude_secrets = !can_list_secret_configs(*ctx.caller),
+                                   .now = now};
+  TRY(auto found, queries.list_changes(filter, {.limit = 50, .cursor = {}}));
+  std::erase_if(found.items, [](const Change& change) { return change.kind == ChangeKind::restore; });
+  // A change that was superseded has the same revision as its successor.
+  std::ranges::sort(found.items, std::greater(), [](const Change& change) {
+    return std::tuple(change.state_revision, change.state != stopped, change.number);
+  });
+  return std::move(found.items);
+}
+
+// Says why the change needs no rollback, and names a command that goes one step further back in the scope.
+Result<Error> describe_undone_change(const HistorySource& source, const RequestContext& ctx, const Change& change,
+                                     RollbackTarget target) {
+  const Error reason = change.state == ChangeState::stopped || change.first_release_id == 0
+                           ? Error(errors::RollbackOfStoppedChange{.number = change.number})
+                       : change.state == ChangeState::published && change.kind == ChangeKind::rollback
+                           ? Error(errors::RollbackOfRollback{.author = change.author, .number = change.number})
+                           : Error(errors::RollbackAlreadyDone{.number = change.number});
+  if (targets_single_config(target)) {
+    const auto origin = find_origin_release(source, ConfigAddress::from_parts(split_config_address(target.scope)));
+    if (origin.value_or(0) > 1)
+      return Error(reason).with_advice(errors::RollbackFurtherToRelease{.key = target.scope, .release = *origin - 1});
+  } else {
+    target.scope = change.scope();
+    TRY(const auto changes, list_latest_changes(source.local_queries(), ctx, target, change.updated_at));
+    for (const Change& earlier : changes) {
+      const auto is_in_effect = [&](const Edit& edit) {
+        return find_origin_release(source, edit.address) == (edit.remove ? 0 : edit.release_number);
+      };
+      if (earlier.state == ChangeState::published && earlier.kind != ChangeKind::rollback &&
+          std::ranges::all_of(earlier.edits | std::views::take(state::ListedChange::kMaxListedEdits), is_in_effect))
+        return Error(reason).with_advice(errors::RollbackFurtherToChange{.number = earlier.number});
+    }
+  }
+  return Error(reason).with_advice(errors::RollbackFurtherByHistory{.scope = target.scope});
+}
+
+Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const RequestContext& ctx,
+                                               const RollbackTarget& target);
+
+// Without a number, the target is the latest change in the scope, and all of it is undone.
+Task<Result<RollbackPlan>> plan_change_rollback(ServiceContext& services, const RequestContext& ctx,
+                                                const RollbackTarget& target) {
+  const Timestamp now = services.clock.wall_time();
+  const auto find = [&](const state::Queries& queries) -> Result<state::ChangeDetails> {
+    if (target.change != 0) return queries.get_change(target.change, now);
+    TRY(const auto latest, list_latest_changes(queries, ctx, target, now));
+    if (latest.empty()) return fail(errors::RollbackScopeEmpty{.scope = target.scope});
+    return queries.get_change(latest.front().number, now);
+  };
+  CO_TRY(state::ChangeDetails change, co_await query_state(services, ctx, WorkKind::sql_query, find));
+  const errors::ChangeNotFound not_found{.number = change.number};
+  CO_TRYV(mask_denial_as_not_found(
+      authorize(services, ctx, state::is_draft_like(change.state) ? Permission::read_draft : Permission::read,
+                AuditAction::config_rollback, change.audit_target(), change.environment, change.application),
+      not_found));
+  remove_unreadable_edits(services, *ctx.caller, change);
+  if (change.edits.empty()) co_return fail(not_found);
+  if (state::is_draft_like(change.state)) co_return fail(errors::RollbackOfUnpublishedChange{.number = change.number});
+  if (target.change != 0 && !edits_rollback_scope(change, target))
+    co_return fail(errors::RollbackChangeOutsideScope{.number = change.number, .scope = target.scope});
+
+  RollbackTarget part = target;
+  // A migration brings the history of the other product, and the latest change of a config is the last one in there.
+  if (target.change == 0 && targets_single_config(target) && change.state == ChangeState::published) {
+    const Edit* const edit = change.find_edit(ConfigAddress::from_parts(split_config_address(target.scope)));
+    if (edit != nullptr && is_imported_author(edit->author) && !edit->remove &&
+        edit->release_number > edit->base_release + 1) {
+      part.release_number = edit->release_number - 1;
+      co_return co_await plan_scope_rollback(services, ctx, part);
+    }
+  }
+  part.change = change.number;
+  part.revision = change.published_revision;
+  if (target.change == 0 || std::ranges::count(target.scope, '/') < 2) part.scope = change.scope();
+  RollbackPlan plan{.revision = services.view.revision()};
+  if (is_in_progress(change.state)) {
+    plan.in_progress = {change};
+    plan.stops = {change.number};
+  } else if (change.state == ChangeState::published && (target.change != 0 || change.kind != ChangeKind::rollback)) {
+    CO_TRY(plan, co_await plan_revision_rollback(services, ctx, part));
+  }
+  complete_stops(services, ctx, part, plan);
+  if (plan.configs.empty()) {
+    CO_TRY(plan.already_undone,
+           co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
+             return describe_undone_change(source, ctx, change, target);
+           }));
+  }
+  plan.change = std::move(change);
+  co_return plan;
+}
+
+// --- going back to a time or a release ---
 
 // Includes tombstones.
 std::vector<view::PackedReleasePtr> list_latest_releases(const ServiceContext& services, const identity::Caller& caller,
@@ -291,11 +457,8 @@ Result<> plan_configs(const RequestContext& ctx, const SizeLimits& limits, const
     RollbackItem item{.current = current, .restored = current, .expected = current->deleted ? 0 : current->revision};
     if (release_number != 0) {
       TRY(item.restored, load_optional_release(source, current->address, release_number));
-      for (const GrayRelease& gray : config_gray_releases(plan.running, current->address_text)) {
-        if (parse_rollout_revision(gray.name)) item.abandoned_grays.push_back(gray);
-      }
     } else {
-      TRYV(plan_gray_releases(*ctx.caller, source.local_queries(), moment, item, plan));
+      if (ctx.dry_run) TRYV(warn_earlier_changes(source.local_queries(), current->address_text, moment, plan));
       if (!is_published_as_of(*current, moment)) {
         TRY(const ReleaseNumber restored_number,
             source.release_number_at(current->address, moment, HistorySource::HistoryGapPolicy::reject));
@@ -304,7 +467,18 @@ Result<> plan_configs(const RequestContext& ctx, const SizeLimits& limits, const
         continue;
       }
     }
-    if (item.has_changes(ctx)) TRYV(add_rollback_item(limits, std::move(item), bytes, plan));
+    if (release_number != 0 || item.has_changes(ctx)) TRYV(add_rollback_item(limits, std::move(item), bytes, plan));
+  }
+  return {};
+}
+
+// Selects the changes in the scope that have started after `moment`.
+Result<> plan_later_changes(const state::Queries& queries, const RollbackTarget& target,
+                            const contract::PointInTime& moment, RollbackPlan& plan) {
+  for (const Change& change : plan.in_progress) {
+    if (!edits_rollback_scope(change, target)) continue;
+    TRY(const bool has_started, has_started_as_of(queries, change, moment));
+    if (!has_started) plan.stops.insert(change.number);
   }
   return {};
 }
@@ -317,10 +491,10 @@ void add_same_name_configs(const ServiceContext& services, const identity::Calle
       services.view.list_by_prefix(cluster + '/' + std::string(stem.value_or(name)), "",
                                    std::numeric_limits<std::size_t>::max(), view::TombstonePolicy::include);
   for (const view::PackedReleasePtr& entry : found) {
-    const std::string_view other = split_config_address(entry->address()).name;
-    const bool is_visible = has_config_permission(caller, Permission::read, entry->address()) &&
+    const ConfigAddressParts parts = split_config_address(entry->address());
+    const bool is_visible = caller.has_permission(Permission::read, ConfigAddress::from_parts(parts)) &&
                             !is_unlisted(services, caller, entry->address());
-    if (is_visible && (other == name || (stem && config_name_stem(other) == stem)))
+    if (is_visible && (parts.name == name || (stem && config_name_stem(parts.name) == stem)))
       addresses.emplace_back(entry->address());
   }
 }
@@ -418,7 +592,9 @@ Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const R
     if (is_committed_as_of(services.view.revision() + 1, services.clock.wall_time() + std::chrono::seconds(1), moment))
       co_return fail(errors::RollbackToFuture{.to = target.restore_point});
   }
-  RollbackPlan plan{.revision = services.view.revision()};
+  RollbackPlan plan;
+  CO_TRY(plan.in_progress, co_await list_visible_changes_in_progress(services, ctx));
+  plan.revision = services.view.revision();
   const auto latest = list_latest_releases(services, *ctx.caller, target);
   if (latest.empty()) co_return fail(errors::RollbackScopeEmpty{.scope = target.scope});
   const bool should_warn = ctx.dry_run && target.release_number == 0;
@@ -432,13 +608,14 @@ Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const R
   CO_TRYV(co_await query_history(services, ctx, work, [&](const HistorySource& source) -> Result<> {
     if (!targets_single_config(target)) TRYV(check_tombstones_retained(source.local_queries(), target.scope, moment));
     const identity::Caller& caller = *ctx.caller;
-    TRY(plan.running, running_gray_releases(source.local_queries(), caller));
+    if (target.release_number == 0) TRYV(plan_later_changes(source.local_queries(), target, moment, plan));
     TRYV(plan_configs(ctx, services.limits, source, latest, moment, target.release_number, plan));
     for (const auto& [scope, configs] : inherited) {
-      RollbackPlan other{.running = plan.running};
+      RollbackPlan other{.in_progress = plan.in_progress};
       // If that fails, it is not known to be the same.
-      const bool is_known = plan_configs(ctx, services.limits, source, configs, moment, 0, other).has_value();
-      if (!is_known || !other.configs.empty() || !other.warnings.empty())
+      const bool is_known = plan_configs(ctx, services.limits, source, configs, moment, 0, other) &&
+                            plan_later_changes(source.local_queries(), {.scope = scope}, moment, other);
+      if (!is_known || !other.configs.empty() || !other.stops.empty() || !other.warnings.empty())
         plan.warnings.push_back(errors::RollbackLeavesOtherScope{.scope = scope, .to = target.restore_point});
     }
     // The name of a mapping could be that of a secret config.
@@ -469,9 +646,12 @@ Task<Result<>> preserve_passwords(ServiceContext& services, const RequestContext
 
 Task<Result<RollbackPlan>> plan_rollback(ServiceContext& services, const RequestContext& ctx,
                                          const RollbackTarget& target, std::optional<Revision> previewed) {
-  const int selector_count =
-      int{target.revision != 0} + int{!target.restore_point.empty()} + int{target.release_number != 0};
-  if (selector_count != 1 || (target.revision == 0 && (target.scope.empty() || target.force)) ||
+  const bool goes_back = !target.restore_point.empty() || target.release_number != 0;
+  const int selector_count = int{target.change != 0} + int{target.revision != 0} + int{!target.restore_point.empty()} +
+                             int{target.release_number != 0};
+  const auto depth = std::ranges::count(target.scope, '/');
+  if (selector_count > 1 || (selector_count == 0 && (depth == 0 || depth == 2)) ||
+      (goes_back && (target.scope.empty() || target.force)) ||
       (target.release_number != 0 && !targets_single_config(target)))
     co_return fail(errors::RollbackTargetInvalid{});
   if (target.scope.empty()) {
@@ -484,8 +664,11 @@ Task<Result<RollbackPlan>> plan_rollback(ServiceContext& services, const Request
                       scope.application));
   }
   if (previewed) CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.min_revision = *previewed}));
-  CO_TRY(RollbackPlan plan,
-         co_await (target.revision != 0 ? plan_revision_rollback : plan_scope_rollback)(services, ctx, target));
+  const auto planner = goes_back              ? plan_scope_rollback
+                       : target.revision != 0 ? plan_revision_rollback
+                                              : plan_change_rollback;
+  CO_TRY(RollbackPlan plan, co_await planner(services, ctx, target));
+  if (!plan.change) complete_stops(services, ctx, target, plan);
   if (target.keep_passwords) CO_TRYV(co_await preserve_passwords(services, ctx, plan));
   co_return plan;
 }
@@ -497,8 +680,6 @@ Result<log::PublishConfigs::Item> encode_rollback_item(const RequestContext& ctx
   log::PublishConfigs::Item entry;
   to_proto(address, *entry.mutable_address());
   to_proto(ExpectedRevision(item.expected), *entry.mutable_expected());
-  for (const GrayRelease& gray : item.abandoned_grays)
-    entry.add_abandon_gray_revisions(gray.start_revision);
   if (!item.restored) {
     entry.set_remove(true);
     return entry;
@@ -520,9 +701,19 @@ Result<log::PublishConfigs::Item> encode_rollback_item(const RequestContext& ctx
   return entry;
 }
 
+// A rollback must not stop a change that its preview has not shown.
+Result<> check_stops_previewed(const RollbackPlan& plan, std::optional<Revision> previewed) {
+  for (const Change& change : plan.in_progress) {
+    if (previewed && plan.stops.contains(change.number) && change.start_revision > *previewed)
+      return fail(errors::RollbackPreviewOutdated{.key = change.edits.front().address.to_string()});
+  }
+  return {};
+}
+
 Task<Result<log::Outcome>> propose_rollback(ServiceContext& services, const RequestContext& ctx,
                                             const contract::RollbackRequest& request, const RollbackPlan& plan) {
   const RollbackTarget& target = request.target;
+  CO_TRYV(check_stops_previewed(plan, request.preview_revision));
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
   publishing.set_comment(request.comment);
@@ -533,18 +724,16 @@ Task<Result<log::Outcome>> propose_rollback(ServiceContext& services, const Requ
     read.set_is_prefix(is_prefix);
     read.set_revision(request.preview_revision.value_or(plan.revision));
   };
-  if (target.revision == 0) require_unchanged(rollback_prefix(target), !targets_single_config(target));
+  publishing.mutable_supersedes()->Assign(plan.stops.begin(), plan.stops.end());
+  const bool restores_scope = target.revision == 0 && !plan.change;
+  if (restores_scope) require_unchanged(rollback_prefix(target), !targets_single_config(target));
   std::vector<ContentPolicy> policies;  // copies, since the view may only be used on this thread
   for (const RollbackItem& item : plan.configs) {
     const ConfigAddress& address = item.current->address;
     CO_TRYV(authorize(services, ctx, item.restored ? Permission::publish : Permission::remove,
                       AuditAction::config_rollback, address));
-    for (const GrayRelease& gray : item.abandoned_grays) {
-      if (gray.start_revision > request.preview_revision.value_or(gray.start_revision))
-        co_return fail(errors::RollbackPreviewOutdated{.key = gray.address});
-    }
     policies.push_back(make_content_policy(services, address, item.is_secret()));
-    if (target.revision != 0 && request.preview_revision) require_unchanged(item.current->address_text, false);
+    if (!restores_scope && request.preview_revision) require_unchanged(item.current->address_text, false);
   }
   CO_TRYV(co_await run_on_worker(
       services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
@@ -566,11 +755,13 @@ Task<Result<log::Outcome>> propose_rollback(ServiceContext& services, const Requ
   co_return outcome;
 }
 
-// The content that the preview shows as undone: that of a gray release if the published one stays.
+// Returns the content that the preview shows as undone: that of a stopped change if the published one stays.
 ReleasePtr find_undone_release(const RequestContext& ctx, const RollbackItem& item) {
-  if (item.changes_release(ctx) || !item.current->gray_releases) return item.current;
-  const ReleasePtr gray = item.current->gray_releases->find(item.abandoned_grays.front().name);
-  return gray ? gray : item.current;
+  if (item.changes_release(ctx) || !item.current->overlay ||
+      !ctx.caller->has_permission(Permission::read_draft, item.current->address))
+    return item.current;
+  const ReleasePtr edit = item.current->overlay->find(item.stopped_change);
+  return edit ? edit : item.current;
 }
 
 Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, const Deadline& deadline,
@@ -583,11 +774,14 @@ Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, con
     const ReleasePtr undone = find_undone_release(ctx, item);
     const bool is_hidden = (item.is_secret() || undone->is_secret) && !can_reveal_secret(*ctx.caller, current.address);
     contract::ConfigDiffSummary summary =
-        make_config_diff_summary(current.address_text, current.deleted ? 0 : current.number,
+        make_config_diff_summary(current.address_text, undone->deleted ? 0 : undone->number,
                                  item.restored ? item.restored->number : 0, is_hidden);
+    if (!undone->deleted && !item.restored) summary.kind = contract::ConfigDiffKind::left_only;
+    if (item.restored && current.overlay) summary.overlays = current.overlay->changes();
+    std::erase_if(summary.overlays, [&](ChangeNumber number) { return plan.stops.contains(number); });
     summary.superseded = item.changed_since;
     const bool is_listed = ++preview.config_count <= kMaxPreviewConfigs;
-    if (!is_hidden && !current.deleted && !current.load_error && item.restored) {
+    if (!is_hidden && undone != item.restored && !undone->deleted && !current.load_error && item.restored) {
       if (budget.try_consume(undone->format, reveal_content(ctx, *undone), item.restored->format,
                              reveal_content(ctx, *item.restored))) {
         if (is_listed)
@@ -605,26 +799,16 @@ Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, con
   return {};
 }
 
-// Includes the other members of their groups, as far as the caller may read them.
-std::vector<contract::GrayReleaseRef> list_ended_grays(const identity::Caller& caller, const RollbackPlan& plan) {
-  std::set<std::pair<std::string, std::string>> alone;
-  std::set<std::pair<std::uint64_t, std::string>> groups;
-  for (const RollbackItem& item : plan.configs) {
-    for (const GrayRelease& gray : config_gray_releases(plan.running, item.current->address_text)) {
-      const bool is_selected =
-          std::ranges::count(item.abandoned_grays, gray.start_revision, &GrayRelease::start_revision) != 0;
-      const bool with_group = is_selected || parse_rollout_revision(gray.name);
-      if (with_group || !item.restored) alone.emplace(gray.address, gray.name);
-      if (with_group && gray.rule.group != 0) groups.emplace(gray.rule.group, gray.name);
-    }
-  }
-  std::vector<contract::GrayReleaseRef> ended;
-  for (const GrayRelease& gray : plan.running) {
-    if ((alone.contains({gray.address, gray.name}) || groups.contains({gray.rule.group, gray.name})) &&
-        has_config_permission(caller, Permission::read, gray.address))
-      ended.push_back({.address = gray.address, .name = gray.name});
-  }
-  return ended;
+contract::UndoneChange to_undone_change(const Change& change) {
+  contract::UndoneChange undone{.number = change.number,
+                                .state = change.state,
+                                .title = change.title,
+                                .author = change.author,
+                                .name = change.name,
+                                .updated_at = change.updated_at};
+  for (const Edit& edit : change.edits | std::views::take(kMaxPreviewNotes))
+    undone.configs.push_back(edit.address.to_string());
+  return undone;
 }
 
 Result<> warn_deleted_applications(const state::Queries& queries, RollbackPlan& plan) {
@@ -640,52 +824,30 @@ Result<> warn_deleted_applications(const state::Queries& queries, RollbackPlan& 
   return {};
 }
 
-Result<std::vector<ChangeRequest>> scheduled_requests(const state::Queries& queries,
-                                                      const state::VisibilityFilter& visible) {
-  std::vector<ChangeRequest> scheduled;
-  PageRequest page{.limit = PageRequest::kMaxLimit, .cursor = {}};
-  do {
-    TRY(auto found, queries.list_change_requests({}, page, visible));
-    std::ranges::copy_if(found.items, std::back_inserter(scheduled),
-                         [](const ChangeRequest& entry) { return entry.publish_at.has_value(); });
-    page.cursor = std::move(found.next_cursor);
-  } while (!page.cursor.empty());
-  return scheduled;
-}
-
-// Warns about scheduled publishes in the scope or, without one, in the affected applications. Skips requests that can
-// no longer be published because one of their configs has a newer release.
-void warn_scheduled_requests(const ServiceContext& services, const RequestContext& ctx, const RollbackTarget& target,
-                             const RollbackPlan& plan, const std::vector<ChangeRequest>& scheduled,
-                             contract::RollbackPreview& preview) {
+// Warns about scheduled publishes in the scope or, without one, in the affected applications. Skips changes that can no
+// longer be published because one of their configs has a newer release.
+void warn_scheduled_changes(const ServiceContext& services, const RequestContext& ctx, const RollbackTarget& target,
+                            const RollbackPlan& plan, const std::vector<Change>& active,
+                            contract::RollbackPreview& preview) {
   std::set<std::string> released;
   std::set<std::pair<std::string, std::string>> applications;
   for (const RollbackItem& item : plan.configs) {
     if (item.changes_release(ctx)) released.insert(item.current->address_text);
     applications.emplace(item.current->address.environment, item.current->address.application);
   }
-  std::set<std::pair<std::uint64_t, Revision>> stopped;  // requests and their contents
-  for (const contract::GrayReleaseRef& ended : preview.gray_releases_to_abandon) {
-    for (const GrayRelease& gray : config_gray_releases(plan.running, ended.address)) {
-      if (gray.name == ended.name) stopped.emplace(gray.change_request, gray.reviewed_revision);
-    }
-  }
-  const auto is_affected = [&](const ProposedConfig& config) {
-    return target.scope.empty() ? applications.contains({config.address.environment, config.address.application})
-                                : is_in_rollback_scope(target, config.address.to_string());
+  const auto is_affected = [&](const Edit& edit) {
+    if (!ctx.caller->has_permission(Permission::read_draft, edit.address)) return false;
+    return target.scope.empty() ? applications.contains({edit.address.environment, edit.address.application})
+                                : is_in_rollback_scope(target, edit.address.to_string());
   };
-  const auto keeps_base = [&](const ProposedConfig& config) {
-    const std::string address = config.address.to_string();
-    const auto latest = find_latest_release(services, address);
-    const Revision base = latest.empty() || latest.front()->is_deleted() ? 0 : latest.front()->revision();
-    return base == config.base_revision && !released.contains(address);
+  const auto keeps_base = [&](const Edit& edit) {
+    return !has_outdated_base(services, edit) && !released.contains(edit.address.to_string());
   };
-  for (const ChangeRequest& request : scheduled) {
-    if (stopped.contains({request.number, request.revision})) {
-      preview.unreverted_change_warnings.push_back(errors::RollbackLeavesRequest{.number = request.number});
-    } else if (std::ranges::any_of(request.configs, is_affected) && std::ranges::all_of(request.configs, keeps_base)) {
-      preview.unreverted_change_warnings.push_back(errors::RollbackLeavesSchedule{
-          .number = request.number, .time = format_timestamp(request.publish_at.value_or(Timestamp{}))});
+  for (const Change& change : active) {
+    if (change.is_pending() && change.publish_at && std::ranges::any_of(change.edits, is_affected) &&
+        std::ranges::all_of(change.edits, keeps_base)) {
+      preview.unreverted_change_warnings.push_back(
+          errors::RollbackLeavesSchedule{.number = change.number, .time = format_timestamp(*change.publish_at)});
     }
   }
 }
@@ -695,6 +857,79 @@ void limit_notes(std::vector<Error>& notes) {
   const std::size_t omitted = notes.size() - kMaxPreviewNotes;
   notes.resize(kMaxPreviewNotes);
   notes.push_back(errors::RollbackLeavesMore{.count = omitted});
+}
+
+// Opens one change for each application.
+Task<Result<PublishResult>> open_rollback_changes(ServiceContext& services, const RequestContext& ctx,
+                                                  const contract::RollbackRequest& request, const RollbackPlan& plan) {
+  CO_TRYV(check_stops_previewed(plan, request.preview_revision));
+  std::map<std::pair<std::string, std::string>, ChangeUpdate> updates;
+  for (const RollbackItem& item : plan.configs) {
+    if (!item.has_changes(ctx)) continue;
+    const ReleasePtr& restored = item.restored;
+    const ConfigAddress& address = item.current->address;
+    if (item.current->revision > request.preview_revision.value_or(item.current->revision))
+      co_return fail(errors::RollbackPreviewOutdated{.key = item.current->address_text});
+    // Marking it as a rollback exempts it from the steps. A deletion restores no release, so it names the one that it
+    // undoes.
+    contract::EditRequest& edit = updates[{address.environment, address.application}].edits.emplace_back(
+        contract::EditRequest{.address = address,
+                              .remove = !restored,
+                              .expected_revision = item.expected,
+                              .allow_empty = true,
+                              .rolled_back_from = restored ? restored->number : item.current->number});
+    if (!restored) continue;
+    // The author of a change sees its contents.
+    if (item.is_secret()) CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::change_open, address));
+    edit.content = reveal_content(ctx, *restored);
+    edit.format = restored->format;
+    if (restored->is_secret) edit.secret = true;
+  }
+  std::vector<std::string> reviewers;
+  for (const auto name : std::views::split(request.reviewers, ','))
+    reviewers.emplace_back(name.begin(), name.end());
+  for (auto& [scope, update] : updates) {
+    update.title = request.title;
+    update.description = request.comment;
+    if (!reviewers.empty()) update.reviewers = reviewers;
+    for (const Change& change : plan.in_progress) {
+      if (plan.stops.contains(change.number) && scope == std::pair(change.environment, change.application))
+        update.supersedes.push_back(change.number);
+    }
+    // A refusal in one application must not leave the changes of the others behind.
+    RequestContext dry = ctx;
+    dry.dry_run = true;
+    if (updates.size() > 1 && !ctx.dry_run) CO_TRYV(co_await put_change(services, dry, update));
+  }
+  PublishResult result{.published = {}, .dry_run = ctx.dry_run};
+  for (auto& [scope, update] : updates) {
+    RequestContext part = ctx;
+    if (!part.idempotency_key.empty() && !result.changes.empty())
+      part.idempotency_key += fmt::format("-{}", result.changes.size());
+    CO_TRY(const ChangeResult opened,
+           co_await put_change(services, result.changes.empty() ? ctx : part, std::move(update)));
+    result.changes.push_back({.number = opened.number, .environment = scope.first, .application = scope.second});
+    result.replayed = opened.replayed;
+  }
+  result.revision = services.view.revision();
+  co_return result;
+}
+
+Task<Result<PublishResult>> carry_out_rollback(ServiceContext& services, const RequestContext& ctx,
+                                               const contract::RollbackRequest& request, const RollbackPlan& plan) {
+  if (plan.already_undone) co_return PublishResult{.published = {}, .revision = plan.revision, .dry_run = ctx.dry_run};
+  // A stop needs no review, and no freeze prevents it.
+  if (plan.change && is_in_progress(plan.change->state)) {
+    contract::StopChangeRequest stop{.number = plan.change->number, .comment = request.comment};
+    CO_TRYV(co_await stop_change(services, ctx, std::move(stop)));
+    co_return PublishResult{.published = {},
+                            .revision = services.view.revision(),
+                            .dry_run = ctx.dry_run,
+                            .superseded = {plan.change->number}};
+  }
+  if (!request.title.empty()) co_return co_await open_rollback_changes(services, ctx, request, plan);
+  CO_TRY(log::Outcome outcome, co_await propose_rollback(services, ctx, request, plan));
+  co_return to_publish_result(services, ctx, std::move(outcome));
 }
 
 }  // namespace
@@ -708,85 +943,65 @@ Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& service
   // A node that is behind would find nothing to roll back.
   CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
   CO_TRY(RollbackPlan plan, co_await plan_rollback(services, dry, target, std::nullopt));
-  std::vector<ChangeRequest> scheduled;
+  std::vector<Change> active;
   CO_TRYV(co_await query_state(services, dry, WorkKind::sql_query, [&](const state::Queries& queries) -> Result<> {
-    TRY(scheduled, scheduled_requests(queries, make_visibility_filter(ctx, Permission::read_draft)));
+    TRY(active, queries.list_active_changes());
     return warn_deleted_applications(queries, plan);
   }));
-  contract::RollbackPreview preview{.revision = plan.revision, .unreverted_change_warnings = std::move(plan.warnings)};
-  CO_TRYV(co_await run_on_worker(services, dry, WorkKind::parse, [&](const Deadline& deadline) -> Result<> {
-    TRYV(summarize_plan(ctx, plan, deadline, preview));
-    preview.gray_releases_to_abandon = list_ended_grays(*ctx.caller, plan);
-    return {};
+  contract::RollbackPreview preview{.revision = plan.revision,
+                                    .already_undone = plan.already_undone,
+                                    .unreverted_change_warnings = std::move(plan.warnings)};
+  if (plan.change) preview.change = to_undone_change(*plan.change);
+  for (const Change& change : plan.in_progress) {
+    if (plan.stops.contains(change.number)) preview.stops.push_back(to_undone_change(change));
+  }
+  CO_TRYV(co_await run_on_worker(services, dry, WorkKind::parse, [&](const Deadline& deadline) {
+    return summarize_plan(ctx, plan, deadline, preview);
   }));
   // Without a config, a note would mean that instances do not read what they read then.
-  if (preview.config_count != 0) warn_scheduled_requests(services, ctx, target, plan, scheduled, preview);
+  if (preview.config_count != 0) warn_scheduled_changes(services, ctx, target, plan, active, preview);
   limit_notes(preview.unreverted_change_warnings);
   limit_notes(preview.reverted_password_warnings);
-  for (contract::ConfigDiffSummary& config : preview.configs) {
-    if (config.right_release) config.gray_releases = gray_release_names(services, config.name);
-    for (const auto& ended : std::ranges::equal_range(preview.gray_releases_to_abandon, config.name, {},
-                                                      &contract::GrayReleaseRef::address))
-      std::erase(config.gray_releases, ended.name);
-  }
   const contract::RollbackRequest request{.target = std::move(target)};
-  if (auto outcome = co_await propose_rollback(services, dry, request, plan); !outcome)
+  if (auto outcome = co_await carry_out_rollback(services, dry, request, plan); !outcome)
     preview.rejection = std::move(outcome).error();
   co_return preview;
 }
 
-Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const RequestContext& ctx,
-                                              contract::RollbackRequest request) {
+Task<Result<RollbackResult>> roll_back_configs(ServiceContext& services, const RequestContext& ctx,
+                                               contract::RollbackRequest request) {
   const UrgentScope urgent(ctx);
-  const std::string prefix = rollback_prefix(request.target);
+  RollbackTarget& target = request.target;
+  const std::string prefix = rollback_prefix(target);
   const ConfigAddressParts scope = split_config_address(prefix);
-  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::publish, AuditAction::config_rollback, scope.environment,
-                                 scope.application));
+  const bool opens_change = !request.title.empty();
+  CO_TRYV(authorize_in_any_scope(services, ctx, opens_change ? Permission::edit_draft : Permission::publish,
+                                 opens_change ? AuditAction::change_open : AuditAction::config_rollback,
+                                 scope.environment, scope.application));
   CO_TRYV(validate_text_field(services.limits, request.comment, "comment"));
-  Result<log::Outcome> outcome;
+  // A node that is behind would take an earlier change for the latest one.
+  const bool undoes_change = target.revision == 0 && target.restore_point.empty() && target.release_number == 0;
+  if (undoes_change) CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
   ProposalRetryPolicy retry;
-  do {
-    CO_TRY(const RollbackPlan plan, co_await plan_rollback(services, ctx, request.target, request.preview_revision));
-    outcome = co_await propose_rollback(services, ctx, request, plan);
-  } while (co_await retry.should_retry(services, ctx, outcome));
-  CO_TRYV(outcome);
-  co_return to_publish_result(services, ctx, *std::move(outcome));
-}
-
-Task<Result<ChangeRequestResult>> open_rollback_request(ServiceContext& services, const RequestContext& ctx,
-                                                        contract::ProposeRollbackRequest request) {
-  const UrgentScope urgent(ctx);
-  constexpr auto kAction = AuditAction::change_request_open;
-  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::edit_draft, kAction));
-  CO_TRY(const RollbackPlan plan, co_await plan_rollback(services, ctx, request.target, request.preview_revision));
-  ChangeRequestUpdate change{.title = std::move(request.title), .description = std::move(request.description)};
-  if (!request.reviewers.empty()) change.reviewers = std::move(request.reviewers);
-  for (const RollbackItem& item : plan.configs) {
-    if (!item.has_changes(ctx)) continue;
-    const ReleasePtr& restored = item.restored;
-    const Revision previewed = request.preview_revision.value_or(std::numeric_limits<Revision>::max());
-    const auto is_newer = [&](const GrayRelease& gray) { return gray.start_revision > previewed; };
-    if (item.current->revision > previewed || std::ranges::any_of(item.abandoned_grays, is_newer))
-      co_return fail(errors::RollbackPreviewOutdated{.key = item.current->address_text});
-    ChangeRequestItem& config = change.configs.emplace_back(ChangeRequestItem{.address = item.current->address,
-                                                                              .remove = !restored,
-                                                                              .expected_revision = item.expected,
-                                                                              .allow_empty = true});
-    // Marking it as a rollback exempts it from a rollout. A deletion restores no release, so it names the one that it
-    // undoes.
-    config.rolled_back_from = restored ? restored->number : item.current->number;
-    for (const GrayRelease& gray : item.abandoned_grays) {
-      // Each rollback ends a rollout.
-      if (!parse_rollout_revision(gray.name)) config.gray_releases_to_abandon.push_back(gray.name);
+  for (bool may_have_raced = true;;) {
+    CO_TRY(RollbackPlan plan, co_await plan_rollback(services, ctx, target, request.preview_revision));
+    auto commit = co_await carry_out_rollback(services, ctx, request, plan);
+    const ChangeNumber number = plan.change ? plan.change->number : 0;
+    if (commit)
+      co_return RollbackResult{.commit = *std::move(commit), .change = number, .already_undone = plan.already_undone};
+    // Another responder may have undone the change meanwhile, or its last step may have published it. A retry must not
+    // move on to a later change.
+    if (number != 0 && target.change == 0) {
+      target.change = number;
+      target.scope.clear();
     }
-    if (!restored) continue;
-    // The author of a change request sees its contents.
-    if (item.is_secret()) CO_TRYV(authorize(services, ctx, Permission::reveal, kAction, config.address));
-    config.content = reveal_content(ctx, *restored);
-    config.format = restored->format;
-    if (restored->is_secret) config.secret = true;
+    if (undoes_change && commit.error().code == Code::conflict && std::exchange(may_have_raced, false)) {
+      CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
+      continue;
+    }
+    const Result<log::Outcome> failure = fail(commit.error());
+    if (!co_await retry.should_retry(services, ctx, failure)) co_return fail(std::move(commit).error());
   }
-  co_return co_await put_change_request(services, ctx, std::move(change));
 }
 
 }  // namespace cc::service

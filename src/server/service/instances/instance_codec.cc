@@ -39,7 +39,7 @@ class InstanceRecordDecoder {
           std::make_shared<const DeliveredContent>(DeliveredContent{.release_number = item.release_number(),
                                                                     .revision = item.revision(),
                                                                     .content_id = item.id(),
-                                                                    .gray_name = item.gray_name()}));
+                                                                    .change = item.change()}));
     }
     for (const peer::InstancesResponse::Traits& item : in.traits()) {
       const RequestedScopeNames names{.nacos_tenant = item.tenant(),
@@ -48,15 +48,17 @@ class InstanceRecordDecoder {
                                       .spring_label = item.label(),
                                       .spring_applications = item.applications(),
                                       .datacenter = item.datacenter()};
-      traits_.push_back(
-          std::make_shared<const ClientTraits>(ClientTraits{.protocol = item.protocol(),
-                                                            .user_agent = item.user_agent(),
-                                                            .application = item.application(),
-                                                            .access_key_application = item.access_key_application(),
-                                                            .is_anonymous = item.is_anonymous(),
-                                                            .reads_consul_directories = item.reads_directories(),
-                                                            .poll_ip = item.poll_ip(),
-                                                            .requested_names = names}));
+      traits_.push_back(std::make_shared<const ClientTraits>(
+          ClientTraits{.protocol = item.protocol(),
+                       .user_agent = item.user_agent(),
+                       .application = item.application(),
+                       .access_key_application = item.access_key_application(),
+                       .is_anonymous = item.is_anonymous(),
+                       .reads_consul_directories = item.reads_directories(),
+                       .poll_ip = item.poll_ip(),
+                       .requested_names = names,
+                       .merged_profiles = {item.merged_profiles().begin(), item.merged_profiles().end()},
+                       .merged_names = {item.merged_names().begin(), item.merged_names().end()}}));
     }
   }
 
@@ -74,7 +76,7 @@ class InstanceRecordDecoder {
     out.identity = {.ring_position = in.ring_position(),
                     .labels = {in.labels().begin(), in.labels().end()},
                     .application = out.traits->application};
-    if (in.sees_own()) out.identity.visibility = InstanceIdentity::GrayVisibility::matching;
+    if (in.sees_own()) out.identity.visibility = InstanceIdentity::Visibility::matching;
     if (in.ip().size() == out.identity.ip.size()) std::ranges::copy(in.ip(), out.identity.ip.begin());
     out.current_content = content(in.current_content());
     out.received_at = time(in.received_at());
@@ -151,7 +153,7 @@ std::uint32_t InstanceRecordEncoder::intern(const DeliveredContentPtr& content) 
   out.set_release_number(content->release_number);
   out.set_revision(content->revision);
   out.set_id(content->content_id);
-  out.set_gray_name(content->gray_name);
+  out.set_change(content->change);
   encoded_bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
   return number = static_cast<std::uint32_t>(out_.contents_size());
 }
@@ -173,6 +175,8 @@ std::uint32_t InstanceRecordEncoder::intern(const std::shared_ptr<const ClientTr
   out.set_label(traits->requested_names.spring_label);
   out.set_applications(traits->requested_names.spring_applications);
   out.set_datacenter(traits->requested_names.datacenter);
+  out.mutable_merged_profiles()->Add(traits->merged_profiles.begin(), traits->merged_profiles.end());
+  out.mutable_merged_names()->Add(traits->merged_names.begin(), traits->merged_names.end());
   encoded_bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
   return number = static_cast<std::uint32_t>(out_.traits_size());
 }
@@ -191,7 +195,7 @@ void InstanceRecordEncoder::add(const InstanceRecord& record) {
   if (owner != previous_owner_) out.set_owner(previous_owner_ = owner);
   out.set_traits(intern(record.traits));
   if (!omit_details_) {
-    out.set_sees_own(record.identity.visibility == InstanceIdentity::GrayVisibility::matching);
+    out.set_sees_own(record.identity.visibility == InstanceIdentity::Visibility::matching);
     out.set_ring_position(record.identity.ring_position);
     out.mutable_ip()->assign(record.identity.ip.begin(), record.identity.ip.end());
     out.mutable_labels()->Add(record.identity.labels.begin(), record.identity.labels.end());

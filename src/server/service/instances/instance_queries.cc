@@ -1,9 +1,11 @@
 #include "server/service/instances/instance_queries.h"
 
 #include <algorithm>
+#include <array>
 #include <deque>
 #include <functional>
 #include <map>
+#include <ranges>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -27,18 +29,30 @@ constexpr milliseconds kJobFanOutTimeout{1000};
 class InstanceScanner {
  public:
   struct Query {
-    std::vector<std::string> prefixes;  // record key prefixes, sorted
+    std::set<std::string> prefixes{};  // of record keys
     std::string after{};
     ScopeSet scopes{{"", ""}};
     std::size_t batch_size = 0;  // records of a node in one round; 0: as many as fit
     bool is_brief = false;       // only contents and states are needed
+    // Among the addresses in `prefixes`, the configs that do not exist yet, with their formats as far as known. The
+    // programs that would read them are their instances.
+    std::map<std::string, std::optional<ConfigFormat>> created{};
   };
 
   InstanceScanner(FanOut& fan_out, const Clock& clock) : fan_out_(fan_out), clock_(clock) {}
 
-  // Calls `visitor` for each instance in record key order, until it returns false.
+  // Calls `visitor` for each instance until it returns false. They are in record key order, except that those of
+  // Query::created can be the last.
   void run(const Query& query, const std::function<bool(MergedInstance&)>& visitor) {
-    fetch(query, [&](const std::vector<Group>& groups) {
+    std::map<std::string, Group> future = fetch_future_readers(query);
+    bool wants_more = true;
+    const auto visit = [&](std::vector<Group>& groups) {
+      std::erase_if(groups,
+                    [](const Group& group) { return group.front().config_address().ends_with(kPrefixRecordSuffix); });
+      for (Group& group : groups) {
+        if (auto same = future.extract(group.front().record_key))
+          std::ranges::move(same.mapped(), std::back_inserter(group));
+      }
       const std::map<std::string, Group> linked = fetch_linked(groups);
       const InstanceMergeContext scope{.now = clock_.wall_time(),
                                        .is_coverage_incomplete = coverage().is_incomplete(),
@@ -49,10 +63,15 @@ class InstanceScanner {
             group, link != linked.end() ? link->second : std::span<const InstanceRecord>(), scope);
         if (!instance) continue;
         std::tie(instance->node, instance->site) = nodes_[instance->node_index];
-        if (!visitor(*instance)) return false;
+        if (!visitor(*instance)) return wants_more = false;
       }
       return true;
-    });
+    };
+    fetch(query, visit);
+    std::vector<Group> rest;
+    for (auto& [key, group] : std::exchange(future, {}))
+      rest.push_back(std::move(group));
+    if (wants_more) visit(rest);
   }
   InstanceQueryCoverage coverage() const {
     return {.missing_nodes = fan_out_.missing_nodes(), .is_warming_up = is_warming_up_};
@@ -140,7 +159,22 @@ class InstanceScanner {
     }
   }
 
-  void fetch(const Query& query, const std::function<bool(const std::vector<Group>&)>& visitor) {
+  // Splits the prefixes into requests that are small enough.
+  void fetch(const Query& query, const std::function<bool(std::vector<Group>&)>& visitor) {
+    constexpr std::size_t kMaxRequestBytes = consensus::PeerQuery::kMaxBytes / 4;
+    Query part{.prefixes = {},
+               .after = query.after,
+               .scopes = query.scopes,
+               .batch_size = query.batch_size,
+               .is_brief = query.is_brief};
+    for (auto next = query.prefixes.begin(); next != query.prefixes.end(); part.prefixes.clear()) {
+      for (std::size_t bytes = 0; next != query.prefixes.end() && bytes < kMaxRequestBytes; ++next)
+        bytes += part.prefixes.emplace(*next).first->size();
+      if (!fetch_part(part, visitor)) return;
+    }
+  }
+
+  bool fetch_part(const Query& query, const std::function<bool(std::vector<Group>&)>& visitor) {
     constexpr std::size_t kMaxBufferedRecords = 5000;  // of one node: limits the memory while others catch up
     Cursors cursors;
     do {
@@ -157,13 +191,52 @@ class InstanceScanner {
       for (const NodeId& node : fan_out_.missing_nodes()) {
         if (const auto it = cursors.find(node); it != cursors.end()) it->second.is_done = true;
       }
-      if (!visitor(take_complete_groups(cursors))) return;
+      if (std::vector<Group> groups = take_complete_groups(cursors); !visitor(groups)) return false;
     } while (std::ranges::any_of(cursors, [](const auto& entry) { return !entry.second.is_done; }));
+    return true;
+  }
+
+  // Returns records without contents for the programs that would read Query::created, by the keys that they would have.
+  std::map<std::string, Group> fetch_future_readers(const Query& query) {
+    Query sources{.scopes = query.scopes, .is_brief = query.is_brief};
+    std::multimap<std::string, std::string, std::less<>> targets;  // the created addresses, by that of their source
+    for (const std::string& address : query.created | std::views::keys) {
+      std::vector<std::string> found = prefix_record_addresses(address);
+      ConfigAddress hidden = ConfigAddress::from_parts(split_config_address(address));
+      if (std::exchange(hidden.cluster, "default") != "default") found.push_back(hidden.to_string());
+      for (std::string& source : found) {
+        sources.prefixes.insert(source + '\n');
+        targets.emplace(std::move(source), address);
+      }
+    }
+    std::map<std::string, Group> readers;
+    fetch(sources, [&](const std::vector<Group>& groups) {
+      for (const Group& group : groups) {
+        const std::string_view source = group.front().config_address();
+        // A watcher says which clusters it reads. Any other reader of `default` may have asked for another one.
+        const auto is_watcher = [](const InstanceRecord& record) {
+          return record.watching_since != Timestamp{} || !record.traits->poll_ip.empty();
+        };
+        if (!source.ends_with(kPrefixRecordSuffix) && std::ranges::any_of(group, is_watcher)) continue;
+        for (auto [target, end] = targets.equal_range(source); target != end; ++target) {
+          const std::string& address = target->second;
+          for (InstanceRecord record : group) {
+            if (!would_read(record, std::string(split_config_address(address).name), query.created.at(address)))
+              continue;
+            record.record_key.replace(0, source.size(), address);
+            record.current_content = record.previous_content = record.notified_content = nullptr;
+            record.reports = nullptr;
+            readers[record.record_key].push_back(std::move(record));
+          }
+        }
+      }
+      return true;
+    });
+    return readers;
   }
 
   // Returns the linked records by their key.
   std::map<std::string, Group> fetch_linked(const std::vector<Group>& groups) {
-    constexpr std::size_t kMaxRequestBytes = consensus::PeerQuery::kMaxBytes / 4;
     std::map<std::string, std::size_t> positions;  // with the number of instances that name it
     for (const Group& group : groups)
       ++positions[linked_record_key(group)];
@@ -172,16 +245,14 @@ class InstanceScanner {
       return entry.first.empty() || (entry.second > 1 && !entry.first.starts_with(kConsulDirectoryWildcard));
     });
     std::map<std::string, Group> linked;
-    for (auto next = positions.begin(); next != positions.end();) {
-      Query query;
-      for (std::size_t bytes = 0; next != positions.end() && bytes < kMaxRequestBytes; ++next)
-        bytes += query.prefixes.emplace_back(next->first).size();
-      fetch(query, [&](const std::vector<Group>& found) {
-        for (const Group& group : found)
-          linked[group.front().record_key] = group;
-        return true;
-      });
-    }
+    Query query;
+    for (const std::string& position : positions | std::views::keys)
+      query.prefixes.insert(position);
+    fetch(query, [&](const std::vector<Group>& found) {
+      for (const Group& group : found)
+        linked[group.front().record_key] = group;
+      return true;
+    });
     return linked;
   }
 
@@ -194,41 +265,118 @@ class InstanceScanner {
 
 // --- what only the view knows ---
 
-// `held` is anything with a release_number and a gray_name.
+// `held` is anything with a release_number and a change.
 template <class Held>
-void follow_promotion(const ServiceContext& services, const std::string& address, Revision content, Held& held) {
-  if (held.gray_name.empty()) return;
+void follow_publish(const ServiceContext& services, const std::string& address, Revision content, Held& held) {
+  if (held.change == 0) return;
   const view::PackedRelease* const published = services.view.find_packed(address);
-  if (published == nullptr || published->gray_releases() == nullptr ||
-      !published->gray_releases()->is_published_now(held.gray_name, content))
+  if (published == nullptr || published->overlay() == nullptr ||
+      published->overlay()->published_content_id() != content)
     return;
   held.release_number = published->number();
-  held.gray_name.clear();
+  held.change = 0;
 }
 
-void follow_promotions(const ServiceContext& services, MergedInstance& instance) {
-  follow_promotion(services, instance.config_address, instance.content_id, instance);
-  follow_promotion(services, instance.config_address, instance.running_content.content_id, instance.running_content);
+void follow_publishes(const ServiceContext& services, MergedInstance& instance) {
+  follow_publish(services, instance.config_address, instance.content_id, instance);
+  follow_publish(services, instance.config_address, instance.running_content.content_id, instance.running_content);
   if (instance.refusal)
-    follow_promotion(services, instance.config_address, instance.refusal->content.content_id,
-                     instance.refusal->content);
+    follow_publish(services, instance.config_address, instance.refusal->content.content_id, instance.refusal->content);
+}
+
+// Returns true if the config is published, or a change in progress creates it.
+bool exists_for_anyone(const ServiceContext& services, const std::string& address) {
+  const view::PackedRelease* const published = services.view.find_packed(address);
+  return published != nullptr &&
+         (!published->is_deleted() || (published->overlay() != nullptr && !published->overlay()->changes().empty()));
+}
+
+// Programs stop watching a config that is gone, which does not make them lost. Only a refusal is still of interest.
+bool is_listed(const ServiceContext& services, const identity::Caller& caller, const MergedInstance& instance) {
+  return !is_unlisted(services, caller, instance.config_address) &&
+         (instance.state == InstanceState::refused || exists_for_anyone(services, instance.config_address));
+}
+
+// --- programs ---
+
+int state_severity(InstanceState state) {
+  using enum InstanceState;
+  constexpr std::array kOrder{unknown, applied, running, lost, refused};
+  return static_cast<int>(std::ranges::find(kOrder, state) - kOrder.begin());
+}
+
+// A program that is alive has not been lost by the configs that it no longer reads, such as one that is now hidden.
+void drop_former_configs(Program& program) {
+  Timestamp alive{};
+  for (const MergedInstance& config : program.configs)
+    alive = std::max(alive, config.is_waiting ? Timestamp::max() : config.last_alive_at);
+  std::erase_if(program.configs, [&](const MergedInstance& config) {
+    return config.state == InstanceState::lost && !config.is_waiting &&
+           config.last_seen_at + config.max_poll_gap < alive;
+  });
+}
+
+struct ProgramScan {
+  std::map<std::string, Program> programs{};  // by ClientInstance::program_key()
+  bool has_more = false;
+  InstanceQueryCoverage coverage{};
+};
+
+// Collects the first `limit` programs whose keys follow `after`. Blocks.
+ProgramScan scan_programs(FanOut fan_out, const Clock& clock, const InstanceScanner::Query& query,
+                          const std::string& after = {}, std::size_t limit = SIZE_MAX) {
+  ProgramScan scan;
+  InstanceScanner instances(fan_out, clock);
+  instances.run(query, [&](MergedInstance& instance) {
+    std::string key = instance.program_key();
+    if (instance.was_replaced || key <= after) return true;
+    scan.programs[std::move(key)].configs.push_back(std::move(instance));
+    if (scan.programs.size() > limit) {
+      scan.programs.erase(std::prev(scan.programs.end()));
+      scan.has_more = true;
+    }
+    return true;
+  });
+  for (Program& program : scan.programs | std::views::values) {
+    drop_former_configs(program);
+    std::ranges::sort(program.configs, {}, &MergedInstance::config_address);
+  }
+  scan.coverage = instances.coverage();
+  return scan;
+}
+
+void add_edits(const Change& change, InstanceScanner::Query& query) {
+  for (const Edit& edit : change.edits) {
+    const std::string address = edit.address.to_string();
+    query.prefixes.insert(address + '\n');
+    if (has_ended(change.state) || edit.remove || edit.base_release != 0) continue;
+    // A change that is not stored yet has only addresses. Its default format would exclude readers of merged configs.
+    query.created.emplace(address, change.number != 0 ? std::optional(edit.format) : std::nullopt);
+  }
+}
+
+// Call follow_publishes() first.
+bool has_edit(const MergedInstance& instance, const Change& change, const Edit& edit) {
+  if (edit.content_id != 0 && instance.content_id == edit.content_id) return true;
+  return change.state == ChangeState::published && edit.release_number != 0 && instance.change == 0 &&
+         instance.release_number >= edit.release_number;
 }
 
 struct RawInstanceCounts {
-  // Keyed by address, release number, gray release and ClientInstance::content_id.
-  std::map<std::tuple<std::string, ReleaseNumber, std::string, Revision>, InstanceStateCounts, std::less<>>
+  // Keyed by address, release number, change and ClientInstance::content_id.
+  std::map<std::tuple<std::string, ReleaseNumber, ChangeNumber, Revision>, InstanceStateCounts, std::less<>>
       by_content{};
   std::map<std::string, InstanceStateCounts> by_application{};
   InstanceQueryCoverage coverage{};
 };
 
 CountInstancesResult aggregate_counts(const ServiceContext& services, RawInstanceCounts raw) {
-  std::map<std::tuple<std::string, ReleaseNumber, std::string>, ReleaseInstanceCounts> totals;
+  std::map<std::tuple<std::string, ReleaseNumber, ChangeNumber>, ReleaseInstanceCounts> totals;
   for (const auto& [held, states] : raw.by_content) {
-    const auto& [address, version, gray_name, content] = held;
-    ReleaseInstanceCounts count{.address = address, .release_number = version, .gray_name = gray_name};
-    follow_promotion(services, address, content, count);
-    totals.try_emplace({address, count.release_number, count.gray_name}, count).first->second.state_counts += states;
+    const auto& [address, version, change, content] = held;
+    ReleaseInstanceCounts count{.address = address, .release_number = version, .change = change};
+    follow_publish(services, address, content, count);
+    totals.try_emplace({address, count.release_number, count.change}, count).first->second.state_counts += states;
   }
   CountInstancesResult out{std::move(raw.coverage)};
   out.by_application = std::move(raw.by_application);
@@ -269,9 +417,7 @@ Task<Result<InstancePage>> list_instances(ServiceContext& services, const Reques
     static_cast<InstanceQueryCoverage&>(found) = instances.coverage();
     return found;
   };
-  const auto is_left_out = [&](const MergedInstance& instance) {
-    return is_unlisted(services, *ctx.caller, instance.config_address);
-  };
+  const auto is_left_out = [&](const MergedInstance& instance) { return !is_listed(services, *ctx.caller, instance); };
   InstancePage listing;
   // A cursor contains an address, so a page must not end at a config that is left out.
   do {
@@ -281,12 +427,113 @@ Task<Result<InstancePage>> list_instances(ServiceContext& services, const Reques
     std::erase_if(listing.items, is_left_out);
   } while (listing.items.empty() && !listing.next_cursor.empty());
   if (!listing.next_cursor.empty()) listing.next_cursor = listing.items.back().record_key;
+  std::vector<MergedInstance*> instances;
   for (MergedInstance& instance : listing.items) {
-    follow_promotions(services, instance);
+    instances.push_back(&instance);
+    follow_publishes(services, instance);
     if (instance.refusal && !range.with_refusal_reasons) instance.refusal->reason = nullptr;
   }
-  co_await reveal_refusal_reasons(services, ctx, listing.items);
+  co_await reveal_refusal_reasons(services, ctx, instances);
   co_return listing;
+}
+
+const MergedInstance& Program::worst() const {
+  return *std::ranges::max_element(configs, {}, [](const MergedInstance& config) {
+    return std::pair(state_severity(config.state), config.refusal.has_value());
+  });
+}
+
+Task<Result<ProgramPage>> list_programs(ServiceContext& services, const RequestContext& ctx, InstanceQueryRange range,
+                                        const Change* change, std::size_t limit) {
+  InstanceScanner::Query query{.scopes = readable_scopes(*ctx.caller)};
+  if (change != nullptr) {
+    add_edits(*change, query);
+  } else if (!range.address.starts_with(kConsulDirectoryWildcard) && !range.address.contains('\n')) {
+    query.prefixes.insert(range.is_prefix ? range.address : range.address + '\n');
+  }
+  const auto query_nodes = [&](const Deadline& deadline) -> Result<ProgramScan> {
+    return scan_programs(FanOut(services, deadline), services.clock, query, range.cursor, limit);
+  };
+  // The adoption of a change includes the configs that it has deleted or would create.
+  const auto is_left_out = [&](const MergedInstance& instance) {
+    return change != nullptr
+               ? is_unlisted(services, *ctx.caller, instance.config_address) ||
+                     (change->state == ChangeState::published && !is_listed(services, *ctx.caller, instance))
+               : !is_listed(services, *ctx.caller, instance);
+  };
+  ProgramPage page;
+  // A cursor names a program, so a page must not end at one that is left out.
+  for (bool has_more = true; has_more && page.items.empty();) {
+    CO_TRY(ProgramScan scan, co_await run_on_worker(services, ctx, WorkKind::fan_out, query_nodes));
+    has_more = scan.has_more;
+    static_cast<InstanceQueryCoverage&>(page) = std::move(scan.coverage);
+    for (auto& [key, program] : scan.programs) {
+      range.cursor = key;
+      std::erase_if(program.configs, is_left_out);
+      if (program.configs.empty()) continue;
+      if (has_more) page.next_cursor = key;
+      page.items.push_back(std::move(program));
+    }
+  }
+  std::vector<MergedInstance*> instances;
+  for (Program& program : page.items) {
+    for (MergedInstance& instance : program.configs) {
+      follow_publishes(services, instance);
+      if (instance.refusal && (!range.with_refusal_reasons || &instance != &program.worst()))
+        instance.refusal->reason = nullptr;
+      instances.push_back(&instance);
+      if (change == nullptr) continue;
+      const Edit* const edit =
+          change->find_edit(ConfigAddress::from_parts(split_config_address(instance.config_address)));
+      program.has_change = program.has_change || (edit != nullptr && has_edit(instance, *change, *edit));
+    }
+  }
+  co_await reveal_refusal_reasons(services, ctx, instances);
+  co_return page;
+}
+
+Task<Result<std::map<ChangeNumber, contract::ChangeAdoption>>> count_adoption(ServiceContext& services,
+                                                                              const RequestContext& ctx,
+                                                                              std::span<const Change* const> changes) {
+  InstanceScanner::Query query{.scopes = readable_scopes(*ctx.caller), .is_brief = true};
+  std::multimap<std::string, std::pair<const Change*, const Edit*>> edits;
+  for (const Change* const change : changes) {
+    add_edits(*change, query);
+    for (const Edit& edit : change->edits) {
+      std::string address = edit.address.to_string();
+      // Programs stop watching a config once its deletion is published.
+      if (!is_unlisted(services, *ctx.caller, address) && !(edit.remove && has_ended(change->state)))
+        edits.emplace(std::move(address), std::pair(change, &edit));
+    }
+  }
+  std::map<ChangeNumber, contract::ChangeAdoption> adoption;
+  if (changes.empty()) co_return adoption;
+  const auto query_nodes = [&](const Deadline& deadline) -> Result<ProgramScan> {
+    return scan_programs(FanOut(services, deadline), services.clock, query);
+  };
+  CO_TRY(ProgramScan scan, co_await run_on_worker(services, ctx, WorkKind::fan_out, query_nodes));
+  for (const Change* const change : changes)
+    adoption[change->number].incomplete = scan.coverage.is_incomplete();
+  for (Program& program : scan.programs | std::views::values) {
+    std::map<ChangeNumber, std::optional<InstanceState>> states;  // nullopt if it has not received the change
+    for (MergedInstance& instance : program.configs) {
+      follow_publishes(services, instance);
+      for (auto [entry, end] = edits.equal_range(instance.config_address); entry != end; ++entry) {
+        const auto [change, edit] = entry->second;
+        std::optional<InstanceState>& state = states[change->number];
+        if (instance.is_watcher) adoption[change->number].watched = true;
+        if (has_edit(instance, *change, *edit) && (!state || state_severity(instance.state) > state_severity(*state)))
+          state = instance.state;
+      }
+    }
+    for (const auto& [number, state] : states) {
+      contract::ChangeAdoption& counts = adoption[number];
+      ++counts.total;
+      if (state) counts.states.add(*state);
+      if (state && *state != InstanceState::refused) ++counts.updated_instances;
+    }
+  }
+  co_return adoption;
 }
 
 Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, const RequestContext& ctx,
@@ -296,7 +543,7 @@ Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, con
     const ConfigAddressParts parts = split_config_address(address);
     if (!address.starts_with(kConsulDirectoryWildcard) && !address.contains('\n') &&
         ctx.caller->has_permission(Permission::read, parts.environment, parts.application) &&
-        !is_unlisted(services, *ctx.caller, address))
+        !is_unlisted(services, *ctx.caller, address) && exists_for_anyone(services, address))
       prefixes.insert(address + '\n');
   }
   if (prefixes.empty()) co_return CountInstancesResult{};
@@ -304,16 +551,15 @@ Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, con
     RawInstanceCounts counts;
     FanOut fan_out(services, deadline);
     InstanceScanner instances(fan_out, services.clock);
-    instances.run({.prefixes = std::vector(prefixes.begin(), prefixes.end()), .is_brief = true},
-                  [&](MergedInstance& instance) {
-                    if (instance.was_replaced) return true;
-                    counts
-                        .by_content[{std::move(instance.config_address), instance.release_number,
-                                     std::move(instance.gray_name), instance.content_id}]
-                        .add(instance.state);
-                    counts.by_application[instance.identity.application].add(instance.state);
-                    return true;
-                  });
+    instances.run({.prefixes = prefixes, .is_brief = true}, [&](MergedInstance& instance) {
+      if (instance.was_replaced) return true;
+      counts
+          .by_content[{std::move(instance.config_address), instance.release_number, std::move(instance.change),
+                       instance.content_id}]
+          .add(instance.state);
+      counts.by_application[instance.identity.application].add(instance.state);
+      return true;
+    });
     counts.coverage = instances.coverage();
     return counts;
   };
@@ -327,17 +573,21 @@ Task<std::set<std::string>> find_configs_without_instances(ServiceContext& servi
   using Addresses = std::set<std::string>;
   Addresses found;
   while (!addresses.empty()) {
-    Addresses part, prefixes;
-    for (; !addresses.empty() && part.size() < kAddressesPerRequest; addresses.pop_back())
-      prefixes.insert(*part.insert(addresses.back()).first + '\n');
+    Addresses part;
+    InstanceScanner::Query query{.is_brief = true};
+    for (; !addresses.empty() && part.size() < kAddressesPerRequest; addresses.pop_back()) {
+      const std::string& address = *part.insert(addresses.back()).first;
+      query.prefixes.insert(address + '\n');
+      const view::PackedRelease* const published = services.view.find_packed(address);
+      if (published == nullptr || published->is_deleted()) query.created.emplace(address, std::nullopt);
+    }
     const auto query_nodes = [&](const Deadline& deadline) -> Result<bool> {
       FanOut fan_out(services, deadline);
       InstanceScanner instances(fan_out, services.clock);
-      instances.run({.prefixes = std::vector(prefixes.begin(), prefixes.end()), .is_brief = true},
-                    [&](MergedInstance& instance) {
-                      part.erase(instance.config_address);
-                      return !part.empty();
-                    });
+      instances.run(query, [&](MergedInstance& instance) {
+        part.erase(instance.config_address);
+        return !part.empty();
+      });
       return !instances.coverage().is_incomplete();
     };
     const RequestContext short_ctx = with_short_fan_out_deadline(services, ctx);
@@ -354,11 +604,16 @@ RequestContext with_short_fan_out_deadline(const ServiceContext& services, Reque
   return ctx;
 }
 
-ConfigInstancesSnapshot query_config_instances(const FanOutDependencies& dependencies, const std::string& address) {
+ConfigInstancesSnapshot query_config_instances(const FanOutDependencies& dependencies, const std::string& address,
+                                               std::optional<ConfigFormat> created_format) {
   ConfigInstancesSnapshot fleet;
   FanOut fan_out = make_job_fan_out(dependencies);
   InstanceScanner instances(fan_out, dependencies.clock);
-  instances.run({.prefixes = {address + '\n'}}, [&](MergedInstance& instance) {
+  InstanceScanner::Query query{.prefixes = {address + '\n'}};
+  if (created_format) query.created.emplace(address, created_format);
+  instances.run(query, [&](MergedInstance& instance) {
+    if (instance.reported_state == ReportedApplyState::refused && instance.refusal->reason)
+      fleet.refusal_reasons.emplace(instance.program_key(), instance.refusal->reason);
     fleet.instances.push_back(std::move(static_cast<ClientInstance&>(instance)));
     return true;
   });
@@ -366,6 +621,39 @@ ConfigInstancesSnapshot query_config_instances(const FanOutDependencies& depende
   fleet.is_warming_up = instances.coverage().is_warming_up;
   fleet.is_truncated = instances.is_truncated();
   return fleet;
+}
+
+std::optional<InstanceStateCounts> query_program_states(const FanOutDependencies& dependencies) {
+  constexpr std::chrono::seconds kTimeout{3};
+  FanOut fan_out(dependencies, Deadline(dependencies.clock, dependencies.clock.now() + kTimeout));
+  fan_out.skip_unreachable_nodes();
+  // This covers all records of the cluster, so it keeps only a summary of each program. It follows the same rule as
+  // drop_former_configs().
+  struct Summary {
+    InstanceState state = InstanceState::unknown;  // the worst but `lost`
+    Timestamp alive{}, lost{};
+  };
+  std::map<std::string, Summary> programs;
+  InstanceScanner instances(fan_out, dependencies.clock);
+  instances.run({.prefixes = {""}, .is_brief = true}, [&](const MergedInstance& instance) {
+    if (instance.was_replaced || instance.content_id == 0) return true;
+    Summary& program = programs[instance.program_key()];
+    program.alive = std::max(program.alive, instance.is_waiting ? Timestamp::max() : instance.last_alive_at);
+    if (instance.state == InstanceState::lost) {
+      program.lost = std::max(program.lost,
+                              instance.is_waiting ? Timestamp::max() : instance.last_seen_at + instance.max_poll_gap);
+    } else if (state_severity(instance.state) > state_severity(program.state)) {
+      program.state = instance.state;
+    }
+    return true;
+  });
+  if (instances.is_truncated()) return std::nullopt;
+  InstanceStateCounts counts;
+  for (const Summary& program : programs | std::views::values) {
+    const bool is_lost = program.lost != Timestamp{} && program.lost >= program.alive;
+    counts.add(is_lost && program.state != InstanceState::refused ? InstanceState::lost : program.state);
+  }
+  return counts;
 }
 
 std::vector<std::string> query_recently_changed_configs(const FanOutDependencies& dependencies) {

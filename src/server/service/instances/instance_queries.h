@@ -4,12 +4,16 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "contract/changes/changes.h"
+#include "model/changes/change.h"
 #include "model/instance.h"
 #include "model/node_id.h"
 #include "server/service/cluster/fan_out.h"
@@ -27,8 +31,11 @@ struct RequestContext;
 
 // --- for requests ---
 //
-// An instance whose gray release was promoted is not notified, and immediately appears with the published release. One
+// An instance whose change was published is not notified, and immediately appears with the published release. One
 // that stopped long after receiving its content is omitted: it was replaced, which says nothing about that content.
+//
+// The instances of a config that does not exist are the programs that would read it: those that wait for its address or
+// for a prefix of it, and those that read the config in `default` that it would hide without waiting for it.
 
 // Explains why a result may be missing instances.
 struct InstanceQueryCoverage {
@@ -54,16 +61,37 @@ struct InstancePage : InstanceQueryCoverage {
 Task<Result<InstancePage>> list_instances(ServiceContext& services, const RequestContext& ctx, InstanceQueryRange range,
                                           std::size_t limit);
 
+// The instances of several configs that have the same name, credential and application.
+struct Program {
+  std::vector<MergedInstance> configs{};  // sorted by address, and never empty
+  bool has_change = false;                // it has received the requested change, even if it refused it
+
+  const MergedInstance& worst() const;  // the first config in the worst state
+};
+struct ProgramPage : InstanceQueryCoverage {
+  std::vector<Program> items{};  // sorted by name_or_ip()
+  std::string next_cursor{};
+};
+// Like list_instances(), with one item for each program. If `change` is not null, its edits replace the address of
+// `range`. It can be in any state.
+Task<Result<ProgramPage>> list_programs(ServiceContext& services, const RequestContext& ctx, InstanceQueryRange range,
+                                        const Change* change, std::size_t limit);
+// Returns the adoption of each of `changes`, which need their edits but no contents. Queries the nodes once for all of
+// them, and skips the configs that the caller may not read.
+Task<Result<std::map<ChangeNumber, contract::ChangeAdoption>>> count_adoption(ServiceContext& services,
+                                                                              const RequestContext& ctx,
+                                                                              std::span<const Change* const> changes);
+
 // Counts the instances of one config that last received the same content.
 struct ReleaseInstanceCounts {
   std::string address;
   ReleaseNumber release_number = 0;
-  std::string gray_name{};
+  ChangeNumber change = 0;
   InstanceStateCounts state_counts{};
   bool operator==(const ReleaseInstanceCounts&) const = default;
 };
 struct CountInstancesResult : InstanceQueryCoverage {
-  std::vector<ReleaseInstanceCounts> items{};  // sorted by address, release number and gray release
+  std::vector<ReleaseInstanceCounts> items{};  // sorted by address, release number and change
   // totals over all configs; "" if the application is unknown
   std::map<std::string, InstanceStateCounts> by_application{};
 };
@@ -71,7 +99,7 @@ struct CountInstancesResult : InstanceQueryCoverage {
 Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, const RequestContext& ctx,
                                                    std::vector<std::string> addresses);
 
-// Returns the addresses that are known to have no instances, as in
+// Returns the addresses, of configs that may or may not exist, that are known to have no instances, as in
 // ConfigInstancesSnapshot::is_known_to_have_no_instances(). Gives up if the nodes do not respond quickly. Checks no
 // permissions, because a caller may publish without being allowed to read.
 Task<std::set<std::string>> find_configs_without_instances(ServiceContext& services, const RequestContext& ctx,
@@ -88,8 +116,9 @@ RequestContext with_short_fan_out_deadline(const ServiceContext& services, Reque
 // The instances of one config on all nodes.
 struct ConfigInstancesSnapshot {
   // Stopped instances remain for kLostInstanceTtl, however long they had their content. Their release_number and
-  // gray_name do not reflect a later promotion, so compare ClientInstance::content_id instead.
+  // change do not reflect a later publish, so compare ClientInstance::content_id instead.
   std::vector<cc::ClientInstance> instances{};
+  std::map<std::string, ReportedTextPtr> refusal_reasons{};  // by program_key(), for those that refuse their content
   bool has_missing_nodes = false;
   bool is_warming_up = false;
   bool is_truncated = false;  // a node sent only part of its records, perhaps for lack of time
@@ -98,7 +127,12 @@ struct ConfigInstancesSnapshot {
   // disconnected it, and Apollo's client then waits up to two minutes before retrying.
   bool is_known_to_have_no_instances() const { return instances.empty() && !has_missing_nodes && !is_warming_up; }
 };
-ConfigInstancesSnapshot query_config_instances(const FanOutDependencies& dependencies, const std::string& address);
+// Pass `created_format` for a config that a change creates, to include the programs that would read it.
+ConfigInstancesSnapshot query_config_instances(const FanOutDependencies& dependencies, const std::string& address,
+                                               std::optional<ConfigFormat> created_format = {});
+// Counts the programs of all configs by their worst state. Can take three seconds, and returns nullopt if that is not
+// enough.
+std::optional<InstanceStateCounts> query_program_states(const FanOutDependencies& dependencies);
 
 // Returns the sorted addresses of the configs for which a watching or reporting instance received different content, or
 // reported a new refusal, within InstanceRegistry::kRecentChangeWindow. The cost does not depend on the number of

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/system/ip_address.h"
+#include "documents/merge/source_selection.h"
 
 namespace cc::service {
 namespace {
@@ -140,9 +141,9 @@ void merge_reports(RecordSpan records, const LastContent& delivery, MergedInstan
       [](const InstanceRecord& record) { return record.reports->refused_at; });
   if (refuser == nullptr) return;
   const ApplyReportSummary& past = *refuser->reports;
-  const bool was_withdrawn = out.reported_state == ReportedApplyState::applied &&
+  const bool was_retracted = out.reported_state == ReportedApplyState::applied &&
                              past.refused_content->content_id == delivery.content->content_id;
-  if (!was_withdrawn)
+  if (!was_retracted)
     out.refusal = {.content = *past.refused_content, .reason = past.refusal_reason, .refused_at = past.refused_at};
 }
 
@@ -280,6 +281,31 @@ std::string_view InstanceRecord::credential_id() const {
   return rest.substr(0, rest.find('\n'));
 }
 
+std::vector<std::string> prefix_record_addresses(std::string_view address) {
+  std::vector<std::string> found;
+  for (std::size_t end = address.find('/', address.find('/') + 1); end < address.size(); ++end) {
+    const std::string_view prefix = address.substr(0, end + 1);
+    if (prefix.ends_with('/') || prefix.ends_with('.') || prefix.ends_with("/application"))
+      found.push_back(std::string(prefix) + kPrefixRecordSuffix);
+  }
+  return found;
+}
+
+bool would_read(const InstanceRecord& prefix_record, const std::string& name, std::optional<ConfigFormat> format) {
+  const ClientTraits& traits = *prefix_record.traits;
+  if (traits.merged_profiles.empty()) return true;
+  if (format && !can_flatten(*format)) return false;
+  const std::string_view stem = std::string_view(name).substr(0, name.rfind('.'));
+  if (std::ranges::any_of(traits.merged_profiles,
+                          [&](const std::string& profile) { return stem.ends_with('-' + profile); }))
+    return true;
+  if (is_spring_application_config(name)) return stem == "application";
+  if (traits.merged_names.empty()) return true;
+  std::vector<std::string> names = traits.merged_names;
+  names.push_back(name);
+  return std::ranges::count(select_extra_config_names(names, traits.merged_profiles), name) != 0;
+}
+
 std::string linked_record_key(std::span<const InstanceRecord> records) {
   const InstanceRecord& record = most_detailed_record(records);
   if (is_directory_reader(records))
@@ -304,7 +330,7 @@ std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRec
     instance.running_content = *delivery.content;
     instance.release_number = delivery.content->release_number;
     instance.revision = delivery.content->revision;
-    instance.gray_name = delivery.content->gray_name;
+    instance.change = delivery.content->change;
     instance.content_id = delivery.content->content_id;
     instance.received_at = delivery.received_at;
   }

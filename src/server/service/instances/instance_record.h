@@ -10,11 +10,12 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <boost/container/static_vector.hpp>
 
 #include "base/clock.h"
-#include "model/gray.h"
+#include "model/changes/overlay.h"
 #include "model/instance.h"
 #include "model/node_id.h"
 #include "model/types.h"
@@ -28,17 +29,17 @@ inline constexpr std::chrono::minutes kInstanceReplacementThreshold{10};
 // How long an Apollo client is renotified of a change that it has not read. By then it has refreshed by itself.
 inline constexpr std::chrono::minutes kApolloRenotifyWindow{5};
 
-// Identifies the content that an instance has received. Shared among records.
+// Identifies the content, or the deletion, that an instance has received. Shared among records.
 struct DeliveredContent {
   ReleaseNumber release_number = 0;
   Revision revision = 0;    // the change that delivered it to the instance
   Revision content_id = 0;  // see content_id(); 0 if only the revision is known
-  std::string gray_name{};
+  ChangeNumber change = 0;  // 0 unless it was the edit of a change in progress
   bool operator==(const DeliveredContent&) const = default;
 };
 using DeliveredContentPtr = std::shared_ptr<const DeliveredContent>;
-// Returns true if both describe the same delivery. Ignores the release number and name, which change when a gray
-// release is promoted.
+// Returns true if both describe the same delivery. Ignores the release number and the change, which differ
+// once the change is published.
 inline bool is_same_delivery(const DeliveredContent& a, const DeliveredContent& b) {
   return a.revision == b.revision && a.content_id == b.content_id;
 }
@@ -64,9 +65,18 @@ struct ClientTraits {
   // connection.
   std::string poll_ip{};
   RequestedScopeNames requested_names{};
+  // Set in the prefix records of a library, which merges only some of the configs. Which ones depends on its profiles
+  // and, unless it has the default one, on the names of the configs that it already merges.
+  std::vector<std::string> merged_profiles{}, merged_names{};
   bool operator==(const ClientTraits&) const = default;
 };
 inline constexpr std::string_view kConsulDirectoryWildcard = "\xff";  // a pseudo-address that sorts after all real ones
+// A *prefix record* says that an instance would read a new config whose address starts with some prefix. It has that
+// prefix and this character, which no name contains, in place of an address.
+inline constexpr char kPrefixRecordSuffix = '\r';
+// Returns the pseudo-addresses of the prefix records that can stand for `address`. Their prefixes include the
+// application, and end with a slash, a dot, or the name "application".
+std::vector<std::string> prefix_record_addresses(std::string_view address);
 
 // What an instance has reported about applying a config.
 struct ApplyReportSummary {
@@ -132,6 +142,8 @@ struct InstanceRecord {
   std::string_view instance_name() const;
   std::string_view credential_id() const;
 };
+// Returns true if the instance of a prefix record would read a config with this name. Without a format, any is assumed.
+bool would_read(const InstanceRecord& prefix_record, const std::string& name, std::optional<ConfigFormat> format);
 // Returns the key of the other records whose waits count for this instance, or "" if there are none.
 std::string linked_record_key(std::span<const InstanceRecord> records);
 

@@ -33,8 +33,8 @@ std::string descriptor_record_key(std::string_view address, const InstanceDescri
 }
 
 bool is_partial(const InstanceIdentity& instance) {
-  return instance.visibility == InstanceIdentity::GrayVisibility::unlabelled ||
-         instance.visibility == InstanceIdentity::GrayVisibility::any;
+  return instance.visibility == InstanceIdentity::Visibility::unlabelled ||
+         instance.visibility == InstanceIdentity::Visibility::any;
 }
 
 // Waits that follow each other closely are one period, so that the few periods of a record reach far back.
@@ -103,8 +103,8 @@ struct InstanceRegistry::Table {
 
   explicit Table(std::size_t limit) : max_records(limit) {}
 
-  Entry& touch(std::string record_key, const InstanceDescriptor& descriptor, RecordDetail detail, TimeAndRevision now)
-      REQUIRES(mutex);
+  Entry& touch(std::string record_key, const InstanceDescriptor& descriptor, RecordDetail detail, TimeAndRevision now,
+               bool exists = true) REQUIRES(mutex);
   Entry& add(std::string record_key, const std::string& owner_name, TimeAndRevision now) REQUIRES(mutex);
   bool has_capacity(std::string_view owner_name) const REQUIRES(mutex);
   void mark_seen(Entry& entry, Timestamp now) REQUIRES(mutex);
@@ -191,7 +191,7 @@ void InstanceRegistry::Table::mark_seen(Entry& entry, Timestamp now) {
 }
 
 InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, const InstanceDescriptor& descriptor,
-                                                        RecordDetail detail, TimeAndRevision now) {
+                                                        RecordDetail detail, TimeAndRevision now, bool exists) {
   constexpr int kEvictionBatch = 8;  // more than one, so that the table shrinks
   const auto is_expired = [&](const Entry& item) {
     return item.handle_count == 0 && item.record.last_seen_at < now.time - kIdleInstanceTtl;
@@ -210,7 +210,7 @@ InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, 
     record.detail_level = detail;
     record.has_explicit_name = descriptor.has_explicit_name;
     record.identity = descriptor.instance;
-    if (is_partial(record.identity)) record.identity.visibility = InstanceIdentity::GrayVisibility::matching;
+    if (is_partial(record.identity)) record.identity.visibility = InstanceIdentity::Visibility::matching;
     // With `format: files`, Spring Cloud Consul waits for directories, but reads single keys.
     std::optional<ClientTraits> directory_traits;
     if (record.traits && record.traits->reads_consul_directories && !descriptor.traits.reads_consul_directories)
@@ -223,8 +223,8 @@ InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, 
       is_runtime_due = true;
     }
   }
-  if (is_runtime_due && record.detail_level != RecordDetail::report_only &&
-      record.config_address() != kConsulDirectoryWildcard) {
+  // Nothing evicts these entries, so made-up addresses must not add any.
+  if (is_runtime_due && exists && record.detail_level != RecordDetail::report_only) {
     const ClientLanguage runtime = detect_client_language(record.traits->protocol, record.traits->user_agent);
     runtimes[std::string(application_prefix(record.config_address()))][runtime] = now.time;
   }
@@ -269,7 +269,9 @@ void InstanceRegistry::Table::record_claimed_content(InstanceRecord& record, con
     return;
   }
   const bool is_known = record.current_content && is_same_delivery(*record.current_content, content);
-  if (is_known || (!poll.is_revision_from_notification && is_certain)) {
+  // No read follows the notification of a deletion.
+  const bool needs_read = poll.is_revision_from_notification && !view::is_deleted_for(release, record.identity);
+  if (is_known || (!needs_read && is_certain)) {
     record.notified_content.reset();
     return set_current_content(record, content, now);
   }
@@ -282,14 +284,15 @@ void InstanceRegistry::Table::mark_changed(std::string_view address, Timestamp n
 }
 
 DeliveredContent resolve_delivered_content(const view::PackedRelease& release, const InstanceIdentity& instance) {
-  if (release.gray_releases() == nullptr) {
+  if (release.overlay() == nullptr) {
     return {.release_number = release.number(), .revision = release.revision(), .content_id = release.revision()};
   }
-  const ReleasePtr resolved = release.gray_releases()->select_release(release.unpack(), instance);
+  const ReleasePtr resolved = view::select_release(release.unpack(), instance);
+  if (!resolved) return {};
   return {.release_number = resolved->number,
           .revision = resolved->revision,
           .content_id = content_id(*resolved),
-          .gray_name = resolved->gray_name};
+          .change = resolved->is_candidate ? resolved->change_number : 0};
 }
 
 InstanceRegistry::InstanceRegistry(std::size_t max_records) : table_(std::make_unique<Table>(max_records)) {}
@@ -347,28 +350,30 @@ void InstanceRegistry::record_read(const InstanceDescriptor& descriptor, std::st
 }
 
 InstanceRegistry::RecordHandle InstanceRegistry::record_poll(const InstanceDescriptor& descriptor,
+                                                             std::string_view address,
                                                              const view::PackedRelease* release, PollRequest poll,
                                                              TimeAndRevision observed_at) {
   using Kind = PollRequest::Kind;
-  const bool exists = release != nullptr && !release->is_deleted();
+  const bool exists = release != nullptr && !view::is_deleted_for(*release, descriptor.instance);
+  // An instance that has nothing agrees with any deletion.
+  if (!exists && poll.known_revision == 0) poll.known_revision = observed_at.revision;
   const bool is_start = exists && poll.known_revision == 0;
   const bool is_wait = poll.kind == Kind::subscription || (poll.kind == Kind::long_poll && !is_start);
-  std::string record_key =
-      descriptor_record_key(release != nullptr ? release->address() : kConsulDirectoryWildcard, descriptor);
+  std::string record_key = descriptor_record_key(address, descriptor);
 
   const MutexLock lock(table_->mutex);
   if (!table_->has_capacity(descriptor.quota_owner.id())) return {};
-  Entry& entry =
-      table_->touch(std::move(record_key), descriptor,
-                    is_partial(descriptor.instance) ? RecordDetail::without_labels : RecordDetail::full, observed_at);
+  Entry& entry = table_->touch(std::move(record_key), descriptor,
+                               is_partial(descriptor.instance) ? RecordDetail::without_labels : RecordDetail::full,
+                               observed_at, release != nullptr);
   InstanceRecord& record = entry.record;
   if (poll.kind != Kind::immediate && record.watching_since == Timestamp{}) record.watching_since = observed_at.time;
-  record.backs_off_after_abort = descriptor.instance.visibility == InstanceIdentity::GrayVisibility::any;
+  record.backs_off_after_abort = descriptor.instance.visibility == InstanceIdentity::Visibility::any;
   if (is_start && !has_read_since_last_wait(record)) record_cold_read(record, observed_at.time);
   if (!is_start || is_wait) record_activity(record, observed_at.time);
   // A newer revision than that of this node is from a node that is ahead: it does not name the content here.
-  if (exists && !is_start && poll.known_revision <= observed_at.revision) {
-    const bool is_certain = record.detail_level == RecordDetail::full || release->gray_releases() == nullptr;
+  if (release != nullptr && !is_start && poll.known_revision <= observed_at.revision) {
+    const bool is_certain = record.detail_level == RecordDetail::full || release->overlay() == nullptr;
     table_->record_claimed_content(record, *release, poll, is_certain, observed_at.time);
   }
   if (is_wait) ++record.open_wait_count;
@@ -401,8 +406,8 @@ void InstanceRegistry::record_apply_report(const InstanceDescriptor& descriptor,
   }
   // Without a revision it is about the content that was read here, or about one that was read at another node.
   const bool is_unsure =
-      revision == 0 && (record.detail_level != RecordDetail::full ? release.gray_releases() != nullptr
-                                                                  : record.current_content && !content);
+      revision == 0 &&
+      (record.detail_level != RecordDetail::full ? release.overlay() != nullptr : record.current_content && !content);
   if (!content || is_unsure)
     content = table_->intern(revision != 0 || is_unsure ? DeliveredContent{.revision = revision} : current);
 
@@ -437,6 +442,7 @@ void InstanceRegistry::record_notification(RecordHandle handle, const view::Pack
   const MutexLock lock(table_->mutex);
   InstanceRecord& record = handle.entry->record;
   const DeliveredContent content = resolve_delivered_content(release, record.identity);
+  if (view::is_deleted_for(release, record.identity)) return table_->set_current_content(record, content, now);
   if (!record.current_content || !is_same_delivery(*record.current_content, content))
     table_->record_notified(record, content, now);
 }
@@ -452,10 +458,10 @@ std::optional<Timestamp> InstanceRegistry::notification_unread_since(RecordHandl
 
 std::optional<Timestamp> InstanceRegistry::canary_started_at(RecordHandle handle, const view::PackedRelease& release,
                                                              Timestamp now) {
-  if (release.gray_releases() == nullptr) return std::nullopt;
+  if (release.overlay() == nullptr) return std::nullopt;
   const MutexLock lock(table_->mutex);
   const InstanceRecord& record = handle.entry->record;
-  if (!release.gray_releases()->is_initial_canary(record.identity)) return std::nullopt;
+  if (!release.overlay()->is_initial_canary(record.identity)) return std::nullopt;
   if (handle.entry->canary) return handle.entry->canary->since;
   const DeliveredContent content = resolve_delivered_content(release, record.identity);
   const auto matches = [&](const DeliveredContentPtr& existing) {

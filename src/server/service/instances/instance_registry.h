@@ -17,7 +17,7 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "model/gray.h"
+#include "model/changes/overlay.h"
 #include "model/instance.h"
 #include "model/scopes.h"
 #include "model/types.h"
@@ -35,7 +35,7 @@ struct InstanceDescriptor {
   identity::QuotaOwner quota_owner{};  // whose share of the registry the records count against
   bool has_explicit_name = false;
   ClientTraits traits{};
-  InstanceIdentity instance{};  // incomplete with GrayVisibility::unlabelled or any; reads fill in the rest
+  InstanceIdentity instance{};  // incomplete with Visibility::unlabelled or any; reads fill in the rest
   // Empty if `credential_id` stands for one application: see kRecordKeyApplicationSeparator.
   std::string shared_application{};
 };
@@ -91,11 +91,11 @@ class InstanceRegistry {
   // `is_initial_read` means that the request did not claim to have any content already.
   void record_read(const InstanceDescriptor& descriptor, std::string_view address, const DeliveredContent& content,
                    bool is_initial_read, TimeAndRevision observed_at);
-  // `release` is the published release or a tombstone, or null for kConsulDirectoryWildcard. To bound memory while
+  // `release` is the published release or tombstone of `address`, or null if there is none. To bound memory while
   // `max_records` evicted records are still pinned, it records nothing for the largest owners and returns a null
   // handle.
-  RecordHandle record_poll(const InstanceDescriptor& descriptor, const view::PackedRelease* release, PollRequest poll,
-                           TimeAndRevision observed_at);
+  RecordHandle record_poll(const InstanceDescriptor& descriptor, std::string_view address,
+                           const view::PackedRelease* release, PollRequest poll, TimeAndRevision observed_at);
   // See contract::ReportedConfig for `revision`. `reason` may be null.
   void record_apply_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
                            ReportedApplyState apply_state, Revision revision, const ReportedTextPtr& reason,
@@ -105,12 +105,13 @@ class InstanceRegistry {
   static std::string_view config_address(RecordHandle handle);
   // Records that the instance now has its variant of `release`.
   void record_delivery(RecordHandle handle, const view::PackedRelease& release, Timestamp now);
-  // Records that the instance was notified of its variant of `release`, which it may read from another node.
+  // Records that the instance was notified of its variant of `release`, which it may read from another node. For a
+  // deletion, that is the delivery.
   void record_notification(RecordHandle handle, const view::PackedRelease& release, Timestamp now);
   // Returns when the instance was notified of content that it has not read from this node, if any. Unless
   // `include_initial_content` is set, returns nullopt if this node knows of no earlier content.
   std::optional<Timestamp> notification_unread_since(RecordHandle handle, bool include_initial_content) const;
-  // If GrayReleases::is_initial_canary() holds for the instance, returns when it received its content, or `now` if that
+  // If Overlay::is_initial_canary() holds for the instance, returns when it received its content, or `now` if that
   // is unknown. For a kConsulDirectoryWildcard handle, pass the release of canary_config_address().
   std::optional<Timestamp> canary_started_at(RecordHandle handle, const view::PackedRelease& release, Timestamp now);
   // For a kConsulDirectoryWildcard handle, returns the config for which canary_started_at() last found the instance to
@@ -140,7 +141,7 @@ class InstanceRegistry {
   std::atomic<std::uint32_t> abort_count_{0};
 };
 
-// Returns the content that `instance` receives for a published release, taking gray releases into account.
+// Returns the content that `instance` receives for a published release or tombstone and its overlay.
 DeliveredContent resolve_delivered_content(const view::PackedRelease& release, const InstanceIdentity& instance);
 
 // Remembers the reads that one I/O thread has recorded in the last second, so that repeats skip the registry's lock. A

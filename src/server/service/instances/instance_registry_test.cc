@@ -48,7 +48,7 @@ class ThreeNodeInstanceTest : public testing::Test {
   };
   Wait wait(std::size_t node, std::optional<PollRequest> request = {}) {
     const PollRequest poll = request.value_or(PollRequest{.known_revision = published->revision()});
-    return {*this, nodes.at(node), nodes.at(node).record_poll(sender, published.get(), poll, next())};
+    return {*this, nodes.at(node), nodes.at(node).record_poll(sender, kConfig, published.get(), poll, next())};
   }
   void wait_and_end(std::size_t node) {
     Wait last = wait(node);
@@ -219,7 +219,7 @@ TEST_F(ThreeNodeInstanceTest, DoesNotRestartIfItReadsAllTheTime) {
 }
 
 TEST_F(ThreeNodeInstanceTest, HasALongPauseAfterABreakIfItPollsAsAgolloDoes) {
-  sender.instance.visibility = InstanceIdentity::GrayVisibility::any;
+  sender.instance.visibility = InstanceIdentity::Visibility::any;
   wait(0);
   EXPECT_EQ(merged().max_poll_gap, 5s);
   wait_and_end(1);
@@ -229,7 +229,7 @@ TEST_F(ThreeNodeInstanceTest, HasALongPauseAfterABreakIfItPollsAsAgolloDoes) {
 TEST_F(ThreeNodeInstanceTest, GetsTheWaitsFromItsConnectionIfTheyCanOnlyBeItsOwn) {
   const InstanceDescriptor poller{.instance_name = "192.0.2.1",
                                   .credential_id = "key:1",
-                                  .instance = {.visibility = InstanceIdentity::GrayVisibility::any}};
+                                  .instance = {.visibility = InstanceIdentity::Visibility::any}};
   const InstanceDescriptor reader{
       .instance_name = "10.0.0.7", .credential_id = "key:1", .traits = {.poll_ip = poller.instance_name}};
   sender = poller;
@@ -247,7 +247,7 @@ TEST_F(ThreeNodeInstanceTest, GetsTheWaitsFromItsConnectionIfTheyCanOnlyBeItsOwn
 TEST_F(ThreeNodeInstanceTest, IsNoOlderForTheWaitsFromItsConnectionWhichStandForItWhenItIsForgotten) {
   const InstanceDescriptor poller{.instance_name = "192.0.2.1",
                                   .credential_id = "key:1",
-                                  .instance = {.visibility = InstanceIdentity::GrayVisibility::any}};
+                                  .instance = {.visibility = InstanceIdentity::Visibility::any}};
   sender = poller;
   const Wait open = wait(0);
   publish();
@@ -263,7 +263,7 @@ TEST_F(ThreeNodeInstanceTest, IsNoOlderForTheWaitsFromItsConnectionWhichStandFor
 TEST_F(ThreeNodeInstanceTest, RunsWhileItWaitsForAnotherDirectoryAlsoAfterReadingASingleKey) {
   sender.traits.reads_consul_directories = true;
   wait(0);
-  const Wait other{*this, nodes[2], nodes[2].record_poll(sender, nullptr, {}, next())};
+  const Wait other{*this, nodes[2], nodes[2].record_poll(sender, kConsulDirectoryWildcard, nullptr, {}, next())};
   sender.traits.reads_consul_directories = false;
   read(0);
   read(1);
@@ -370,7 +370,7 @@ TEST_F(ThreeNodeInstanceTest, TakesRoomFromTheOwnerThatHasMostEvenIfItWaits) {
                               .credential_id = "key:" + name,
                               .quota_owner = identity::QuotaOwner::from_user(owner),
                               .has_explicit_name = true},
-                             published.get(), {.known_revision = 10}, next());
+                             kConfig, published.get(), {.known_revision = 10}, next());
   };
   std::vector<InstanceRegistry::RecordHandle> holds{add("bill", "bill-1")};
   for (int i = 0; i < 6; ++i)

@@ -6,7 +6,6 @@
 #include <boost/container/small_vector.hpp>
 
 #include "base/system/ip_address.h"
-#include "base/text/text.h"
 #include "base/text/utf8.h"
 #include "model/name_mappings.h"
 #include "server/identity/ip_address.h"
@@ -60,7 +59,9 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
                  .user_agent = std::string(utf8_prefix(requester.user_agent, kMaxName)),
                  .is_anonymous = is_anonymous,
                  .reads_consul_directories = requester.reads_consul_directories,
-                 .requested_names = keep_mapped_names(*services.mappings, requester.requested_names)},
+                 .requested_names = keep_mapped_names(*services.mappings, requester.requested_names),
+                 .merged_profiles = requester.merged_profiles,
+                 .merged_names = requester.merged_names},
       .instance = requester.instance};
   descriptor.traits.application = requester.instance.application;
   descriptor.traits.access_key_application = credential_application(requester.caller);
@@ -73,11 +74,15 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
   return descriptor;
 }
 
-// Evidence counts only from a caller who gets the content.
-bool counts_as_instance(const Requester& requester, const view::PackedRelease& release, bool waits) {
-  if (!can_read_content(requester.caller, release)) return false;
+// Evidence counts only from a caller who gets the content. `release` is null if the view does not know the address.
+bool counts_as_instance(const Requester& requester, std::string_view address, const view::PackedRelease* release,
+                        bool waits) {
+  const ConfigAddressParts parts = split_config_address(address);
+  if (release != nullptr
+          ? !can_read_content(requester.caller, *release)
+          : !waits || !requester.caller.has_permission(Permission::read, parts.environment, parts.application))
+    return false;
   if (!requester.is_possibly_admin_tool) return true;
-  const ConfigAddressParts parts = split_config_address(release.address());
   return requester.caller.kind != identity::Caller::Kind::user &&
          (waits || !requester.caller.has_permission(Permission::publish, parts.environment, parts.application));
 }
@@ -90,12 +95,12 @@ TimeAndRevision request_stamp(const ServiceContext& services) {
 DeliveredContent describe_sent_release(const view::PackedRelease& published, const InstanceIdentity& instance,
                                        const Release& release) {
   DeliveredContent content = resolve_delivered_content(published, instance);
-  if (content.revision == release.revision && !published.is_deleted()) return content;
+  if (content.revision == release.revision) return content;
   // The config has changed since the request began.
   return {.release_number = release.number,
           .revision = release.revision,
           .content_id = content_id(release),
-          .gray_name = release.gray_name};
+          .change = release.is_candidate ? release.change_number : 0};
 }
 
 }  // namespace
@@ -112,15 +117,22 @@ void assign_instance_application(InstanceIdentity& instance, const identity::Cal
 
 bool can_read_content(const identity::Caller& caller, const view::PackedRelease& release) {
   const ConfigAddressParts parts = split_config_address(release.address());
+  const auto has_secrets = [](const ReleasePtr& edit) {
+    return edit && !edit->deleted && (edit->is_secret || edit->revealed_copy);
+  };
+  // A config that a change creates has no other content.
+  const bool is_secret = release.is_secret() || release.has_encrypted_values() ||
+                         (release.is_deleted() && release.overlay() != nullptr &&
+                          std::ranges::any_of(release.overlay()->contents(), has_secrets));
   return caller.has_permission(Permission::read, parts.environment, parts.application) &&
-         (!(release.is_secret() || release.has_encrypted_values()) ||
-          can_reveal_secret(caller, ConfigAddress::from_parts(parts)));
+         (!is_secret || can_reveal_secret(caller, ConfigAddress::from_parts(parts)));
 }
 
 void record_instance_read(ServiceContext& services, const Requester& requester, const Release& release,
                           bool is_initial_read) {
   const view::PackedRelease* const published = services.view.find_packed(release.address_text);
-  if (services.instances == nullptr || published == nullptr || !counts_as_instance(requester, *published, false))
+  if (services.instances == nullptr || published == nullptr ||
+      !counts_as_instance(requester, published->address(), published, false))
     return;
   services.instances->record_read(make_instance_descriptor(services, requester), release.address_text,
                                   describe_sent_release(*published, requester.instance, release), is_initial_read,
@@ -133,7 +145,7 @@ void record_instance_reads(ServiceContext& services, const Requester& requester,
   const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
   for (const ReleasePtr& release : releases) {
     const view::PackedRelease* const published = services.view.find_packed(release->address_text);
-    if (published == nullptr || !counts_as_instance(requester, *published, false)) continue;
+    if (published == nullptr || !counts_as_instance(requester, published->address(), published, false)) continue;
     services.instances->record_read(descriptor, release->address_text,
                                     describe_sent_release(*published, requester.instance, *release), is_initial_read,
                                     request_stamp(services));
@@ -146,7 +158,7 @@ void record_instance_reads(ServiceContext& services, const Requester& requester,
   const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
   for (const std::string& address : addresses) {
     const view::PackedRelease* const published = services.view.find_packed(address);
-    if (published == nullptr || published->is_deleted() || !counts_as_instance(requester, *published, false)) continue;
+    if (published == nullptr || !counts_as_instance(requester, published->address(), published, false)) continue;
     services.instances->record_read(descriptor, address, resolve_delivered_content(*published, requester.instance),
                                     is_initial_read, request_stamp(services));
   }
@@ -155,7 +167,7 @@ void record_instance_reads(ServiceContext& services, const Requester& requester,
 std::vector<std::string> list_tracked_configs(const ServiceContext& services, const identity::Caller& caller,
                                               std::string_view prefix) {
   const auto releases = list_readable_configs(services.view, caller, prefix, "", kMaxTrackedConfigsPerPrefix + 1,
-                                              view::TombstonePolicy::omit);
+                                              view::TombstonePolicy::with_overlay);
   std::vector<std::string> addresses;
   if (releases.size() > kMaxTrackedConfigsPerPrefix) return addresses;
   addresses.reserve(releases.size());
@@ -196,23 +208,30 @@ InstanceWaitGuard::InstanceWaitGuard(InstanceWaitGuard&&) noexcept = default;
 InstanceWaitGuard& InstanceWaitGuard::operator=(InstanceWaitGuard&&) noexcept = default;
 
 void InstanceWaitGuard::acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor,
-                                       const view::PackedRelease* release, PollRequest poll) {
+                                       std::string_view address, const view::PackedRelease* release, PollRequest poll) {
+  // A record has the address in its key, and the caller can make one up.
+  if (release == nullptr && (address.size() > services.limits.max_address_bytes() || address.contains('\n'))) return;
   if (!state_) state_ = std::make_unique<State>(services);
   auto& handles = state_->handles;
   if (handles.size() >= kMaxConfigsPerWait) return;
   if (handles.size() == handles.capacity())
     handles.reserve(2 * handles.size());  // so that a failed allocation cannot leak the handle
   const InstanceRegistry::RecordHandle handle =
-      services.instances->record_poll(descriptor, release, poll, request_stamp(services));
+      services.instances->record_poll(descriptor, address, release, poll, request_stamp(services));
   if (handle.entry != nullptr) handles.push_back(handle);
 }
 
 void InstanceWaitGuard::track(ServiceContext& services, const Requester& requester, std::string_view address,
                               PollRequest poll) {
   const view::PackedRelease* const release = services.view.find_packed(address);
-  if (services.instances != nullptr && release != nullptr &&
-      counts_as_instance(requester, *release, poll.kind != PollRequest::Kind::immediate))
-    acquire_handle(services, make_instance_descriptor(services, requester), release, poll);
+  if (services.instances != nullptr &&
+      counts_as_instance(requester, address, release, poll.kind != PollRequest::Kind::immediate))
+    acquire_handle(services, make_instance_descriptor(services, requester), address, release, poll);
+}
+
+void InstanceWaitGuard::track_prefix(ServiceContext& services, const Requester& requester, std::string_view prefix) {
+  // Whoever reads several applications with one prefix is a mirror or a tool.
+  if (std::ranges::count(prefix, '/') >= 2) track(services, requester, std::string(prefix) + kPrefixRecordSuffix, {});
 }
 
 void InstanceWaitGuard::track(ServiceContext& services, const Requester& requester,
@@ -223,18 +242,25 @@ void InstanceWaitGuard::track(ServiceContext& services, const Requester& request
   const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
   const auto add_config = [&](std::string_view address, Revision after) {
     const view::PackedRelease* const release = services.view.find_packed(address);
-    if (release != nullptr && counts_as_instance(requester, *release, kind != PollRequest::Kind::immediate))
-      acquire_handle(services, descriptor, release, {.kind = kind, .known_revision = after});
+    if (counts_as_instance(requester, address, release, kind != PollRequest::Kind::immediate))
+      acquire_handle(services, descriptor, address, release, {.kind = kind, .known_revision = after});
   };
-  if (requester.reads_consul_directories) acquire_handle(services, descriptor, nullptr, {.kind = kind});
+  if (requester.reads_consul_directories)
+    acquire_handle(services, descriptor, kConsulDirectoryWildcard, nullptr, {.kind = kind});
   std::size_t directories = 0;
   for (const view::WatchKey& watch_key : watch_keys) {
     if (state_ && state_->handles.size() >= kMaxConfigsPerWait) break;
     if (!watch_key.is_prefix) {
       add_config(watch_key.address, watch_key.after_revision);
     } else if (++directories <= kMaxDirectoriesPerWait) {
-      for (const std::string& address : list_tracked_configs(services, requester.caller, watch_key.address))
+      const std::vector<std::string> addresses = list_tracked_configs(services, requester.caller, watch_key.address);
+      for (const std::string& address : addresses)
         add_config(address, watch_key.after_revision);
+      // The list is also empty if the prefix has too many configs to track.
+      if (kind != PollRequest::Kind::immediate &&
+          (!addresses.empty() ||
+           list_readable_configs(services.view, requester.caller, watch_key.address, "", 1).empty()))
+        track_prefix(services, requester, watch_key.address);
     }
   }
 }
@@ -250,7 +276,7 @@ void InstanceWaitGuard::record_event(std::string_view address,
   ServiceContext& services = state_->services;
   const view::PackedRelease* const release = services.view.find_packed(address);
   const auto it = std::ranges::find(state_->handles, address, &InstanceRegistry::config_address);
-  if (release != nullptr && !release->is_deleted() && it != state_->handles.end())
+  if (release != nullptr && it != state_->handles.end())
     (services.instances->*method)(*it, *release, services.clock.wall_time());
 }
 
@@ -301,7 +327,7 @@ Result<> record_instance_report(ServiceContext& services, const RequestContext& 
   const ReportedTextPtr reason = make_reported_text(*ctx.caller, report.reason);
   for (const contract::ReportedConfig& config : report.configs) {
     const view::PackedRelease* const release = services.view.find_packed(config.address);
-    if (release == nullptr || release->is_deleted() || !can_read_content(*ctx.caller, *release)) continue;
+    if (release == nullptr || !can_read_content(*ctx.caller, *release)) continue;
     services.instances->record_apply_report(descriptor, *release, report.state, config.revision, reason,
                                             request_stamp(services));
   }

@@ -39,6 +39,7 @@ struct Requester {
   bool reads_consul_directories = false;  // see ClientTraits
   bool polls_without_ip = false;          // see ClientTraits::poll_ip
   RequestedScopeNames requested_names{};
+  std::vector<std::string> merged_profiles{}, merged_names{};  // see ClientTraits
 };
 
 // Sets instance.application to the sole application of the caller's access key, or else to `requested_application` if
@@ -92,11 +93,13 @@ class InstanceWaitGuard {
   InstanceWaitGuard(InstanceWaitGuard&&) noexcept;
   InstanceWaitGuard& operator=(InstanceWaitGuard&&) noexcept;
 
-  // Adds a config, if it exists or has existed, and the caller may read it.
+  // Adds a config, which need not exist, if the caller may read it.
   void track(ServiceContext& services, const Requester& requester, std::string_view address, PollRequest poll);
   // Adds the configs that `watch_keys` select.
   void track(ServiceContext& services, const Requester& requester, std::span<const view::WatchKey> watch_keys,
              PollRequest::Kind kind);
+  // Records that the instance would read a new config whose address starts with `prefix`. See kPrefixRecordSuffix.
+  void track_prefix(ServiceContext& services, const Requester& requester, std::string_view prefix);
   bool empty() const { return state_ == nullptr; }
 
   // If this is destroyed while a response is pending, it records that the client aborted the wait, unless the node is
@@ -114,7 +117,7 @@ class InstanceWaitGuard {
 
  private:
   struct State;
-  void acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor,
+  void acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor, std::string_view address,
                       const view::PackedRelease* release, PollRequest poll);
   void record_event(std::string_view address, void (InstanceRegistry::*method)(InstanceRegistry::RecordHandle,
                                                                                const view::PackedRelease&, Timestamp));
@@ -123,7 +126,7 @@ class InstanceWaitGuard {
 };
 
 // Records whether the instance has applied or refused some configs. Requires the permission to read each. Ignores
-// configs that do not exist.
+// configs that the view does not know.
 Result<> record_instance_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
                                 const contract::InstanceReport& report);
 

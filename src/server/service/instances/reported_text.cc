@@ -66,37 +66,44 @@ TextVisibility find_text_visibility(const identity::Caller& caller, const Report
       if (!may(Permission::reveal)) return {.is_visible = false};
       visibility.secret_application = &contents;
     }
-    if (may(Permission::read) && (!contents.has_gray_contents || may(Permission::read_draft))) continue;
+    if (may(Permission::read) && (!contents.has_unpublished_contents || may(Permission::read_draft))) continue;
     if (contents.application != caller.shared_application) return {.is_visible = false};
     visibility.is_visible_at_shared_config = false;
   }
   return visibility;
 }
 
-// Blocks. Unless the state `is_current`, every application is assumed to have secrets and gray releases.
-Result<> remove_hidden_reasons(const state::Queries& queries, const RequestContext& ctx, bool is_current,
-                               std::span<MergedInstance* const> refusers) {
+// Blocks. Unless the state `is_current`, every application is assumed to have secrets and unpublished edits.
+Result<> remove_hidden_texts(const state::Queries& queries, const RequestContext& ctx, bool is_current,
+                             std::span<const TextToReveal> texts) {
   ScopeSet scopes;
-  for (const MergedInstance* const instance : refusers) {
-    for (const ReportedText::Scope& scope : instance->refusal->reason->reporter_scopes)
+  for (const TextToReveal& item : texts) {
+    for (const ReportedText::Scope& scope : (*item.text)->reporter_scopes)
       scopes.emplace(scope.environment, scope.application);
   }
   TRY(std::vector<state::ApplicationContents> applications, queries.list_application_contents(scopes));
   if (!is_current) {
     for (state::ApplicationContents& contents : applications)
-      contents.has_secrets = contents.has_gray_contents = true;
+      contents.has_secrets = contents.has_unpublished_contents = true;
   }
   std::map<ReporterScopes, TextVisibility> by_reporter;
-  for (MergedInstance* const instance : refusers) {
-    MergedInstance::Refusal& refusal = *instance->refusal;
-    const auto [entry, is_new] = by_reporter.try_emplace(refusal.reason->reporter_scopes);
+  for (const TextToReveal& item : texts) {
+    const ReportedText& text = **item.text;
+    const auto [entry, is_new] = by_reporter.try_emplace(text.reporter_scopes);
     if (is_new) entry->second = find_text_visibility(*ctx.caller, entry->first, applications);
     const auto& [is_visible, is_visible_at_shared_config, secret] = entry->second;
-    const bool is_shared = split_config_address(instance->config_address).application == ctx.caller->shared_application;
+    const auto may_reveal = [&](const ReportedText::Scope& scope) {
+      return ctx.caller->has_permission(Permission::reveal, scope.environment, scope.application);
+    };
+    const auto reveal = [&](const auto& scope) {
+      return authorize_quote_reveal(ctx, scope.environment, scope.application, item.address, item.release_number);
+    };
+    const bool is_shared = split_config_address(item.address).application == ctx.caller->shared_application;
     if (!is_visible || (is_shared && !is_visible_at_shared_config) ||
-        (secret != nullptr && !authorize_quote_reveal(ctx, secret->environment, secret->application,
-                                                      instance->config_address, refusal.content.release_number)))
-      refusal.reason = nullptr;
+        !std::ranges::all_of(text.secret_applications, may_reveal) ||
+        !(secret != nullptr ? reveal(*secret)
+                            : text.secret_applications.empty() || reveal(text.secret_applications.back())))
+      *item.text = nullptr;
   }
   return {};
 }
@@ -119,22 +126,27 @@ bool can_send_to_peer(const ReportedText& text, std::span<const std::string> pee
   });
 }
 
-Task<void> reveal_refusal_reasons(ServiceContext& services, const RequestContext& ctx,
-                                  std::span<MergedInstance> instances) {
-  std::vector<MergedInstance*> refusers;
-  for (MergedInstance& instance : instances) {
-    if (instance.refusal && instance.refusal->reason) refusers.push_back(&instance);
-  }
-  if (refusers.empty()) co_return;
+Task<void> reveal_reported_texts(ServiceContext& services, const RequestContext& ctx, std::vector<TextToReveal> texts) {
+  if (texts.empty()) co_return;
   // A program may have read a secret that this node does not have yet. The list is needed most when nodes are in
   // trouble, so it neither waits long to rule that out, nor fails.
   const Result<> barrier = co_await await_read_barrier(services, with_short_fan_out_deadline(services, ctx).deadline);
   const Result<> decided = co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-    return remove_hidden_reasons(queries, ctx, barrier.has_value(), refusers);
+    return remove_hidden_texts(queries, ctx, barrier.has_value(), texts);
   });
   if (decided) co_return;
-  for (MergedInstance* const instance : refusers)
-    instance->refusal->reason = nullptr;
+  for (const TextToReveal& item : texts)
+    *item.text = nullptr;
+}
+
+Task<void> reveal_refusal_reasons(ServiceContext& services, const RequestContext& ctx,
+                                  std::span<MergedInstance* const> instances) {
+  std::vector<TextToReveal> texts;
+  for (MergedInstance* const instance : instances) {
+    if (auto& refusal = instance->refusal; refusal && refusal->reason)
+      texts.push_back({&refusal->reason, instance->config_address, refusal->content.release_number});
+  }
+  return reveal_reported_texts(services, ctx, std::move(texts));
 }
 
 }  // namespace cc::service

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/async/task.h"
+#include "model/types.h"
 
 namespace cc::identity {
 struct Caller;
@@ -31,6 +32,9 @@ struct ReportedText {
 
   std::string text{};
   std::vector<Scope> reporter_scopes{};
+  // For a stored text, the applications in `reporter_scopes` that had secrets when it was stored. It can outlive their
+  // history.
+  std::vector<Scope> secret_applications{};
 };
 using ReportedTextPtr = std::shared_ptr<const ReportedText>;
 
@@ -40,13 +44,21 @@ ReportedTextPtr make_reported_text(const identity::Caller& reporter, std::string
 // Returns true if a node that holds the secrets of `peer_environments` holds all that the text can quote.
 bool can_send_to_peer(const ReportedText& text, std::span<const std::string> peer_environments);
 
-// Removes the refusal reasons that the caller may not see, and records a reveal for those that can quote a secret. To
-// see one, the caller needs these permissions in each application that its reporter could read:
+// A reported text, and the content that it is about.
+struct TextToReveal {
+  ReportedTextPtr* text = nullptr;  // must not point to null
+  std::string_view address;
+  ReleaseNumber release_number = 0;
+};
+// Resets the texts that the caller may not see, and records a reveal for those that can quote a secret. To see one, the
+// caller needs these permissions in each application that its reporter could read:
 //
 // * `reveal`, if the reporter had that too, and the application has or had a secret.
-// * `read`, and `read_draft` if it has or had a gray release. Every application reads the shared one, so there they are
-//   needed only for a refusal of a shared config.
+// * `read`, and `read_draft` if instances could read an unpublished edit. Every application reads the shared one, so
+//   there they are needed only for a refusal of a shared config.
+Task<void> reveal_reported_texts(ServiceContext& services, const RequestContext& ctx, std::vector<TextToReveal> texts);
+// Applies reveal_reported_texts() to the reasons of the refusals.
 Task<void> reveal_refusal_reasons(ServiceContext& services, const RequestContext& ctx,
-                                  std::span<MergedInstance> instances);
+                                  std::span<MergedInstance* const> instances);
 
 }  // namespace cc::service

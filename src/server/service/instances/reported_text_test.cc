@@ -44,8 +44,9 @@ class ReportedTextTest : public testing::Test {
     std::vector<MergedInstance> instances(1);
     instances[0].config_address = address;
     instances[0].refusal = MergedInstance::Refusal{.content = {}, .reason = std::move(text)};
+    const std::vector pointers{&instances[0]};
     const auto list = [&]() -> Task<Result<>> {
-      co_await reveal_refusal_reasons(node.services(), viewer, instances);
+      co_await reveal_refusal_reasons(node.services(), viewer, pointers);
       co_return co_await finalize_reveal_audit(node.services(), viewer, nullptr, false);
     };
     EXPECT_TRUE(node.run(list()));
@@ -110,6 +111,14 @@ TEST_F(ReportedTextTest, IsSecretOnANodeThatMayBeBehind) {
   node.cluster().multi_node = node.cluster().leaderless = true;
   EXPECT_FALSE(sees(vera, text));
   EXPECT_TRUE(sees(admin, text));
+}
+
+TEST_F(ReportedTextTest, StaysSecretAfterTheHistoryOfItsSecretsIsPurged) {
+  ReportedText stored = *reported_by(key());
+  stored.secret_applications = {{"dev", "shop"}};
+  EXPECT_FALSE(sees(user("vera"), std::make_shared<const ReportedText>(stored)));
+  EXPECT_TRUE(sees(user("ada"), std::make_shared<const ReportedText>(stored)));
+  EXPECT_EQ(count_reveals(), 1u);
 }
 
 TEST_F(ReportedTextTest, GoesOnlyToNodesThatHoldAllSecretsOfTheReporter) {

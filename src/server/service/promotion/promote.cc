@@ -1,6 +1,7 @@
 #include "server/service/promotion/promote.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include <boost/json.hpp>
@@ -10,6 +11,8 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "server/service/authorization.h"
+#include "server/service/changes/change_queries.h"
+#include "server/service/changes/changes.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
 #include "server/service/promotion/environment_keys.h"
@@ -116,60 +119,78 @@ Task<Result<>> save_drafts(ServiceContext& services, const RequestContext& ctx, 
   co_return Result<>{};
 }
 
-// --- change requests ---
+// --- changes ---
 
-// The change request with the promoted configs: with their drafts, or before these are saved with their contents. It is
-// sorted, so that the next promotion of the same contents does not change it.
-ChangeRequestUpdate make_promotion_update(const contract::PromotionChangeRequestOptions& options,
-                                          const PromotionResult& promotion) {
-  ChangeRequestUpdate change{
-      .number = options.number, .title = options.edit.title, .description = options.edit.description};
-  change.reviewers = options.edit.reviewers;
-  if (options.edit.configs) change.configs = *options.edit.configs;
-  if (options.if_match) change.expected = ExpectedRevision(*options.if_match);
-  for (const PlannedPromotionWrite& planned : promotion.planned_writes) {
-    ChangeRequestItem config{.address = planned.target_address};
-    if (promotion.saved) {
-      config.draft_revision = promotion.revision;
-    } else {
-      config.content = planned.content;
-      config.format = planned.format;
-      config.allow_empty = true;
-      if (planned.is_secret) config.secret = true;
+// Returns the change for each application, with the drafts of the promoted configs or, before these are saved, with
+// their contents. Edits are sorted, so that the next promotion of the same contents changes nothing.
+std::map<std::string, ChangeUpdate> make_promotion_updates(const std::vector<contract::PromotionChange>& changes,
+                                                           const PromotionResult& promotion) {
+  std::map<std::string, ChangeUpdate> updates;
+  const auto add = [&](contract::EditRequest edit) {
+    auto change = std::ranges::find(changes, edit.address.application, &contract::PromotionChange::application);
+    if (change == changes.end()) change = std::ranges::find(changes, "", &contract::PromotionChange::application);
+    if (change == changes.end()) return;
+    const auto [entry, is_new] = updates.try_emplace(edit.address.application);
+    ChangeUpdate& update = entry->second;
+    if (is_new) {
+      update = {.number = change->number,
+                .title = change->title,
+                .description = change->description,
+                .reviewers = change->reviewers};
+      if (change->if_match) update.expected = ExpectedRevision(*change->if_match);
     }
-    change.configs.push_back(std::move(config));
+    update.edits.push_back(std::move(edit));
+  };
+  for (const contract::PromotionChange& change : changes)
+    std::ranges::for_each(change.edits, add);
+  for (const PlannedPromotionWrite& planned : promotion.planned_writes) {
+    contract::EditRequest edit{.address = planned.target_address};
+    if (promotion.saved) {
+      edit.draft_revision = promotion.revision;
+    } else {
+      edit.content = planned.content;
+      edit.format = planned.format;
+      edit.allow_empty = true;
+      if (planned.is_secret) edit.secret = true;
+    }
+    add(std::move(edit));
   }
-  std::ranges::sort(change.configs, {}, &ChangeRequestItem::address);
-  return change;
+  for (auto& [application, update] : updates)
+    std::ranges::sort(update.edits, {}, &contract::EditRequest::address);
+  return updates;
 }
 
-// Returns the error that the change request would cause.
-Task<Result<>> check_change_request(ServiceContext& services, RequestContext ctx,
-                                    const contract::PromotionChangeRequestOptions& options,
-                                    const PromotionResult& promotion) {
-  ChangeRequestUpdate change = make_promotion_update(options, promotion);
-  if (change.configs.empty()) co_return Result<>{};
+// Returns the first error that the changes would cause.
+Task<Result<>> check_promotion_changes(ServiceContext& services, RequestContext ctx, const PromotionRequest& request,
+                                       const PromotionResult& promotion) {
   ctx.dry_run = true;
   ctx.idempotency_key.clear();
-  change.expected.reset();  // a repeated request has changed the contents already
-  CO_TRYV(co_await put_change_request(services, ctx, std::move(change)));
+  auto updates = make_promotion_updates(request.changes, promotion);
+  for (auto& [application, update] : updates) {
+    update.expected.reset();  // a repeated request has changed the contents already
+    CO_TRYV(co_await put_change(services, ctx, std::move(update)));
+  }
   co_return Result<>{};
 }
 
-Task<Result<>> open_change_request(ServiceContext& services, RequestContext ctx,
-                                   const contract::PromotionChangeRequestOptions& options, PromotionResult& promotion) {
-  ChangeRequestUpdate change = make_promotion_update(options, promotion);
-  if (change.configs.empty()) co_return Result<>{};
+Task<Result<>> open_promotion_changes(ServiceContext& services, RequestContext ctx, const PromotionRequest& request,
+                                      PromotionResult& promotion) {
   // The drafts were the first command of this request.
-  if (!ctx.idempotency_key.empty()) ctx.idempotency_key += "-change-request";
-  const auto result = co_await put_change_request(services, ctx, std::move(change));
-  if (!result) {
-    Error error = result.error();
-    if (promotion.saved) error = std::move(error).with_advice(errors::PromotionDraftsSaved{});
-    co_return fail(std::move(error));
+  const std::string key = ctx.idempotency_key;
+  auto updates = make_promotion_updates(request.changes, promotion);
+  for (auto& [application, update] : updates) {
+    if (!key.empty()) ctx.idempotency_key = md5_hex(key + "/" + application);
+    const auto result = co_await put_change(services, ctx, std::move(update));
+    if (!result) {
+      Error error = result.error();
+      if (promotion.saved) error = std::move(error).with_advice(errors::PromotionDraftsSaved{});
+      co_return fail(std::move(error));
+    }
+    CO_TRY(contract::ChangeResponse change,
+           co_await read_change(services, ctx, {.number = result->number, .brief = true}));
+    promotion.changes.push_back(std::move(change));
+    if (!promotion.saved) promotion.replayed = result->replayed;
   }
-  CO_TRY(promotion.change_request, co_await read_change_request(services, ctx, result->number));
-  if (!promotion.saved) promotion.replayed = result->replayed;
   co_return Result<>{};
 }
 
@@ -240,10 +261,9 @@ Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const Re
     co_return promotion;
   }
   CO_TRYV(ready);
-  if (request.change_request) CO_TRYV(co_await check_change_request(services, ctx, *request.change_request, promotion));
+  CO_TRYV(co_await check_promotion_changes(services, ctx, request, promotion));
   CO_TRYV(co_await save_drafts(services, ctx, request, promotion));
-  if (request.change_request && !ctx.dry_run)
-    CO_TRYV(co_await open_change_request(services, ctx, *request.change_request, promotion));
+  if (!ctx.dry_run) CO_TRYV(co_await open_promotion_changes(services, ctx, request, promotion));
   co_return promotion;
 }
 

@@ -12,7 +12,6 @@
 #include "base/result.h"
 #include "contract/configs/promote.h"
 #include "model/types.h"
-#include "server/service/change_requests/change_requests.h"
 #include "server/service/configs/compare.h"
 #include "server/service/context.h"
 
@@ -46,8 +45,7 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
 // {"missing":[{"config","key"}]} if the target is missing values, and with conflict if another user has a draft. A dry
 // run saves nothing, and returns these two errors in `rejection`.
 //
-// If PromotionRequest::change_request is set, it is checked before any draft is saved, and opened in a second commit
-// unless it would be empty.
+// PromotionRequest::changes are checked before any draft is saved, and then opened in a commit for each application.
 Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const RequestContext& ctx,
                                               PromotionRequest request);
 

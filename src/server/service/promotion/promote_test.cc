@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "server/service/changes/changes.h"
 #include "server/service/configs/configs.h"
 #include "server/service/configs/drafts.h"
 #include "server/service/test_node.h"
@@ -79,35 +80,34 @@ TEST_F(Promote, KeepsTheGivenValuesOfANewConfig) {
   EXPECT_EQ(planned.planned_writes.front().content, "db.url: given\n");
 }
 
-TEST_F(Promote, SavesNoDraftsIfTheirChangeRequestWouldBeRefused) {
+TEST_F(Promote, SavesNoDraftsIfTheirChangeWouldBeRefused) {
   const auto propose = [&](std::string title) {
-    return node.run(promote_configs(
-        node.services(), node.admin_context(),
-        {.from = "dev/shop",
-         .to = "prod",
-         .change_request = contract::PromotionChangeRequestOptions{.edit = {.title = std::move(title)}}}));
+    return node.run(promote_configs(node.services(), node.admin_context(),
+                                    {.from = "dev/shop", .to = "prod", .changes = {{.title = std::move(title)}}}));
   };
   EXPECT_EQ(propose(std::string(300, 'x')).error().code, Code::invalid_argument);
   EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kPromotedTo)).error().code, Code::not_found);
 
   const auto proposed = propose("Release 2.1");
   ASSERT_TRUE(proposed) << proposed.error().message;
-  EXPECT_EQ(proposed->change_request.value().number, 1u);
-  EXPECT_EQ(node.queries().get_change_request(1)->configs.at(0).content, "pool: 20\ndb.url: prod\n");
+  EXPECT_EQ(
+      node.queries().get_edit_content(kPromotedTo, proposed->changes.at(0).number).value()->content.unchecked_bytes(),
+      "pool: 20\ndb.url: prod\n");
   EXPECT_TRUE(node.run(read_draft(node.services(), node.admin_context(), kPromotedTo)));
 }
 
-TEST_F(Promote, UpdatesItsChangeRequestWhoseDraftsAreRemovedWhenItIsPublished) {
-  for (const std::uint64_t number : {0u, 1u}) {
-    const auto proposed = node.run(promote_configs(node.services(), node.admin_context(),
-                                                   {.from = "dev/shop",
-                                                    .to = "prod",
-                                                    .change_request = contract::PromotionChangeRequestOptions{
-                                                        .number = number, .edit = {.title = "Release 2.1"}}}));
+TEST_F(Promote, UpdatesItsChangeWhoseDraftsAreRemovedWhenItIsPublished) {
+  ChangeNumber number = 0;
+  for (int run = 0; run < 2; ++run) {
+    const auto proposed = node.run(
+        promote_configs(node.services(), node.admin_context(),
+                        {.from = "dev/shop", .to = "prod", .changes = {{.number = number, .title = "Release 2.1"}}}));
     ASSERT_TRUE(proposed) << proposed.error().message;
-    EXPECT_EQ(proposed->change_request.value().number, 1u);
+    EXPECT_TRUE(number == 0 || proposed->changes.at(0).number == number);
+    number = proposed->changes.at(0).number;
   }
-  const auto published = node.run(publish_change_request(node.services(), node.admin_context(), {.number = 1}));
+  const auto published =
+      node.run(publish_change(node.services(), node.admin_context(), {.change = {.number = number}}, std::nullopt));
   ASSERT_TRUE(published) << published.error().message;
   EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kPromotedTo)).error().code, Code::not_found);
 }

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "model/gray.h"
+#include "model/changes/overlay.h"
 #include "model/types.h"
 #include "store/view/config_view.h"
 

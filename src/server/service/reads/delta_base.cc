@@ -24,7 +24,7 @@ ReleasePtr find_delta_base_in_view(const ServiceContext& services, const Instanc
                                    const DeltaBaseQuery& query) {
   const std::string address = query.address.to_string();
   for (const ReleasePtr& release : {services.view.find(address), services.view.find(address, instance),
-                                    services.view.find_previous_gray_release(address, instance)}) {
+                                    services.view.find_previous(address, instance)}) {
     if (is_base(query, release)) return release;
   }
   return nullptr;

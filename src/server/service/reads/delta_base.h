@@ -28,7 +28,7 @@ struct DeltaBaseQuery {
   std::function<bool(const Release&)> matches_client_content;
 };
 
-// Tries the published release, the instance's release, and the one that it had before a gray release last changed.
+// Tries the published release, the instance's release, and the one that it had before the overlay was last replaced.
 // Returns null if none matches.
 ReleasePtr find_delta_base_in_view(const ServiceContext& services, const InstanceIdentity& instance,
                                    const DeltaBaseQuery& query);

@@ -8,7 +8,7 @@
 #include <boost/asio/deferred.hpp>
 
 #include "documents/formats/format.h"
-#include "model/gray.h"
+#include "model/changes/overlay.h"
 #include "server/service/context.h"
 #include "server/service/response_queue.h"
 #include "server/service/run_on_worker.h"
@@ -96,7 +96,7 @@ Task<Result<FlatConfigPtr>> FlatConfigCache::get_or_parse(ServiceContext& servic
   if (release->load_error) co_return fail(Error(*release->load_error));
   if (release->requires_reveal_permission() && !authorize_secret_reveal(ctx, release->address_text, release->number))
     co_return fail(errors::SecretNotOpened{.key = release->address_text});
-  const std::string key = has_gray_etag(*release) ? release->address_text + release->etag : release->address_text;
+  const std::string key = has_overlay_etag(*release) ? release->address_text + release->etag : release->address_text;
   ParseResultPtr result = find(key, release);
   if (result) co_return *result;
   const std::function<void()> parse = [&] {

@@ -56,7 +56,7 @@ class FlatConfigCache {
   Task<Result<>> parse_once(ServiceContext& services, const RequestContext& ctx, std::string_view key,
                             const ReleasePtr& release, const std::function<void()>& parse, ParseResultPtr& result);
 
-  LruCache<Entry> configs_;  // the latest requested release of each config, and each gray release
+  LruCache<Entry> configs_;  // the latest requested release of each config, and of each variant that an overlay serves
   std::map<ReleasePtr, std::shared_ptr<asio::steady_timer>> in_flight_;  // cancelled when parsing is done
 };
 

@@ -28,24 +28,28 @@ ResponseCacheKey listing_variant(const ServiceContext& services, const RequestCo
   ResponseCacheKey variant;
   for (const ConfigAddress& address : listing.secret_scopes)
     variant.add_parameter(can_reveal_secret(*ctx.caller, address) ? "revealed" : "");
-  for (const std::string& address : listing.gray_addresses)
-    variant.add_parameter(services.view.find(address, ctx.instance)->etag);
+  for (const std::string& address : listing.overlay_addresses) {
+    const ReleasePtr release = services.view.find(address, ctx.instance);
+    variant.add_parameter(release ? release->etag : "");
+  }
   return variant;
 }
 
 // Replaces published releases and tombstones by what the caller gets. A release that is withheld from it stays as it
 // is, so that its name can be listed, and the first of them is stored in `withheld`.
-std::vector<view::PackedReleasePtr> resolve_for_caller(const ServiceContext& services, const RequestContext& ctx,
+std::vector<view::PackedReleasePtr> resolve_for_caller(const RequestContext& ctx,
                                                        std::vector<view::PackedReleasePtr> releases,
                                                        std::string* withheld = nullptr) {
+  std::erase_if(releases, [&](const auto& release) { return view::is_deleted_for(*release, ctx.instance); });
+  for (view::PackedReleasePtr& release : releases) {
+    if (release->overlay() != nullptr)
+      release = view::PackedRelease::pack(view::select_release(release->unpack(), ctx.instance));
+  }
   std::erase_if(releases, [&](const view::PackedReleasePtr& release) {
-    return release->is_deleted() ||
-           (release->is_secret() &&
-            !can_reveal_secret(*ctx.caller, ConfigAddress::from_parts(split_config_address(release->address()))));
+    return release->is_secret() &&
+           !can_reveal_secret(*ctx.caller, ConfigAddress::from_parts(split_config_address(release->address())));
   });
   for (view::PackedReleasePtr& release : releases) {
-    if (release->gray_releases() != nullptr)
-      release = view::PackedRelease::pack(services.view.find(release->address(), ctx.instance));
     if (!release->is_restricted()) continue;
     const Result<ReleasePtr> served = release_for_recipient(*ctx.caller, release->unpack(), Recipient::program);
     if (!served && withheld != nullptr && withheld->empty()) *withheld = release->address();
@@ -64,14 +68,14 @@ ConfigListingPtr make_listing(const ServiceContext& services, const RequestConte
                               std::vector<view::PackedReleasePtr> readable) {
   auto listing = std::make_shared<ConfigListing>();
   Revision latest = 0;
-  std::size_t published = 0;
+  std::size_t existing = 0;
   for (const view::PackedReleasePtr& release : readable) {
     latest = std::max(latest, release->last_change_revision());
-    if (release->is_deleted()) continue;
-    ++published;
-    if (release->gray_releases() != nullptr) listing->gray_addresses.emplace_back(release->address());
+    if (release->is_deleted() && release->overlay() == nullptr) continue;
+    if (!view::is_deleted_for(*release, ctx.instance)) ++existing;
+    if (release->overlay() != nullptr) listing->overlay_addresses.emplace_back(release->address());
     const bool can_have_secrets =
-        release->is_secret() || release->has_encrypted_values() || release->gray_releases() != nullptr;
+        release->is_secret() || release->has_encrypted_values() || release->overlay() != nullptr;
     if (can_have_secrets &&
         (listing->secret_scopes.empty() || !is_in_same_application(listing->secret_scopes.back(), release->address())))
       listing->secret_scopes.push_back(ConfigAddress::from_parts(split_config_address(release->address())));
@@ -86,7 +90,7 @@ ConfigListingPtr make_listing(const ServiceContext& services, const RequestConte
       .add_version(readable.size());
 
   for (const view::PackedReleasePtr& release :
-       resolve_for_caller(services, ctx, std::move(readable), &listing->withheld_address)) {
+       resolve_for_caller(ctx, std::move(readable), &listing->withheld_address)) {
     ++listing->config_count;
     listing->content_bytes += release->content_size();
     listing->max_content_bytes = std::max(listing->max_content_bytes, release->content_size());
@@ -101,14 +105,14 @@ ConfigListingPtr make_listing(const ServiceContext& services, const RequestConte
   }
   if (!listing->secret_reveals.empty()) listing->cache_key.mark_secret();
   // Also if there are no other configs: it must not tell whether they exist.
-  listing->is_filtered_by_permissions = listing->config_count != published || !can_read_prefix(*ctx.caller, prefix);
+  listing->is_filtered_by_permissions = listing->config_count != existing || !can_read_prefix(*ctx.caller, prefix);
   return listing;
 }
 
 std::size_t listing_bytes(const ConfigListing& listing) {
   std::size_t bytes = sizeof(ConfigListing) + 2 * listing.cache_key.size_bytes() +
                       listing.count_by_environment.size() * kEstimatedResponseBytesPerItem;
-  for (const std::string& address : listing.gray_addresses)
+  for (const std::string& address : listing.overlay_addresses)
     bytes += sizeof(std::string) + address.size();
   for (const SecretReveal& secret : listing.secret_reveals)
     bytes += sizeof(SecretReveal) + secret.audit_target.size();
@@ -157,8 +161,8 @@ ListedReleasesPtr get_listed_releases(const ServiceContext& services, const Requ
                                       std::string_view prefix, const ConfigListing& listing) {
   ListedReleasesPtr releases = listing.releases.lock();
   if (!releases) {
-    listing.releases = releases = std::make_shared<const std::vector<view::PackedReleasePtr>>(
-        resolve_for_caller(services, ctx, list_readable_configs(services.view, *ctx.caller, prefix)));
+    listing.releases = releases = std::make_shared<const std::vector<view::PackedReleasePtr>>(resolve_for_caller(
+        ctx, list_readable_configs(services.view, *ctx.caller, prefix, view::TombstonePolicy::with_overlay)));
   }
   return releases;
 }

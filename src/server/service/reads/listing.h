@@ -15,7 +15,7 @@
 
 namespace cc::service {
 
-// Sorted by address, with gray releases selected and values decrypted. Omits secret configs that the caller may not
+// Sorted by address, as the instance gets them, and values decrypted. Omits secret configs that the caller may not
 // see.
 using ListedReleasesPtr = std::shared_ptr<const std::vector<view::PackedReleasePtr>>;
 
@@ -26,13 +26,13 @@ struct ConfigListing {
   bool is_filtered_by_permissions = false;  // the caller cannot see everything that is, or could be, under the prefix
 
   // The other members are for the functions below.
-  bool is_truncated = false;                 // the search was not finished, and no other member is set
-  std::vector<std::string> gray_addresses;   // the configs that have gray releases
-  std::vector<ConfigAddress> secret_scopes;  // one address from each application that may have secrets
-  std::vector<SecretReveal> secret_reveals;  // the listed releases that are secret or decrypted
-  std::string withheld_address;              // the first listed config whose content the caller does not get
+  bool is_truncated = false;                   // the search was not finished, and no other member is set
+  std::vector<std::string> overlay_addresses;  // the configs and tombstones that have an overlay
+  std::vector<ConfigAddress> secret_scopes;    // one address from each application that may have secrets
+  std::vector<SecretReveal> secret_reveals;    // the listed releases that are secret or decrypted
+  std::string withheld_address;                // the first listed config whose content the caller does not get
   std::map<std::string, std::uint64_t, std::less<>> count_by_environment;  // numbers of listed configs
-  std::string caller_variant_key;  // which variants of `gray_addresses` and `secret_scopes` the caller gets
+  std::string caller_variant_key;  // which variants of `overlay_addresses` and `secret_scopes` the caller gets
   mutable ListedReleasesPtr::weak_type releases;  // alive only while a request uses them
 };
 using ConfigListingPtr = std::shared_ptr<const ConfigListing>;

@@ -29,8 +29,8 @@ namespace cc::service {
 
 // What is the same for all instances of an application in one cluster.
 struct ApplicationConfigs {
-  ConfigNameList without_gray;
-  std::vector<std::string> with_gray;  // addresses whose content depends on the instance
+  ConfigNameList without_overlay;
+  std::vector<std::string> with_overlay;  // addresses whose content depends on the instance
 };
 
 namespace {
@@ -75,11 +75,6 @@ ReleasePtr keep_if_source(ReleasePtr release) {
   return release && !release->deleted && can_flatten(release->format) ? std::move(release) : nullptr;
 }
 
-// The release that the calling instance gets; null if there is none, or if it has no keys.
-ReleasePtr find_source_release(const ServiceContext& services, const RequestContext& ctx, std::string_view address) {
-  return keep_if_source(services.view.find(address, ctx.instance));
-}
-
 // The releases and tombstones that a query can select, as of one revision. They are immutable, so any thread can search
 // them for as long as parsing takes, while the view moves on.
 class PinnedReleases {
@@ -103,13 +98,10 @@ class PinnedReleases {
     return found != directory->second.end() && (*found)->address() == address ? found->get() : nullptr;
   }
 
-  // Like find_source_release().
-  ReleasePtr find_source(std::string_view address, const InstanceIdentity& instance) const {
+  // Like ConfigView::find().
+  ReleasePtr find(std::string_view address, const InstanceIdentity& instance) const {
     const view::PackedRelease* const packed = find(address);
-    if (packed == nullptr) return nullptr;
-    if (const GrayReleases* const gray = packed->gray_releases())
-      return keep_if_source(gray->select_release(packed->unpack(), instance));
-    return can_flatten(packed->format()) ? keep_if_source(packed->unpack()) : nullptr;
+    return packed == nullptr ? nullptr : view::select_release(packed->unpack(), instance);
   }
 
  private:
@@ -129,7 +121,7 @@ bool has_placeholders(const PropertySource& source) {
 }
 
 ResolvedPropertySources to_selected_sources(PropertySourceSelection selection, const LoadedConfigs& loaded,
-                                            const PinnedReleases& pinned) {
+                                            const PinnedReleases& pinned, const InstanceIdentity& instance) {
   ResolvedPropertySources found;
   for (SelectedDocument& entry : selection.documents) {
     const FlatConfigPtr& config = loaded.at(entry.address);
@@ -138,8 +130,10 @@ ResolvedPropertySources to_selected_sources(PropertySourceSelection selection, c
         .add_parameter(std::to_string(entry.document_index));
     found.sources.push_back({.config = config, .document = entry.document, .name = format_property_source_name(entry)});
   }
-  std::erase_if(selection.searched_configs,
-                [&](const SearchedConfig& position) { return pinned.find(position.address) == nullptr; });
+  std::erase_if(selection.searched_configs, [&](const SearchedConfig& position) {
+    const view::PackedRelease* const release = pinned.find(position.address);
+    return release == nullptr || view::effective_revision(*release, instance) == 0;
+  });
   found.config_precedences = std::move(selection.searched_configs);
   for (const SearchedConfig& position : found.config_precedences) {
     found.cache_key.add_parameter(position.address).add_version(position.cumulative_document_count);
@@ -173,7 +167,7 @@ class SourceSearch {
                                        [&] { pinned_.emplace(services.view, query_); });
   }
 
-  ReleasePtr find_source(std::string_view address) const { return pinned_->find_source(address, ctx_.instance); }
+  ReleasePtr find_release(std::string_view address) const { return pinned_->find(address, ctx_.instance); }
 
   // Null if that needs more than kMaxQuickSteps.
   Task<Result<ResolvedPropertySourcesPtr>> run_inline() {
@@ -210,9 +204,11 @@ class SourceSearch {
       if (const auto cached = loaded_.find(address); cached != loaded_.end()) return &cached->second->documents;
       const view::PackedRelease* const published = pinned_->find(address);
       if (published == nullptr) return nullptr;
-      ReleasePtr release = find_source(address);
-      if (published->gray_releases() != nullptr || published->is_restricted())
-        caller_specific_.emplace(address, release);
+      const bool is_caller_specific = published->overlay() != nullptr || published->is_restricted();
+      if (published->overlay() == nullptr && !can_flatten(published->format())) return nullptr;
+      ReleasePtr release = find_release(address);
+      if (is_caller_specific) caller_specific_.emplace(address, release);
+      release = keep_if_source(std::move(release));
       if (!release) return nullptr;
       missing_.emplace(address, std::move(release));
       return &not_loaded;
@@ -224,7 +220,7 @@ class SourceSearch {
     } else if (!*selection) {
       selected_.emplace(fail(selection->error()));
     } else {
-      ResolvedPropertySources sources = to_selected_sources(**std::move(selection), loaded_, *pinned_);
+      ResolvedPropertySources sources = to_selected_sources(**std::move(selection), loaded_, *pinned_, ctx_.instance);
       sources.caller_specific_releases.assign(caller_specific_.begin(), caller_specific_.end());
       selected_.emplace(std::make_shared<const ResolvedPropertySources>(std::move(sources)));
     }
@@ -309,15 +305,15 @@ std::shared_ptr<const ApplicationConfigs> find_application_configs(ServiceContex
   for (const std::string& item : cluster_search_order(std::array{cluster})) {
     const auto listed =
         services.view.list_by_prefix(prefix + item + '/', "", kMaxPerDirectory, view::TombstonePolicy::include);
-    if (listed.size() == kMaxPerDirectory) found->without_gray.is_complete = false;
+    if (listed.size() == kMaxPerDirectory) found->without_overlay.is_complete = false;
     for (const view::PackedReleasePtr& config : listed) {
       const bool has_keys = !config->is_deleted() && can_flatten(config->format());
-      if (config->gray_releases() != nullptr) {
-        found->with_gray.emplace_back(config->address());
+      if (config->overlay() != nullptr) {
+        found->with_overlay.emplace_back(config->address());
       } else {
-        add_to_inventory(found->without_gray, *config, ctx.instance, has_keys);
+        add_to_inventory(found->without_overlay, *config, ctx.instance, has_keys);
       }
-      if (has_keys || config->gray_releases() != nullptr) bytes += sizeof(std::string) + config->address().size();
+      if (has_keys || config->overlay() != nullptr) bytes += sizeof(std::string) + config->address().size();
     }
   }
   services.application_configs_cache.put(name.request_key(), generation, found, bytes, ctx.quota_owner());
@@ -341,11 +337,14 @@ ConfigNameList list_available_config_names(ServiceContext& services, const Reque
     return {};
   const auto configs = find_application_configs(
       services, ctx, fmt::format(FMT_COMPILE("{}/{}/"), request.environment, application), request.cluster);
-  ConfigNameList available_configs = configs->without_gray;
-  for (const std::string& address : configs->with_gray) {
+  ConfigNameList available_configs = configs->without_overlay;
+  for (const std::string& address : configs->with_overlay) {
     const view::PackedRelease* const config = services.view.find_packed(address);
     CHECK(config != nullptr);
-    add_to_inventory(available_configs, *config, ctx.instance, find_source_release(services, ctx, address) != nullptr);
+    const ReleasePtr release = services.view.find(address, ctx.instance);
+    add_to_inventory(available_configs, *config, ctx.instance, keep_if_source(release) != nullptr);
+    if (release && release->deleted && release->is_candidate && can_flatten(config->format()))
+      available_configs.deletions.push_back(release);
   }
   return available_configs;
 }
@@ -430,11 +429,11 @@ Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources(ServiceContext
   const std::string shared(readable_shared_application(services, ctx, request.environment));
   const std::uint64_t generation = property_sources_generation(services.view, request, shared);
   std::optional<SourceSearch> search;  // constructed before the first suspension, so it sees the view of `generation`
-  const auto find_source = [&](std::string_view address) {
-    return search ? search->find_source(address) : find_source_release(services, ctx, address);
+  const auto find_release = [&](std::string_view address) {
+    return search ? search->find_release(address) : services.view.find(address, ctx.instance);
   };
   const auto is_callers_release = [&](const auto& used) {
-    return view::is_same_release(find_source(used.first), used.second);
+    return view::is_same_release(find_release(used.first), used.second);
   };
   ResolvedPropertySourcesPtr selected;
   // For a slow search. All instances of an application may ask at once: those that have waited find it in the cache.
@@ -445,12 +444,12 @@ Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources(ServiceContext
     // Callers who get other releases than the first one have a selection of their own, which may have other imports.
     while (selected && !std::ranges::all_of(selected->caller_specific_releases, is_callers_release)) {
       for (const auto& [address, used] : selected->caller_specific_releases)
-        name.add_release(find_source(address).get());
+        name.add_release(find_release(address).get());
       selected = services.sources_cache.find(name.request_key(), generation);
     }
     if (selected) {
       for (const auto& [address, used] : selected->caller_specific_releases)
-        CO_TRYV(reveal_release(services, ctx, used, Recipient::program));
+        CO_TRYV(reveal_release(services, ctx, keep_if_source(used), Recipient::program));
       break;
     }
     if (!search) search.emplace(services, ctx, request, load_for_client);

@@ -38,9 +38,10 @@ std::vector<std::string> parse_name_list(std::string_view list);
 
 // The configs that the caller's instance gets from the last application of a request, in its cluster and in `default`.
 struct ConfigNameList {
-  std::vector<std::string> names;  // only configs that can be flattened
-  Revision latest_revision = 0;    // the latest change of any config there, including deletions
-  bool is_complete = true;         // false if there are too many to list
+  std::vector<std::string> names;       // only configs that can be flattened
+  Revision latest_revision = 0;         // the latest change of any config there, including deletions
+  std::vector<ReleasePtr> deletions{};  // the tombstones that changes in progress put in place of such configs
+  bool is_complete = true;              // false if there are too many to list
 };
 // Safe to call before authorize_property_sources(): the result is empty if the caller may not read the application, or
 // there are too many profiles.
@@ -90,7 +91,7 @@ struct ResolvedPropertySources {
   ResponseCacheKey cache_key;      // covers `sources` and `config_precedences`
   std::uint64_t parsed_bytes = 0;  // memory used by the parsed configs
   bool has_placeholders = false;   // not searched for if `parsed_bytes` is kLargeResponseThresholdBytes or more
-  // The examined configs that differ between callers, with the release chosen for each, before reveal_release(). A
+  // The examined configs that differ between callers, with the release or tombstone of each, before reveal_release(). A
   // cached selection is only reused for callers that get the same releases.
   std::vector<std::pair<std::string, ReleasePtr>> caller_specific_releases;
 };

@@ -49,7 +49,7 @@ Result<> check_snapshot_exists(const contract::ConfigSnapshotRequest& request, c
 constexpr std::size_t kReleaseHashSize = 10;  // hexadecimal digits
 
 std::string release_cursor_hash(const Release& release) {
-  return sha256_hex(fmt::format("{}\n{} {} {}", release.address_text, release.revision, release.gray_name,
+  return sha256_hex(fmt::format("{}\n{} {} {}", release.address_text, release.revision, content_id(release),
                                 release.is_revealed))
       .substr(0, kReleaseHashSize);
 }
@@ -63,12 +63,60 @@ std::set<std::string> parse_release_hashes(const ServiceContext& services, std::
   return hashes;
 }
 
+// Returns the published deletions between the snapshot that the program runs and the one that it refuses, if the latter
+// has nothing new.
+std::vector<contract::ReportedConfig> find_refused_deletions(const ServiceContext& services, const RequestContext& ctx,
+                                                             const contract::ConfigSnapshotRequest& request) {
+  std::vector<contract::ReportedConfig> deletions;
+  if (request.refusal_reason.empty()) return deletions;
+  const auto applied = parse_snapshot_cursor(services, request.applied_cursor),
+             refused = parse_snapshot_cursor(services, request.after_cursor);
+  if (!applied || !refused ||
+      !std::ranges::includes(parse_release_hashes(services, request.applied_cursor),
+                             parse_release_hashes(services, request.after_cursor)))
+    return deletions;
+  for (const std::string_view cluster : std::set<std::string_view>{request.cluster, "default"}) {
+    const std::string prefix = fmt::format("{}/{}/{}/", request.environment, request.application, cluster);
+    for (const auto& config :
+         services.view.list_by_prefix(prefix, "", kMaxSnapshotReleases, view::TombstonePolicy::include)) {
+      const Revision revision = view::effective_revision(*config, ctx.instance);
+      if (view::is_deleted_for(*config, ctx.instance) && revision > applied->revision && revision <= refused->revision)
+        deletions.push_back({.address = std::string(config->address()), .revision = revision});
+    }
+  }
+  return deletions;
+}
+
+// See ConfigSnapshot::releases.
+std::vector<ReleasePtr> list_snapshot_releases(const InstanceIdentity& instance, const PropertySourcesRequest& request,
+                                               ConfigNameList inventory, const ResolvedPropertySources& selected) {
+  std::vector<ReleasePtr> releases = selected.releases;
+  const auto add_deletion = [&](const ReleasePtr& release) {
+    if (release && release->deleted && release->is_candidate && releases.size() < kMaxSnapshotReleases &&
+        std::ranges::find(releases, release->address_text, &Release::address_text) == releases.end())
+      releases.push_back(release);
+  };
+  for (const view::PackedReleasePtr& searched : selected.searched_releases) {
+    if (searched->overlay() != nullptr) add_deletion(view::select_release(searched->unpack(), instance));
+  }
+  if (inventory.deletions.empty()) return releases;
+  // The search does not include the deleted ones among the configs that are merged only because they exist.
+  for (const ReleasePtr& deletion : inventory.deletions)
+    inventory.names.push_back(deletion->address.name);
+  const std::vector<std::string> merged = mergeable_config_names(inventory, request);
+  for (const ReleasePtr& deletion : inventory.deletions) {
+    if (std::ranges::count(merged, deletion->address.name) != 0) add_deletion(deletion);
+  }
+  return releases;
+}
+
 SnapshotCursor make_snapshot_cursor(const InstanceIdentity& instance, const ResolvedPropertySources& selected,
-                                    Revision changed, std::string timeline_id) {
+                                    const std::vector<ReleasePtr>& releases, Revision changed,
+                                    std::string timeline_id) {
   SnapshotCursor cursor{.revision = changed, .timeline_id = std::move(timeline_id)};
   for (const view::PackedReleasePtr& release : selected.searched_releases)
     cursor.revision = std::max(cursor.revision, view::effective_revision(*release, instance));
-  for (const ReleasePtr& release : selected.releases)
+  for (const ReleasePtr& release : releases)
     cursor.release_hashes += release_cursor_hash(*release);
   return cursor;
 }
@@ -109,10 +157,14 @@ Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, cons
   if (selected->releases.size() > kMaxSnapshotReleases)
     co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
   CO_TRYV(check_snapshot_exists(request, inventory, *selected));
-  SnapshotCursor cursor =
-      make_snapshot_cursor(ctx.instance, *selected, inventory.latest_revision, std::move(timeline_id));
-  co_return ConfigSnapshot{
-      .property_sources = std::move(selected), .cursor = std::move(cursor), .view_revision = view_revision};
+  const Revision changed = inventory.latest_revision;
+  std::vector<ReleasePtr> releases =
+      list_snapshot_releases(ctx.instance, sources_request, std::move(inventory), *selected);
+  SnapshotCursor cursor = make_snapshot_cursor(ctx.instance, *selected, releases, changed, std::move(timeline_id));
+  co_return ConfigSnapshot{.property_sources = std::move(selected),
+                           .releases = std::move(releases),
+                           .cursor = std::move(cursor),
+                           .view_revision = view_revision};
 }
 
 Result<std::string> render_snapshot_json(const RequestContext& ctx, const ConfigSnapshot& snapshot,
@@ -138,7 +190,7 @@ Result<std::string> render_snapshot_json(const RequestContext& ctx, const Config
 
 std::vector<std::string> snapshot_addresses(const ConfigSnapshot& snapshot) {
   std::vector<std::string> addresses;
-  for (const ReleasePtr& release : snapshot.property_sources->releases)
+  for (const ReleasePtr& release : snapshot.releases)
     addresses.push_back(release->address_text);
   return addresses;
 }
@@ -157,16 +209,63 @@ std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, 
   return watch_keys;
 }
 
+void track_future_configs(ServiceContext& services, const RequestContext& ctx, Requester requester,
+                          const contract::ConfigSnapshotRequest& request, const ConfigSnapshot& snapshot,
+                          InstanceWaitGuard& wait) {
+  for (const contract::ReportedConfig& deletion : find_refused_deletions(services, ctx, request))
+    wait.track(services, requester, deletion.address, {.known_revision = snapshot.view_revision});
+  requester.merged_profiles = request.profiles.empty() ? kDefaultSpringProfiles : request.profiles;
+  if (requester.merged_profiles != kDefaultSpringProfiles) {
+    for (const ReleasePtr& release : snapshot.releases)
+      requester.merged_names.push_back(release->address.name);
+  }
+  const std::string_view shared = readable_shared_application(services, ctx, request.environment);
+  for (const std::string_view cluster : std::set<std::string_view>{request.cluster, "default"}) {
+    const auto directory = [&](std::string_view application) {
+      return fmt::format("{}/{}/{}/", request.environment, application, cluster);
+    };
+    if (request.configs.empty()) {
+      wait.track_prefix(services, requester, directory(request.application));
+      if (!shared.empty()) wait.track_prefix(services, requester, directory(shared) + "application");
+    }
+    for (const std::string& name : request.configs) {
+      const std::string address = directory(request.application) + name;
+      if (cluster != "default" && std::ranges::count(snapshot.releases, address, &Release::address_text) == 0)
+        wait.track(services, requester, address, {});
+    }
+  }
+}
+
+void record_snapshot_failure(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
+                             const contract::ConfigSnapshotRequest& request, const Error& error) {
+  if (!error.is<errors::SnapshotMissingConfig>()) return;
+  std::vector<ReleasePtr> deletions;
+  contract::InstanceReport report{.state = ReportedApplyState::refused, .reason = error.message};
+  for (const std::string& name : request.configs) {
+    for (const std::string_view cluster : std::set<std::string_view>{request.cluster, "default"}) {
+      const ReleasePtr release = services.view.find(
+          fmt::format("{}/{}/{}/{}", request.environment, request.application, cluster, name), ctx.instance);
+      if (!release || !release->deleted || !release->is_candidate) continue;
+      report.configs.push_back({.address = release->address_text, .revision = release->revision});
+      deletions.push_back(release);
+    }
+  }
+  if (deletions.empty()) return;
+  record_instance_reads(services, requester, deletions, false);
+  static_cast<void>(record_instance_report(services, ctx, requester, report));
+}
+
 Result<> record_snapshot_apply_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
                                       const contract::ConfigSnapshotRequest& request, const ConfigSnapshot& snapshot) {
   const std::set<std::string> in_use = parse_release_hashes(services, request.applied_cursor);
   const std::set<std::string> received =
       parse_release_hashes(services, request.refusal_reason.empty() ? "" : request.after_cursor);
-  const std::vector<ReleasePtr>& releases = snapshot.property_sources->releases;
+  const std::vector<ReleasePtr>& releases = snapshot.releases;
   const auto is_own = [&](const ReleasePtr& release) { return release->address.application == request.application; };
-  // A program that refuses a snapshot with no new release must be missing a deleted config. Report that on its
-  // remaining ones.
-  const bool misses_config = !received.empty() && std::ranges::includes(in_use, received);
+  // A program that refuses a snapshot with no new release must be missing a deleted config. If that is not one of its
+  // own, report it on its remaining ones.
+  std::vector<contract::ReportedConfig> deletions = find_refused_deletions(services, ctx, request);
+  const bool misses_config = deletions.empty() && !received.empty() && std::ranges::includes(in_use, received);
   // A program that is stuck at a config of its own says nothing about a shared config that changes later.
   Revision stuck_since = std::numeric_limits<Revision>::max();
   for (const ReleasePtr& release : releases) {
@@ -175,7 +274,7 @@ Result<> record_snapshot_apply_report(ServiceContext& services, const RequestCon
       stuck_since = std::min(stuck_since, release->revision);
   }
   contract::InstanceReport applied{.state = ReportedApplyState::applied},
-      refused{.state = ReportedApplyState::refused, .reason = request.refusal_reason};
+      refused{.state = ReportedApplyState::refused, .reason = request.refusal_reason, .configs = std::move(deletions)};
   for (const ReleasePtr& release : releases) {
     const std::string hash = release_cursor_hash(*release);
     const contract::ReportedConfig config{.address = release->address_text, .revision = release->revision};

@@ -28,6 +28,9 @@ std::optional<SnapshotCursor> parse_snapshot_cursor(const ServiceContext& servic
 
 struct ConfigSnapshot {
   ResolvedPropertySourcesPtr property_sources;
+  // The releases of `property_sources`, followed by the tombstones of the configs that a change in progress takes from
+  // the reader. The reader is an instance of those too, so that it can refuse their deletion.
+  std::vector<ReleasePtr> releases;
   SnapshotCursor cursor;
   Revision view_revision = 0;  // when the snapshot was taken
 };
@@ -54,5 +57,13 @@ std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, 
 // the releases that are not in the applied snapshot. Releases that the client has not received yet get no report.
 Result<> record_snapshot_apply_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
                                       const contract::ConfigSnapshotRequest& request, const ConfigSnapshot& snapshot);
+// Makes the waiting program an instance of the configs that it would read if a change created them, and of
+// those whose deletion it refuses.
+void track_future_configs(ServiceContext& services, const RequestContext& ctx, Requester requester,
+                          const contract::ConfigSnapshotRequest& request, const ConfigSnapshot& snapshot,
+                          InstanceWaitGuard& wait);
+// If take_config_snapshot() has failed because a change deletes a config that the program names, records a refusal.
+void record_snapshot_failure(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
+                             const contract::ConfigSnapshotRequest& request, const Error& error);
 
 }  // namespace cc::service

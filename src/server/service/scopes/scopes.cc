@@ -8,18 +8,18 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "model/changes/overlay.h"
 #include "model/environment_colors.h"
-#include "model/gray.h"
 #include "model/name_validation.h"
 #include "server/service/access/errors.h"
 #include "server/service/access/teams.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
+#include "server/service/changes/guard.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/content_policy.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
-#include "server/service/gray/gray.h"
 #include "server/service/history/history_source.h"
 #include "server/service/instances/instance_queries.h"
 #include "server/service/promotion/promotion_selection.h"
@@ -75,12 +75,12 @@ Result<> prepare_freeze(ServiceContext& services, FreezeWindow& freeze) {
   return {};
 }
 
-Result<> validate_rollout_rule(const ServiceContext& services, const EnvironmentUpdate& change) {
+Result<> prepare_required_steps(const ServiceContext& services, const std::optional<Steps>& before,
+                                EnvironmentUpdate& change) {
   for (const std::string& application : change.exempt_applications.value_or(std::vector<std::string>()))
     TRYV(validate_name(application, "application", services.limits.max_name_bytes));
   if (!change.steps || !change.steps->value) return {};
-  GrayChange gray{.address = {}, .name = {}, .steps = change.steps->value->to_gray_steps()};
-  return prepare_steps(services, GraySteps(), gray);
+  return prepare_steps(services, before, *change.steps->value);
 }
 
 Result<> check_approvals_and_freezes(ServiceContext& services, EnvironmentUpdate& change) {
@@ -296,14 +296,19 @@ Result<> authorize_list(ServiceContext& services, const RequestContext& ctx, Aud
   return authorize(services, ctx, Permission::read, action, "");
 }
 
-Result<> check_environment_change(ServiceContext& services, const RequestContext& ctx, EnvironmentUpdate& change) {
-  TRYV(authorize(services, ctx, Permission::manage_environments, AuditAction::environment_put, change.name,
-                 change.name));
-  TRYV(validate_new_name(change.name, "environment", services.limits.max_name_bytes));
-  if (change.description) TRYV(validate_text_field(services.limits, *change.description, "description"));
-  TRYV(validate_appearance(change));
-  if (change.refuse_warnings) TRYV(validate_warning_codes(*change.refuse_warnings));
-  return validate_and_resolve_environment_rules(services, change);
+Task<Result<>> check_environment_change(ServiceContext& services, const RequestContext& ctx,
+                                        EnvironmentUpdate& change) {
+  CO_TRYV(authorize(services, ctx, Permission::manage_environments, AuditAction::environment_put, change.name,
+                    change.name));
+  CO_TRYV(validate_new_name(change.name, "environment", services.limits.max_name_bytes));
+  if (change.description) CO_TRYV(validate_text_field(services.limits, *change.description, "description"));
+  CO_TRYV(validate_appearance(change));
+  if (change.refuse_warnings) CO_TRYV(validate_warning_codes(*change.refuse_warnings));
+  std::optional<Environment> before;
+  if (change.steps) {
+    CO_TRY(before, co_await find_environment(services, ctx, change.name));
+  }
+  co_return validate_and_resolve_environment_rules(services, before ? before->steps : std::nullopt, change);
 }
 
 struct CopyItem {
@@ -370,8 +375,8 @@ Task<Result<>> plan_copy(ServiceContext& services, const RequestContext& ctx,
   read.set_revision(request.preview_revision.value_or(copy.revision));
   for (const CopyItem& item : configs) {
     copy.configs.push_back(item.policy.address.to_string());
-    const GrayReleases* const gray = item.source->gray_releases();
-    if (gray != nullptr && !gray->contents().empty())
+    const Overlay* const overlay = item.source->overlay();
+    if (overlay != nullptr && !overlay->changes().empty())
       copy.configs_with_gray_releases.emplace_back(item.source->address());
   }
   std::optional<ConfigAddress> hidden;
@@ -425,9 +430,15 @@ Task<Result<>> add_configs_in_use(ServiceContext& services, const RequestContext
 
 }  // namespace
 
-Result<> validate_and_resolve_environment_rules(ServiceContext& services, EnvironmentUpdate& update) {
+Result<> validate_and_resolve_environment_rules(ServiceContext& services, const std::optional<Steps>& steps_before,
+                                                EnvironmentUpdate& update) {
   TRYV(check_approvals_and_freezes(services, update));
-  return validate_rollout_rule(services, update);
+  return prepare_required_steps(services, steps_before, update);
+}
+
+void redact_required_guards(const identity::Caller& caller, const AccessScope& scope, std::optional<Steps>& steps) {
+  redact_guards(steps, caller.has_permission_anywhere_in_scope(Permission::publish, scope) ||
+                           caller.has_permission_anywhere_in_scope(Permission::manage_environments, scope));
 }
 
 Task<Result<Page<Environment>>> list_environments(ServiceContext& services, const RequestContext& ctx,
@@ -435,6 +446,8 @@ Task<Result<Page<Environment>>> list_environments(ServiceContext& services, cons
   CO_TRYV(authorize_list(services, ctx, AuditAction::environment_list));
   CO_TRY(auto items, co_await load_environments(services, ctx));
   std::ranges::sort(items, {}, environment_sort_key);
+  for (Environment& environment : items)
+    redact_required_guards(*ctx.caller, {.environment = environment.name}, environment.steps);
   co_return paginate_by_name(items, page, environment_sort_key,
                              [&](const Environment& item) { return can_see_scope(ctx, item.name); });
 }
@@ -443,15 +456,20 @@ Task<Result<std::vector<state::TeamRulesInfo>>> list_team_rules(ServiceContext& 
   const state::VisibilityFilter readable = [caller = ctx.caller](const ConfigAddress& address) {
     return caller->has_permission_anywhere(Permission::read, address.environment, address.application);
   };
-  co_return co_await query_state(services, ctx, WorkKind::sql_query,
-                                 [&](const state::Queries& queries) { return queries.list_team_rules(readable); });
+  CO_TRY(auto teams, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
+           return queries.list_team_rules(readable);
+         }));
+  for (state::TeamRulesInfo& team : teams)
+    redact_required_guards(*ctx.caller, {.environment = team.rules.name, .team = team.rules.team}, team.rules.steps);
+  co_return teams;
 }
 
 Task<Result<Environment>> read_environment(ServiceContext& services, const RequestContext& ctx, std::string name) {
   if (!can_see_scope(ctx, name))
     CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::environment_read, name, name));
-  CO_TRY(const auto found, co_await find_environment(services, ctx, name));
+  CO_TRY(auto found, co_await find_environment(services, ctx, name));
   if (!found) co_return fail(errors::UnknownEnvironment{.name = name});
+  redact_required_guards(*ctx.caller, {.environment = name}, found->steps);
   co_return *found;
 }
 
@@ -460,7 +478,7 @@ Task<Result<Environment>> read_environment(ServiceContext& services, const Reque
 
 Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, const RequestContext& ctx,
                                                      EnvironmentUpdate update) {
-  CO_TRYV(check_environment_change(services, ctx, update));
+  CO_TRYV(co_await check_environment_change(services, ctx, update));
   log::Command command;
   state::to_proto(update, *command.mutable_put_environment());
   const Environment fallback = state::merge_environment_update(
@@ -476,7 +494,7 @@ Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, c
 Task<Result<CopyEnvironmentResult>> copy_environment(ServiceContext& services, const RequestContext& ctx,
                                                      contract::CopyEnvironmentRequest request) {
   const std::string& name = request.target.name;
-  CO_TRYV(check_environment_change(services, ctx, request.target));
+  CO_TRYV(co_await check_environment_change(services, ctx, request.target));
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::environment_put, name, name));
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::environment_put, name, request.source));
   CO_TRYV(co_await read_environment(services, ctx, request.source));

@@ -20,8 +20,11 @@ namespace cc::service {
 using contract::ConfigClusterRef;
 using contract::PutApplicationRequest;
 
-// Checks the approvals, freeze times and steps, and looks up the offsets of time zones.
-Result<> validate_and_resolve_environment_rules(ServiceContext& services, EnvironmentUpdate& update);
+// Checks the approvals, freeze times and steps, encrypts the guard, and looks up the offsets of time zones.
+Result<> validate_and_resolve_environment_rules(ServiceContext& services, const std::optional<Steps>& steps_before,
+                                                EnvironmentUpdate& update);
+// Shows the guards that a scope requires only to those who may publish there, or change its rules.
+void redact_required_guards(const identity::Caller& caller, const AccessScope& scope, std::optional<Steps>& steps);
 
 // Sorted by `sort_order`, then by name.
 Task<Result<Page<Environment>>> list_environments(ServiceContext& services, const RequestContext& ctx,

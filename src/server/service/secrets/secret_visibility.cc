@@ -30,7 +30,8 @@ ReleasePtr masked_copy(ReleasePtr release) {
   masked->etag = fmt::format("\"{}{}\"", release->revision, kMaskedEtagSuffix);
   masked->create_revision = release->create_revision;
   masked->consul_flags = release->consul_flags;
-  masked->gray_name = release->gray_name;
+  masked->is_candidate = release->is_candidate;
+  masked->change_name = release->change_name;
   return masked;
 }
 

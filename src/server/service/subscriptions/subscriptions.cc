@@ -20,12 +20,8 @@
 namespace cc::service {
 namespace {
 
-AccessScope subscription_scope(const Subscription& subscription) {
-  return {.environment = subscription.environment, .application = subscription.application, .team = {}};
-}
-
 bool can_manage_subscription(const identity::Caller& caller, const Subscription& subscription) {
-  return caller.has_permission_in_entire_scope(Permission::manage_applications, subscription_scope(subscription));
+  return caller.has_permission_in_entire_scope(Permission::manage_applications, subscription.scope());
 }
 
 // The messages contain all changes in the scope, so the permission is required for the whole scope.
@@ -34,7 +30,7 @@ Result<> authorize_subscription(ServiceContext& services, const RequestContext& 
   if (can_manage_subscription(*ctx.caller, subscription)) return {};
   TRYV(authorize(services, ctx, Permission::manage_applications, action, subscription.name, subscription.environment,
                  subscription.application));
-  return fail(errors::SubscriptionScopeNotManaged{.scope = subscription_scope(subscription).to_string()});
+  return fail(errors::SubscriptionScopeNotManaged{.scope = subscription.scope().to_string()});
 }
 
 contract::SubscriptionResponse describe_subscription(const encryption::Keyring* keyring,
@@ -43,6 +39,7 @@ contract::SubscriptionResponse describe_subscription(const encryption::Keyring* 
   return {.name = subscription.name,
           .environment = subscription.environment,
           .application = subscription.application,
+          .team = subscription.team,
           .events = subscription.events,
           .receiver_type = std::string(to_string(subscription.receiver_type)),
           .language = std::string(to_string(subscription.language)),
@@ -88,6 +85,9 @@ Result<> validate_subscription(const ServiceContext& services, const Subscriptio
     TRYV(validate_name(subscription.environment, "environment", services.limits.max_name_bytes));
   if (!subscription.application.empty())
     TRYV(validate_name(subscription.application, "application", services.limits.max_name_bytes));
+  if (!subscription.team.empty()) TRYV(validate_name(subscription.team, "team", services.limits.max_name_bytes));
+  if (!subscription.team.empty() && !subscription.application.empty())
+    return fail(errors::SubscriptionHasTeamAndApplication{});
   return notifications::validate_event_types(subscription.events);
 }
 
@@ -104,7 +104,10 @@ Result<SubscriptionPlan> plan_subscription(const ServiceContext& services,
       .subscription = before.value_or(Subscription{.name = change.name}), .receiver = {}, .new_secret = {}};
   Subscription& subscription = plan.subscription;
   subscription.environment = change.environment.value_or(subscription.environment);
-  subscription.application = change.application.value_or(subscription.application);
+  // A team replaces an application, and the other way around.
+  subscription.application =
+      change.application.value_or(change.team.value_or("").empty() ? subscription.application : "");
+  subscription.team = change.team.value_or(change.application.value_or("").empty() ? subscription.team : "");
   subscription.events = change.events.value_or(before ? subscription.events : notifications::default_event_types());
   subscription.receiver_type = change.receiver_type.value_or(subscription.receiver_type);
   subscription.language = change.language.value_or(subscription.language);
@@ -135,6 +138,7 @@ log::Command make_subscription_command(const encryption::Keyring& keyring, const
   payload.set_name(subscription.name);
   payload.set_environment(subscription.environment);
   payload.set_application(subscription.application);
+  payload.set_team(subscription.team);
   payload.set_events(fmt::format("{}", fmt::join(subscription.events, ",")));
   payload.set_receiver_type(std::string(to_string(subscription.receiver_type)));
   payload.set_language(std::string(to_string(subscription.language)));
@@ -243,16 +247,16 @@ Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContex
   if (services.notification_options == nullptr || !services.notification_options->enabled)
     co_return fail(errors::NotificationsDisabledOnNode{});
   CO_TRY(const auto receiver, notifications::decrypt_receiver(services.keyring.get(), found));
-  const notifications::ChangeEvent change{.record = {.time = services.clock.wall_time(),
-                                                     .actor = ctx.caller->name,
-                                                     .client_ip = {},
-                                                     .request_id = ctx.request_id,
-                                                     .action = std::string(to_string(AuditAction::subscription_test)),
-                                                     .target = name,
-                                                     .outcome = "done",
-                                                     .message = {},
-                                                     .before_json = {},
-                                                     .after_json = {}}};
+  const notifications::AuditEvent change{.record = {.time = services.clock.wall_time(),
+                                                    .actor = ctx.caller->name,
+                                                    .client_ip = {},
+                                                    .request_id = ctx.request_id,
+                                                    .action = std::string(to_string(AuditAction::subscription_test)),
+                                                    .target = name,
+                                                    .outcome = "done",
+                                                    .message = {},
+                                                    .before_json = {},
+                                                    .after_json = {}}};
   const auto send_test = [&](const Deadline&) -> Result<contract::TestSubscriptionResponse> {
     notifications::MessageSender sender(notification_options(services), services.cluster_id, services.clock);
     const auto attempt = sender.send(receiver, {&change, 1}, "test-" + ctx.request_id, {});

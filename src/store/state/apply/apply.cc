@@ -9,10 +9,10 @@
 #include "base/check.h"
 #include "base/text/text.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/change_log.h"
 #include "store/state/apply/errors.h"
+#include "store/state/changes/overlay_rows.h"
+#include "store/state/changes/publish.h"
 #include "store/state/errors.h"
-#include "store/state/gray/gray_rows.h"
 #include "store/state/outcome_error.h"
 #include "store/state/restore/timeline.h"
 
@@ -80,22 +80,18 @@ Result<> dispatch(ApplyContext& context) {
       return apply(context, command.put_keyring());
     case log::Command::kReencrypt:
       return apply(context, command.reencrypt());
-    case log::Command::kPutChangeRequest:
-      return apply(context, command.put_change_request());
-    case log::Command::kReviewChangeRequest:
-      return apply(context, command.review_change_request());
-    case log::Command::kPublishChangeRequest:
-      return apply(context, command.publish_change_request());
-    case log::Command::kScheduleChangeRequest:
-      return apply(context, command.schedule_change_request());
-    case log::Command::kPutGrayRelease:
-      return apply(context, command.put_gray_release());
-    case log::Command::kEndGrayRelease:
-      return apply(context, command.end_gray_release());
-    case log::Command::kStepGrayRelease:
-      return apply(context, command.step_gray_release());
-    case log::Command::kRecordFailure:
-      return apply(context, command.record_failure());
+    case log::Command::kPutChange:
+      return apply(context, command.put_change());
+    case log::Command::kReviewChange:
+      return apply(context, command.review_change());
+    case log::Command::kPublishChange:
+      return apply(context, command.publish_change());
+    case log::Command::kScheduleChange:
+      return apply(context, command.schedule_change());
+    case log::Command::kAdvanceChange:
+      return apply(context, command.advance_change());
+    case log::Command::kStopChange:
+      return apply(context, command.stop_change());
     case log::Command::kPutSubscription:
       return apply(context, command.put_subscription());
     case log::Command::kDeleteSubscription:
@@ -178,7 +174,7 @@ std::string apply_once(ApplyContext& context, std::string_view bytes, Result<> r
   const std::uint64_t audited_before = apply_state.last_audit_id;
   const Result<> result = rejection ? dispatch(context) : std::move(rejection);
   if (result) record_encryption_key_use(context);
-  if (can_change_rules(command)) apply_state.change_rules = ChangeRulesCache();
+  if (can_change_rules(command)) apply_state.policies = PolicyCache();
   if (!result) {
     // There is nothing to undo, because handlers reject before their first write.
     if (!context.is_command_outdated) context.audit_rejection(result.error());
@@ -186,8 +182,8 @@ std::string apply_once(ApplyContext& context, std::string_view bytes, Result<> r
   }
   if (apply_state.timeline_id.empty() && !apply_state.position.cluster_id.empty())
     apply_state.timeline_id = assign_timeline_id(database, bytes, from_unix_ms(command.time_ms()));
-  update_gray_histories(context);
-  write_change_log(context);
+  write_new_changes(context);
+  update_overlays(context);
   context.outcome.set_revision(apply_state.position.revision);
   std::string outcome = context.outcome.SerializeAsString();
   apply_state.audit_quotas.enforce_limits(context, audited_before);

@@ -27,7 +27,7 @@ Result<> apply(ApplyContext& context, const log::WarnKeyExpiry& op) {
   boost::json::object after;
   {
     RowCursor rows = context.db.query(
-        "SELECT name, expires, environment, applications, created_by FROM access_key "
+        "SELECT name, expires, environment, applications, created_by, team FROM access_key "
         "WHERE id = ? AND revoked = 0 AND warned = 0 AND expires IS NOT NULL",
         op.id());
     if (!rows.next()) return {};
@@ -37,6 +37,7 @@ Result<> apply(ApplyContext& context, const log::WarnKeyExpiry& op) {
     after["environment"] = rows.get_string(2);
     after["applications"] = boost::json::array(applications.begin(), applications.end());
     after["created_by"] = rows.get_string(4);
+    if (!rows.get_string_view(5).empty()) after["team"] = rows.get_string(5);
   }
   context.db.execute("UPDATE access_key SET warned = 1 WHERE id = ?", op.id());
   context.audit_change("", to_json_string(after));

@@ -13,19 +13,13 @@
 #include "store/state/apply/errors.h"
 #include "store/state/apply/imported_history.h"
 #include "store/state/apply/pipeline_marks.h"
+#include "store/state/changes/publish.h"
 #include "store/state/errors.h"
-#include "store/state/gray/gray_rows.h"
-#include "store/state/gray/rollout.h"
 #include "store/state/tables/draft_rows.h"
 #include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
-
-void audit_release(ApplyContext& context, AuditAction action, const std::optional<LatestRelease>& before) {
-  const Release& release = *context.apply_state.pending_changes.events.back().release;
-  context.audit_change(action, release.address_text, state::to_audit_json(before), state::to_audit_json(release));
-}
 
 Result<> fill_from_draft(ApplyContext& context, const log::PublishConfigs::Item& item, PlannedRelease& planned) {
   Release& release = planned.release;
@@ -108,7 +102,8 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
   TRYV(check_unchanged_since_ci_check(context, address));
   planned.before = find_latest_release(context, address);
   planned.has_no_instances = item.has_no_instances();
-  planned.abandon_gray_revisions.assign(item.abandon_gray_revisions().begin(), item.abandon_gray_revisions().end());
+  planned.overwrites = !item.has_expected() && !item.from_draft();
+  release.provenance_json = context.command.source();
   if (!is_published(planned.before)) {
     if (item.remove()) {
       planned.unchanged = true;
@@ -130,17 +125,10 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
     release.md5 = item.md5().empty() ? md5_hex(item.content()) : item.md5();
     release.sha256 = item.sha256().empty() ? sha256_hex(item.content()) : item.sha256();
   }
-  if (context.review) {
-    const auto author = context.review->author_by_address.find(address);
-    if (author != context.review->author_by_address.end() && author->second != context.command.actor())
-      release.draft_author = author->second;
-  }
   release.is_secret = item.has_secret()
                           ? item.secret()
                           : (planned.before && planned.before->is_secret) || (planned.draft && planned.draft->secret);
   TRYV(check_content_encryption(context, address, release.content.unchecked_bytes(), release.is_secret));
-  if (release.is_secret && !(planned.before && planned.before->is_secret))
-    TRYV(check_gray_releases_are_secret(context, address));
   if (item.has_compared_revision())
     TRYV(check_no_newer_encrypted_values(context, address, planned.before, item.compared_revision()));
   TRYV(plan_imported_history(context, item, planned));
@@ -171,77 +159,9 @@ std::string common_prefix(const std::vector<PlannedRelease>& plans) {
   return common;
 }
 
-void add_unchanged(ApplyContext& context, const std::string& address, const LatestRelease& current) {
-  log::PublishResult& published = *context.outcome.add_published();
-  published.set_address(address);
-  published.set_release_number(current.number);
-  published.set_revision(current.revision);
-  published.set_md5(current.md5);
-  published.set_sha256(current.sha256);
-  published.set_format(current.format);
-  published.set_size(current.size_bytes);
-  published.set_unchanged(true);
-}
-
-// A change request for a rollback has no action of its own. Each of its configs is marked, also a deleted one.
-bool is_rollback(const log::PublishConfigs& op) {
-  const auto& items = op.configs();
-  const auto is_rolled_back = [](const log::PublishConfigs::Item& item) { return item.rolled_back_from() != 0; };
-  return op.action() == AuditAction::config_rollback || std::ranges::all_of(items, is_rolled_back);
-}
-
-void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& planned) {
-  if (planned.unchanged) {
-    if (is_published(planned.before)) add_unchanged(context, planned.release.address_text, *planned.before);
-    record_ci_sync(context, planned.release.address_text);
-    if (planned.draft) discard_draft(context, *planned.draft);
-    return;
-  }
-  const ConfigAddress& address = planned.release.address;
-  if (!is_published(planned.before)) {
-    ensure_application_and_cluster(context, address.environment, address.application, address.cluster);
-    context.outcome.set_created(true);
-  }
-  if (planned.repairs) discard_gray_releases(context, planned.release.address_text);
-  if (planned.draft) context.db.execute("DELETE FROM draft WHERE key = ?", planned.release.address_text);
-  planned.release.provenance_json = context.release_provenance(planned.release.address_text);
-  const bool deleted = planned.release.deleted;
-  if (planned.imported == nullptr) {
-    add_release(context, planned.before, std::move(planned.release), planned.flags);
-  } else {
-    const auto latest = find_latest_release(context, planned.release.address_text);  // may be an imported one
-    add_release(context, latest, std::move(planned.release), planned.flags, planned.authorship);
-    context.outcome.mutable_published()->rbegin()->set_is_first_release(!planned.before);
-  }
-  if (!planned.immediate_reason.empty())
-    context.outcome.mutable_published()->rbegin()->set_immediate_reason(std::string(planned.immediate_reason));
-  audit_release(context, deleted ? AuditAction::config_delete : action, planned.before);
-}
-
-// Publishes the validated configs, immediately or through a rollout, unless their environments' rules forbid it.
-Result<> commit_planned(ApplyContext& context, std::span<PlannedRelease> plans, const RolloutGate::Commit& commit) {
-  const AuditAction action = context.audit_action();
-  RolloutGate gate(context, commit);
-  TRYV(gate.plan(plans));
-  gate.start();
-  // Imported history goes first, because the change log needs consecutive IDs for the releases that clients get.
-  for (PlannedRelease& planned : plans)
-    store_imported_history(context, planned);
-  for (PlannedRelease& planned : plans) {
-    if (planned.rolls_out) continue;
-    const std::string imported = commit.migration.empty() ? "" : planned.release.address_text;
-    write_planned(context, action, planned);
-    if (!imported.empty()) record_import(context, imported, commit.migration);
-  }
-  gate.finish();
-  if (!context.has_changes()) context.audit_no_op();
-  return {};
-}
-
 }  // namespace
 
-Result<> apply(ApplyContext& context, const log::PublishConfigs& op) {
-  const AuditAction action = find_audit_action(op.action()).value_or(AuditAction::config_publish);
+Result<std::vector<PlannedRelease>> plan_releases(ApplyContext& context, const log::PublishConfigs& op) {
   std::vector<PlannedRelease> plans;
   std::set<std::string> addresses;
   plans.reserve(static_cast<std::size_t>(op.configs_size()));
@@ -249,21 +169,28 @@ Result<> apply(ApplyContext& context, const log::PublishConfigs& op) {
     PlannedRelease& planned = plans.emplace_back();
     planned.release = make_empty_release(item.address());
     const std::string& address = planned.release.address_text;
-    context.set_audit_action(action, address);
+    context.set_audit_action(context.audit_action(), address);
     if (op.configs_size() > 1 && !addresses.insert(address).second)
       return fail(errors::ConfigGivenTwice{.key = address});
     TRYV(plan_release(context, op, item, planned));
   }
+  return plans;
+}
 
+Result<> apply(ApplyContext& context, const log::PublishConfigs& op) {
+  const AuditAction action = find_audit_action(op.action()).value_or(AuditAction::config_publish);
+  context.set_audit_action(action, "");
+  TRY(std::vector<PlannedRelease> plans, plan_releases(context, op));
   for (const auto& read : op.read_conditions())
     TRYV(check_read_condition(context, read));
 
   context.set_audit_action(action, common_prefix(plans));
-  return commit_planned(context, plans,
-                        {.comment = op.comment(),
-                         .is_rollback = is_rollback(op),
+  return commit_changes(context, plans,
+                        {.title = op.comment(),
                          .from_compat_protocol = op.from_compat_protocol(),
-                         .migration = op.migration()});
+                         .migration = op.migration(),
+                         .targeting = op.has_targeting() ? &op.targeting() : nullptr,
+                         .supersedes = {op.supersedes().begin(), op.supersedes().end()}});
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteConfig& op) {
@@ -274,7 +201,9 @@ Result<> apply(ApplyContext& context, const log::DeleteConfig& op) {
   if (op.has_expected()) TRYV(check_config_precondition(context, op.expected(), address, planned.before));
   make_tombstone(*planned.before, planned.release);
   planned.release.comment = op.comment();
-  return commit_planned(context, {&planned, 1}, {});
+  planned.release.provenance_json = context.command.source();
+  planned.overwrites = !op.has_expected();
+  return commit_changes(context, {&planned, 1}, {.title = op.comment()});
 }
 
 Result<> apply(ApplyContext& context, const log::RollBackConfig& op) {
@@ -318,15 +247,15 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& op) {
     release.sha256 = op.archived().sha256();
   }
   TRYV(check_content_encryption(context, address, release.content.unchecked_bytes(), release.is_secret));
-  if (release.is_secret && !before->is_secret) TRYV(check_gray_releases_are_secret(context, address));
   release.comment = op.comment();
+  release.provenance_json = context.command.source();
   release.rolled_back_from = op.target_release();
   TRYV(plan_declared_type(context, op.archived(), before, release));
   const bool unchanged =
       op.skip_unchanged() && is_already_published(before, release) && has_same_declared_type(before, release);
   if (!unchanged) TRYV(check_schemas_unchanged(context, address, op.archived().schema_revision()));
   PlannedRelease planned{.before = before, .release = std::move(release), .unchanged = unchanged};
-  return commit_planned(context, {&planned, 1}, {.is_rollback = true});
+  return commit_changes(context, {&planned, 1}, {.title = op.comment()});
 }
 
 }  // namespace cc::state

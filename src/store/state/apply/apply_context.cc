@@ -1,7 +1,6 @@
 #include "store/state/apply/apply_context.h"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include <boost/json/array.hpp>
@@ -40,22 +39,18 @@ AuditRecord clamp_to_archive_limits(AuditRecord record) {
   return record;
 }
 
-// The approvers of the config `target`, or else of all configs, as a JSON member with a comma; "" if there are none.
-std::string format_approvers_member(const ChangeRequestReview& change, const std::string& target) {
-  std::set<std::string> names;
-  if (const auto it = change.approvers_by_address.find(target); it != change.approvers_by_address.end()) {
-    names.insert(it->second.begin(), it->second.end());
-  } else {
-    for (const auto& [address, users] : change.approvers_by_address)
-      names.insert(users.begin(), users.end());
-  }
-  if (names.empty()) return {};
-  return fmt::format(R"("approved_by":{},)", boost::json::serialize(boost::json::array(names.begin(), names.end())));
+// Returns the JSON members that name the change, and the approvers of its edit of the config `target`.
+std::string format_change_members(const Change& change, const std::string& target) {
+  std::string members = fmt::format(R"("change":{})", change.number);
+  const Edit* const edit = change.find_edit(ConfigAddress::from_parts(split_config_address(target)));
+  if (edit == nullptr || edit->approvals.empty()) return members;
+  const boost::json::array names(edit->approvals.begin(), edit->approvals.end());
+  return fmt::format(R"("approved_by":{},{})", boost::json::serialize(names), members);
 }
 
 void add_touched(ChangedResourceSet& touched, std::string_view action, std::string_view target) {
   const std::string_view kind = action.substr(0, action.find('.'));
-  if (kind != "config" && kind != "draft" && kind != "gray" && kind != "release") return touched.add(kind, "", "");
+  if (kind != "config" && kind != "draft" && kind != "change") return touched.add(kind, "", "");
   const ConfigAddressParts parts = split_config_address(target);
   if (parts.application.empty()) return touched.mark_everything_changed();
   touched.add(kind, parts.environment, parts.application);
@@ -103,10 +98,7 @@ void ApplyContext::audit_change(const std::string& before_json, const std::strin
 
 void ApplyContext::audit_change(AuditAction action, const std::string& target, const std::string& before_json,
                                 const std::string& after_json) {
-  std::string extra_members;
-  if (review)
-    extra_members = fmt::format(R"({}"change_request":{})", format_approvers_member(*review, target),
-                                review->change_request_number);
+  std::string extra_members = staged_change == nullptr ? "" : format_change_members(*staged_change, target);
   if (!command.emergency_reason().empty()) {
     extra_members += fmt::format(R"({}"emergency":true,"reason":{})", extra_members.empty() ? "" : ",",
                                  boost::json::serialize(boost::json::string(command.emergency_reason())));

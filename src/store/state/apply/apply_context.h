@@ -11,6 +11,7 @@
 
 #include "base/result.h"
 #include "model/audit_action.h"
+#include "model/changes/change.h"
 #include "model/team.h"
 #include "model/types.h"
 #include "store/proto/command.pb.h"
@@ -18,28 +19,6 @@
 #include "store/state/sqlite/database.h"
 
 namespace cc::state {
-
-// Describes the change request whose configs a command publishes.
-struct ChangeRequestReview {
-  std::uint64_t change_request_number = 0;
-  Revision content_revision = 0;    // StoredChangeRequest::revision
-  bool has_hidden_content = false;  // some contents are hidden from users without the permission reveal
-  std::map<std::string, std::string> author_by_address;        // who wrote each content
-  std::map<std::string, std::string> provenance_by_address{};  // ReleaseInfo::provenance_json of each content
-  // The users whose approvals count for each config.
-  std::map<std::string, std::vector<std::string>> approvers_by_address{};
-};
-
-// A row of the table `change_log`, without the columns that come from the command.
-struct ChangeLogEntry {
-  std::string environment, application;
-  AuditAction action;
-  std::string comment;
-  std::uint64_t change_request_number = 0, first_release_id = 0, config_count = 1;
-  std::string gray_config_address{}, gray_name{};
-  std::uint32_t gray_basis_points = 0;
-  std::string failure_reason{};  // why the leader has stopped the gray release
-};
 
 // Holds the inputs and the outcome of one command while it is applied. Not thread-safe. The constructor's arguments
 // must outlive it.
@@ -58,11 +37,13 @@ class ApplyContext {
   bool is_command_outdated = false;
   // Sets `is_command_outdated`, and returns the conflict that service::ProposalRetryPolicy recognises.
   [[nodiscard]] std::unexpected<Error> reject_as_outdated(const LocalizedMessage& reason);
-  std::optional<ChangeRequestReview> review;
-  std::vector<ChangeLogEntry> change_log_entries;  // see change_log.h
-  // The configs whose gray releases the command has written, or that have some and got a release: see
-  // update_gray_histories(). The value is the GrayRelease::content_id of the content that was published, or else 0.
-  std::map<std::string, Revision> touched_gray_configs;
+  // The stored change whose releases are being written, with its valid approvals. If this is null, the releases make up
+  // `new_changes`. See changes/publish.h.
+  const Change* staged_change = nullptr;
+  std::vector<Change> new_changes;
+  // The configs for update_overlays(): those whose changes in progress the command has altered, and those that have an
+  // overlay and got a release. The value is Edit::content_id if that release was an edit in progress, and otherwise 0.
+  std::map<std::string, Revision> touched_configs;
   std::string on_behalf_of;  // the user whose change the leader completes
 
   // Returns the author to record in this command's releases.
@@ -70,11 +51,6 @@ class ApplyContext {
   // Returns the owner whose quotas the command counts against.
   const std::string& quota_owner() const {
     return command.quota_owner().empty() ? command.actor() : command.quota_owner();
-  }
-  // Returns the ReleaseInfo::provenance_json for the config's new content.
-  const std::string& release_provenance(const std::string& address) const {
-    return review && review->provenance_by_address.contains(address) ? review->provenance_by_address.at(address)
-                                                                     : command.source();
   }
 
   // Returns the command's time. Handlers must not read a clock, which would differ between nodes.
@@ -94,8 +70,8 @@ class ApplyContext {
   const std::string& audit_target() const { return target_; }
 
   // Audits a change and allocates the revision. `before_json` and `after_json` are "" or JSON objects without secrets
-  // or contents. The emergency reason, change request and approvers are appended to `after_json`. The first overload
-  // uses the action and target from set_audit_action().
+  // or contents. The emergency reason, `staged_change` and its approvers are appended to `after_json`. The first
+  // overload uses the action and target from set_audit_action().
   void audit_change(const std::string& before_json, const std::string& after_json);
   void audit_change(AuditAction action, const std::string& target, const std::string& before_json,
                     const std::string& after_json);
@@ -143,14 +119,12 @@ Result<> apply(ApplyContext& context, const log::RaiseVersion& op);
 Result<> apply(ApplyContext& context, const log::PutTokenKeys& op);
 Result<> apply(ApplyContext& context, const log::PutKeyring& op);
 Result<> apply(ApplyContext& context, const log::Reencrypt& op);
-Result<> apply(ApplyContext& context, const log::PutChangeRequest& op);
-Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& op);
-Result<> apply(ApplyContext& context, const log::PublishChangeRequest& op);
-Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& op);
-Result<> apply(ApplyContext& context, const log::PutGrayRelease& op);
-Result<> apply(ApplyContext& context, const log::EndGrayRelease& op);
-Result<> apply(ApplyContext& context, const log::StepGrayRelease& op);
-Result<> apply(ApplyContext& context, const log::RecordFailure& op);
+Result<> apply(ApplyContext& context, const log::PutChange& op);
+Result<> apply(ApplyContext& context, const log::ReviewChange& op);
+Result<> apply(ApplyContext& context, const log::PublishChange& op);
+Result<> apply(ApplyContext& context, const log::ScheduleChange& op);
+Result<> apply(ApplyContext& context, const log::AdvanceChange& op);
+Result<> apply(ApplyContext& context, const log::StopChange& op);
 Result<> apply(ApplyContext& context, const log::PutSubscription& op);
 Result<> apply(ApplyContext& context, const log::DeleteSubscription& op);
 Result<> apply(ApplyContext& context, const log::RetryDeliveries& op);

@@ -5,16 +5,17 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
+#include "model/changes/overlay.h"
 #include "model/errors.h"
-#include "model/gray.h"
 #include "model/weakened_rules.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/change_rules.h"
 #include "store/state/apply/conflicts.h"
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/change_requests/change_request_rows.h"
+#include "store/state/changes/change_rows.h"
+#include "store/state/changes/policy_cache.h"
+#include "store/state/changes/transitions.h"
 #include "store/state/commands/environment_change.h"
 #include "store/state/commands/freeze_codec.h"
 #include "store/state/errors.h"
@@ -50,7 +51,7 @@ constexpr auto kEnvironmentTable = make_table<Environment>(
     column("production", &Environment::production),
     column<CommaListCodec>("refuse_warnings", &Environment::refuse_warnings),
     column("approvals", &Environment::approvals), column<FreezeWindowsCodec>("freezes", &Environment::freezes),
-    column<RequiredRolloutStepsCodec>("steps", &Environment::steps),
+    column<StepsCodec>("steps", &Environment::steps),
     column<NameLinesCodec>("exempt", &Environment::exempt_applications));
 
 struct ConfigTeamsCodec {
@@ -216,13 +217,16 @@ Result<> require_empty(const ConfigCount& counts, const LocalizedMessage& scope)
               to_json_string({{"configs", counts.configs}, {"drafts", counts.drafts}}));
 }
 
-Result<> require_no_change_requests(ApplyContext& context, const std::string& environment) {
-  RowCursor rows = context.db.query(
-      "SELECT count(*) FROM change_request WHERE environment = ? AND status IN ('open', 'sent_back')", environment);
-  const std::uint64_t open = rows.next() ? rows.get_uint(0) : 0;
-  if (open == 0) return {};
-  return fail(errors::EnvironmentHasChangeRequests{.environment = environment, .count = open},
-              to_json_string({{"change_requests", open}}));
+// An active change can create configs in an environment or a cluster that is still empty. `prefix` ends with '/'.
+Result<> require_no_active_changes(Database& db, const std::string& prefix, const LocalizedMessage& scope) {
+  RowCursor rows = db.query(
+      "SELECT count(DISTINCT number), min(number) FROM change c CROSS JOIN change_edit e ON e.change = c.number "
+      "WHERE active AND instr(e.key, ?) = 1",
+      prefix);
+  const std::uint64_t count = rows.next() ? rows.get_uint(0) : 0;
+  if (count == 0) return {};
+  return fail(errors::HasActiveChanges{.place = scope, .count = count, .number = rows.get_uint(1)},
+              to_json_string({{"changes", count}}));
 }
 
 std::vector<std::string> list_environment_names(Database& db) {
@@ -264,8 +268,8 @@ Result<> check_application_name_is_free(ApplyContext& context, const std::string
   if (has_releases(context.db, name)) return fail(errors::ApplicationNameHasHistory{.name = name});
   // A label creates no application, because anyone who may start a gray release can write one.
   const std::string label = fmt::format(R"("{}{}")", kApplicationLabelPrefix, name);
-  if (context.db.query("SELECT 1 FROM gray_release WHERE instr(rule, ?)", label).next())
-    return fail(errors::ApplicationNameInGrayRule{.name = name});
+  if (context.db.query("SELECT 1 FROM change WHERE active AND instr(audience || pinned_audience, ?)", label).next())
+    return fail(errors::ApplicationNameInAudience{.name = name});
   return {};
 }
 
@@ -311,7 +315,7 @@ Result<> check_cluster_change_allowed(ApplyContext& context, const std::string& 
   if (!has_alternative) return {};
   Result<> allowed = check_change_allowed(context, ConfigAddress{environment, application, name, {}});
   if (!allowed && is_missing_approvals_error(allowed.error()))
-    return fail(errors::EmptyClusterNeedsApprovals{.environment = describe_rules_scope(get_change_rules(
+    return fail(errors::EmptyClusterNeedsApprovals{.environment = describe_policy_scope(get_policy(
                                                        context, ConfigAddress{environment, application, {}, {}}))},
                 allowed.error().details_json);
   return allowed;
@@ -345,12 +349,12 @@ Result<> check_application_deletion(ApplyContext& context, const log::DeleteAppl
     if (auto empty = require_empty(counts, errors::NamedApplication{.name = op.name()}); !empty)
       return fail(std::move(empty).error().with_advice(errors::DeleteWithConfigsAdvice{}));
   }
-  for (const StoredChangeRequest& request : find_open_requests(context.db)) {
-    for (const log::ChangeItem& item : request.body.items()) {
-      if (item.address().application() == op.name())
-        return fail(errors::ApplicationHasChangeRequest{.number = request.number, .name = op.name()});
-    }
-  }
+  // Changes in progress are stopped with the configs. Without those, a change may be all that the application has.
+  if (RowCursor rows = context.db.query(
+          "SELECT number FROM change WHERE active AND application = ? AND (state = 'open' OR ?) ORDER BY number",
+          op.name(), !op.has_configs());
+      rows.next())
+    return fail(errors::ApplicationHasChange{.number = rows.get_uint(0), .name = op.name()});
   TRYV(check_not_mapped(context, "", op.name()));
   const Revision latest = add_application_dependents_to_outcome(context, op.name());
   std::set<std::string> removed;
@@ -462,7 +466,7 @@ void to_proto(const EnvironmentUpdate& update, log::PutEnvironment& out) {
   }
   for (const FreezeWindow& freeze : more_freezes)
     to_proto(freeze, *out.add_add_freezes());
-  if (steps) out.set_steps(RequiredRolloutStepsCodec::write(steps->value));
+  if (steps) out.set_steps(StepsCodec::write(steps->value));
   if (exempt) out.set_exempt_applications(NameLinesCodec::write(*exempt));
 }
 
@@ -473,7 +477,7 @@ Environment merge_environment_update(const log::PutEnvironment& op, Environment 
   if (op.has_production()) environment.production = op.production();
   if (op.has_refuse_warnings()) environment.refuse_warnings = CommaListCodec::parse(op.refuse_warnings());
   if (op.has_approvals()) environment.approvals = op.approvals();
-  if (op.has_steps()) environment.steps = RequiredRolloutStepsCodec::parse(op.steps());
+  if (op.has_steps()) environment.steps = StepsCodec::parse(op.steps());
   if (op.has_exempt_applications()) environment.exempt_applications = NameLinesCodec::parse(op.exempt_applications());
   return environment;
 }
@@ -549,7 +553,7 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
   const auto before = find_environment(context.db, op.name());
   if (!before) return check_environment_exists(context, op.name());
   TRYV(require_empty(count_with_prefix(context.db, op.name() + "/"), errors::NamedEnvironment{.name = op.name()}));
-  TRYV(require_no_change_requests(context, op.name()));
+  TRYV(require_no_active_changes(context.db, op.name() + "/", errors::NamedEnvironment{.name = op.name()}));
   TRYV(check_not_mapped(context, op.name(), ""));
   context.db.execute("DELETE FROM environment WHERE name = ?", op.name());
   delete_schemas(context, op.name(), "");
@@ -617,9 +621,10 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
       before ? find_rules_weakened_by_team_changes(context, *before, after) : std::vector<std::string>();
   save_record<kApplicationTable>(context, after);
   context.apply_state.pending_changes.identity_changed = true;  // permissions can depend on its team
-  if (before && before->team != after.team) {                   // a new team can pause or resume its subscriptions
-    context.db.execute("UPDATE subscription SET revision = ? WHERE application = ?", context.get_or_assign_revision(),
-                       op.name());
+  // The team decides which subscriptions cover the application, and can pause or resume its own.
+  if (const std::string previous_team = before ? before->team : ""; previous_team != after.team) {
+    context.db.execute("UPDATE subscription SET revision = ? WHERE application = ? OR (team <> '' AND team IN (?, ?))",
+                       context.get_or_assign_revision(), op.name(), previous_team, after.team);
   }
   context.audit_change(before ? describe(*before) : "", describe(after, weakened));
   return {};
@@ -631,10 +636,17 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& op) {
   if (!before) return fail(errors::NoApplicationToDelete{.name = op.name()});
   TRYV(check_application_deletion(context, op));
   TRYV(apply_embedded_publish(context, op.configs()));
+  for (Change& change : load_active_changes(context.db)) {
+    if (change.application == op.name()) stop_change(context, change, {.text = "the application was deleted"});
+  }
   for (const log::Dependent& entry : context.outcome.dependents()) {
     if (entry.kind() != "draft") continue;
     if (const auto draft = find_draft(context.db, entry.name())) discard_draft(context, *draft);
   }
+  // The team's subscriptions must not cover a later application with the same name.
+  context.db.execute(
+      "UPDATE subscription SET revision = ? WHERE team <> '' AND team = (SELECT team FROM application WHERE name = ?)",
+      context.get_or_assign_revision(), op.name());
   context.db.execute("DELETE FROM application WHERE name = ?", op.name());
   context.db.execute("DELETE FROM cluster WHERE application = ?", op.name());
   context.db.execute("DELETE FROM imported WHERE instr(key, ?) = instr(key, '/')", "/" + op.name() + "/");
@@ -694,6 +706,7 @@ Result<> apply(ApplyContext& context, const log::DeleteCluster& op) {
   const auto before = find_cluster(context.db, op.environment(), op.application(), op.name());
   if (!before) return fail(errors::NoClusterToDelete{.name = scope});
   TRYV(require_empty(count_with_prefix(context.db, scope + "/"), errors::NamedCluster{.name = scope}));
+  TRYV(require_no_active_changes(context.db, scope + "/", errors::NamedCluster{.name = scope}));
   TRYV(check_cluster_change_allowed(context, op.environment(), op.application(), op.name()));
   context.db.execute("DELETE FROM cluster WHERE environment = ? AND application = ? AND name = ?", op.environment(),
                      op.application(), op.name());

@@ -2,9 +2,10 @@
 // again here, because the state may have changed since.
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/change_log.h"
+#include "store/state/changes/change_rows.h"
 #include "store/state/cluster_clock.h"
 #include "store/state/purge_watermark.h"
 #include "store/state/tables/release_rows.h"
@@ -12,19 +13,31 @@
 namespace cc::state {
 namespace {
 
-void purge_change_request(Database& db, std::uint64_t number) {
-  if (db.execute("DELETE FROM change_request WHERE number = ? AND " CC_CAN_PURGE_REQUEST, number) == 0) return;
-  db.execute("DELETE FROM change_event WHERE request = ?", number);
-  db.execute("DELETE FROM change_content WHERE request = ?", number);
+void purge_ended_change(ApplyContext& context, ChangeNumber number) {
+  Database& db = context.db;
+  if (!db.query("SELECT 1 FROM change WHERE number = ? AND " CC_CAN_PURGE_CHANGE, number).next()) return;
+  const std::vector<Edit> edits = load_edits(db, number);
+  purge_change(db, number);
+  // A config that only stopped changes have created has no tombstone, with which its overlay would go.
+  for (const Edit& edit : edits) {
+    std::string address = edit.address.to_string();
+    if (db.execute("DELETE FROM overlay WHERE key = ?1 AND NOT EXISTS (SELECT 1 FROM config WHERE key = ?1) "
+                   "AND NOT EXISTS (SELECT 1 FROM change_edit WHERE key = ?1)",
+                   address) == 0)
+      continue;
+    context.apply_state.addresses_with_overlay.erase(address);
+    context.apply_state.pending_changes.purged_configs.push_back({.address = std::move(address)});
+  }
 }
 
 void purge_config(ApplyContext& context, std::uint64_t tombstone) {
   Database& db = context.db;
   std::string address;
+  ChangeNumber change = 0;
   PurgeWatermark deletion{.release_id = tombstone};
   // The latest release stays, so that its id is not used again.
   if (RowCursor rows = db.query(
-          "SELECT c.key, r.revision, r.time FROM release r CROSS JOIN config c ON c.number = r.config "
+          "SELECT c.key, r.revision, r.time, r.change FROM release r CROSS JOIN config c ON c.number = r.config "
           "WHERE r.id = ?1 AND c.release = ?1 AND r.id < (SELECT max(id) FROM release) AND " CC_CAN_PURGE_CONFIG
           " AND NOT EXISTS (SELECT 1 FROM release WHERE config = c.number AND id <> ?1)",
           tombstone);
@@ -32,20 +45,19 @@ void purge_config(ApplyContext& context, std::uint64_t tombstone) {
     address = rows.get_string(0);
     deletion.revision = rows.get_uint(1);
     deletion.deleted_at = rows.get_timestamp(2);
+    change = rows.get_uint(3);
   } else {
     return;
   }
   db.execute("DELETE FROM release WHERE id = ?", tombstone);
-  purge_release_from_change_log(db, tombstone, deletion.revision);
+  purge_change_of_release(db, change, tombstone);
   db.execute("DELETE FROM config WHERE key = ?", address);
   db.execute("DELETE FROM imported WHERE key = ?", address);
   db.execute("DELETE FROM pipeline_mark WHERE key = ?", address);
-  db.execute("DELETE FROM gray_history WHERE key = ?", address);
-  db.execute("DELETE FROM gray_period WHERE key = ?", address);
-  db.execute("DELETE FROM gray_content WHERE key = ?", address);
+  db.execute("DELETE FROM overlay WHERE key = ?", address);
   advance_purge_watermark(db, deletion);
   context.apply_state.latest_releases.erase(address);
-  context.apply_state.addresses_with_gray_history.erase(address);
+  context.apply_state.addresses_with_overlay.erase(address);
   context.apply_state.pending_changes.purged_configs.push_back(
       {.address = std::move(address), .revision = deletion.revision});
 }
@@ -71,8 +83,8 @@ Result<> apply(ApplyContext& context, const log::PurgeHistory& op) {
   for (const std::uint64_t id : op.releases()) {
     if (id <= max_release_id) delete_release_unless_latest(context.db, id);
   }
-  for (const std::uint64_t number : op.change_requests())
-    purge_change_request(context.db, number);
+  for (const std::uint64_t number : op.changes())
+    purge_ended_change(context, number);
   for (const std::uint64_t id : op.tombstones()) {
     if (id <= max_release_id) purge_config(context, id);
   }
@@ -81,7 +93,6 @@ Result<> apply(ApplyContext& context, const log::PurgeHistory& op) {
                                                            std::chrono::milliseconds(op.outcome_ttl_ms()));
   }
   context.apply_state.audit_quotas.delete_records_up_to(context.db, max_audit_id);
-  purge_orphaned_gray_changes(context.db);
 
   for (const std::string& token : op.tokens())
     context.db.execute("DELETE FROM revoked_token WHERE id = ?", token);

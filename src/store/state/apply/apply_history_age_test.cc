@@ -27,6 +27,7 @@ class HistoryAge : public StateTest {
     log::Command purge = commands.make_command();
     purge.mutable_purge_history()->mutable_releases()->Assign(old.release_ids.begin(), old.release_ids.end());
     purge.mutable_purge_history()->mutable_tombstones()->Assign(old.tombstone_ids.begin(), old.tombstone_ids.end());
+    purge.mutable_purge_history()->mutable_changes()->Assign(old.change_numbers.begin(), old.change_numbers.end());
     apply(purge);
     return commit();
   }
@@ -41,6 +42,41 @@ class HistoryAge : public StateTest {
  private:
   std::chrono::milliseconds now_{0};
 };
+
+TEST_F(HistoryAge, PurgesEndedChangesButNoTombstoneThatAnActiveOneEdits) {
+  run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
+  run_ok(commands.delete_config(kTestConfigAddress));
+  run_ok(commands.open_change(kTestConfigAddress, "a: 2\n"));
+  run_ok(commands.start_gray_release(kOtherTestConfigAddress, "b: 1\n", 100));
+  run_ok(commands.stop_change(4));
+  run_ok(commands.publish("prod/shop/default/latest.yaml", "c: 1\n"));
+  EXPECT_THAT(pass(2 * kAge).purged_configs, testing::SizeIs(1)) << "the overlay of the config that never existed";
+  EXPECT_FALSE(queries.get_change(4, {}));
+  EXPECT_EQ(find_release(kOtherTestConfigAddress), nullptr);
+  EXPECT_NE(find_release(kTestConfigAddress), nullptr);
+  run_ok(commands.review_change(3, "close"));
+  pass(2 * kAge);
+  EXPECT_FALSE(queries.get_change(3, {}));
+  EXPECT_EQ(find_release(kTestConfigAddress), nullptr);
+}
+
+TEST_F(HistoryAge, LimitsTheNumberOfEndedChangesUnlessTheArchiveLacksTheirEdits) {
+  log::Command archive = commands.make_command();
+  archive.mutable_purge_history()->set_archive_enabled(true);
+  run_ok(archive);
+  for (ChangeNumber number = 1; number <= 3; ++number) {
+    run_ok(commands.start_gray_release(kTestConfigAddress, "a: " + std::to_string(number), 100));
+    run_ok(commands.stop_change(number));
+  }
+  const auto candidates = [&] {
+    return queries.find_purge_candidates({.max_changes_without_releases = 2}, {}, 100).value().change_numbers;
+  };
+  EXPECT_THAT(candidates(), testing::IsEmpty());
+  archive.set_request_id("later");
+  archive.mutable_purge_history()->set_archived_audit(1000);
+  run_ok(archive);
+  EXPECT_THAT(candidates(), testing::ElementsAre(1));
+}
 
 TEST_F(HistoryAge, KeepsEachReleaseThatWasPublishedWithinIt) {
   run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));

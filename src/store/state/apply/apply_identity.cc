@@ -11,7 +11,7 @@
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/change_requests/change_request_rows.h"
+#include "store/state/changes/change_users.h"
 #include "store/state/commands/grant_change.h"
 #include "store/state/errors.h"
 #include "store/state/tables/record_table.h"
@@ -321,6 +321,7 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
   if (context.db.query("SELECT 1 FROM access_key WHERE id = ?", op.id()).next())
     return fail(errors::AccessKeyExists{.id = op.id()});
   if (!op.environment().empty()) TRYV(check_environment_exists(context, op.environment()));
+  if (!op.team().empty()) TRYV(check_team_exists(context, op.team()));
   if (op.delegated()) TRYV(check_delegated_key_quota(context));
   for (const std::string& application : op.applications())
     TRYV(check_application_name(context, application));
@@ -329,12 +330,12 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
   std::optional<std::int64_t> expires;
   if (op.expires_ms() != 0) expires = op.expires_ms();
   const bool secrets = op.role().empty() && !op.exclude_secrets();
-  context.db.execute("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, ?)", op.id(),
-                     op.secret_hash(), op.description(), join_lines(op.applications()), op.environment(),
+  context.db.execute("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, ?, ?)",
+                     op.id(), op.secret_hash(), op.description(), join_lines(op.applications()), op.environment(),
                      join_lines(op.allowed_ips()), expires, context.command.actor(), context.command.time_ms(),
                      context.get_or_assign_revision(), Blob{op.encrypted_text()},
                      op.role().empty() ? std::string("viewer") : op.role(), secrets, op.delegated(), op.name(),
-                     !op.exclude_shared_secrets());
+                     !op.exclude_shared_secrets(), op.team());
   context.apply_state.pending_changes.identity_changed = true;
   context.outcome.set_created(true);
   context.outcome.set_id(op.id());
@@ -345,6 +346,7 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
                               {"addresses", boost::json::array(op.allowed_ips().begin(), op.allowed_ips().end())},
                               {"expires_ms", op.expires_ms()}};
   if (!op.name().empty()) details["name"] = op.name();
+  if (!op.team().empty()) details["team"] = op.team();
   if (!op.role().empty()) details["role"] = op.role();
   if (op.exclude_shared_secrets()) details["shared_secrets"] = false;
   if (op.delegated()) details["delegated"] = true;

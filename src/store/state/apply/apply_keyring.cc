@@ -1,4 +1,5 @@
 // Stores the keyring, replaces the ciphertexts of its older keys, and checks that secrets are encrypted.
+#include <algorithm>
 
 #include "model/encrypted_content.h"
 #include "store/state/apply/apply_context.h"
@@ -68,6 +69,14 @@ Result<> apply(ApplyContext& context, const log::Reencrypt& op) {
                            item.old_sha256());
   }
   context.apply_state.latest_releases = {};  // it caches checksums of the replaced bytes
+  // The policies, here and in the memory of the node, have the credentials of their guards.
+  if (std::ranges::any_of(op.items(), [](const log::Reencrypt::Item& item) {
+        const auto kind = static_cast<EncryptedItem::Kind>(item.kind());
+        return kind == EncryptedItem::Kind::environment_guard || kind == EncryptedItem::Kind::team_guard;
+      })) {
+    context.apply_state.policies = {};
+    context.apply_state.pending_changes.identity_changed = true;
+  }
   return {};
 }
 

@@ -9,9 +9,9 @@
 
 #include "model/name_mappings.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/change_rules.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/changes/policy_cache.h"
 #include "store/state/tables/mapping_rows.h"
 
 namespace cc::state {
@@ -114,8 +114,8 @@ Result<> check_mapping_change_allowed(const ApplyContext& context, const NameMap
     const std::string environment = rows.get_string(0), application = rows.get_string(1);
     auto allowed = check_change_allowed(context, ConfigAddress{environment, application, {}, {}});
     if (allowed || !affects(environment, application)) continue;
-    // A change request cannot contain a mapping, so the usual advice does not apply.
-    return fail(errors::MappingNeedsEmergency{.environment = describe_rules_scope(get_change_rules(
+    // A change cannot contain a mapping, so the usual advice does not apply.
+    return fail(errors::MappingNeedsEmergency{.environment = describe_policy_scope(get_policy(
                                                   context, ConfigAddress{environment, application, {}, {}}))},
                 allowed.error().details_json);
   }

@@ -49,11 +49,11 @@ ApplyState read_dry_run_apply_state(Database& database) {
     apply_state.keyring_key_ids = extract_packed_key_ids(rows.get_string_view(1));
   }
   apply_state.schema_revision = read_latest_schema_revision(database);
-  if (RowCursor rows = database.query("SELECT version, change_request, release FROM number_floor"); rows.next())
+  if (RowCursor rows = database.query("SELECT version, change, release FROM number_floor"); rows.next())
     apply_state.sequence_floors = {
-        .release_number = rows.get_uint(0), .change_request_number = rows.get_uint(1), .release_id = rows.get_uint(2)};
-  for (RowCursor rows = database.query("SELECT key FROM gray_history"); rows.next();)
-    apply_state.addresses_with_gray_history.insert(rows.get_string(0));
+        .release_number = rows.get_uint(0), .change_number = rows.get_uint(1), .release_id = rows.get_uint(2)};
+  for (RowCursor rows = database.query("SELECT key FROM overlay"); rows.next();)
+    apply_state.addresses_with_overlay.insert(rows.get_string(0));
   return apply_state;
 }
 
@@ -61,6 +61,7 @@ ApplyState read_apply_state(Database& database) {
   ApplyState apply_state = read_dry_run_apply_state(database);
   apply_state.timeline_id = read_timeline(database).id;
   apply_state.archive_progress = read_archive_progress(database);
+  apply_state.last_change_number = database.query_uint("SELECT max(number) FROM change");
   apply_state.last_release_id =
       std::max(database.query_uint("SELECT max(id) FROM release"), apply_state.sequence_floors.release_id);
   apply_state.last_audit_id =

@@ -7,9 +7,9 @@
 #include <string>
 
 #include "store/state/apply/audit_quotas.h"
-#include "store/state/apply/change_rules.h"
 #include "store/state/apply/idempotency_store.h"
 #include "store/state/apply/latest_release_cache.h"
+#include "store/state/changes/policy_cache.h"
 #include "store/state/feed/archive_progress.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/state.h"
@@ -21,7 +21,7 @@ ArchiveProgress read_archive_progress(Database& database);
 // Numbers up to these may have been used before a restore, so new ones must be higher.
 struct SequenceFloors {
   ReleaseNumber release_number = 0;
-  std::uint64_t change_request_number = 0, release_id = 0;
+  std::uint64_t change_number = 0, release_id = 0;
 };
 
 // Not thread-safe. The log thread owns the node's instance; a dry run loads its own.
@@ -34,13 +34,14 @@ struct ApplyState {
   ArchiveProgress archive_progress;
   SequenceFloors sequence_floors;
   std::uint64_t last_release_id = 0;
+  ChangeNumber last_change_number = 0;
   std::uint64_t last_audit_id = 0;
   AuditQuotas audit_quotas;
   IdempotencyStore idempotency_store;
   LatestReleaseCache latest_releases;
-  ChangeRulesCache change_rules;
-  ChangeSet pending_changes;                          // changes since State::take_changes()
-  std::set<std::string> addresses_with_gray_history;  // the configs that have a row in `gray_history`
+  PolicyCache policies;
+  ChangeSet pending_changes;                     // changes since State::take_changes()
+  std::set<std::string> addresses_with_overlay;  // the configs that have a row in `overlay`
 };
 
 AppliedPosition read_applied_position(Database& database);

@@ -101,6 +101,13 @@ Result<> apply(ApplyContext& context, const log::DeleteTeam& op) {
       if (team == name) return fail(errors::TeamOwnsConfig{.name = name, .config = config, .application = shared.name});
     }
   }
+  // They would apply to a new team with the same name.
+  if (RowCursor rows = context.db.query("SELECT kind, name FROM team_reference WHERE team = ? ORDER BY 1, 2", name);
+      rows.next()) {
+    if (rows.get_string_view(0) == "subscription")
+      return fail(errors::TeamHasSubscription{.name = name, .subscription = rows.get_string(1)});
+    return fail(errors::TeamHasAccessKey{.name = name, .id = rows.get_string(1)});
+  }
   touch_member_subscriptions(context, name);
   // Grants for its applications would apply to a new team with the same name.
   context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE team = ?)",

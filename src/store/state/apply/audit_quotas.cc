@@ -8,7 +8,6 @@
 
 #include "model/encrypted_content.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/change_log.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/sqlite/database.h"
 
@@ -20,9 +19,10 @@ constexpr std::string_view kEncryptedValues = R"("encrypted_values":true)";
 
 bool is_ordinary_change(AuditAction action) {
   using enum AuditAction;
-  constexpr std::array kOrdinary{config_publish, config_rollback, config_delete,  config_import,  draft_save,
-                                 draft_discard,  draft_promote,   gray_wait,      gray_start,     gray_change,
-                                 gray_promote,   gray_abandon,    cluster_create, cluster_update, cluster_delete};
+  constexpr std::array kOrdinary{config_publish, config_rollback, config_delete,  config_import,
+                                 draft_save,     draft_discard,   draft_promote,  change_start,
+                                 change_step,    change_wait,     change_pause,   change_resume,
+                                 change_stop,    cluster_create,  cluster_update, cluster_delete};
   return std::ranges::find(kOrdinary, action) != kOrdinary.end();
 }
 
@@ -114,27 +114,19 @@ std::uint64_t AuditQuotas::delete_oldest(ApplyContext& context, const std::strin
   std::uint64_t& oldest = bucket_group(bucket).buckets[bucket].oldest_id;
   const std::uint64_t max_id =
       std::min(context.apply_state.archive_progress.max_purgeable_audit_id(), context.apply_state.last_audit_id);
-  std::vector<std::uint64_t> ids, gray_revisions;
+  std::vector<std::uint64_t> ids;
   {
     RowCursor rows = is_change_bucket
-                         ? db.query(
-                               "SELECT id, iif(action GLOB 'gray.*', revision, 0) FROM audit "
-                               "WHERE id BETWEEN ? AND ? AND share = ? ORDER BY id LIMIT ?",
-                               oldest, max_id, bucket, count)
-                         : db.query(
-                               "SELECT id, 0 FROM attempt WHERE id BETWEEN ? AND ? AND share = ? ORDER BY id "
-                               "LIMIT ?",
-                               oldest, max_id, bucket, count);
-    while (rows.next()) {
+                         ? db.query("SELECT id FROM audit WHERE id BETWEEN ? AND ? AND share = ? ORDER BY id LIMIT ?",
+                                    oldest, max_id, bucket, count)
+                         : db.query("SELECT id FROM attempt WHERE id BETWEEN ? AND ? AND share = ? ORDER BY id LIMIT ?",
+                                    oldest, max_id, bucket, count);
+    while (rows.next())
       ids.push_back(rows.get_uint(0));
-      if (rows.get_bool(1)) gray_revisions.push_back(rows.get_uint(1));
-    }
   }
   for (const std::uint64_t id : ids)
     is_change_bucket ? db.execute("DELETE FROM audit WHERE id = ?", id)
                      : db.execute("DELETE FROM attempt WHERE id = ?", id);
-  for (const Revision revision : gray_revisions)
-    purge_gray_release_from_change_log(db, revision);
   oldest = ids.size() == count ? ids.back() + 1 : std::max(oldest, max_id + 1);
   subtract_records(db, bucket, ids.size());
   if (ids.empty()) return 0;

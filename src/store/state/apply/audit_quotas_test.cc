@@ -52,7 +52,7 @@ class FullAuditLog : public StateTest {
 TEST(AuditShare, IsLastingForAccessRulesEmergenciesAndSecrets) {
   using enum AuditAction;
   EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/shop/default/a", "", "{}"), "changes of li in dev");
-  for (const AuditAction action : {grant_add, key_create, environment_update, schema_delete, change_request_approve})
+  for (const AuditAction action : {grant_add, key_create, environment_update, schema_delete, change_approve})
     EXPECT_EQ(select_change_audit_bucket("li", action, "dev", "", "{}"), kQuotaExemptAuditBucket) << to_string(action);
   EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/a", "", R"({"emergency":true})"),
             kQuotaExemptAuditBucket);

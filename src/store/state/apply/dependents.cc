@@ -8,7 +8,8 @@
 
 #include <fmt/format.h>
 
-#include "store/state/change_requests/change_request_rows.h"
+#include "store/state/changes/change_rows.h"
+#include "store/state/changes/change_users.h"
 #include "store/state/sqlite/table_statements.h"
 #include "store/state/subscriptions/subscription_rows.h"
 #include "store/state/tables/grant_rows.h"
@@ -22,6 +23,10 @@ struct PermissionLoss {
   // `config`: its name; empty for the whole application.
   std::function<bool(Permission, std::string_view environment, std::string_view application, std::string_view config)>
       includes = [](Permission, std::string_view, std::string_view, std::string_view) { return true; };
+  // The same for the scope of a key or a subscription, which may be a team.
+  std::function<bool(Permission, const AccessScope&)> includes_scope = [](Permission, const AccessScope&) {
+    return true;
+  };
   // Whether the user lacked a permission before the command.
   std::function<bool(Permission, const AccessScope&)> was_missing = [](Permission, const AccessScope&) {
     return false;
@@ -44,32 +49,26 @@ std::string stored_key_actor(ApplyContext& context, const std::string& id) {
   return format_access_key_actor(id, rows.next() ? rows.get_string_view(0) : std::string_view());
 }
 
-std::string dependent_scope(std::string_view environment, std::string_view application) {
-  constexpr std::string_view kAny = "*";
-  return fmt::format("{}/{}", environment.empty() ? kAny : environment, application.empty() ? kAny : application);
+std::string dependent_scope(const AccessScope& scope) {
+  const std::string application = scope.team.empty() ? scope.application : "team " + scope.team;
+  return fmt::format("{}/{}", scope.environment.empty() ? "*" : scope.environment,
+                     application.empty() ? "*" : application);
 }
 
-bool affects_request(const PermissionLoss& loss, const StoredChangeRequest& request) {
-  return std::ranges::any_of(request.body.items(), [&](const log::ChangeItem& item) {
-    const log::ConfigAddress& address = item.address();
-    return loss.includes(Permission::publish, address.environment(), address.application(), address.name());
-  });
+bool is_lost_for(const PermissionLoss& loss, Permission permission, const Edit& edit) {
+  return loss.includes(permission, edit.address.environment, edit.address.application, edit.address.name);
 }
 
-// What the leader would do later in the name of a user or key.
+// What the leader would do later in the name of a user or key, whose permissions it checks each time.
 void report_automatic_changes(ApplyContext& context, const std::string& actor, const PermissionLoss& loss) {
-  for (const StoredChangeRequest& request : find_scheduled_by(context.db, actor)) {
-    if (affects_request(loss, request))
-      report_dependent(context, "scheduled_publish", std::to_string(request.number), request.environment,
-                       loss.schedules);
-  }
-  // The leader checks the permissions of this actor before each step.
-  RowCursor rows = context.db.query(
-      "SELECT name, key FROM gray_release WHERE steps_by = ? AND steps <> '' ORDER BY key, name", actor);
-  while (rows.next()) {
-    const ConfigAddressParts parts = split_config_address(rows.get_string_view(1));
-    if (loss.includes(Permission::publish, parts.environment, parts.application, parts.name))
-      report_dependent(context, "gray_steps", rows.get_string(0), rows.get_string(1), "paused");
+  const auto loses_publish = [&](const Edit& edit) { return is_lost_for(loss, Permission::publish, edit); };
+  for (const Change& change : find_changes_naming(context.db, actor)) {
+    if (change.publisher != actor || std::ranges::none_of(change.edits, loses_publish)) continue;
+    if (change.is_pending()) {
+      report_dependent(context, "scheduled_publish", std::to_string(change.number), change.scope(), loss.schedules);
+    } else if (change.has_steps_ahead()) {
+      report_dependent(context, "steps", std::to_string(change.number), change.scope(), "paused");
+    }
   }
 }
 
@@ -77,7 +76,8 @@ void report_automatic_changes(ApplyContext& context, const std::string& actor, c
 std::vector<AccessKey> find_keys_created_by(ApplyContext& context, const std::string& user) {
   std::vector<AccessKey> keys;
   RowCursor rows = context.db.query(
-      "SELECT id, applications, environment, role, secrets, delegated FROM access_key WHERE created_by = ? AND revoked "
+      "SELECT id, applications, environment, role, secrets, delegated, team FROM access_key WHERE created_by = ? AND "
+      "revoked "
       "= 0 AND (expires IS NULL OR expires > ?) ORDER BY id",
       user, context.command.time_ms());
   while (rows.next()) {
@@ -86,23 +86,22 @@ std::vector<AccessKey> find_keys_created_by(ApplyContext& context, const std::st
                     .environment = rows.get_string(2),
                     .role = parse_role(rows.get_string_view(3)).value_or(Role::viewer),
                     .can_read_secrets = rows.get_bool(4),
-                    .delegated = rows.get_bool(5)});
+                    .delegated = rows.get_bool(5),
+                    .team = rows.get_string(6)});
   }
   return keys;
 }
 
 void report_created_keys(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
   std::vector<AccessKey> keys = find_keys_created_by(context, user);
-  const auto is_lost = [&](Permission permission, const AccessScope& scope) {
-    return loss.includes(permission, scope.environment, scope.application, {});
-  };
   std::erase_if(keys, [&](const AccessKey& key) {
-    return !is_access_key_creation_denied(key, is_lost) || is_access_key_creation_denied(key, loss.was_missing);
+    return !is_access_key_creation_denied(key, loss.includes_scope) ||
+           is_access_key_creation_denied(key, loss.was_missing);
   });
   for (const AccessKey& key : keys) {
     std::string scopes;
-    for (const AccessScope& scope : access_key_scopes(key.environment, key.applications))
-      scopes += (scopes.empty() ? "" : ",") + dependent_scope(scope.environment, scope.application);
+    for (const AccessScope& scope : access_key_scopes(key))
+      scopes += (scopes.empty() ? "" : ",") + dependent_scope(scope);
     report_dependent(context, "access_key", key.id, scopes,
                      key.requires_creator_permissions() ? loss.dependent_keys : "kept");
   }
@@ -114,12 +113,13 @@ void report_created_keys(ApplyContext& context, const std::string& user, const P
 
 void report_owned_subscriptions(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
   RowCursor rows = context.db.query("SELECT name, environment, application, " CC_SUBSCRIPTION_NEEDS_OWNER
-                                    " FROM subscription WHERE owner = ? AND until = 0 ORDER BY name",
+                                    ", team FROM subscription WHERE owner = ? AND until = 0 ORDER BY name",
                                     user);
   while (rows.next()) {
-    if (!loss.includes(Permission::manage_applications, rows.get_string_view(1), rows.get_string_view(2), {})) continue;
-    report_dependent(context, "subscription", rows.get_string(0),
-                     dependent_scope(rows.get_string_view(1), rows.get_string_view(2)),
+    const AccessScope scope{
+        .environment = rows.get_string(1), .application = rows.get_string(2), .team = rows.get_string(4)};
+    if (!loss.includes_scope(Permission::manage_applications, scope)) continue;
+    report_dependent(context, "subscription", rows.get_string(0), dependent_scope(scope),
                      rows.get_bool(3) ? "paused" : "kept");
   }
 }
@@ -128,15 +128,15 @@ void report_dependents(ApplyContext& context, const std::string& user, const Per
   report_created_keys(context, user, loss);
   report_owned_subscriptions(context, user, loss);
   report_automatic_changes(context, user, loss);
-  for (const StoredChangeRequest& request : find_approved_by(context.db, user)) {
-    // The approval of a hidden content also needs the permission to see it.
-    const auto loses_reveal = [&](const log::ChangeItem& item) {
-      const log::ConfigAddress& address = item.address();
-      return item.hidden() &&
-             loss.includes(Permission::reveal, address.environment(), address.application(), address.name());
-    };
-    if (affects_request(loss, request) || std::ranges::any_of(request.body.items(), loses_reveal))
-      report_dependent(context, "approval", std::to_string(request.number), request.environment, loss.approvals);
+  // The approval of a masked content also needs the permission to see it.
+  const auto loses_approval = [&](const Edit& edit) {
+    return std::ranges::find(edit.approvals, user) != edit.approvals.end() &&
+           (is_lost_for(loss, Permission::publish, edit) ||
+            (edit.masked && is_lost_for(loss, Permission::reveal, edit)));
+  };
+  for (const Change& change : find_changes_naming(context.db, user)) {
+    if (std::ranges::any_of(change.edits, loses_approval))
+      report_dependent(context, "approval", std::to_string(change.number), change.scope(), loss.approvals);
   }
 }
 
@@ -151,23 +151,28 @@ void report_permission_change_dependents(ApplyContext& context, const User& chan
            !is_granted(context.db, after, permission, environment, application, config);
   };
   const auto was_missing = [&](Permission permission, const AccessScope& scope) {
-    return !is_granted(context.db, before, permission, scope.environment, scope.application);
+    return !is_granted(context.db, before, permission, scope);
+  };
+  const auto is_scope_lost = [&](Permission permission, const AccessScope& scope) {
+    return !was_missing(permission, scope) && !is_granted(context.db, after, permission, scope);
   };
   // Nothing is cancelled, because a role is often revoked just before another one is granted.
-  report_dependents(context, user, {.includes = is_lost, .was_missing = was_missing, .schedules = "paused"});
+  report_dependents(
+      context, user,
+      {.includes = is_lost, .includes_scope = is_scope_lost, .was_missing = was_missing, .schedules = "paused"});
 }
 
 // Includes all users who have a dependent or a role of their own. Most members of a large group have neither.
 std::set<std::string> find_users_with_dependents(Database& database) {
   std::set<std::string> names;
-  for (RowCursor rows =
-           database.query("SELECT created_by FROM access_key WHERE revoked = 0 UNION SELECT owner FROM "
-                          "subscription UNION SELECT steps_by FROM gray_release UNION SELECT user FROM role_grant");
+  for (RowCursor rows = database.query("SELECT created_by FROM access_key WHERE revoked = 0 UNION SELECT owner FROM "
+                                       "subscription UNION SELECT user FROM role_grant");
        rows.next();)
     names.insert(rows.get_string(0));
-  for (const StoredChangeRequest& request : find_open_requests(database)) {
-    names.insert(request.body.scheduled_by());
-    names.insert(request.body.approvals().begin(), request.body.approvals().end());
+  for (const Change& change : load_active_changes(database)) {
+    names.insert(change.publisher);
+    for (const Edit& edit : change.edits)
+      names.insert(edit.approvals.begin(), edit.approvals.end());
   }
   return names;
 }
@@ -179,15 +184,14 @@ void report_direct_team_roles(ApplyContext& context, const User& user, const std
     if (scope.team != team &&
         !context.db.query("SELECT 1 FROM application WHERE name = ? AND team = ?", scope.application, team).next())
       continue;
-    report_dependent(context, "role", fmt::format("{}: {}", user.name, to_string(grant.role)),
-                     dependent_scope(scope.environment, scope.team.empty() ? scope.application : "team " + team),
+    report_dependent(context, "role", fmt::format("{}: {}", user.name, to_string(grant.role)), dependent_scope(scope),
                      "kept");
   }
 }
 
 // `cause`: "deleted", "disabled" or "revoked".
 void cancel_actor_schedules(ApplyContext& context, const std::string& actor, std::string_view cause) {
-  cancel_publishes_scheduled_by(context, actor, fmt::format("{}, who scheduled it, was {}", actor, cause));
+  cancel_publishes_pending_for(context, actor, fmt::format("{}, who scheduled it, was {}", actor, cause));
 }
 
 }  // namespace
@@ -249,9 +253,9 @@ Revision add_application_dependents_to_outcome(ApplyContext& context, const std:
   list("draft", db.query("SELECT key, e.name, 'ended', d.revision FROM environment e CROSS JOIN draft d "
                          "WHERE " CC_KEY_OF_APPLICATION " ORDER BY key",
                          application));
-  list("gray_release", db.query("SELECT g.name, key, 'ended', g.content_revision FROM environment e CROSS JOIN "
-                                "gray_release g WHERE " CC_KEY_OF_APPLICATION " ORDER BY key, g.name",
-                                application));
+  list("change", db.query("SELECT number, environment || '/' || ?1, 'ended', revision FROM change WHERE active AND "
+                          "application = ?1 AND state <> 'open' ORDER BY number",
+                          application));
 #undef CC_KEY_OF_APPLICATION
   list("access_key", db.query("SELECT id, iif(environment = '', '*', environment) || '/' || ?1, 'ended', revision FROM "
                               "access_key WHERE revoked = 0 AND instr(char(10) || applications || char(10), "

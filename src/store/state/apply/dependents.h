@@ -7,9 +7,9 @@
 //   other keys of applications      kept                kept        kept
 //   subscriptions                   paused              paused      paused
 //   subscriptions for refreshes     kept                kept        kept
-//   scheduled publishes             ended               ended       paused
+//   pending publishes               ended               ended       paused
 //   approvals                       ended               paused      paused
-//   automatic gray steps            paused              paused      paused
+//   steps of changes                paused              paused      paused
 //
 // What administrators have set up for running applications is kept.
 // A pause is not stored: it follows from the state and the grants of the user. So leaving a team or a group has the

@@ -2,7 +2,7 @@
 #include <vector>
 
 #include "model/encrypted_content.h"
-#include "store/state/change_requests/change_request_fixture.h"
+#include "store/state/state_fixture.h"
 
 namespace cc::state {
 namespace {
@@ -10,20 +10,38 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-// The administrator li has two access keys and two subscriptions, and has approved and scheduled a change request of
-// zhang.
-class Dependents : public ChangeRequests {
+// The administrator li has two access keys and two subscriptions, and has approved and scheduled a change of zhang.
+class Dependents : public StateTest {
  protected:
   Dependents() {
+    for (const char* user : {"li", "zhang"}) {
+      run_ok(commands.put_user(user));
+      run_ok(commands.change_grant(user, "publisher"));
+    }
     run_ok(commands.change_grant("zhang", "admin"));
     run_ok(commands.change_grant("li", "admin"));
     run_ok(create_key("ck_app", ""));
     run_ok(create_key("ck_ci", "publisher"));
     run_ok(subscribe("li", "chat", "slack"));
     run_ok(subscribe("li", "refresh", "spring-refresh"));
-    run_ok(put("zhang", "a: 2\n"));
-    run_ok(review("li", "approve"));
+    log::Command open = commands.open_change(kTestConfigAddress, "a: 2\n");
+    open.set_actor("zhang");
+    run_ok(open);
+    log::Command approval = commands.review_change(1, "approve");
+    approval.set_actor("li");
+    approval.mutable_review_change()->set_revision(change().revision);
+    run_ok(approval);
     run_ok(schedule_by("li"));
+  }
+  ChangeDetails change() const { return queries.get_change(1, {}).value(); }
+  log::Command schedule_by(const std::string& actor) {
+    log::Command command = commands.make_command();
+    command.set_actor(actor);
+    log::ScheduleChange& op = *command.mutable_schedule_change();
+    op.set_number(1);
+    op.set_revision(change().revision);
+    op.set_at_ms(kTestClockStartMs + 1'000'000);
+    return command;
   }
   log::Command create_key(const std::string& id, const std::string& role) {
     log::Command command = commands.make_command();
@@ -76,18 +94,18 @@ TEST_F(Dependents, PauseWhileTheirUserIsDisabled) {
   EXPECT_THAT(dependents_after(set_disabled("li", true)),
               ElementsAre("sessions li () ended", "access_key ck_app (*/shop) kept", "access_key ck_ci (*/shop) paused",
                           "subscription chat (*/*) paused", "subscription refresh (*/*) kept",
-                          "scheduled_publish 1 (prod) ended", "approval 1 (prod) paused"));
+                          "scheduled_publish 1 (prod/shop) ended", "approval 1 (prod/shop) paused"));
   EXPECT_FALSE(application_key().paused);
   EXPECT_TRUE(pipeline_key().paused);
   EXPECT_TRUE(chat().paused);
   EXPECT_GT(chat().revision, before) << "the leader must read it again";
-  EXPECT_THAT(request().approvals, IsEmpty());
+  EXPECT_THAT(change().edits.at(0).approvals, IsEmpty());
 
   EXPECT_THAT(dependents_after(set_disabled("li", false)), IsEmpty());
   EXPECT_FALSE(pipeline_key().paused);
   EXPECT_FALSE(chat().paused);
-  EXPECT_THAT(request().approvals, ElementsAre("li"));
-  EXPECT_FALSE(request().publish_at);
+  EXPECT_THAT(change().edits.at(0).approvals, ElementsAre("li"));
+  EXPECT_FALSE(change().publish_at);
 }
 
 TEST_F(Dependents, EndWithADeletedUserUnlessApplicationsNeedThem) {
@@ -96,7 +114,7 @@ TEST_F(Dependents, EndWithADeletedUserUnlessApplicationsNeedThem) {
   EXPECT_THAT(dependents_after(deletion),
               ElementsAre("sessions li () ended", "access_key ck_app (*/shop) kept", "access_key ck_ci (*/shop) ended",
                           "subscription chat (*/*) paused", "subscription refresh (*/*) kept",
-                          "scheduled_publish 1 (prod) ended", "approval 1 (prod) ended"));
+                          "scheduled_publish 1 (prod/shop) ended", "approval 1 (prod/shop) ended"));
   run_ok(commands.put_user("li"));
   EXPECT_FALSE(application_key().revoked);
   EXPECT_TRUE(pipeline_key().revoked);
@@ -142,12 +160,12 @@ TEST_F(Dependents, PauseWhileTheirUserLacksTheRole) {
   EXPECT_THAT(dependents_after(commands.change_grant("li", "admin", "prod", true)), IsEmpty())
       << "li is still a publisher";
   EXPECT_THAT(dependents_after(commands.change_grant("li", "publisher", "", true)),
-              ElementsAre("scheduled_publish 1 (prod) paused", "approval 1 (prod) paused"));
+              ElementsAre("scheduled_publish 1 (prod/shop) paused", "approval 1 (prod/shop) paused"));
 
   run_ok(commands.change_grant("li", "admin"));
   EXPECT_FALSE(pipeline_key().paused);
   EXPECT_FALSE(chat().paused);
-  EXPECT_TRUE(request().publish_at);
+  EXPECT_TRUE(change().publish_at);
 }
 
 TEST_F(Dependents, PauseWhenTheirApplicationLeavesTheTeam) {
@@ -185,8 +203,9 @@ TEST_F(Dependents, EndWithARevokedKey) {
   run_ok(schedule_by("key:ck_ci"));
   log::Command revocation = commands.make_command();
   revocation.mutable_revoke_access_key()->set_id("ck_ci");
-  EXPECT_THAT(dependents_after(revocation), ElementsAre("sessions ck_ci () ended", "scheduled_publish 1 (prod) ended"));
-  EXPECT_FALSE(request().publish_at);
+  EXPECT_THAT(dependents_after(revocation),
+              ElementsAre("sessions ck_ci () ended", "scheduled_publish 1 (prod/shop) ended"));
+  EXPECT_FALSE(change().publish_at);
 }
 
 }  // namespace

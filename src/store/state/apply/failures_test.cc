@@ -9,8 +9,8 @@
 #include <sqlite3.h>
 
 #include "base/test_errors.h"
+#include "model/changes/overlay.h"
 #include "model/encrypted_content.h"
-#include "model/gray.h"
 #include "store/state/errors.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/state_fixture.h"
@@ -41,7 +41,8 @@ class ThreeStates : public testing::Test {
   }
 
   // Applies a command in protobuf's text format, first with a failure at each of its writes, and then without.
-  // "$CONFIG" stands for the address of a config, and "$REVISION" for the current revision.
+  // "$CONFIG" stands for the address of a config, "$REVISION" for the current revision, and "$CHANGE" for the latest
+  // change.
   void survive(std::string text) {
     SCOPED_TRACE(text);
     const auto replace = [&](std::string_view name, const std::string& value) {
@@ -50,6 +51,8 @@ class ThreeStates : public testing::Test {
     };
     replace("$CONFIG", R"(address { environment: "prod" application: "shop" cluster: "default" name: "a.yaml" })");
     replace("$REVISION", std::to_string(revision()));
+    replace("$CHANGE",
+            std::to_string(Database(file(0), Database::OpenMode::read).query_uint("SELECT max(number) FROM change")));
     log::Command command = commands_.make_command();
     ASSERT_TRUE(google::protobuf::TextFormat::MergeFromString(text, &command));
     const std::string before = dump_data();
@@ -151,7 +154,10 @@ TEST_F(ThreeStates, StayEqualAfterAFailureAtEachWriteOfEachCommandType) {
   survive(R"(delete_application { name: "old" })");
 
   survive("publish_configs { configs { $CONFIG " + item("a: 1") + " } }");
-  survive(R"(record_failure { $CONFIG revision: $REVISION reason: "refused" })");
+  const auto stop = [](const std::string& action, Stop::Kind kind) {
+    return fmt::format(R"(action: "{}" stop: '{}')", action, serialize(Stop{.kind = kind}));
+  };
+  survive("stop_change { number: $CHANGE " + stop("stop", Stop::Kind::refused) + " }");
   survive("publish_configs { configs { $CONFIG " + item("a: " + std::string(2000, '2')) + " } }");
   survive("delete_config { $CONFIG }");
   survive("roll_back_config { $CONFIG target_release: 1 }");
@@ -164,21 +170,24 @@ TEST_F(ThreeStates, StayEqualAfterAFailureAtEachWriteOfEachCommandType) {
   survive(R"(put_mapping { kind: "nacos-group" name: "G" target: "shop" })");
   survive(R"(delete_mapping { kind: "nacos-group" name: "G" })");
 
-  const std::string steps = serialize(GraySteps{.shares = {kGraySlotCount / 2}, .interval = std::chrono::seconds(1)});
-  survive(R"(put_gray_release { $CONFIG name: "canary" share: 100 steps: ')" + steps + "' content { " + item("a: 4") +
-          " } }");
-  survive(R"(step_gray_release { $CONFIG name: "canary" revision: $REVISION })");
-  survive(R"(end_gray_release { $CONFIG name: "canary" promote: true })");
+  const std::string steps = serialize(Steps{.shares = {100, kSlotCount / 2}, .interval = std::chrono::seconds(1)});
+  survive("publish_configs { targeting { steps: '" + steps + "' } configs { $CONFIG " + item("a: 4") + " } }");
+  survive("advance_change { number: $CHANGE state_revision: $REVISION }");
+  survive("stop_change { number: $CHANGE " + stop("pause", Stop::Kind::manual) + " }");
+  survive(R"(stop_change { number: $CHANGE action: "resume" })");
+  survive("stop_change { number: $CHANGE " + stop("stop", Stop::Kind::manual) + " }");
+  survive("publish_configs { targeting { share: 100 } configs { $CONFIG " + item("a: 6") + " } }");
+  survive("publish_change { number: $CHANGE revision: $REVISION }");
 
   survive(R"(put_user { name: "li" password_hash: "h" })");
   survive(R"(set_password { name: "li" password_hash: "i" })");
   survive(R"(change_grant { user: "li" role: "publisher" })");
-  survive(R"(put_change_request { title: "t" items { $CONFIG )" + content("a: 5") + " } }");
+  survive(R"(put_change { title: "t" edits { $CONFIG )" + content("a: 5") + " } }");
   const Revision request = revision();
-  survive(fmt::format(R"(actor: "li" review_change_request {{ number: 1 verdict: "approve" revision: {} }})", request));
-  survive(fmt::format(R"(actor: "li" schedule_change_request {{ number: 1 revision: {} at_ms: {} }})", request,
+  survive(fmt::format(R"(actor: "li" review_change {{ number: $CHANGE verdict: "approve" revision: {} }})", request));
+  survive(fmt::format(R"(actor: "li" schedule_change {{ number: $CHANGE revision: {} at_ms: {} }})", request,
                       kTestClockStartMs + 1'000'000));
-  survive(fmt::format("publish_change_request {{ number: 1 revision: {} configs {{ configs {{ $CONFIG {} }} }} }}",
+  survive(fmt::format("publish_change {{ number: $CHANGE revision: {} configs {{ configs {{ $CONFIG {} }} }} }}",
                       request, item("a: 5")));
 
   survive(R"(put_team { name: "sales" })");
@@ -202,7 +211,8 @@ TEST_F(ThreeStates, StayEqualAfterAFailureAtEachWriteOfEachCommandType) {
   survive(R"(delete_subscription { name: "s" })");
   survive(R"(put_schema { pattern: "prod/shop/*/*" content: "{}" })");
   survive(R"(delete_schema { pattern: "prod/shop/*/*" })");
-  survive(R"(purge_history { releases: [1, 2] max_audit_id: 5 tokens: "t" access_keys: "ck_1" elapsed_ms: 1 })");
+  survive(
+      R"(purge_history { releases: [1, 2] changes: 5 max_audit_id: 5 tokens: "t" access_keys: "ck_1" elapsed_ms: 1 })");
   survive(R"(put_keyring { wrapped_keyring: "k" })");
   survive(R"(reencrypt { items { address: "prod/shop/default/a.yaml" } })");
   commit_all();
@@ -281,13 +291,7 @@ class UnloadableConfig : public FailingCommand, public testing::WithParamInterfa
   UnloadableConfig() {
     run_ok(commands.publish(kOtherTestConfigAddress, "b: 1\n"));
     run_ok(commands.publish(kTestConfigAddress, "a: 2\n"));
-    log::Command gray = commands.make_command();
-    log::PutGrayRelease& op = *gray.mutable_put_gray_release();
-    set_address(*op.mutable_address(), kTestConfigAddress);
-    op.set_name("canary");
-    op.set_share(100);
-    *op.mutable_content() = commands.publish(kTestConfigAddress, "a: 3\n").publish_configs().configs(0);
-    run_ok(gray);
+    run_ok(commands.start_gray_release(kTestConfigAddress, "a: 3\n", 100));
     execute(GetParam());
   }
   // Applies the command as a node proposes it that cannot load the config.
@@ -297,15 +301,14 @@ class UnloadableConfig : public FailingCommand, public testing::WithParamInterfa
     config.set_revision(find_release(kTestConfigAddress)->revision);
     run_ok(command);
     const ReleasePtr release = find_release(kTestConfigAddress);
-    EXPECT_FALSE(release->load_error || release->gray_releases);
+    EXPECT_FALSE(release->load_error || (release->overlay && !release->overlay->changes().empty()));
     return release;
   }
 };
 
 INSTANTIATE_TEST_SUITE_P(, UnloadableConfig,
-                         testing::Values("DELETE FROM gray_release", "UPDATE gray_release SET rule = '{'",
-                                         "UPDATE gray_release SET content = x'00'",
-                                         "UPDATE gray_history SET history = '{'",
+                         testing::Values("DELETE FROM change WHERE active", "UPDATE change_edit SET content = x'00'",
+                                         "UPDATE overlay SET history = '{'",
                                          "UPDATE release SET content = x'00' WHERE version = 2"));
 
 TEST_P(UnloadableConfig, FailsAloneByName) {
@@ -314,14 +317,13 @@ TEST_P(UnloadableConfig, FailsAloneByName) {
   EXPECT_THAT(*release->load_error, HasReason("config_unloadable"));
   EXPECT_EQ(release->load_error->values.at("address").as_string(), kTestConfigAddress);
   EXPECT_EQ(find_release(kOtherTestConfigAddress)->content.unchecked_bytes(), "b: 1\n");
-  EXPECT_TRUE(queries.list_gray_releases("", true, {}));
+  EXPECT_TRUE(queries.list_changes_in_progress());
 }
 
 TEST_P(UnloadableConfig, IsRepairedByPublishingTheSameContentWithoutSteps) {
   log::Command policy = commands.make_command();
   policy.mutable_put_environment()->set_name("prod");
-  policy.mutable_put_environment()->set_steps(
-      serialize(RequiredRolloutSteps{1, {}, std::chrono::seconds(1)}.to_gray_steps()));
+  policy.mutable_put_environment()->set_steps(serialize(Steps{1, {}, std::chrono::seconds(1)}));
   run_ok(policy);
   log::Command publish = commands.publish(kTestConfigAddress, "a: 2\n");
   publish.mutable_publish_configs()->set_skip_unchanged(true);

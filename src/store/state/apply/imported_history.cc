@@ -52,8 +52,7 @@ Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs:
 }
 
 void store_imported_history(ApplyContext& context, PlannedRelease& planned_release) {
-  // A rollback skips the rollout steps, so a content that would need them must not enter the history.
-  if (planned_release.imported == nullptr || planned_release.unchanged || planned_release.rolls_out ||
+  if (planned_release.imported == nullptr || planned_release.unchanged ||
       planned_release.immediate_reason == "same_content")
     return;
   const Timestamp known = latest_release_time(context.db, planned_release.before);

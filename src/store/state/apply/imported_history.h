@@ -6,7 +6,7 @@
 #include "base/result.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/gray/rollout.h"
+#include "store/state/changes/publish.h"
 
 namespace cc::state {
 
@@ -14,7 +14,9 @@ namespace cc::state {
 Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item,
                                PlannedRelease& planned_release);
 // Writes the imported releases that are newer than the local history, and sets PlannedRelease::authorship. Their times
-// are clamped so that they never decrease or exceed the command's time. Call it after RolloutGate::plan().
+// are clamped so that they never decrease or exceed the command's time.
+// Call it only for releases that are published at once: a rollback skips the steps, so content that would need them
+// must not enter the history.
 void store_imported_history(ApplyContext& context, PlannedRelease& planned_release);
 
 // Records the config's latest release as its last import, or removes that record if the config is deleted.

@@ -17,38 +17,66 @@ Revision find_pipeline_mark(Database& db, const std::string& address) {
   return read_first_revision(db.query("SELECT revision FROM pipeline_mark WHERE key = ?", address));
 }
 
-// Returns the revision of the latest release if it was manual, or of the latest abandonment of a gray release if that
-// is newer. Returns 0 if there is neither.
-Revision last_manual_revision(Database& db, const std::string& address) {
-  const Revision release =
-      read_first_revision(db.query("SELECT r.revision FROM config c JOIN release r ON r.id = c.release WHERE c.key = ? "
-                                   "AND (r.source = '' OR r.rolled_back_from IS NOT NULL)",
-                                   address));
-  const Revision abandoned = read_first_revision(
-      db.query("SELECT ended FROM gray_period WHERE key = ? AND ended_how = 'gray.abandon' ORDER BY ended DESC LIMIT 1",
+Revision find_last_stop_revision(Database& db, const std::string& address) {
+  return read_first_revision(
+      db.query("SELECT coalesce(max(c.state_revision), 0) FROM change_edit e JOIN change c ON c.number = e.change "
+               "WHERE e.key = ? AND c.state IN ('stopped', 'rolled_back') AND c.first_release = 0",
                address));
-  return std::max(release, abandoned);
+}
+
+std::string find_owning_pipeline(Database& db, const std::string& address) {
+  std::string owner;
+  Revision since = 0;
+  if (RowCursor mark = db.query("SELECT m.pipeline, m.revision FROM pipeline_mark m JOIN config c ON c.key = m.key "
+                                "WHERE m.key = ? AND m.revision >= c.created",
+                                address);
+      mark.next()) {
+    owner = mark.get_string(0);
+    since = mark.get_uint(1);
+  }
+  RowCursor release = db.query(
+      "SELECT h.pipeline FROM config c JOIN release r ON r.config = c.number JOIN change h ON h.number = r.change "
+      "WHERE c.key = ? AND r.revision >= c.created AND r.revision > ? AND h.pipeline <> '' AND r.source <> '' "
+      "ORDER BY r.version DESC LIMIT 1",
+      address, since);
+  return release.next() ? release.get_string(0) : owner;
 }
 
 }  // namespace
 
 Result<> check_unchanged_since_ci_check(ApplyContext& context, const std::string& address) {
   const log::Command& command = context.command;
-  if (!command.has_pipeline_checked_revision() ||
-      last_manual_revision(context.db, address) <= command.pipeline_checked_revision())
-    return {};
+  if (!command.has_pipeline_checked_revision()) return {};
+  const Revision manual = read_first_revision(
+      context.db.query("SELECT r.revision FROM config c JOIN release r ON r.id = c.release WHERE c.key = ? "
+                       "AND (r.source = '' OR r.rolled_back_from IS NOT NULL)",
+                       address));
+  if (std::max(manual, find_last_stop_revision(context.db, address)) <= command.pipeline_checked_revision()) return {};
   return context.reject_as_outdated(errors::ConfigWasPublished{.key = address});
 }
 
 void record_ci_sync(ApplyContext& context, const std::string& address) {
-  if (!context.command.has_pipeline_checked_revision() || context.command.source().empty()) return;
-  const Revision last = last_manual_revision(context.db, address);
-  if (last > find_pipeline_mark(context.db, address))
-    context.db.execute("REPLACE INTO pipeline_mark VALUES (?, ?)", address, last);
+  const log::Command& command = context.command;
+  if (command.pipeline().empty() && (!command.has_pipeline_checked_revision() || command.source().empty())) return;
+  Database& db = context.db;
+  const Revision published = read_first_revision(
+      db.query("SELECT r.revision FROM config c JOIN release r ON r.id = c.release WHERE c.key = ?", address));
+  if (published == 0) return;
+  const Revision revision = std::max(published, find_last_stop_revision(db, address));
+  const std::string pipeline = command.pipeline().empty() ? find_owning_pipeline(db, address) : command.pipeline();
+  db.execute(
+      "INSERT INTO pipeline_mark VALUES (?, ?, ?) ON CONFLICT (key) DO UPDATE "
+      "SET revision = excluded.revision, pipeline = excluded.pipeline "
+      "WHERE revision <> excluded.revision OR pipeline <> excluded.pipeline",
+      address, revision, pipeline);
 }
 
 Result<Revision> Queries::get_last_ci_sync_revision(const std::string& address) const {
   return query([&](Database& db) -> Result<Revision> { return find_pipeline_mark(db, address); });
+}
+
+Result<std::string> Queries::get_owning_pipeline(const std::string& address) const {
+  return query([&](Database& db) -> Result<std::string> { return find_owning_pipeline(db, address); });
 }
 
 }  // namespace cc::state

@@ -56,7 +56,7 @@ class References : public StateTest {
     cluster.set_application(application);
     cluster.set_name("east");
 
-    log::ChangeItem& item = *add("change_request").mutable_put_change_request()->add_items();
+    log::PutChange::Edit& item = *add("change").mutable_put_change()->add_edits();
     set_address(*item.mutable_address(), address);
     item.set_format("yaml");
     item.set_content("a: 3");
@@ -68,7 +68,7 @@ class References : public StateTest {
   // Makes each kind of reference to qa/shop that does not prevent a deletion.
   void refer_to_shop() {
     for (const auto& [kind, command] : commands_that_name("shop")) {
-      if (kind != "config" && kind != "draft" && kind != "change_request" && kind != "mapping") run_ok(command);
+      if (kind != "config" && kind != "draft" && kind != "change" && kind != "mapping") run_ok(command);
     }
     run_ok(make([](log::Command& c) {
       c.mutable_put_application()->set_name("shop");
@@ -213,8 +213,8 @@ TEST_F(References, AreListedForEachTableThatIsNotHistory) {
            "AND v.sql NOT GLOB '*FROM ' || t.name");
        rows.next();)
     unlisted.insert(rows.get_string(0));
-  EXPECT_THAT(unlisted, testing::IsSubsetOf({"attempt", "audit", "change_log", "delivery", "gray_content",
-                                             "gray_history", "gray_period", "imported", "pipeline_mark"}));
+  EXPECT_THAT(unlisted, testing::IsSubsetOf({"attempt", "audit", "change_edit", "change_event", "delivery", "imported",
+                                             "overlay", "pipeline_mark"}));
 }
 
 }  // namespace

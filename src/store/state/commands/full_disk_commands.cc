@@ -23,8 +23,8 @@ bool is_allowed_on_full_disk(std::string_view bytes) {
     case log::Command::kPutTokenKeys:
     case log::Command::kDeleteSubscription:
       return true;
-    case log::Command::kEndGrayRelease:
-      return !encoded_command.end_gray_release().promote();
+    case log::Command::kStopChange:
+      return encoded_command.stop_change().action() == "stop";
     case log::Command::kPutUser:
       return encoded_command.put_user().disabled() || encoded_command.put_user().has_groups();
     case log::Command::kPutApplication:
@@ -52,13 +52,11 @@ bool is_allowed_on_full_disk(std::string_view bytes) {
     case log::Command::kWriteProbe:
     case log::Command::kPutKeyring:
     case log::Command::kReencrypt:
-    case log::Command::kPutChangeRequest:
-    case log::Command::kReviewChangeRequest:
-    case log::Command::kPublishChangeRequest:
-    case log::Command::kScheduleChangeRequest:
-    case log::Command::kPutGrayRelease:
-    case log::Command::kStepGrayRelease:
-    case log::Command::kRecordFailure:
+    case log::Command::kPutChange:
+    case log::Command::kReviewChange:
+    case log::Command::kPublishChange:
+    case log::Command::kScheduleChange:
+    case log::Command::kAdvanceChange:
     case log::Command::kPutSubscription:
     case log::Command::kRetryDeliveries:
     case log::Command::kRecordDeliveries:

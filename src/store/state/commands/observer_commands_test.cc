@@ -72,7 +72,7 @@ TEST(ObserverCommands, ReportRevealsAndRefusals) {
 }
 
 TEST(ObserverCommands, ReportChangesAndLoginsOnlyInTheNameOfTheObserver) {
-  for (const char* action : {"login", "change_request.approve", "config.emergency", "an action of the future"}) {
+  for (const char* action : {"login", "change.approve", "config.emergency", "an action of the future"}) {
     for (const char* outcome : {"done", "Done", ""}) {
       const auto record = record_from_observer(action, outcome);
       EXPECT_EQ(record.actor(), "node:far") << action;

@@ -2,12 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
 #include <utility>
 
 #include "model/migration.h"
 #include "store/state/apply/apply_state.h"
-#include "store/state/gray/gray_periods.h"
+#include "store/state/changes/change_rows.h"
 #include "store/state/purge_watermark.h"
 #include "store/state/sqlite/reader_pool.h"
 #include "store/state/tables/audit_columns.h"
@@ -27,7 +26,7 @@ FeedRelease make_feed_release(Database& db, std::uint64_t id, const ReleasePtr& 
   FeedRelease item{.id = id, .release = release, .committed_at = release->published_at};
   if (!is_imported_author(release->author)) return item;
   item.history_only = is_history_only_release(db, id);
-  if (RowCursor rows = db.query("SELECT time FROM change_log WHERE revision = ? LIMIT 1", release->revision);
+  if (RowCursor rows = db.query("SELECT updated FROM change WHERE state_revision = ? LIMIT 1", release->revision);
       rows.next())
     item.committed_at = rows.get_timestamp(0);
   return item;
@@ -48,20 +47,52 @@ void read_releases(Database& db, FeedBatch& batch, std::uint64_t after, const Fe
   batch.end_position.release_id = std::max(after, batch.head_position.release_id);
 }
 
-// The contents of gray releases follow the audit records of their configs, so they need no position of their own.
+// Returns the size of their contents.
+std::uint64_t read_edits_stopped_at(Database& db, Revision revision, std::vector<ReleasePtr>& stopped_edits) {
+  std::uint64_t bytes = 0;
+  for (const Change& change : load_rows<kChangeTable,
+                                        "WHERE state_revision = ? AND start_revision <> 0 AND first_release = 0 AND "
+                                        "state IN ('stopped', 'rolled_back')">(db, revision)) {
+    for (const Edit& edit : load_edits(db, change.number)) {
+      auto content = read_edit_content(db, change.number, edit.address.to_string());
+      if (!content && !edit.remove) continue;
+      auto release = std::make_shared<Release>();
+      release->address = edit.address;
+      release->address_text = edit.address.to_string();
+      release->number = edit.base_release;
+      release->revision = change.start_revision;
+      release->deleted = edit.remove;
+      release->format = edit.format;
+      release->is_secret = edit.secret.value_or(edit.masked);
+      release->content = std::move(content).value_or("");
+      release->size_bytes = edit.size_bytes;
+      release->md5 = edit.md5;
+      release->sha256 = edit.sha256;
+      release->author = edit.author;
+      release->comment = change.title;
+      release->published_at = change.created_at;
+      release->provenance_json = edit.source;
+      release->change_number = change.number;
+      release->change_name = change.name;
+      bytes += edit.size_bytes;
+      stopped_edits.push_back(std::move(release));
+    }
+  }
+  return bytes;
+}
+
+// The edits of stopped changes follow the audit records of their revisions, so they need no position of their own.
 void read_audits(Database& db, FeedBatch& batch, std::uint64_t after, const FeedReadOptions& options) {
-  std::set<std::pair<std::string, Revision>> gray_contents;
+  Revision last_revision = 0;
   std::uint64_t bytes = 0;
   RowCursor rows = db.query(CC_ALL_AUDITS("id > ?1") " ORDER BY id", after);
   while (rows.next()) {
     if (batch.audit_records.size() == options.max_audit_records || bytes > options.max_bytes) return;
     const AuditRecord& record = batch.audit_records.emplace_back(kAuditTable.read(rows));
     batch.end_position.audit_id = record.id;
-    if (!options.include_gray_contents || record.revision == 0) continue;
-    for (GrayContentInfo& entry : find_gray_contents_changed_at(db, record.target, record.revision)) {
-      if (!gray_contents.emplace(entry.address, entry.revision).second) continue;
-      batch.gray_contents.push_back({find_gray_content(db, entry.address, entry.revision), std::move(entry.status)});
-      bytes += batch.gray_contents.back().release->content.size();
+    if (options.include_stopped_edits && record.revision > last_revision) {
+      last_revision = record.revision;
+      bytes += read_edits_stopped_at(db, last_revision, batch.stopped_edits);
     }
   }
   batch.end_position.audit_id = std::max(after, batch.head_position.audit_id);

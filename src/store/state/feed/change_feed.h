@@ -34,11 +34,6 @@ struct FeedRelease {
   bool history_only = false;  // must not be served to clients
 };
 
-struct FeedGrayContent {
-  ReleasePtr release;  // as find_gray_content() returns it
-  std::string status;  // as in GrayContentInfo
-};
-
 struct ConfigHierarchy {
   std::vector<Environment> environments;
   std::vector<Application> applications;
@@ -49,15 +44,16 @@ struct FeedReadOptions {
   std::size_t max_releases = 2000, max_audit_records = 4000;
   std::uint64_t max_bytes = 8 << 20;  // limits the total content size, but at least one release is read
   bool include_hierarchy = false;     // return the hierarchy even if it has not changed
-  bool include_gray_contents = false;
+  bool include_stopped_edits = false;
 };
 
 // One batch of the feed, read from a single committed state.
 struct FeedBatch {
   std::vector<FeedRelease> releases;
   std::vector<AuditRecord> audit_records;
-  // With `include_gray_contents`, the contents that started or ended with `audit_records`, without duplicates.
-  std::vector<FeedGrayContent> gray_contents{};
+  // With `include_stopped_edits`, the edits of the changes that `audit_records` have stopped. Each has the number of
+  // its base release, and the start revision of its change.
+  std::vector<ReleasePtr> stopped_edits{};
   std::optional<ConfigHierarchy> hierarchy;  // complete; set if the batch may have changed it
   FeedPosition end_position;                 // the last position in this batch
   // The latest position in the state. It can be before the requested one if this node lags or has another history.

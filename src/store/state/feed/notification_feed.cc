@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "store/state/change_requests/change_request_rows.h"
+#include "store/state/changes/change_rows.h"
 #include "store/state/cluster_clock.h"
 #include "store/state/sqlite/reader_pool.h"
 #include "store/state/subscriptions/subscription_rows.h"
@@ -36,6 +36,12 @@ Result<NotificationFeed::SubscriptionsFingerprint> NotificationFeed::read_subscr
     if (!rows.next()) return SubscriptionsFingerprint{};
     return SubscriptionsFingerprint{.subscription_count = rows.get_uint(0), .revision = rows.get_uint(1)};
   });
+}
+
+Result<std::vector<std::string>> NotificationFeed::list_team_applications(const std::string& team,
+                                                                          const Deadline& deadline) const {
+  return impl_->query(
+      deadline, [&](Database& db) -> Result<std::vector<std::string>> { return read_team_applications(db, team); });
 }
 
 Result<std::vector<Subscription>> NotificationFeed::list_subscriptions(const Deadline& deadline) const {
@@ -109,22 +115,18 @@ Result<NotificationFeed::ConfigChange> NotificationFeed::get_config_change(const
   });
 }
 
-Result<std::optional<ChangeRequest>> NotificationFeed::find_change_request(std::uint64_t number,
-                                                                           const Deadline& deadline) const {
-  return impl_->query(deadline, [&](Database& db) -> Result<std::optional<ChangeRequest>> {
-    RowCursor rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
-    if (!rows.next()) return std::nullopt;
-    return read_change_request(rows, read_change_request_body(rows));
-  });
+Result<std::optional<Change>> NotificationFeed::find_change(ChangeNumber number, const Deadline& deadline) const {
+  return impl_->query(deadline,
+                      [&](Database& db) -> Result<std::optional<Change>> { return state::find_change(db, number); });
 }
 
-Result<std::string> NotificationFeed::get_proposed_content(const ChangeRequest& request, const std::string& address,
-                                                           std::size_t max_bytes, const Deadline& deadline) const {
+Result<std::string> NotificationFeed::get_edit_content(const Change& change, const std::string& address,
+                                                       std::size_t max_bytes, const Deadline& deadline) const {
   return impl_->query(deadline, [&](Database& db) -> Result<std::string> {
     RowCursor rows = db.query(
-        "SELECT c.content FROM change_content c JOIN change_request r ON r.number = c.request "
-        "WHERE r.number = ? AND r.revision = ? AND c.key = ? AND length(c.content) <= ?",
-        request.number, request.revision, address, max_bytes);
+        "SELECT e.content FROM change_edit e JOIN change c ON c.number = e.change "
+        "WHERE c.number = ? AND c.revision = ? AND e.key = ? AND e.size <= ?",
+        change.number, change.revision, address, max_bytes);
     return rows.next() ? rows.get_string(0) : std::string();
   });
 }

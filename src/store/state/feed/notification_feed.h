@@ -11,7 +11,7 @@
 #include "base/async/deadline.h"
 #include "base/result.h"
 #include "base/system/file.h"
-#include "model/change_request.h"
+#include "model/changes/change.h"
 #include "model/subscription.h"
 #include "model/types.h"
 
@@ -34,6 +34,7 @@ class NotificationFeed {
   Result<SubscriptionsFingerprint> read_subscriptions_fingerprint(const Deadline& deadline) const;
   // Returns the subscriptions by name, including those of deleted scopes that have yet to send their last message.
   Result<std::vector<Subscription>> list_subscriptions(const Deadline& deadline) const;
+  Result<std::vector<std::string>> list_team_applications(const std::string& team, const Deadline& deadline) const;
   // Returns, in commit order, the deliveries for which a retry was requested and the one that is currently failing.
   // Only the latter is past the subscription's position.
   Result<std::vector<NotificationDelivery>> list_pending_deliveries(const std::string& subscription_name,
@@ -58,12 +59,12 @@ class NotificationFeed {
   };
   Result<ConfigChange> get_config_change(const std::string& address, Revision revision, const Deadline& deadline) const;
 
-  // Returns the change request without contents and events, or nullopt if it was purged.
-  Result<std::optional<ChangeRequest>> find_change_request(std::uint64_t number, const Deadline& deadline) const;
-  // Returns the content in its stored form. Returns "" if it exceeds `max_bytes`, or if the request has since been
-  // closed or given other contents.
-  Result<std::string> get_proposed_content(const ChangeRequest& request, const std::string& address,
-                                           std::size_t max_bytes, const Deadline& deadline) const;
+  // Returns the change without contents and events, or nullopt if it was purged.
+  Result<std::optional<Change>> find_change(ChangeNumber number, const Deadline& deadline) const;
+  // Returns the content in its stored form. Returns "" if it exceeds `max_bytes`, or if the change has since been
+  // published or given other edits.
+  Result<std::string> get_edit_content(const Change& change, const std::string& address, std::size_t max_bytes,
+                                       const Deadline& deadline) const;
 
  private:
   struct Impl;

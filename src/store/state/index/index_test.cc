@@ -6,9 +6,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "store/state/changes/change_list.h"
 #include "store/state/index/search_index_reader.h"
 #include "store/state/index/search_index_writer.h"
-#include "store/state/queries/recent_changes.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/state_fixture.h"
 
@@ -224,15 +224,14 @@ TEST_F(SearchIndex, SelectsTheAuditRecordsAndChangesThatAScanSelects) {
   EXPECT_LT(candidates({.table = IndexedTable::audit, .fts_query = build_audit_index_query(rare_filter)}), 20u);
   EXPECT_LE(candidates({.table = IndexedTable::audit, .since = late}), kEntriesPerTimeIndexBlock);
 
-  const auto revisions = [](const Queries& in, const RecentChangeFilter& filter) {
+  const auto revisions = [](const Queries& in, const ChangeFilter& filter) {
     std::vector<Revision> all;
-    for (const auto& change : in.list_recent_changes(filter, {.limit = 1000, .cursor = {}}).value().items)
-      all.push_back(change.revision);
+    for (const auto& change : in.list_changes(filter, {.limit = 1000, .cursor = {}}).value().items)
+      all.push_back(change.state_revision);
     return all;
   };
-  for (const RecentChangeFilter& filter :
-       {RecentChangeFilter{.author = "rare"}, RecentChangeFilter{.until = early},
-        RecentChangeFilter{.scopes = {{"dev", ""}, {"prod", "app1"}}, .since = early}}) {
+  for (const ChangeFilter& filter : {ChangeFilter{.author = "rare"}, ChangeFilter{.until = early},
+                                     ChangeFilter{.scopes = {{"dev", ""}, {"prod", "app1"}}, .since = early}}) {
     EXPECT_FALSE(revisions(plain, filter).empty());
     EXPECT_EQ(revisions(queries, filter), revisions(plain, filter));
   }

@@ -93,17 +93,18 @@ std::optional<std::uint64_t> read_records_to_index(Database& state, std::uint64_
 std::optional<std::uint64_t> read_changes_to_index(Database& state, Revision after, IndexBatch& batch) {
   std::uint64_t count = 0;
   RowCursor rows = state.query(
-      "SELECT revision, environment, application, author, time FROM change_log WHERE revision > ? ORDER BY revision",
+      "SELECT state_revision, environment, application, author, updated FROM change WHERE state_revision > ? "
+      "ORDER BY state_revision",
       after);
   for (Revision last = after; rows.next(); ++count) {
     if (const Revision revision = rows.get_uint(0); revision != last) {
       if (count >= kRowsPerStep) return last;
       last = revision;
-      batch.entries.emplace_back(index_row_id(IndexedTable::change_log, revision), "");
+      batch.entries.emplace_back(index_row_id(IndexedTable::changes, revision), "");
     }
     batch.entries.back().second +=
         build_change_index_terms(rows.get_string_view(1), rows.get_string_view(2), rows.get_string_view(3)) + ' ';
-    batch.add_time(IndexedTable::change_log, last, rows.get_timestamp(4));
+    batch.add_time(IndexedTable::changes, last, rows.get_timestamp(4));
   }
   return std::nullopt;
 }
@@ -123,7 +124,7 @@ bool has_config_that_became_secret(Database& state, std::uint64_t after, std::ui
 std::uint64_t estimate_index_weight(Database& state) {
   const std::uint64_t entries = state.query_uint("SELECT count(*) FROM config WHERE deleted = 0") +
                                 state.query_uint("SELECT sum(records) FROM audit_share") +
-                                state.query_uint("SELECT count(*) FROM change_log");
+                                state.query_uint("SELECT count(*) FROM change");
   return kEntryOverhead * entries +
          state.query_uint(
              "SELECT sum(r.size) FROM config c CROSS JOIN release r ON r.id = c.release WHERE NOT r.secret");

@@ -171,9 +171,6 @@ std::string build_audit_index_terms(const AuditRecord& record) {
   const std::string target = record.target + '/';
   for (const std::string_view prefix : target_prefixes(target))
     terms.push_back(make_term(TermKind::target, prefix));
-  for (const std::string& application : affected_applications(record))
-    terms.push_back(
-        make_term(TermKind::target, fmt::format("{}/{}/", split_config_address(target).environment, application)));
   if (is_emergency_change(record)) terms.push_back(make_term(TermKind::emergency));
   if (is_config_change(record)) terms.push_back(make_term(TermKind::config_change));
   if (is_team_change(record)) terms.push_back(make_term(TermKind::team_change));

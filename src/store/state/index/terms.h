@@ -19,13 +19,13 @@
 namespace cc::state {
 
 // Increment this whenever the terms or the tables change. Nodes then rebuild their index.
-inline constexpr std::uint64_t kSearchIndexFormatVersion = 1;
+inline constexpr std::uint64_t kSearchIndexFormatVersion = 2;
 
 // The kinds of indexed entries. IDs only increase within each kind.
 enum class IndexedTable : unsigned char {
-  releases,    // by release.id; only those that were published when they were indexed
-  audit,       // by id
-  change_log,  // by revision
+  releases,  // by release.id; only those that were published when they were indexed
+  audit,     // by id
+  changes,   // by state revision; a change leaves stale entries behind when that moves forward
 };
 inline constexpr std::size_t kIndexedTableCount = 3;
 using LastIdsByTable = std::array<std::uint64_t, kIndexedTableCount>;  // indexed by IndexedTable

@@ -12,12 +12,15 @@ namespace {
 
 // The addresses in the directory D are those between "D/" and "D0", because '0' is the character after '/'.
 
-// Returns the applications in `scopes` that have a config or a tombstone. Each costs a seek or two.
+// Returns the applications in `scopes` that have a config, a tombstone or an overlay. Each costs a seek or two.
 ScopeSet find_applications_with_configs(Database& db, const ScopeSet& scopes) {
   ScopeSet found;
   for (const auto& [environment, application] : scopes) {
     for (std::string from = environment.empty() ? "" : environment + '/';;) {
-      RowCursor rows = db.query("SELECT key FROM config WHERE key >= ? ORDER BY key LIMIT 1", from);
+      RowCursor rows = db.query(
+          "SELECT key FROM config WHERE key >= ?1 UNION ALL SELECT key FROM overlay WHERE key >= ?1 ORDER BY key LIMIT "
+          "1",
+          from);
       if (!rows.next()) break;
       const ConfigAddressParts first = split_config_address(rows.get_string_view(0));
       if (!environment.empty() && first.environment != environment) break;
@@ -27,7 +30,10 @@ ScopeSet find_applications_with_configs(Database& db, const ScopeSet& scopes) {
         continue;
       }
       const std::string directory = fmt::format("{}/{}", first.environment, application);
-      if (db.query("SELECT 1 FROM config WHERE key > ?1 || '/' AND key < ?1 || '0'", directory).next())
+      if (db.query("SELECT 1 FROM config WHERE key > ?1 || '/' AND key < ?1 || '0' UNION ALL "
+                   "SELECT 1 FROM overlay WHERE key > ?1 || '/' AND key < ?1 || '0'",
+                   directory)
+              .next())
         found.emplace(first.environment, application);
       from = fmt::format("{}0", first.environment);
     }
@@ -55,15 +61,17 @@ Result<std::vector<ApplicationContents>> Queries::list_application_contents(cons
                                 "CROSS JOIN release r ON r.config = c.number "
                                 "WHERE c.key > ?1 || '/' AND c.key < ?1 || '0'",
                                 directory)) ||
-          finds_secret(db.query("SELECT secret OR instr(content, CAST('SEALED(' AS BLOB)) > 0 FROM gray_content "
-                                "WHERE key > ?1 || '/' AND key < ?1 || '0'",
+          finds_secret(db.query("SELECT secret OR instr(content, CAST('SEALED(' AS BLOB)) > 0 FROM change_edit "
+                                "WHERE key > ?1 || '/' AND key < ?1 || '0' AND content_id <> 0",
                                 directory));
       found.push_back(
           {.environment = environment,
            .application = application,
            .has_secrets = has_secrets,
-           .has_gray_contents =
-               db.query("SELECT 1 FROM gray_content WHERE key > ?1 || '/' AND key < ?1 || '0'", directory).next()});
+           .has_unpublished_contents = db.query("SELECT 1 FROM change_edit WHERE key > ?1 || '/' AND key < ?1 || '0' "
+                                                "AND content_id <> 0 AND version = 0",
+                                                directory)
+                                           .next()});
     }
     return found;
   });

@@ -8,8 +8,8 @@ namespace cc::state {
 // Describes one application in one environment. A flag is also set if the history was too long to search.
 struct ApplicationContents {
   std::string environment, application;
-  bool has_secrets = false;  // a release or gray content is secret, or has encrypted values
-  bool has_gray_contents = false;
+  bool has_secrets = false;               // a release or a started edit is secret, or has encrypted values
+  bool has_unpublished_contents = false;  // a change is in progress, or was stopped
   bool operator==(const ApplicationContents&) const = default;
 };
 

@@ -17,9 +17,7 @@
 #include "base/system/file.h"
 #include "documents/search/text_search.h"
 #include "model/audit_filter.h"
-#include "model/change_rules.h"
-#include "model/gray.h"
-#include "model/gray_content_info.h"
+#include "model/changes/policy.h"
 #include "model/migration.h"
 #include "model/page.h"
 #include "model/roles.h"
@@ -31,8 +29,6 @@
 #include "store/state/queries/login_record.h"
 
 namespace cc {
-struct ChangeRequest;
-struct ChangeRequestFilter;
 struct EncryptedItem;
 }  // namespace cc
 
@@ -41,11 +37,10 @@ namespace cc::state {
 class Database;
 class SearchIndexReader;
 struct ApplicationContents;
-struct RecentChangeFilter;
-struct RevisionSummary;
-struct GrayPeriod;
+struct ChangeCounts;
+struct ChangeFilter;
+struct ListedChange;
 struct NameMappingChange;
-struct PublishedConfigStatus;
 
 struct ConfigFilter {
   std::string environment, application, cluster;  // "" matches any
@@ -95,10 +90,32 @@ struct ImportedRelease {
   std::string source;
 };
 
-// A change request with a scheduled publish.
-struct DueChangeRequest {
-  std::uint64_t number = 0;
-  Timestamp due_at{};
+// A change with what follows from the rest of the state. Its approvals are counted (changes/change_facts.h).
+struct ChangeDetails : Change {
+  std::vector<std::string> ignored_approvals{};  // By users who can no longer approve.
+  std::vector<NextAction> next_actions{};
+  ChangeNumber blocked_by = 0;            // As in ChangeFacts.
+  std::optional<Steps> required_steps{};  // Set only while it is open.
+  Revision published_revision = 0;        // 0 if it has no releases.
+};
+
+// A pending change that the leader should try to publish.
+struct DueChange {
+  ChangeNumber number = 0;
+  Timestamp due_at{};  // Its `publish_at`, or else its `updated_at`.
+};
+
+// The published release of a config, for the job that watches its instances.
+struct PublishedConfigStatus {
+  std::string address{};
+  Revision revision = 0;
+  Revision content_id = 0;  // See OverlayHistory.
+  Timestamp published_at{};
+  bool has_newer_overlay = false;                // A change in progress has altered what some instances read since.
+  ChangeNumber change = 0;                       // The change that published it.
+  std::optional<Stop> stop{};                    // Present if that change has failed.
+  std::optional<ConfigFormat> created_format{};  // Present if that release has created the config.
+  bool is_deletion = false;
 };
 
 // The stored times of an access key.
@@ -117,7 +134,7 @@ struct EligibleApprovers {
 
 // A team's effective rules in one environment, and what they apply to.
 struct TeamRulesInfo {
-  EffectiveChangeRules rules;
+  Policy rules;
   std::vector<std::string> applications;
   std::vector<std::string> shared_configs;  // those that the team owns, as "application/name"
 };
@@ -152,6 +169,8 @@ class Queries {
   Result<ReleasePtr> get_release(const ConfigAddress& address, ReleaseNumber release_number) const;
   // Returns the revision recorded by record_ci_sync(), or 0.
   Result<Revision> get_last_ci_sync_revision(const std::string& address) const;
+  // Returns the pipeline that last published the config or found it equal to its file, since it was created, or "".
+  Result<std::string> get_owning_pipeline(const std::string& address) const;
   // Returns all config changes in one revision.
   Result<std::vector<ConfigChange>> list_changes_in_revision(Revision revision) const;
   // Counts the revision's releases, including purged ones, in the environment and application of `address_prefix`.
@@ -160,9 +179,7 @@ class Queries {
   Result<bool> has_full_history(const ConfigAddress& address) const;
   // Describes each application in `scopes` that has or had a config. See application_contents.h.
   Result<std::vector<ApplicationContents>> list_application_contents(const ScopeSet& scopes) const;
-  // See recent_changes.h.
-  Result<Page<RevisionSummary>> list_recent_changes(const RecentChangeFilter& filter, const PageRequest& page) const;
-  // Skips configs that are not published. Does not flush, because it is called every second.
+  // Includes deletions, and skips configs that have no history. Does not flush, because it is called every second.
   Result<std::vector<PublishedConfigStatus>> get_published_statuses(const std::vector<std::string>& addresses) const;
   // Returns the last import of each config under `address_prefix`, sorted by address.
   Result<std::vector<ImportedRelease>> list_imported_releases(const std::string& address_prefix) const;
@@ -184,39 +201,35 @@ class Queries {
   Result<Page<Draft>> list_drafts(const ConfigFilter& filter, const PageRequest& page,
                                   const VisibilityFilter& visibility_filter) const;
 
-  // Lists the change requests that have a visible config, latest first. Omits contents and invisible configs.
-  Result<Page<ChangeRequest>> list_change_requests(const ChangeRequestFilter& filter, const PageRequest& page,
-                                                   const VisibilityFilter& visibility_filter) const;
-  // Includes the contents that `content_visibility` selects, by default all, in their stored form.
-  Result<ChangeRequest> get_change_request(std::uint64_t number, const VisibilityFilter& content_visibility = {}) const;
-  // Considers only the visible configs. The result is empty if the change request is closed or does not exist.
-  Result<EligibleApprovers> find_eligible_approvers(std::uint64_t change_request_number,
-                                                    const VisibilityFilter& visibility_filter, std::size_t limit) const;
+  // Returns the change with its events and all edits, or fails with not_found. The edits of a change that was published
+  // at once are made from the releases that this node still has. Edit::content is set, in its stored form, only for the
+  // unpublished edits that `with_content` selects; an empty function selects none. `now` is for the next actions.
+  Result<ChangeDetails> get_change(ChangeNumber number, Timestamp now, const VisibilityFilter& with_content = {}) const;
+  // Lists changes by state revision and number, the latest first. See changes/change_list.h.
+  Result<Page<ListedChange>> list_changes(const ChangeFilter& filter, const PageRequest& page) const;
+  // Returns the changes that are open or in progress, by number, with their edits but without contents and events.
+  // Empty arguments match any.
+  Result<std::vector<Change>> list_active_changes(const std::string& environment = {},
+                                                  const std::string& application = {}) const;
+  // Like list_active_changes(), without the open ones. The leader polls this, so it flushes only while steps run.
+  Result<std::vector<Change>> list_changes_in_progress() const;
+  // Returns the pending changes whose time has come, if they have one, and that wait for no other change, the oldest
+  // first. Does not flush, because it is called every second.
+  Result<std::vector<DueChange>> list_due_changes(Timestamp now) const;
+  // Returns the changes whose edit of this config instances could read before it was published, if it ever was, by
+  // state revision and number, the latest first. Each has only that edit, without its content. Those that are in
+  // progress or were stopped have no Change::first_release_id.
+  Result<std::vector<Change>> list_started_changes(const std::string& address) const;
+  // Returns the unpublished edit as a release in its stored form, or as a tombstone for a deletion. Its number is that
+  // of its base release, and its revision its content ID. Returns null if there is none, or if it was published or
+  // purged.
+  Result<ReleasePtr> get_edit_content(const ConfigAddress& address, ChangeNumber number) const;
+  // Considers only the visible configs. The result is empty if the change has ended or does not exist.
+  Result<EligibleApprovers> find_eligible_approvers(ChangeNumber number, const VisibilityFilter& visibility_filter,
+                                                    std::size_t limit) const;
   // Returns an entry for each team and environment where the team has rules and visible applications.
   // `visibility_filter` is required, and gets addresses without cluster and name.
   Result<std::vector<TeamRulesInfo>> list_team_rules(const VisibilityFilter& visibility_filter) const;
-  // Does not flush, because it is called every second.
-  Result<std::vector<DueChangeRequest>> list_due_change_requests(Timestamp now) const;
-  // Returns the gray releases of one config or, with `is_prefix`, of all configs under `address_or_prefix`. They are
-  // sorted by address, then in the order in which their rules are checked. GrayRelease::grouped_configs is set only for
-  // one config.
-  Result<std::vector<GrayRelease>> list_gray_releases(const std::string& address_or_prefix, bool is_prefix,
-                                                      const VisibilityFilter& visibility_filter) const;
-  // Omits GrayRelease::grouped_configs. The leader polls this often, so it flushes only while steps are running.
-  Result<std::vector<GrayRelease>> list_all_gray_releases() const;
-
-  // Returns the periods (gray/gray_periods.h) of the config's running and ended gray releases, oldest first.
-  Result<std::vector<GrayPeriod>> list_gray_periods(const std::string& address) const;
-  // Returns the gray content that was set at `revision`, or null if there is none or it was purged.
-  Result<ReleasePtr> get_gray_content(const ConfigAddress& address, Revision revision) const;
-  // Returns the contents that the config's gray releases have had, latest first.
-  Result<std::vector<GrayContentInfo>> list_gray_contents(const ConfigAddress& address) const;
-  // Returns the gray contents of one revision, sorted by address.
-  Result<std::vector<GrayContentInfo>> list_gray_contents_in_revision(Revision revision) const;
-
-  // Returns the rollout with its visible configs. Fails with not_found if there are none, or if it has ended and
-  // dropped out of the recent changes.
-  Result<RolloutStatus> get_rollout(const std::string& name, const VisibilityFilter& visibility_filter) const;
 
   // Returns the latest kMaxNameMappings changes, oldest first.
   Result<std::vector<NameMappingChange>> list_name_mapping_changes() const;
@@ -255,18 +268,19 @@ class Queries {
   struct RetentionPolicy {
     std::uint64_t max_releases_per_config = 0;
     std::chrono::milliseconds audit_ttl{0};  // maximum age of audit records
-    // How long a release is kept after it was replaced, a config after it was deleted, a change request after it was
-    // closed, and an access key after it was revoked.
+    // How long a release is kept after it was replaced, a config after it was deleted, a change without releases
+    // after it ended, and an access key after it was revoked.
     std::chrono::milliseconds history_ttl = std::chrono::milliseconds::max();
     // Revoked tokens are kept for this time, even if they have expired by this node's clock.
     std::chrono::milliseconds revoked_token_ttl = std::chrono::hours(24);
-    std::uint64_t max_inactive_access_keys = 1000;  // how many revoked or expired access keys are kept
+    std::uint64_t max_inactive_access_keys = 1000;        // how many revoked or expired access keys are kept
+    std::uint64_t max_changes_without_releases = 10'000;  // how many are kept after they ended
   };
   // Rows that may be purged, oldest first. With an archive, only archived rows qualify.
   struct PurgeCandidates {
     std::vector<std::uint64_t> release_ids;
     std::vector<std::uint64_t> tombstone_ids;  // of configs that have no other releases left after this purge
-    std::vector<std::uint64_t> change_request_numbers;
+    std::vector<ChangeNumber> change_numbers;
     std::string next_start_address;  // `start_address` of the next call
     std::uint64_t max_audit_id = 0;  // audit records up to this id
     std::vector<std::string> revoked_token_ids, access_key_ids;
@@ -297,6 +311,8 @@ class Queries {
   };
   // Returns totals that are cheap to compute. Does not flush, so it also works on a node that cannot write.
   Result<RowCounts> count_rows() const;
+  // Counts the active changes, and those that have ended after this revision and since this time. Does not flush.
+  Result<ChangeCounts> count_changes(Revision after, Timestamp since) const;
 
   // A checksum of the whole state. It is equal on all nodes at the same applied index.
   struct Checksum {

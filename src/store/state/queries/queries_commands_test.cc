@@ -26,19 +26,6 @@ class CheckCommand : public StateTest {
     command.mutable_publish_configs()->mutable_configs(0)->mutable_expected()->set_revision(revision);
     return command;
   }
-  log::Command start_gray_release(std::uint32_t share) {
-    log::Command command = commands.make_command();
-    log::PutGrayRelease& op = *command.mutable_put_gray_release();
-    set_address(*op.mutable_address(), kTestConfigAddress);
-    op.set_name("canary");
-    op.set_share(share);
-    log::PublishConfigs::Item& item = *op.mutable_content();
-    item.set_format("yaml");
-    item.set_content("a: 3\n");
-    item.set_md5(md5_hex("a: 3\n"));
-    item.set_sha256(sha256_hex("a: 3\n"));
-    return command;
-  }
   void require_approvals(std::uint32_t count) {
     log::Command command = commands.make_command();
     command.mutable_put_environment()->set_name("prod");
@@ -51,7 +38,7 @@ TEST_F(CheckCommand, AcceptsWhatApplyingAccepts) {
   expect_same(commands.publish(kTestConfigAddress, "a: 2\n"));
   expect_same(commands.publish(kOtherTestConfigAddress, "b: 1\n"));
   expect_same(commands.publish(kOtherTestConfigAddress, "b: 1\n"));
-  expect_same(start_gray_release(2000));
+  expect_same(commands.start_gray_release(kTestConfigAddress, "a: 3\n", 2000));
   expect_same(commands.roll_back(kTestConfigAddress, 1));
   expect_same(commands.delete_config(kOtherTestConfigAddress));
 }
@@ -67,7 +54,7 @@ TEST_F(CheckCommand, KnowsTheRulesOfTheEnvironment) {
   require_approvals(1);
   expect_same(commands.publish(kTestConfigAddress, "a: 2\n"));
   expect_same(commands.delete_config(kTestConfigAddress));
-  expect_same(start_gray_release(2000));
+  expect_same(commands.start_gray_release(kTestConfigAddress, "a: 3\n", 2000));
   expect_same(commands.publish("dev/shop/default/a.yaml", "a: 1\n"));
   log::Command emergency = commands.publish(kTestConfigAddress, "a: 2\n");
   emergency.set_emergency_reason("the shop is down");

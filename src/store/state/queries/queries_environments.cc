@@ -56,7 +56,8 @@ Result<> Queries::fill_last_change_times(std::span<Application> applications,
                 {.environment = environment.name, .application = application.name, .cluster = {}, .name = {}}))
           continue;
         RowCursor rows = db.query(
-            "SELECT time FROM change_log WHERE environment = ? AND application = ? ORDER BY revision DESC LIMIT 1",
+            "SELECT updated FROM change WHERE environment = ? AND application = ? AND state NOT IN ('open', 'closed') "
+            "ORDER BY state_revision DESC LIMIT 1",
             environment.name, application.name);
         if (rows.next())
           application.last_changed_at = std::max(application.last_changed_at, std::optional(rows.get_timestamp(0)));
@@ -69,9 +70,10 @@ Result<> Queries::fill_last_change_times(std::span<Application> applications,
 Result<std::string> Queries::get_revision_comment(Revision revision, const std::string& environment,
                                                   const std::string& application) const {
   return query([&](Database& db) -> Result<std::string> {
-    RowCursor rows =
-        db.query("SELECT comment FROM change_log WHERE environment = ? AND application = ? AND revision = ? LIMIT 1",
-                 environment, application, revision);
+    RowCursor rows = db.query(
+        "SELECT title FROM change WHERE environment = ? AND application = ? AND state_revision = ? "
+        "AND state NOT IN ('open', 'closed') ORDER BY state = 'stopped' LIMIT 1",
+        environment, application, revision);
     return rows.next() ? rows.get_string(0) : std::string();
   });
 }

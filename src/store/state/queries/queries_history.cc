@@ -1,10 +1,8 @@
 // Finds history that nodes no longer need to keep.
 #include <algorithm>
-#include <set>
 
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/apply_state.h"
-#include "store/state/change_requests/change_request_rows.h"
 #include "store/state/cluster_clock.h"
 #include "store/state/queries/queries_impl.h"
 #include "store/state/tables/mapping_rows.h"
@@ -19,26 +17,6 @@ constexpr std::chrono::hours kMaxUndeliveredRetention{24 * 30};
 std::uint64_t last_notified_audit_id(Database& db) {
   RowCursor rows = db.query("SELECT min(position) FROM subscription");
   return rows.next() && !rows.is_null(0) ? rows.get_uint(0) : ArchiveProgress::kMaxRowId;
-}
-
-std::set<std::string> collect_change_request_addresses(Database& db) {
-  std::set<std::string> addresses;
-  for (RowCursor rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request"); rows.next();) {
-    for (const log::ChangeRequest body = read_change_request_body(rows); const log::ChangeItem& item : body.items())
-      addresses.insert(to_config_address(item.address()).to_string());
-  }
-  return addresses;
-}
-
-// Keeps the configs that a change request refers to. It needs their release numbers, and their secret flags to hide its
-// comments.
-void exclude_referenced_tombstones(Database& db, std::vector<std::uint64_t>& tombstones) {
-  if (tombstones.empty()) return;
-  const std::set<std::string> named = collect_change_request_addresses(db);
-  std::erase_if(tombstones, [&](std::uint64_t id) {
-    RowCursor rows = db.query("SELECT key FROM config WHERE number = (SELECT config FROM release WHERE id = ?)", id);
-    return rows.next() && named.contains(rows.get_string(0));
-  });
 }
 
 // `expired_revision`: revisions up to this one are older than RetentionPolicy::history_ttl.
@@ -117,15 +95,14 @@ Result<Queries::PurgeCandidates> Queries::find_purge_candidates(const RetentionP
     PurgeCandidates found{.archive_progress = read_archive_progress(db), .cluster_uptime = ages.uptime()};
     const Revision expired_revision = ages.last_revision_older_than(policy.history_ttl);
     collect_purgeable_releases(db, policy, expired_revision, limit, start_address, found);
-    exclude_referenced_tombstones(db, found.tombstone_ids);
-    if (expired_revision != 0 && start_address.empty()) {
-      // Only the wall time of closing is stored, so the revision of the contents guards against a wrong clock.
-      RowCursor rows =
-          db.query("SELECT number FROM change_request WHERE revision <= ? AND updated < ? AND " CC_CAN_PURGE_REQUEST
-                   " ORDER BY number LIMIT ?",
-                   expired_revision, to_unix_ms(now - policy.history_ttl), limit);
+    if (start_address.empty()) {
+      RowCursor rows = db.query(
+          "SELECT number FROM change INDEXED BY change_without_releases WHERE state_revision <= max(?, ifnull((SELECT "
+          "state_revision FROM change INDEXED BY change_without_releases WHERE first_release = 0 AND NOT active ORDER "
+          "BY state_revision DESC LIMIT 1 OFFSET ?), 0)) AND " CC_CAN_PURGE_CHANGE " ORDER BY number LIMIT ?",
+          expired_revision, policy.max_changes_without_releases, limit);
       while (rows.next())
-        found.change_request_numbers.push_back(rows.get_uint(0));
+        found.change_numbers.push_back(rows.get_uint(0));
     }
     {
       RowCursor rows = db.query(

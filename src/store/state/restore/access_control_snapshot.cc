@@ -87,9 +87,11 @@ std::map<std::string, std::array<std::string, 2>> read_receiver_hashes(Database&
   return result;
 }
 
-std::set<std::uint64_t> read_request_numbers(Database& database, const std::string& status) {
+std::set<std::uint64_t> read_change_numbers(Database& database, const std::string& state, bool only_sent_back = false) {
   std::set<std::uint64_t> result;
-  for (RowCursor rows = database.query("SELECT number FROM change_request WHERE status = ?", status); rows.next();)
+  for (RowCursor rows =
+           database.query("SELECT number FROM change WHERE state = ? AND sent_back >= ?", state, only_sent_back);
+       rows.next();)
     result.insert(rows.get_uint(0));
   return result;
 }
@@ -270,12 +272,12 @@ Result<> restrict_subscriptions(ApplyContext& context, const AccessControlSnapsh
   return {};
 }
 
-// Gives the verdict to the change requests that are among `numbers` and have this status.
-Result<> replay_verdict(ApplyContext& context, const std::string& status, const std::set<std::uint64_t>& numbers,
-                        const std::string& verdict) {
-  for (const std::uint64_t number : read_request_numbers(context.db, status)) {
-    if (!numbers.contains(number)) continue;
-    log::ReviewChangeRequest op;
+// Gives the verdict to the open changes that are among `numbers`.
+Result<> replay_verdict(ApplyContext& context, const std::set<ChangeNumber>& numbers, const std::string& verdict) {
+  const auto sent_back = read_change_numbers(context.db, "open", true);
+  for (const ChangeNumber number : read_change_numbers(context.db, "open")) {
+    if (!numbers.contains(number) || (verdict == "send_back" && sent_back.contains(number))) continue;
+    log::ReviewChange op;
     op.set_number(number);
     op.set_verdict(verdict);
     op.set_text("as before the restore");
@@ -290,8 +292,8 @@ AccessControlSnapshot read_access_control_snapshot(Database& database, Revision 
   AccessControlSnapshot snapshot{.accounts_by_name = read_accounts(database),
                                  .grants = read_role_grants(database),
                                  .access_keys_by_id = read_unrevoked_keys(database),
-                                 .withdrawn_change_request_numbers = read_request_numbers(database, "withdrawn"),
-                                 .sent_back_change_request_numbers = read_request_numbers(database, "sent_back"),
+                                 .closed_changes = read_change_numbers(database, "closed"),
+                                 .sent_back_changes = read_change_numbers(database, "open", true),
                                  .wrapped_keyring = read_wrapped_keyring(database),
                                  .team_members = read_team_members(database),
                                  .team_grants = read_team_grants(database)};
@@ -316,9 +318,8 @@ Result<> restrict_access_to_snapshot(ApplyContext& context, const AccessControlS
   TRYV(restrict_applications(context, snapshot));
   TRYV(restrict_access_keys(context, snapshot));
   TRYV(restrict_subscriptions(context, snapshot));
-  TRYV(replay_verdict(context, "open", snapshot.sent_back_change_request_numbers, "send_back"));
-  TRYV(replay_verdict(context, "open", snapshot.withdrawn_change_request_numbers, "withdraw"));
-  TRYV(replay_verdict(context, "sent_back", snapshot.withdrawn_change_request_numbers, "withdraw"));
+  TRYV(replay_verdict(context, snapshot.sent_back_changes, "send_back"));
+  TRYV(replay_verdict(context, snapshot.closed_changes, "close"));
   if (!snapshot.wrapped_keyring.empty() && snapshot.wrapped_keyring != read_wrapped_keyring(context.db))
     put_keyring(context, snapshot.wrapped_keyring);
   return {};

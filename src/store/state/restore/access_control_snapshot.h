@@ -46,8 +46,8 @@ struct AccessControlSnapshot {
   std::set<RoleGrant> grants;
   std::map<std::string, AccessKeyInfo> access_keys_by_id;  // excludes revoked ones
   std::set<std::string> subscription_hashes;               // hashes of each subscription's name and receiver
-  // Numbers of the change requests whose approvals have ended.
-  std::set<std::uint64_t> withdrawn_change_request_numbers, sent_back_change_request_numbers;
+  // Numbers of the changes whose approvals have ended.
+  std::set<ChangeNumber> closed_changes, sent_back_changes;
   std::string wrapped_keyring;  // see store/encryption/keyring.h; empty if there is none
   std::set<TeamMembership> team_members{};
   std::set<RoleGrant> team_grants{};  // `grantee` is the team that has the role

@@ -187,7 +187,7 @@ Result<> merge_policy_snapshot(ApplyContext& context, const PolicySnapshot& snap
   for (const auto& [team, rules] : snapshot.rules_by_team) {
     if (find_team(context.db, team)) add_team_rules(context, team, rules);
   }
-  context.apply_state.change_rules = {};
+  context.apply_state.policies = {};
   merge_schemas(context, snapshot);
   return {};
 }

@@ -9,10 +9,11 @@
 #include "base/text/text.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/apply_state.h"
-#include "store/state/apply/change_log.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/change_requests/change_request_rows.h"
-#include "store/state/gray/gray_rows.h"
+#include "store/state/changes/change_rows.h"
+#include "store/state/changes/overlay_rows.h"
+#include "store/state/changes/publish.h"
+#include "store/state/changes/transitions.h"
 #include "store/state/restore/timeline.h"
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"
@@ -23,7 +24,7 @@
 namespace cc::state {
 namespace {
 
-// A smaller kRestoreSequenceGap for release and change request numbers, which people read and type.
+// A smaller kRestoreSequenceGap for release and change numbers, which people read and type.
 constexpr std::uint64_t kRestoreNumberGap = 1'000'000;
 // Rejected requests and logins are audited without a revision, so up to this many may follow the comparison unnoticed.
 // The archive has them, so their IDs must not be reused.
@@ -42,8 +43,8 @@ ChangesSinceBackup make_empty_changes(Database& database, const ApplyState& appl
           .revision = apply_state.position.revision,
           .last_release_id = apply_state.last_release_id,
           .last_audit_id = apply_state.last_audit_id,
-          .last_change_request_number = std::max(database.query_uint("SELECT max(number) FROM change_request"),
-                                                 apply_state.sequence_floors.change_request_number),
+          .last_change_number = std::max(database.query_uint("SELECT max(number) FROM change"),
+                                         apply_state.sequence_floors.change_number),
           .release_number_floor = apply_state.sequence_floors.release_number};
 }
 
@@ -56,7 +57,7 @@ ChangesSinceBackup assume_all_changed(Database& database, const ApplyState& appl
   changes.revision += gap;
   changes.last_release_id += gap;
   changes.last_audit_id += gap;
-  changes.last_change_request_number += skipped;
+  changes.last_change_number += skipped;
   changes.release_number_floor =
       std::max(changes.release_number_floor, database.query_uint("SELECT max(version) FROM config")) + skipped;
   for (RowCursor rows = database.query("SELECT key, version FROM config WHERE deleted = 0 ORDER BY key"); rows.next();)
@@ -69,7 +70,7 @@ void add_known_changes(ChangesSinceBackup& assumed, const ChangesSinceBackup& kn
   assumed.cluster_id = known.cluster_id;
   assumed.backup_revision = known.backup_revision;
   assumed.compared_at = known.compared_at;
-  assumed.last_change_request_number = std::max(assumed.last_change_request_number, known.last_change_request_number);
+  assumed.last_change_number = std::max(assumed.last_change_number, known.last_change_number);
   assumed.release_number_floor = std::max(assumed.release_number_floor, known.release_number_floor);
   assumed.access_snapshot = known.access_snapshot;
   assumed.policy_snapshot = known.policy_snapshot;
@@ -89,10 +90,10 @@ void add_known_changes(ChangesSinceBackup& assumed, const ChangesSinceBackup& kn
 void raise_number_floors(Database& database, ApplyState& apply_state, const ChangesSinceBackup& changes) {
   SequenceFloors& floors = apply_state.sequence_floors;
   floors.release_number = std::max(floors.release_number, changes.release_number_floor);
-  floors.change_request_number = std::max(floors.change_request_number, changes.last_change_request_number);
+  floors.change_number = std::max(floors.change_number, changes.last_change_number);
   floors.release_id = std::max(floors.release_id, changes.last_release_id);
-  database.execute("UPDATE number_floor SET version = ?, change_request = ?, release = ?", floors.release_number,
-                   floors.change_request_number, floors.release_id);
+  database.execute("UPDATE number_floor SET version = ?, change = ?, release = ?", floors.release_number,
+                   floors.change_number, floors.release_id);
 }
 
 Release load_latest_live_release(ApplyContext& context, const std::string& address, std::uint64_t config) {
@@ -104,30 +105,36 @@ Release load_latest_live_release(ApplyContext& context, const std::string& addre
   return *read_release_or_mark(context.db, rows, address);
 }
 
-// Encrypts the release that is about to be published, and the gray releases of its config. Earlier releases are hidden
-// by the flag of the latest one, as after any publish that makes a config secret.
+std::string encrypt_for_restore(const RestoreOptions& options, const std::string& address, std::string_view content) {
+  return options.encrypt ? options.encrypt(address, content) : std::string(content);
+}
+
+// A config cannot be secret for some instances only. Open edits are always encrypted.
+void make_edits_in_progress_secret(Database& db, const RestoreOptions& options, const std::string& address) {
+  std::map<ChangeNumber, std::string> contents;
+  for (RowCursor rows = db.query("SELECT number, content FROM change_edit e CROSS JOIN change c ON c.number = e.change "
+                                 "WHERE key = ? AND active AND state <> 'open' AND NOT secret AND NOT remove",
+                                 address);
+       rows.next();)
+    contents[rows.get_uint(0)] = encrypt_for_restore(options, address, rows.get_string_view(1));
+  for (const auto& [number, content] : contents) {
+    db.execute(
+        "UPDATE change_edit SET secret = 1, masked = 1, content = ?, size = ?, md5 = ?, sha256 = ?, warnings = '' "
+        "WHERE change = ? AND key = ?",
+        Blob{content}, std::uint64_t{content.size()}, md5_hex(content), sha256_hex(content), number, address);
+  }
+}
+
+// Encrypts the release that is about to be published. Earlier releases are hidden by the flag of the latest one, as
+// after any publish that makes a config secret.
 Result<> make_secret(ApplyContext& context, const RestoreOptions& options, Release& release) {
   const std::string& address = release.address_text;
-  const auto encrypt = [&](std::string_view content) {
-    return options.encrypt ? options.encrypt(address, content) : std::string(content);
-  };
   release.is_secret = true;
   if (!release.load_error) {
-    release.content = encrypt(release.content.unchecked_bytes());
+    release.content = encrypt_for_restore(options, address, release.content.unchecked_bytes());
     TRYV(check_content_encryption(context, address, release.content.unchecked_bytes(), true));
     release.md5 = md5_hex(release.content.unchecked_bytes());
     release.sha256 = sha256_hex(release.content.unchecked_bytes());
-  }
-  std::map<std::string, std::string> gray_contents;
-  for (RowCursor rows =
-           context.db.query("SELECT name, content FROM gray_release WHERE key = ? AND secret = 0", address);
-       rows.next();)
-    gray_contents[rows.get_string(0)] = encrypt(rows.get_string_view(1));
-  for (const auto& [name, content] : gray_contents) {
-    context.db.execute(
-        "UPDATE gray_release SET secret = 1, content = ?, size = ?, md5 = ?, sha256 = ?, warnings = '' "
-        "WHERE key = ? AND name = ?",
-        Blob{content}, std::uint64_t{content.size()}, md5_hex(content), sha256_hex(content), address, name);
   }
   return {};
 }
@@ -160,6 +167,7 @@ Result<bool> restore_config(ApplyContext& context, const RestoreOptions& options
     release.deleted = true;
     release.is_secret = is_secret_in_backup || is_secret_later;  // hides its history and its draft
   }
+  if (becomes_secret) make_edits_in_progress_secret(context.db, options, seen.address);
   release.comment = "restored: " + options.backup_name;
   release.rolled_back_from.reset();
   release.draft_author.clear();
@@ -181,42 +189,40 @@ Result<bool> restore_config(ApplyContext& context, const RestoreOptions& options
   return becomes_secret;
 }
 
-// Republishes the configs. Drafts, gray releases and change requests based on a config's latest release are rebased
-// onto the new one, which is safe because only the number differs.
+// Republishes the configs. Drafts and edits based on a config's latest release are rebased onto the new one, which is
+// safe because only the number differs.
 Result<> restore_configs(ApplyContext& context, const RestoreOptions& options, const ChangesSinceBackup& changes) {
-  ChangeItemRefs proposed = find_up_to_date_items(context);
   context.db.execute_script(
       "CREATE TEMP TABLE current_draft AS SELECT d.key FROM draft d JOIN config c ON c.key = d.key "
       "WHERE c.deleted = 0 AND d.base_version = c.version;"
-      "CREATE TEMP TABLE current_gray AS SELECT g.key, g.name FROM gray_release g JOIN config c ON c.key = g.key "
-      "WHERE c.deleted = 0 AND g.base_version = c.version");
+      "CREATE TEMP TABLE current_edit AS SELECT e.change, e.key, h.state FROM change h JOIN change_edit e ON e.change "
+      "= "
+      "h.number JOIN config c ON c.key = e.key JOIN release r ON r.id = c.release "
+      "WHERE h.active AND c.deleted = 0 AND e.base_revision = r.revision");
   for (const ChangesSinceBackup::ConfigChange& seen : changes.config_changes) {
     TRY(const bool became_secret,
         restore_config(context, options, seen, changes.secret_configs.contains(seen.address)));
-    // A change request was reviewed for a plain config, and could make it plain again. It stays outdated.
-    if (became_secret) std::erase_if(proposed, [&](const auto& item) { return item.second == seen.address; });
+    // An open change was reviewed for a plain config, and could make it plain again. It stays outdated.
+    if (became_secret)
+      context.db.execute("DELETE FROM temp.current_edit WHERE key = ? AND state = 'open'", seen.address);
   }
   context.db.execute_script(
       "UPDATE draft SET base_version = (SELECT c.version FROM config c WHERE c.key = draft.key) "
       "WHERE key IN (SELECT key FROM temp.current_draft);"
-      "UPDATE gray_release SET base_version = (SELECT c.version FROM config c WHERE c.key = gray_release.key) "
-      "WHERE (key, name) IN (SELECT key, name FROM temp.current_gray);"
-      "DROP TABLE temp.current_draft; DROP TABLE temp.current_gray");
-  rebase_items(context, proposed);
+      "UPDATE change_edit SET (base_version, base_revision) = (SELECT c.version, r.revision FROM config c JOIN release "
+      "r "
+      "ON r.id = c.release WHERE c.key = change_edit.key) "
+      "WHERE (change, key) IN (SELECT change, key FROM temp.current_edit);"
+      "DROP TABLE temp.current_draft; DROP TABLE temp.current_edit");
   return {};
 }
 
-void pause_gray_steps(ApplyContext& context) {
-  for (const std::string& address : context.apply_state.addresses_with_gray_history) {
-    for (GrayRelease& entry : find_gray_releases(context.db, address)) {
-      if (entry.due_at == Timestamp{} || entry.paused) continue;
-      const std::string before = state::to_audit_json(entry);
-      entry.paused = true;
-      entry.problem = "restored from a backup: --resume lets it go on";
-      context.db.execute("UPDATE gray_release SET held = 1, problem = ? WHERE key = ? AND name = ?", entry.problem,
-                         address, entry.name);
-      context.audit_change(AuditAction::gray_change, address, before, state::to_audit_json(entry));
-    }
+// A pending publish or a step may be the reason for the restore, so neither must run again on its own.
+void suspend_changes(ApplyContext& context, const std::string& backup) {
+  for (Change& change : load_active_changes(context.db)) {
+    cancel_pending_publish(context, change, "restored from the backup " + backup);
+    if (is_in_progress(change.state) && change.state != ChangeState::paused && change.has_steps_ahead())
+      pause_change(context, change, {.kind = Stop::Kind::restore});
   }
 }
 
@@ -278,15 +284,13 @@ Result<std::vector<AuditRecord>> restore(Database& database, ApplyState& apply_s
   std::vector<AuditRecord> kept = load_changes_after(database, last_earlier_audit_id);
   database.execute("REPLACE INTO restore VALUES (?, ?, ?)", context.get_or_assign_revision(), changes.backup_revision,
                    to_unix_ms(options.backup_time));
-  restart_gray_histories(context);
   database.execute("UPDATE user SET token_epoch = ?", context.get_or_assign_revision());
-  // A scheduled publish or a gray step may be the reason for the restore, so neither must run again on its own.
-  cancel_scheduled_publishes(context, "restored from the backup " + options.backup_name);
-  pause_gray_steps(context);
+  suspend_changes(context, options.backup_name);
   audit_restored_configs(context, changes, options.backup_name);
   context.audit_change(
       "", to_json_string({{"from_revision", changes.backup_revision}, {"configs", changes.config_changes.size()}}));
-  write_change_log(context);
+  write_new_changes(context);
+  restart_overlays(context);
   return kept;
 }
 
@@ -304,7 +308,7 @@ Result<> check_changes_complete(const ChangesSinceBackup& changes, const Restore
 }  // namespace
 
 std::size_t ChangesSinceBackup::changed_config_count() const {
-  return static_cast<std::size_t>(std::ranges::count(config_changes, false, &ConfigChange::only_gray_releases_changed));
+  return static_cast<std::size_t>(std::ranges::count(config_changes, false, &ConfigChange::only_overlay_changed));
 }
 
 Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, const AppliedPosition& backup_position,
@@ -335,7 +339,7 @@ Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, 
     for (RowCursor rows =
              database->query("SELECT c.key, c.version, c.deleted, r.author, r.time, r.revision FROM config c "
                              "JOIN release r ON r.id = c.release WHERE r.revision > ?1 OR c.key IN "
-                             "(SELECT key FROM gray_history WHERE revision > ?1) ORDER BY c.key",
+                             "(SELECT key FROM overlay WHERE revision > ?1) ORDER BY c.key",
                              backup_position.revision);
          rows.next();) {
       changes.config_changes.push_back({.address = rows.get_string(0),
@@ -343,8 +347,15 @@ Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, 
                                         .deleted = rows.get_bool(2),
                                         .author = rows.get_string(3),
                                         .time = rows.get_timestamp(4),
-                                        .only_gray_releases_changed = rows.get_uint(5) <= backup_position.revision});
+                                        .only_overlay_changed = rows.get_uint(5) <= backup_position.revision});
     }
+    // Instances may have read a config that a change was creating. It gets a tombstone.
+    for (RowCursor rows =
+             database->query("SELECT key FROM overlay WHERE revision > ? AND key NOT IN (SELECT key FROM config)",
+                             backup_position.revision);
+         rows.next();)
+      changes.config_changes.push_back({.address = rows.get_string(0), .deleted = true, .only_overlay_changed = true});
+    std::ranges::sort(changes.config_changes, {}, &ChangesSinceBackup::ConfigChange::address);
     for (RowCursor rows = database->query("SELECT action, target, actor, time FROM audit WHERE revision > ? "
                                           "AND action NOT LIKE 'config.%' ORDER BY id",
                                           backup_position.revision);

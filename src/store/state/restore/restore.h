@@ -33,7 +33,7 @@ struct ChangesSinceBackup {
   LogIndex applied_index = 0;
   Revision revision = 0;
   std::uint64_t last_release_id = 0, last_audit_id = 0;
-  std::uint64_t last_change_request_number = 0;
+  ChangeNumber last_change_number = 0;
   ReleaseNumber release_number_floor = 0;  // set by an earlier restore; new release numbers are higher
   struct ConfigChange {
     std::string address;
@@ -41,7 +41,7 @@ struct ChangesSinceBackup {
     bool deleted = false;
     std::string author;
     Timestamp time{};
-    bool only_gray_releases_changed = false;  // its release is the same, but clients may have seen other gray releases
+    bool only_overlay_changed = false;  // its release is the same, but clients may have seen other changes in progress
   };
   std::vector<ConfigChange> config_changes;  // the configs that a restore republishes, sorted by address
   // Counts the configs that were published or deleted since the backup.
@@ -93,8 +93,8 @@ struct RestoreOutcome {
 // Rewrites the backup in `state_file`, which must not be open, as the initial state of a new log and a new timeline
 // (timeline.h). The result is deterministic, so each node can restore on its own.
 //
-// If clients may have seen later changes, this also ends all sessions, cancels scheduled publishes and pauses the steps
-// of gray releases.
+// If clients may have seen later changes, this also ends all sessions, cancels pending publishes and pauses the steps
+// of changes.
 //
 // Fails with conflict if `known_changes` was computed for another backup, or if the replaced state has changes that
 // `post_backup_changes` does not cover. Their revisions would be reused, so clients would keep lost contents and miss

@@ -8,7 +8,8 @@
 
 #include "base/crypto/crypto.h"
 #include "base/test_errors.h"
-#include "model/change_request.h"
+#include "model/changes/change.h"
+#include "model/changes/overlay.h"
 #include "model/encrypted_content.h"
 #include "store/state/commands/environment_change.h"
 #include "store/state/sqlite/inspect_file.h"
@@ -60,14 +61,8 @@ class RestoreTest : public StateTest {
     command.mutable_delete_user()->set_name(name);
     run_ok(command);
   }
-  void open_request(const std::string& config) {
-    log::Command command = commands.make_command();
-    log::ChangeItem& item = *command.mutable_put_change_request()->add_items();
-    set_address(*item.mutable_address(), config);
-    item.set_format("yaml");
-    item.set_content("a: 2\n");
-    run_ok(command);
-  }
+  void open_change(const std::string& config) { run_ok(commands.open_change(config, "a: 2\n")); }
+  ChangeDetails change(ChangeNumber number) const { return queries.get_change(number, {}).value(); }
   // "name, password hash, number of roles" of the enabled users.
   std::vector<std::string> enabled_users() const {
     std::vector<std::string> all;
@@ -429,19 +424,13 @@ TEST_F(RestoreTest, KeepsTheFreezeTimesOfBothStatesBeyondTheLimitOfACommand) {
               testing::Contains(Field(&Environment::freezes, testing::SizeIs(150))));
 }
 
-TEST_F(RestoreTest, EncryptsAConfigThatBecameSecretWithItsGrayReleasesAndOutdatesItsChangeRequests) {
+TEST_F(RestoreTest, EncryptsAConfigThatBecameSecretWithItsGrayReleasesAndOutdatesItsChanges) {
   const auto encrypt = [](std::string_view, std::string_view text) {
     return std::string(kEncryptedContentMagic).append(text);
   };
   run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
-  open_request(kTestConfigAddress);
-  log::Command start = commands.make_command();
-  set_address(*start.mutable_put_gray_release()->mutable_address(), kTestConfigAddress);
-  start.mutable_put_gray_release()->set_name("canary");
-  log::PublishConfigs gray;
-  *start.mutable_put_gray_release()->mutable_content() =
-      TestCommandFactory::add_config(gray, kTestConfigAddress, "a: 2\n");
-  run_ok(start);
+  open_change(kTestConfigAddress);
+  run_ok(commands.start_gray_release(kTestConfigAddress, "a: 3\n", 100));
   const Path backup = copy("backup.db");
   const Revision at_backup = revision();
   run_ok(commands.delete_config(kTestConfigAddress));  // ends the gray release
@@ -452,10 +441,10 @@ TEST_F(RestoreTest, EncryptsAConfigThatBecameSecretWithItsGrayReleasesAndOutdate
   const ReleasePtr restored = find_release(kTestConfigAddress);
   EXPECT_TRUE(restored->is_secret);
   EXPECT_EQ(restored->content.unchecked_bytes(), encrypt("", "a: 1\n"));
-  const ReleasePtr canary = restored->gray_releases->contents()[0];
+  const ReleasePtr canary = restored->overlay->contents()[0];
   EXPECT_TRUE(canary->is_secret);
-  EXPECT_EQ(canary->content.unchecked_bytes(), encrypt("", "a: 2\n"));
-  EXPECT_LT(queries.get_change_request(1).value().configs.at(0).base_revision, restored->revision);
+  EXPECT_EQ(canary->content.unchecked_bytes(), encrypt("", "a: 3\n"));
+  EXPECT_LT(change(2).edits.at(0).base_revision, restored->revision);
 }
 
 TEST_F(RestoreTest, DoesNotOpenAnApplicationAgainThatWasClosed) {
@@ -550,25 +539,22 @@ TEST_F(RestoreTest, KeepsKeysRevokedAndTakesTheNewerKeyring) {
   EXPECT_EQ(state->read_wrapped_keyring().value(), "newer keys");
 }
 
-TEST_F(RestoreTest, NeitherReopensWithdrawnChangeRequestsNorReusesTheirNumbers) {
-  open_request(kTestConfigAddress);
+TEST_F(RestoreTest, NeitherReopensClosedChangesNorReusesTheirNumbers) {
+  open_change(kTestConfigAddress);
   const Path backup = copy("backup.db");
   const Revision at_backup = revision();
-  log::Command withdraw = commands.make_command();
-  withdraw.mutable_review_change_request()->set_number(1);
-  withdraw.mutable_review_change_request()->set_verdict("withdraw");
-  run_ok(withdraw);
-  open_request(kTestConfigAddress);
+  run_ok(commands.review_change(1, "close"));
+  open_change(kTestConfigAddress);
 
   restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
 
-  open_request(kOtherTestConfigAddress);
-  EXPECT_EQ(queries.get_change_request(1).value().status, "withdrawn");
-  EXPECT_FALSE(queries.get_change_request(2));
-  EXPECT_TRUE(queries.get_change_request(3));
+  open_change(kOtherTestConfigAddress);
+  EXPECT_EQ(change(1).state, ChangeState::closed);
+  EXPECT_FALSE(queries.get_change(2, {}));
+  EXPECT_TRUE(queries.get_change(3, {}));
 }
 
-TEST_F(RestoreTest, SkipsVersionsAndChangeRequestsIfNothingIsKnown) {
+TEST_F(RestoreTest, SkipsVersionsAndChangesIfNothingIsKnown) {
   run_ok(commands.publish(kTestConfigAddress, "a: 1"));
   run_ok(commands.publish(kTestConfigAddress, "a: 2"));
   restore(copy("backup.db"), {.post_backup_changes = LaterChanges::unknown});
@@ -576,8 +562,8 @@ TEST_F(RestoreTest, SkipsVersionsAndChangeRequestsIfNothingIsKnown) {
   const log::Outcome created = run_ok(commands.publish(kOtherTestConfigAddress, "b: 1"));
   EXPECT_EQ(created.published(0).release_number(), 1'000'003u) << "the lost data may have had this config";
   EXPECT_TRUE(created.published(0).is_first_release());
-  open_request(kTestConfigAddress);
-  EXPECT_TRUE(queries.get_change_request(1'000'001));
+  open_change(kTestConfigAddress);
+  EXPECT_TRUE(queries.get_change(1'000'005, {}));
 
   EXPECT_EQ(summarize_state(file).value().release_count, 4u) << "skipped versions do not count for the retention";
   EXPECT_TRUE(
@@ -645,32 +631,39 @@ TEST_F(RestoreTest, BringsWatchersToTheRestoredContent) {
 }
 
 // The restored release has the same content, but another version.
-TEST_F(RestoreTest, KeepsTheBaseVersionOfDraftsAndChangeRequests) {
+TEST_F(RestoreTest, KeepsTheBaseVersionOfDraftsAndChanges) {
   run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
   run_ok(commands.save_draft(kTestConfigAddress, "a: 2\n", 1));
-  log::Command start = commands.make_command();
-  set_address(*start.mutable_put_gray_release()->mutable_address(), kTestConfigAddress);
-  start.mutable_put_gray_release()->set_name("canary");
-  log::PublishConfigs content;
-  *start.mutable_put_gray_release()->mutable_content() =
-      TestCommandFactory::add_config(content, kTestConfigAddress, "a: 2\n");
-  run_ok(start);
-  log::Command open = commands.make_command();
-  log::ChangeItem& item = *open.mutable_put_change_request()->add_items();
-  set_address(*item.mutable_address(), kTestConfigAddress);
-  item.set_format("yaml");
-  item.set_content("a: 2\n");
-  run_ok(open);
+  run_ok(commands.start_gray_release(kTestConfigAddress, "a: 3\n", 100));
+  open_change(kTestConfigAddress);
 
   restore(copy("backup.db"), {.post_backup_changes = LaterChanges::unknown});
 
   const ReleasePtr restored = find_release(kTestConfigAddress);
   EXPECT_GT(restored->number, 1u);
   EXPECT_EQ(queries.get_draft(restored->address).value().base_release, restored->number);
-  EXPECT_EQ(queries.list_gray_releases(kTestConfigAddress, false, {}).value().at(0).base_release, restored->number);
-  const ProposedConfig proposed = queries.get_change_request(1).value().configs.at(0);
+  EXPECT_EQ(change(2).edits.at(0).base_release, restored->number);
+  const Edit proposed = change(3).edits.at(0);
   EXPECT_EQ(proposed.base_release, restored->number);
   EXPECT_EQ(proposed.base_revision, restored->revision);
+}
+
+TEST_F(RestoreTest, PausesStepsAndTakesBackAConfigThatALaterChangeWasCreating) {
+  log::Command start = commands.start_gray_release(kTestConfigAddress, "a: 1\n", 100);
+  start.mutable_publish_configs()->mutable_targeting()->set_steps(
+      serialize(Steps{.shares = {1000, kSlotCount}, .interval = std::chrono::minutes(1)}));
+  run_ok(start);
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  run_ok(commands.start_gray_release(kOtherTestConfigAddress, "b: 1\n", 100));
+  const Revision seen = revision();
+
+  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
+
+  EXPECT_EQ(change(1).state, ChangeState::paused);
+  EXPECT_EQ(change(1).stop.value().kind, Stop::Kind::restore);
+  EXPECT_EQ(content(kOtherTestConfigAddress), "(deleted)");
+  EXPECT_GT(find_release(kOtherTestConfigAddress)->revision, seen);
 }
 
 TEST_F(RestoreTest, ReplacesTheKeyringOnlyIfNothingIsEncryptedWithIt) {

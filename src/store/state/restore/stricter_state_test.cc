@@ -12,7 +12,7 @@
 #include "documents/schema/schema.h"
 #include "model/encrypted_content.h"
 #include "store/state/apply/apply.h"
-#include "store/state/apply/change_rules.h"
+#include "store/state/changes/policy_cache.h"
 #include "store/state/commands/environment_change.h"
 #include "store/state/commands/grant_change.h"
 #include "store/state/restore/restore.h"
@@ -173,10 +173,10 @@ class StricterState : public StateTest {
       const auto outcome = dry_run_command(database, publish.SerializeAsString());
       record("publish on day", number, !outcome && !outcome.error().details_json.contains(R"("steps")"));
     }
-    ChangeRulesCache cache;
-    const EffectiveChangeRules& rules = cache.get_for_config(database, address);
+    PolicyCache cache;
+    const Policy& rules = cache.get_for_config(database, address);
     record("publish with approvals", 1, rules.approvals > 1);
-    for (const RequiredRolloutSteps& steps : steps_)
+    for (const Steps& steps : steps_)
       record("steps", to_string(steps), rules.steps && !satisfies_required_steps(steps, *rules.steps));
     record("no steps", "", rules.steps && std::ranges::count(rules.exempt_applications, address.application) == 0);
     for (const std::string& code : warnings_)
@@ -219,8 +219,8 @@ class StricterState : public StateTest {
 
   const Names environments_{"prod", "staging"}, applications_{"common", "mail", "shop"}, teams_{"retail", "sales"},
       users_{"li", "zhang"}, configs_{"a.yaml", "a-eu.yaml"}, warnings_{"yaml-boolean", "yaml-number"};
-  const std::vector<RequiredRolloutSteps> steps_{{.shares = {1000, 10000}, .interval = std::chrono::minutes(5)},
-                                                 {.shares = {100, 5000, 10000}, .interval = std::chrono::minutes(1)}};
+  const std::vector<Steps> steps_{{.shares = {1000, 10000}, .interval = std::chrono::minutes(5)},
+                                  {.shares = {100, 5000, 10000}, .interval = std::chrono::minutes(1)}};
   std::mt19937 random_{93};
 };
 

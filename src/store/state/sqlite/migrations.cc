@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "embedded/state_migrations.h"
+#include "store/state/sqlite/convert_to_changes.h"
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/schema_version.h"
 
@@ -17,6 +18,17 @@ std::int64_t parse_migration_number(std::string_view file_name) {
   std::int64_t number = 0;
   std::from_chars(file_name.data(), file_name.data() + file_name.size(), number);
   return number;
+}
+
+void run_in_transaction(Database& database, const auto& work) {
+  database.execute_script("BEGIN IMMEDIATE");
+  try {
+    work();
+    database.execute_script("COMMIT");
+  } catch (const std::exception&) {
+    database.roll_back();
+    throw;
+  }
 }
 
 }  // namespace
@@ -49,16 +61,19 @@ Result<> migrate_schema(Database& database, const Path& file, std::uint32_t supp
   for (const auto& [name, sql] : migrations) {
     const std::int64_t number = parse_migration_number(name);
     if (number <= version) continue;
-    database.execute_script("BEGIN IMMEDIATE");
-    try {
+    run_in_transaction(database, [&] {
+      // DROP TABLE moves root pages. SQLite would never write one that is new and free again, so a snapshot would find
+      // it without a checksum.
+      database.execute_script("PRAGMA secure_delete = ON");
       database.execute_script(std::string(sql));
+      if (number == kChangesSchemaVersion) convert_to_changes(database);
+      database.execute_script("PRAGMA incremental_vacuum; PRAGMA secure_delete = FAST");
       database.execute_script(
-          fmt::format("PRAGMA application_id = {}; PRAGMA user_version = {}; COMMIT", kApplicationId, number));
-    } catch (const SQLite::Exception&) {
-      database.roll_back();
-      throw;
-    }
+          fmt::format("PRAGMA application_id = {}; PRAGMA user_version = {}", kApplicationId, number));
+    });
   }
+  if (parse_migration_number(migrations.back().first) >= latest_schema_version() && lacks_overlays(database))
+    run_in_transaction(database, [&] { build_missing_overlays(database); });
   // A release can apply commands differently although it has the same schema.
   if (const std::uint64_t used = database.query_uint("SELECT version FROM position");
       used > supported_command_version) {

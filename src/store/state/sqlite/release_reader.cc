@@ -1,35 +1,52 @@
 #include "store/state/sqlite/release_reader.h"
 
+#include <deque>
 #include <utility>
 
 #include "base/mutex.h"
-#include "store/state/gray/gray_rows.h"
+#include "store/state/changes/overlay_rows.h"
 #include "store/state/sqlite/reader_pool.h"
 #include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
 
-Result<> read_shard_rows(Database& database, const std::string& start, const ReleaseReader::ReleaseVisitor& visitor) {
-  const bool any_gray = database.query("SELECT 1 FROM gray_history LIMIT 1").next();
+// `end` is empty for the last shard.
+Result<> read_shard_rows(Database& database, const std::string& start, std::string_view end,
+                         const ReleaseReader::ReleaseVisitor& visitor) {
+  std::deque<std::string> overlays;
+  for (RowCursor rows = database.query("SELECT key FROM overlay WHERE key >= ? ORDER BY key", start);
+       rows.next() && (end.empty() || rows.get_string_view(0) < end);)
+    overlays.push_back(rows.get_string(0));
+  const auto visit = [&](Release& release, std::string_view zstd_frame) {
+    if (!overlays.empty() && overlays.front() == release.address_text) {
+      overlays.pop_front();
+      try {
+        load_overlay(database, release);
+      } catch (const std::exception& exception) {
+        if (is_local_failure(exception)) throw;
+        mark_unloadable(release, exception.what());
+      }
+    }
+    return visitor(release, zstd_frame);
+  };
   Release release;
   CompressedContentReader contents(database);
   RowCursor rows = select_releases<
       ", c.key, c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key >= ? ORDER BY "
       "c.key LIMIT ?">(database, start, ReleaseReader::kConfigsPerShard);
   while (rows.next()) {
+    // A config that only a change has created has no row in `config`.
+    while (!overlays.empty() && overlays.front() < rows.get_string_view(kReleaseColumnCount))
+      TRYV(visit(*make_absent_release(overlays.front()), {}));
     read_release_or_mark(contents, rows, rows.get_string_view(kReleaseColumnCount), release);
     release.create_revision = rows.get_uint(kReleaseColumnCount + 1);
     release.consul_flags = rows.get_uint(kReleaseColumnCount + 2);
-    release.gray_releases = nullptr;
-    try {
-      if (any_gray) load_gray_releases(database, release);
-    } catch (const std::exception& exception) {
-      if (is_local_failure(exception)) throw;
-      mark_unloadable(release, exception.what());
-    }
-    TRYV(visitor(release, contents.cached_zstd_frame(rows.get_uint(kReleaseIdColumn))));
+    release.overlay = nullptr;
+    TRYV(visit(release, contents.cached_zstd_frame(rows.get_uint(kReleaseIdColumn))));
   }
+  while (!overlays.empty())
+    TRYV(visit(*make_absent_release(overlays.front()), {}));
   return {};
 }
 
@@ -71,8 +88,10 @@ Result<> ReleaseReader::read_shard(std::size_t shard_index, const ReleaseVisitor
                                                                      return_to_pool);
   idle_connections_.pop_back();
   lock.unlock();
+  const std::string end =
+      shard_index + 1 < shard_start_addresses_.size() ? shard_start_addresses_[shard_index + 1] : "";
   return catch_sqlite_errors(
-      file_, [&] { return read_shard_rows(*database, shard_start_addresses_.at(shard_index), visitor); });
+      file_, [&] { return read_shard_rows(*database, shard_start_addresses_.at(shard_index), end, visitor); });
 }
 
 Result<> ReleaseReader::read_all(const ReleaseVisitor& visitor) {

@@ -32,13 +32,15 @@ Result<> require_application(ApplyContext& context, const std::string& name) {
 }
 
 // Omits the receiver's URL, which often contains a token.
-std::string describe_subscription(const std::string& environment, const std::string& application,
-                                  const std::string& events, std::string_view form, std::string_view language) {
-  return to_json_string({{"environment", environment},
-                         {"application", application},
-                         {"events", events},
-                         {"form", form},
-                         {"language", language}});
+std::string describe_subscription(const AccessScope& scope, const std::string& events, std::string_view form,
+                                  std::string_view language) {
+  boost::json::object details{{"environment", scope.environment},
+                              {"application", scope.application},
+                              {"events", events},
+                              {"form", form},
+                              {"language", language}};
+  if (!scope.team.empty()) details["team"] = scope.team;
+  return to_json_string(details);
 }
 
 std::string join_events(const std::vector<std::string>& events) {
@@ -46,13 +48,13 @@ std::string join_events(const std::vector<std::string>& events) {
 }
 
 std::string describe(const Subscription& subscription) {
-  return describe_subscription(subscription.environment, subscription.application, join_events(subscription.events),
+  return describe_subscription(subscription.scope(), join_events(subscription.events),
                                to_string(subscription.receiver_type), to_string(subscription.language));
 }
 
 bool is_same(const Subscription& subscription, const log::PutSubscription& op) {
   return subscription.environment == op.environment() && subscription.application == op.application() &&
-         join_events(subscription.events) == op.events() &&
+         subscription.team == op.team() && join_events(subscription.events) == op.events() &&
          to_string(subscription.receiver_type) == op.receiver_type() &&
          to_string(subscription.language) == op.language() && subscription.include_values == op.include_values() &&
          subscription.receiver_address == op.url() && subscription.secret == op.secret();
@@ -61,6 +63,7 @@ bool is_same(const Subscription& subscription, const log::PutSubscription& op) {
 Result<> validate_subscription(ApplyContext& context, const log::PutSubscription& op) {
   if (!op.environment().empty()) TRYV(check_environment_exists(context, op.environment()));
   if (!op.application().empty()) TRYV(require_application(context, op.application()));
+  if (!op.team().empty()) TRYV(check_team_exists(context, op.team()));
   TRYV(parse_receiver_type(op.receiver_type()));
   TRYV(parse_language(op.language()));
   if (!is_encrypted(op.url()) || (!op.secret().empty() && !is_encrypted(op.secret())))
@@ -71,12 +74,12 @@ Result<> validate_subscription(ApplyContext& context, const log::PutSubscription
 // Each scope has its own limit, so its administrators cannot exhaust another scope's quota. The
 // applications of a team share one, because the team can create more of them.
 Result<> check_subscription_quota(ApplyContext& context, const log::PutSubscription& op) {
-  const std::uint64_t max = op.application().empty() ? 1000 : 250;
+  const std::uint64_t max = op.application().empty() && op.team().empty() ? 1000 : 250;
   RowCursor rows = context.db.query(
-      "SELECT count(*) FROM subscription WHERE environment = ?1 AND name <> ?3 AND until = 0 AND (application = ?2 OR "
-      "application IN (SELECT name FROM application WHERE team = (SELECT team FROM application WHERE name = ?2 AND "
-      "team <> '')))",
-      op.environment(), op.application(), op.name());
+      "WITH own (name) AS (SELECT ?4 WHERE ?4 <> '' UNION SELECT team FROM application WHERE name = ?2 AND team <> '') "
+      "SELECT count(*) FROM subscription WHERE environment = ?1 AND name <> ?3 AND until = 0 AND ((application = ?2 "
+      "AND team = ?4) OR team IN own OR application IN (SELECT name FROM application WHERE team IN own))",
+      op.environment(), op.application(), op.name(), op.team());
   if (!rows.next() || rows.get_uint(0) < max) return {};
   return fail(errors::TooManySubscriptions{.limit = max});
 }
@@ -133,26 +136,26 @@ Result<> apply(ApplyContext& context, const log::PutSubscription& op) {
     context.audit_no_op();
     return {};
   }
-  const std::string after =
-      describe_subscription(op.environment(), op.application(), op.events(), op.receiver_type(), op.language());
+  const std::string after = describe_subscription({op.environment(), op.application(), op.team()}, op.events(),
+                                                  op.receiver_type(), op.language());
   context.audit_change(before ? describe(*before) : "", after);
   if (before) {
     context.db.execute(
         "UPDATE subscription SET environment = ?, application = ?, events = ?, form = ?, language = ?, shows_values = "
-        "?, address = ?, secret = ?, revision = ? WHERE name = ?",
+        "?, address = ?, secret = ?, team = ?, revision = ? WHERE name = ?",
         op.environment(), op.application(), op.events(), op.receiver_type(), op.language(), op.include_values(),
-        Blob{op.url()}, Blob{op.secret()}, context.get_or_assign_revision(), op.name());
+        Blob{op.url()}, Blob{op.secret()}, op.team(), context.get_or_assign_revision(), op.name());
     // The new scope can be beyond the permissions of the owner.
     if (before->paused || before->receiver_address != op.url() || find_subscription(context.db, op.name())->paused)
       context.db.execute("UPDATE subscription SET owner = ? WHERE name = ?", context.command.actor(), op.name());
     return {};
   }
   remove_subscription(context.db, op.name());  // a deleted one that still sends its last messages
-  context.db.execute("INSERT INTO subscription VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, 0, '', ?)",
+  context.db.execute("INSERT INTO subscription VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, 0, '', ?, ?)",
                      op.name(), op.environment(), op.application(), op.events(), op.receiver_type(), op.language(),
                      op.include_values(), Blob{op.url()}, Blob{op.secret()}, context.command.actor(),
                      context.command.time_ms(), context.get_or_assign_revision(), context.get_or_assign_revision(),
-                     context.apply_state.last_audit_id, context.command.actor());
+                     context.apply_state.last_audit_id, context.command.actor(), op.team());
   return {};
 }
 

@@ -67,7 +67,7 @@ TEST_F(Subscriptions, OfTheApplicationsOfATeamHaveOneQuota) {
     apply(subscribe(std::to_string(i), "dev", "shop"));
   EXPECT_THAT(run(subscribe("a", "dev", "till")), IsRejected(Code::exhausted));
   run_ok(subscribe("a", "prod", "till"));
-  EXPECT_EQ(only().team, "sales");
+  EXPECT_EQ(only().application_team, "sales");
 }
 
 TEST_F(Subscriptions, BeginWithTheNextEvent) {

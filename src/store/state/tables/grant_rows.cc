@@ -60,9 +60,20 @@ bool is_granted(Database& database, const std::vector<Grant>& grants, Permission
   });
 }
 
-bool is_user_denied(Database& database, const std::string& user, Permission permission, std::string_view environment,
-                    std::string_view application) {
-  return !is_granted(database, load_effective_grants(database, user), permission, environment, application) &&
+bool is_granted(Database& database, const std::vector<Grant>& grants, Permission permission, const AccessScope& scope) {
+  if (scope.team.empty()) return is_granted(database, grants, permission, scope.environment, scope.application);
+  if (permission == Permission::reveal && !is_granted(database, grants, Permission::read, scope)) return false;
+  // Grants for each of its present applications are not enough, because the team can get more.
+  return std::ranges::any_of(grants, [&](const Grant& grant) {
+    const AccessScope& granted = grant.scope;
+    return grant_allows(grant, permission) && granted.application.empty() &&
+           (granted.environment.empty() || granted.environment == scope.environment) &&
+           (granted.team.empty() || granted.team == scope.team);
+  });
+}
+
+bool is_user_denied(Database& database, const std::string& user, Permission permission, const AccessScope& scope) {
+  return !is_granted(database, load_effective_grants(database, user), permission, scope) &&
          database.query("SELECT 1 FROM user WHERE name = ?", user).next();
 }
 

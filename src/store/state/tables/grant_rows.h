@@ -24,9 +24,10 @@ std::vector<Grant> load_effective_grants(Database& database, const std::string& 
 // Returns true if `grants` give the permission for the entire scope. An empty part of the scope stands for all.
 bool is_granted(Database& database, const std::vector<Grant>& grants, Permission permission,
                 std::string_view environment, std::string_view application, std::string_view config_name = {});
+// Like the above, for a scope that may name a team.
+bool is_granted(Database& database, const std::vector<Grant>& grants, Permission permission, const AccessScope& scope);
 
 // Returns true if the user exists, and is disabled or does not have the permission for this scope.
-bool is_user_denied(Database& database, const std::string& user, Permission permission, std::string_view environment,
-                    std::string_view application);
+bool is_user_denied(Database& database, const std::string& user, Permission permission, const AccessScope& scope);
 
 }  // namespace cc::state

@@ -15,7 +15,7 @@ inline constexpr auto kReleaseTable = make_table<ReleaseInfo, 1>(
     column("author", &ReleaseInfo::author), column("comment", &ReleaseInfo::comment),
     column("time", &ReleaseInfo::published_at), column("rolled_back_from", &ReleaseInfo::rolled_back_from),
     column("size", &ReleaseInfo::size_bytes), column("draft_author", &ReleaseInfo::draft_author),
-    column("warnings", &ReleaseInfo::warnings_json), column("change_request", &ReleaseInfo::change_request_id),
+    column("warnings", &ReleaseInfo::warnings_json), column("change", &ReleaseInfo::change_number),
     column("emergency", &ReleaseInfo::emergency_reason), column("source", &ReleaseInfo::provenance_json),
     column("declared_type", &ReleaseInfo::declared_type),
     column("encrypted_data_key", &ReleaseInfo::encrypted_data_key));

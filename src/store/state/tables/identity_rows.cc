@@ -38,7 +38,7 @@ constexpr auto kAccessKeyTable = make_table<AccessKey, 1>(
     column("created", &AccessKey::created_at), column("revision", &AccessKey::revision),
     column<RoleCodec>("role", &AccessKey::role), column("secrets", &AccessKey::can_read_secrets),
     column("delegated", &AccessKey::delegated), column("name", &AccessKey::name),
-    column("shared_secrets", &AccessKey::can_read_shared_secrets));
+    column("shared_secrets", &AccessKey::can_read_shared_secrets), column("team", &AccessKey::team));
 
 // Sets AccessKey::paused.
 std::vector<AccessKey> mark_paused_keys(Database& database, std::vector<AccessKey> keys) {
@@ -48,7 +48,7 @@ std::vector<AccessKey> mark_paused_keys(Database& database, std::vector<AccessKe
     const auto [creator_grants, is_new] = grants.try_emplace(key.created_by);
     if (is_new) creator_grants->second = load_effective_grants(database, key.created_by);
     const auto is_missing = [&](Permission permission, const AccessScope& scope) {
-      return !is_granted(database, creator_grants->second, permission, scope.environment, scope.application);
+      return !is_granted(database, creator_grants->second, permission, scope);
     };
     // A creator without a row has no permissions to lose: the keys of a deleted user were revoked.
     key.paused = is_access_key_creation_denied(key, is_missing) &&

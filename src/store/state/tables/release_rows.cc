@@ -9,10 +9,9 @@
 
 #include "base/crypto/crypto.h"
 #include "store/state/apply/audit_quotas.h"
-#include "store/state/apply/change_log.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/gray/gray_periods.h"
-#include "store/state/gray/gray_rows.h"
+#include "store/state/changes/change_rows.h"
+#include "store/state/changes/publish.h"
 
 namespace cc::state {
 namespace {
@@ -145,20 +144,16 @@ bool is_history_only_release(Database& db, std::uint64_t release_id) {
 }
 
 void delete_release_unless_latest(Database& db, std::uint64_t release_id) {
-  Revision revision = 0;
-  std::string address;
-  if (RowCursor rows = db.query("SELECT r.revision, c.key FROM release r JOIN config c ON c.number = r.config "
+  std::optional<ChangeNumber> change;
+  if (RowCursor rows = db.query("SELECT r.change FROM release r JOIN config c ON c.number = r.config "
                                 "WHERE r.id = ? AND c.release <> r.id",
                                 release_id);
-      rows.next()) {
-    revision = rows.get_uint(0);
-    address = rows.get_string(1);
-  }
-  if (revision == 0) return;
+      rows.next())
+    change = rows.get_uint(0);
+  if (!change) return;
   delete_compressed_content(db, release_id);
   db.execute("DELETE FROM release WHERE id = ?", release_id);
-  purge_release_from_change_log(db, release_id, revision);
-  purge_gray_periods(db, address, revision + 1);
+  purge_change_of_release(db, *change, release_id);
 }
 
 Release make_empty_release(const log::ConfigAddress& address) {
@@ -189,7 +184,6 @@ std::uint64_t write_release_rows(ApplyContext& context, const std::optional<Late
   release.author = authorship.author;
   release.published_at = authorship.time;
   release.size_bytes = release.content.size();
-  release.change_request_id = context.review ? context.review->change_request_number : 0;
   release.emergency_reason = context.command.emergency_reason();
   if (!release.deleted) {
     release.create_revision = is_published(previous_release) ? previous_release->created_revision : release.revision;
@@ -241,15 +235,16 @@ std::uint64_t write_release_rows(ApplyContext& context, const std::optional<Late
 
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& previous_release, Release release,
                  std::optional<std::uint64_t> consul_flags, const std::optional<Authorship>& authorship) {
-  const std::uint64_t id = write_release_rows(context, previous_release, release, consul_flags,
-                                              authorship.value_or(Authorship{context.author(), context.now()}));
-  add_release_to_change_log(context, release, id);
-  if (context.apply_state.addresses_with_gray_history.contains(release.address_text))
-    reconcile_gray_releases(context, release);
+  release.change_number = assign_change(context, release);
+  write_release_rows(context, previous_release, release, consul_flags,
+                     authorship.value_or(Authorship{context.author(), context.now()}));
+  if (context.apply_state.addresses_with_overlay.contains(release.address_text))
+    context.touched_configs.try_emplace(release.address_text);
 
   log::PublishResult& published = *context.outcome.add_published();
   published.set_address(release.address_text);
   published.set_release_number(release.number);
+  published.set_change(release.change_number);
   published.set_is_first_release(!previous_release);
   published.set_revision(release.revision);
   published.set_md5(release.md5);

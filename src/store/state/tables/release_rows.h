@@ -66,7 +66,7 @@ struct Authorship {
 };
 
 // Writes the release or tombstone that follows `previous_release`, and adds it to the change set and the outcome. Fills
-// in its number, revision, etag, size, author, time, change request and emergency reason. `consul_flags` defaults to
+// in its number, revision, etag, size, author, time, change and emergency reason. `consul_flags` defaults to
 // the config's current flags, and `authorship` to the command's.
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& previous_release, Release release,
                  std::optional<std::uint64_t> consul_flags = {}, const std::optional<Authorship>& authorship = {});

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "model/gray.h"
+#include "model/changes/steps.h"
 #include "model/team.h"
 #include "store/state/commands/freeze_codec.h"
 #include "store/state/sqlite/table_statements.h"
@@ -24,24 +24,21 @@ struct FreezeWindowsCodec {
   static OwnedBlob write(const std::vector<FreezeWindow>& value) { return {encode_freeze_windows(value)}; }
 };
 
-struct RequiredRolloutStepsCodec {
-  static std::optional<RequiredRolloutSteps> parse(std::string_view text) {
-    const auto steps = parse_gray_steps(text);
-    if (text.empty() || !steps) return std::nullopt;
-    return RequiredRolloutSteps::from_gray_steps(*steps);
+struct StepsCodec {
+  static std::optional<Steps> parse(std::string_view text) {
+    if (text.empty()) return std::nullopt;
+    Result<Steps> steps = parse_steps(text);
+    return steps ? std::optional(*std::move(steps)) : std::nullopt;
   }
-  static void read(const RowCursor& cursor, int column_index, std::optional<RequiredRolloutSteps>& value) {
+  static void read(const RowCursor& cursor, int column_index, std::optional<Steps>& value) {
     value = parse(cursor.get_string_view(column_index));
   }
-  static std::string write(const std::optional<RequiredRolloutSteps>& value) {
-    return value ? serialize(value->to_gray_steps()) : "";
-  }
+  static std::string write(const std::optional<Steps>& value) { return value ? serialize(*value) : ""; }
 };
 
 // Omits the column `team`, which callers supply separately.
 inline constexpr auto kTeamRulesTable = make_table<TeamRules>(
     "team_rule", column("environment", &TeamRules::environment), column("approvals", &TeamRules::approvals),
-    column<FreezeWindowsCodec>("freezes", &TeamRules::freezes),
-    column<RequiredRolloutStepsCodec>("steps", &TeamRules::steps));
+    column<FreezeWindowsCodec>("freezes", &TeamRules::freezes), column<StepsCodec>("steps", &TeamRules::steps));
 
 }  // namespace cc::state

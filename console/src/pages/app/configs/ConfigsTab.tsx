@@ -66,7 +66,7 @@ export function ConfigsTab({ app, matrix }: { app: string; matrix: ConfigMatrix 
     { value: "", label: t("all") },
     { value: "differences", label: t("with_differences") },
     { value: "drafts", label: t("with_drafts") },
-    { value: "gray", label: t("with_gray") },
+    { value: "in_progress", label: t("in_progress") },
   ];
   return (
     <>

@@ -48,7 +48,7 @@ const messages = defineMessages("delete_application", {
 // The rules of an environment, which an emergency bypasses.
 const isRuleViolation = (error: unknown) =>
   error instanceof ApiError &&
-  ["change_request_required", "environment_frozen", "steps_cannot_delete"].includes(error.reason ?? "");
+  ["review_required", "environment_frozen", "cannot_delete_last_config"].includes(error.reason ?? "");
 
 // Shows all that goes with the application. The server refuses the deletion if there is more by then.
 export default function DeleteApplicationDialog({ app, onClose }: { app: string; onClose: () => void }) {

@@ -3,11 +3,13 @@ import { Button, Checkbox, Group, List, Modal, Stack, Text } from "@mantine/core
 import { useMutation } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
-import { createChangeRequest } from "../../../api/changeRequests";
+import { openChange } from "../../../api/changes";
 import { api, unwrap } from "../../../api/client";
 import { parseAddress } from "../../../api/address";
 import { useCan } from "../../../api/authorization";
 import { usePublishRules } from "../../../api/publishRules";
+import { changeRoute } from "../../../components/changes/ChangeLink";
+import { useFollowChanges } from "../../../components/changes/publishing";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
 import { ErrorAlert } from "../../../components/ErrorAlert";
 import { useMessages } from "../../../i18n";
@@ -23,11 +25,12 @@ interface Props {
   onDeleted: () => void;
 }
 
-// Deletes configs from the environments that the user selects, through a change request where one is required.
+// Deletes configs from the environments that the user selects, after a review where one is required.
 export default function DeleteConfigsDialog({ app, rows, environments, onClose, onDeleted }: Props) {
   const t = useMessages(messages);
   const can = useCan();
   const navigate = useNavigate();
+  const followChanges = useFollowChanges();
   const getRules = usePublishRules();
   const [from, setFrom] = useState<string[]>([]);
   const configsIn = (environment: string) => rows.flatMap((row) => row.cells[environment]?.config ?? []);
@@ -45,8 +48,8 @@ export default function DeleteConfigsDialog({ app, rows, environments, onClose, 
           body: { configs },
         }),
       ),
-    onSuccess: ({ revision, published }) => {
-      notifyCommitted("deleted", revision, published.length);
+    onSuccess: (done) => {
+      if (!followChanges(done)) notifyCommitted("deleted", done.revision, done.published.length);
       onDeleted();
       onClose();
     },
@@ -54,8 +57,12 @@ export default function DeleteConfigsDialog({ app, rows, environments, onClose, 
 
   const names = selected.map(({ address }) => parseAddress(address).name).join(", ");
   const request = useMutation({
-    mutationFn: () => createChangeRequest(`${t("delete_title")}: ${names.slice(0, 60)}`, "", configs),
-    onSuccess: ({ number }) => navigate({ to: "/changes/$number", params: { number: String(number) } }),
+    mutationFn: () =>
+      openChange({
+        title: `${t("delete_title")}: ${names.slice(0, 60)}`,
+        edits: selected.map(({ address, revision }) => ({ address, remove: true, expected_revision: revision })),
+      }),
+    onSuccess: ({ number }) => navigate(changeRoute(number)),
   });
   const error = remove.error ?? request.error;
 

@@ -3,7 +3,7 @@ import { Alert, Badge, Box, Button, Checkbox, Group, Modal, Skeleton, Stack, Tex
 import { useMutation, useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
-import { createChangeRequest } from "../../../api/changeRequests";
+import { openChange } from "../../../api/changes";
 import { api, unwrap } from "../../../api/client";
 import { readDraft, readPublished } from "../../../api/contents";
 import { parseAddress } from "../../../api/address";
@@ -11,7 +11,8 @@ import { useCan } from "../../../api/authorization";
 import { usePublishRules } from "../../../api/publishRules";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
 import { ErrorAlert } from "../../../components/ErrorAlert";
-import { StepsNotice, useAnnounceRollout } from "../../../components/gray/rollouts";
+import { changeRoute } from "../../../components/changes/ChangeLink";
+import { StepsNotice, useFollowChanges } from "../../../components/changes/publishing";
 import { RelativeTime } from "../../../components/RelativeTime";
 import { Diff } from "../../../editor/Diff";
 import { useMessages } from "../../../i18n";
@@ -46,13 +47,13 @@ function DraftDiff({ draft, config }: DraftItem) {
 // What was looked at: a draft that is saved again meanwhile is not ticked any more.
 const draftId = ({ draft, config }: DraftItem) => `${draft.address}@${draft.revision}@${config?.revision ?? 0}`;
 
-// Publishes several drafts atomically, either directly or through a change request.
+// Publishes several drafts atomically, either directly or after a review.
 export default function PublishDraftsDialog({ items, onClose }: { items: DraftItem[]; onClose: () => void }) {
   const t = useMessages(messages);
   const can = useCan();
   const navigate = useNavigate();
   const getRules = usePublishRules();
-  const announceRollout = useAnnounceRollout();
+  const followChanges = useFollowChanges();
   const hasPermission = (permission: "publish" | "edit_draft", { draft }: DraftItem) => {
     const { env, app } = parseAddress(draft.address);
     return can(permission, { environment: env, application: app });
@@ -79,16 +80,19 @@ export default function PublishDraftsDialog({ items, onClose }: { items: DraftIt
   const publish = useMutation({
     mutationFn: () =>
       unwrap(api.POST("/v1/configs", { params: { query: { comment: comment || undefined } }, body: { configs } })),
-    onSuccess: ({ revision, published, rollout }) => {
-      if (!rollout) notifyCommitted("published", revision, published.length);
-      announceRollout({ rollout, published });
+    onSuccess: (done) => {
+      if (!followChanges(done)) notifyCommitted("published", done.revision, done.published.length);
       onClose();
     },
   });
   const names = selected.map(({ draft }) => parseAddress(draft.address).name).join(", ");
   const request = useMutation({
-    mutationFn: () => createChangeRequest(comment.trim() || names.slice(0, 100), "", configs),
-    onSuccess: ({ number }) => navigate({ to: "/changes/$number", params: { number: String(number) } }),
+    mutationFn: () =>
+      openChange({
+        title: comment.trim() || names.slice(0, 100),
+        edits: configs.map(({ if_match, ...edit }) => ({ ...edit, expected_revision: if_match })),
+      }),
+    onSuccess: ({ number }) => navigate(changeRoute(number)),
   });
   const error = publish.error ?? request.error;
   const toggle = (id: string) => {

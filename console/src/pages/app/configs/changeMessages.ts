@@ -1,13 +1,13 @@
 import { defineMessages } from "../../../i18n";
 
-export const messages = defineMessages("changes", {
+export const messages = defineMessages("commits", {
   en: {
     publish_title: "Publish drafts",
     publish: "Publish",
     publish_to_one: "Publish {{count}} config to {{environments}}",
     publish_to_other: "Publish {{count}} configs to {{environments}}",
-    open_request: "Open a change request",
-    one_environment: "A change request can only cover one environment",
+    open_request: "Request a review",
+    one_environment: "A change can only cover one environment",
     published_release: "Release {{version}}",
     nothing_published: "Nothing published",
     draft_of: "Draft by {{author}}",
@@ -36,8 +36,8 @@ export const messages = defineMessages("changes", {
     publish_title: "批量发布草稿",
     publish: "发布",
     publish_to_other: "发布 {{count}} 个配置到 {{environments}}",
-    open_request: "提交变更申请",
-    one_environment: "一个变更申请只能包含同一环境的配置",
+    open_request: "提交评审",
+    one_environment: "一个变更只能包含同一环境的配置",
     published_release: "版本 {{version}}",
     nothing_published: "尚未发布",
     draft_of: "{{author}} 的草稿",

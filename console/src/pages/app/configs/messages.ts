@@ -28,7 +28,7 @@ export const messages = defineMessages("matrix", {
     selected_other: "{{count}} selected",
     actions: "Actions for the selected configs",
     delete: "Delete",
-    with_gray: "Rolling out",
+    in_progress: "In progress",
   },
   zh: {
     recent_changes: "最近变更",
@@ -54,6 +54,6 @@ export const messages = defineMessages("matrix", {
     selected_other: "已选择 {{count}} 项",
     actions: "对所选配置的操作",
     delete: "删除",
-    with_gray: "灰度中",
+    in_progress: "进行中",
   },
 });

@@ -6,7 +6,7 @@ import { messages } from "./changeMessages";
 const t = translate(messages);
 
 const undoRevision = (revision: number) =>
-  unwrap(api.POST("/v1/revisions/{revision}/rollback", { params: { path: { revision } } })).then(
+  unwrap(api.POST("/v1/rollback", { params: { query: { revision } } })).then(
     () => notifySuccess(t("undone")),
     notifyError,
   );

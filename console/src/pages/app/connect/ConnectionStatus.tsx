@@ -1,7 +1,7 @@
 import { Alert, Loader, Text } from "@mantine/core";
 import { IconCircleCheck } from "@tabler/icons-react";
 
-import { countStates, uniqueProcesses, useInstances } from "../../../api/instances";
+import { countStates, useInstances } from "../../../api/instances";
 import { parseAddress } from "../../../api/address";
 import { StateSummary } from "../../../components/instances/StateSummary";
 import { useMissingNodesMessage } from "../../../components/MissingNodesAlert";
@@ -24,16 +24,11 @@ export function ConnectionStatus({ app, environment }: { app: string; environmen
     );
   }
   return (
-    <Alert
-      color="teal"
-      icon={<IconCircleCheck />}
-      title={t("connected", { count: uniqueProcesses(result).length })}
-      role="status"
-    >
+    <Alert color="teal" icon={<IconCircleCheck />} title={t("connected", { count: result.length })} role="status">
       <Text size="sm">
         {t("last", { address: last.ip, name: parseAddress(last.address).name, version: last.release })} {incomplete}
       </Text>
-      <StateSummary counts={countStates(uniqueProcesses(result))} />
+      <StateSummary counts={countStates(result)} />
     </Alert>
   );
 }

@@ -7,6 +7,7 @@ import { parseAddress } from "../../../api/address";
 import { useCan } from "../../../api/authorization";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { LastChange } from "../../../components/LastChange";
+import { ChangeLink } from "../../../components/changes/ChangeLink";
 import { AnchorLink, ConfigLink } from "../../../components/links";
 import { useMessages } from "../../../i18n";
 import classes from "./ExplainTab.module.css";
@@ -14,7 +15,7 @@ import { messages } from "./messages";
 
 type Source = Schemas["KeySource"];
 
-const overriddenBy = { priority: "priority", list: "list", gray: "by_gray", cluster: "by_cluster" } as const;
+const overriddenBy = { priority: "priority", list: "list", change: "by_change", cluster: "by_cluster" } as const;
 const unreadReasons = {
   secret: "unread_secret",
   shared_application: "unread_shared",
@@ -36,12 +37,17 @@ export function Value({ value }: { value: string | undefined }) {
   );
 }
 
-function SourceLink({ source: { config, line, gray } }: { source: Source }) {
+function SourceLink({ source: { config, line, change } }: { source: Source }) {
   const t = useMessages(messages);
+  if (change)
+    return (
+      <ChangeLink number={change} className={classes.value}>
+        {t("line", { config, line })} · #{change}
+      </ChangeLink>
+    );
   return (
-    <ConfigLink to={parseAddress(config)} {...(gray ? { tab: "gray" } : { line })} className={classes.value}>
+    <ConfigLink to={parseAddress(config)} line={line} className={classes.value}>
       {t("line", { config, line })}
-      {gray && ` · ${t("gray", { name: gray })}`}
     </ConfigLink>
   );
 }

@@ -5,7 +5,7 @@ import { IconKey, IconPlus } from "@tabler/icons-react";
 
 import { accessKeysQuery } from "../../../api/accessKeys";
 import { api, unwrap, type Schemas } from "../../../api/client";
-import { useCan } from "../../../api/authorization";
+import { applicationsQuery, useCan } from "../../../api/authorization";
 import { ApplicationName } from "../../../components/ApplicationName";
 import { DataTable, type Column } from "../../../components/DataTable";
 import { useNotifyDependents } from "../../../components/dependents";
@@ -15,6 +15,7 @@ import { AnchorLink } from "../../../components/links";
 import { notifyError } from "../../../components/notify";
 import { useOneTimeSecrets } from "../../../components/OneTimeSecrets";
 import { RelativeTime } from "../../../components/RelativeTime";
+import { TeamScope } from "../../../components/ScopeSelect";
 import { useMessages } from "../../../i18n";
 import { NewKeyDialog } from "./NewKeyDialog";
 import { NewKeySecrets } from "./NewKeySecrets";
@@ -75,8 +76,9 @@ function RevokeButton({ id }: Key) {
   );
 }
 
-function Applications({ applications }: Key) {
+function Applications({ applications, team }: Key) {
   const t = useMessages(messages);
+  if (team) return <TeamScope team={team} />;
   if (applications.length === 0) return t("all_applications");
   return (
     <span title={applications.join(", ")}>
@@ -224,11 +226,13 @@ export default function AccessKeys({ app }: { app?: string }) {
   const keys = useQuery(accessKeysQuery);
   const [showInactive, setShowInactive] = useState(false);
   const [onlyToReplace, setOnlyToReplace] = useState(false);
+  const ownTeam = useQuery(applicationsQuery).data?.find(({ name }) => name === app)?.team;
   const canCreate = useCan()("manage_keys", { application: app });
   const [isNew, setNew] = useState(false);
   const { secrets, show, onDismiss } = useOneTimeSecrets();
   const all = keys.data?.filter(
-    ({ applications }) => app === undefined || applications.length === 0 || applications.includes(app),
+    ({ applications, team }) =>
+      app === undefined || (team ? team === ownTeam : applications.length === 0 || applications.includes(app)),
   );
   const toReplace = all?.filter((key) => key.replace) ?? [];
   const rows =

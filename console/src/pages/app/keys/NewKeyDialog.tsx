@@ -3,11 +3,11 @@ import { Button, Checkbox, Group, Modal, Select, Stack, TagsInput, Text, TextInp
 import { useMutation, useQuery } from "@tanstack/react-query";
 
 import { api, unwrap } from "../../../api/client";
-import { applicationsQuery, environmentsQuery, useCan } from "../../../api/authorization";
+import { environmentsQuery, useCan } from "../../../api/authorization";
 import { useUser } from "../../../api/session";
-import { useApplicationOption } from "../../../components/ApplicationName";
 import { ErrorAlert } from "../../../components/ErrorAlert";
 import { formatDate } from "../../../components/RelativeTime";
+import { ScopeSelect } from "../../../components/ScopeSelect";
 import { useMessages } from "../../../i18n";
 import { messages } from "./messages";
 
@@ -21,20 +21,17 @@ export function NewKeyDialog({
   onCreated: (id: string, key: string) => void;
 }) {
   const t = useMessages(messages);
-  const applicationOption = useApplicationOption();
   const can = useCan();
   const environments = (useQuery(environmentsQuery).data ?? []).map((item) => item.name);
-  const applications = useQuery({ ...applicationsQuery, enabled: fixed === undefined }).data ?? [];
-  const [app, setApp] = useState<string | null>(fixed ?? null);
+  const [scope, setScope] = useState({ application: fixed ?? "", team: "" });
+  const app = scope.application || undefined;
   const [others, setOthers] = useState<string[]>([]);
   const [includeSecrets, setSecrets] = useState(true);
   const [selected, setEnvironment] = useState<string | null>(null);
   const isForAll = useUser().grants.some(
     ({ role, environment }) => !environment && (role === "admin" || role === "keys"),
   );
-  const allowed = environments.filter((environment) =>
-    can("manage_keys", { environment, application: app ?? undefined }),
-  );
+  const allowed = environments.filter((environment) => can("manage_keys", { environment, application: app }));
   const environment = selected ?? (isForAll ? null : (allowed[0] ?? null));
   const [name, setName] = useState("");
   const [description, setDescription] = useState("");
@@ -43,7 +40,7 @@ export function NewKeyDialog({
   // A key gets no more than its creator has.
   const canInAllScopes = (permission: "reveal" | "manage_users") =>
     (environment ? [environment] : environments).every((environment) =>
-      [app ?? undefined, ...others].every((application) => can(permission, { environment, application })),
+      [app, ...others].every((application) => can(permission, { environment, application })),
     );
   const secrets = includeSecrets && canInAllScopes("reveal");
 
@@ -51,7 +48,7 @@ export function NewKeyDialog({
     mutationFn: () => {
       const expires_at = expires ? new Date(`${expires}T23:59:59`).toISOString() : undefined;
       const body = {
-        applications: [app ?? "", ...others],
+        ...(scope.team ? { team: scope.team } : { applications: [app ?? "", ...others] }),
         secrets,
         environment: environment ?? undefined,
         name: name.trim() || undefined,
@@ -76,16 +73,11 @@ export function NewKeyDialog({
       <form onSubmit={handleSubmit}>
         <Stack gap="sm">
           {fixed === undefined && (
-            <Select
+            <ScopeSelect
               label={t("application")}
-              data={applications
-                .map((application) => application.name)
-                .filter((item) => can("manage_keys", { application: item }))
-                .map(applicationOption)}
-              value={app}
-              onChange={setApp}
-              searchable
-              limit={50}
+              permission="manage_keys"
+              scope={scope}
+              onChange={setScope}
               required
               data-autofocus
             />
@@ -100,6 +92,7 @@ export function NewKeyDialog({
             data-autofocus={fixed !== undefined || undefined}
           />
           <TagsInput
+            disabled={scope.team !== ""}
             label={t("others")}
             description={t("others_help")}
             value={others}

@@ -1,10 +1,10 @@
-import { IconArrowsDiff, IconGitPullRequest, IconPencil, IconPlus } from "@tabler/icons-react";
+import { IconArrowsDiff, IconPencil, IconPlus } from "@tabler/icons-react";
 
-import type { GrayRelease } from "../../../api/gray";
+import { isInProgress, type Change } from "../../../api/changes";
 import { formatAddress, parseAddress, type ConfigAddress } from "../../../api/address";
 import { consoleBasePath } from "../../../api/basePath";
-import { listSteps } from "../../../components/gray/progress";
-import { useGrayFormatters } from "../../../components/gray/formatters";
+import { listSteps } from "../../../components/changes/steps";
+import { useChangeFormatters } from "../../../components/changes/formatters";
 import { RelativeTime } from "../../../components/RelativeTime";
 import { useMessages } from "../../../i18n";
 import { getLayers, type ConfigSlot } from "./groups";
@@ -13,21 +13,20 @@ import { messages } from "./messages";
 import type { PendingChanges } from "./usePendingChanges";
 import classes from "./Values.module.css";
 
-function GrayLink({ gray }: { gray: GrayRelease }) {
+function ChangeChip({ change }: { change: Change }) {
   const t = useMessages(messages);
-  const { formatName } = useGrayFormatters();
-  const steps = listSteps(gray);
+  const { formatStatus, formatTitle } = useChangeFormatters();
+  const { color, label } = formatStatus(change);
+  const steps = isInProgress(change) ? listSteps(change) : [];
   const step = t("step", { number: steps.findIndex(({ phase }) => phase === "present") + 1, all: steps.length });
   return (
     <a
-      href={`${configHref(parseAddress(gray.address))}?tab=gray`}
+      href={`${consoleBasePath}changes/${change.number}`}
       className={classes.chip}
-      data-kind="gray"
-      title={gray.problem}
+      style={{ color: `var(--mantine-color-${color}-light-color)`, background: `var(--mantine-color-${color}-light)` }}
+      title={formatTitle(change)}
     >
-      <span className={classes.visuallyHidden}>{t("gray")} </span>
-      {formatName(gray)}
-      {gray.held && ` · ${t("paused")}`}
+      #{change.number} {label}
       {steps.length > 0 && (
         <span className={classes.steps} role="img" aria-label={step} title={step}>
           {steps.map(({ phase }, index) => (
@@ -51,6 +50,8 @@ export function ConfigCell({ address, slot, pendingChanges, canEdit }: Props) {
   const t = useMessages(messages);
   const { config, draft, fallback, differs } = slot;
   const layers = getLayers(slot);
+  const inherited = layers.flatMap((layer) => pendingChanges.get(layer.address)?.filter(isInProgress) ?? []);
+  const changes = new Set([...(pendingChanges.get(formatAddress(address)) ?? []), ...inherited]);
   const names = { name: address.name, environment: address.env };
   const compare = differs && t("compare", { ...names, other: differs });
   return (
@@ -92,21 +93,8 @@ export function ConfigCell({ address, slot, pendingChanges, canEdit }: Props) {
         )}
       </div>
       <div className={classes.status}>
-        {layers
-          .flatMap(({ address }) => pendingChanges.get(address)?.grays ?? [])
-          .map((gray) => (
-            <GrayLink key={`${gray.address} ${gray.name}`} gray={gray} />
-          ))}
-        {pendingChanges.get(formatAddress(address))?.requests.map((number) => (
-          <a
-            key={number}
-            href={`${consoleBasePath}changes/${number}`}
-            className={classes.chip}
-            data-kind="request"
-            aria-label={t("request", { number })}
-          >
-            <IconGitPullRequest size={13} />#{number}
-          </a>
+        {[...changes].map((change) => (
+          <ChangeChip key={change.number} change={change} />
         ))}
         {draft && (
           <a href={configHref(address)} className={classes.chip} data-kind="draft">

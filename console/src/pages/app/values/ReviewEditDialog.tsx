@@ -75,7 +75,7 @@ function Review({ edit, onClose, opened, format, isCopy }: Props & NonNullable<A
   });
   const handleSave = () =>
     others.other ? panels.setPanel({ name: "theirs", theirs: { draft: others.other } }) : saveDraft.mutate();
-  const openEditor = (search: { tab?: "gray"; line?: number }) => {
+  const openEditor = (search: { line?: number }) => {
     buffer.syncAutosave(latest?.secret === true);
     finish();
     void navigate({ to: "/apps/$app/$env/$cluster/$", params: configRouteParams(address), search });
@@ -107,7 +107,6 @@ function Review({ edit, onClose, opened, format, isCopy }: Props & NonNullable<A
           check={check}
           isOutdated={others.release !== null}
           save={save}
-          onStartGray={() => openEditor({ tab: "gray" })}
           onPublished={() => notifyCommitted("published", buffer.content.get().origin.revision, 1)}
           onSubmitted={finish}
         />

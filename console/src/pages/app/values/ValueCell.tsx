@@ -79,7 +79,7 @@ export function ValueCell(props: Props) {
   const input = usePendingValue(target);
   const [wasClicked, setClicked] = useState(false); // a restored input does not take the focus
   const labelValues = { key: row.key, environment: target.address.env };
-  const initial = (ownsDraft ? next.find(({ gray }) => !gray)?.value?.value : undefined) ?? value?.value ?? "";
+  const initial = (ownsDraft ? next.find(({ change }) => !change)?.value?.value : undefined) ?? value?.value ?? "";
   const cancel = () => {
     setPendingValue(target, undefined);
     focusCell(target);
@@ -159,8 +159,9 @@ export function ValueCell(props: Props) {
         </div>
       )}
       {next.map((item, index) => (
-        <div key={index} className={classes.next} data-kind={item.gray ? "gray" : "draft"}>
-          → <ValueText value={item.value} t={t} /> <span className={classes.tag}>{item.gray ?? t("draft")}</span>
+        <div key={index} className={classes.next} data-kind={item.change ? "change" : "draft"}>
+          → <ValueText value={item.value} t={t} />{" "}
+          <span className={classes.tag}>{item.change ? `#${item.change}` : t("draft")}</span>
         </div>
       ))}
       {overrides !== undefined && (

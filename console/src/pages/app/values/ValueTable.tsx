@@ -49,7 +49,7 @@ function handleArrowKey(event: KeyboardEvent) {
 export function ValueTable({ app, cluster, environments, groups, text, only, selected, onSelect }: Props) {
   const t = useMessages(messages);
   const handleLinkClick = useLinkClickHandler();
-  const pendingChanges = usePendingChanges(app, environments);
+  const pendingChanges = usePendingChanges(app);
   const [limit, setLimit] = useState(pageSize);
   const [toggled, setToggled] = useState<ReadonlyMap<string, boolean>>(new Map());
   const [edit, setEdit] = useState<ValueEdit>();

@@ -1,11 +1,12 @@
 // Which configs and keys the filters leave.
+import { isInProgress } from "../../../api/changes";
 import { isIdentical, getLayers, type ConfigGroup } from "./groups";
 import type { KeyRow } from "./keyRows";
 import type { PendingChanges } from "./usePendingChanges";
 
 export interface Filter {
   text: string; // in lower case
-  only: "differences" | "drafts" | "gray" | undefined;
+  only: "differences" | "drafts" | "in_progress" | undefined;
 }
 
 export function createFilter(
@@ -23,14 +24,14 @@ export function createFilter(
   const matchesKind = (group: ConfigGroup) => {
     const { slots } = group;
     if (only === "drafts") return slots.some(({ draft }) => draft);
-    if (only === "gray")
-      return slots.flatMap(getLayers).some(({ address }) => pendingChanges.get(address)?.grays.length);
+    if (only === "in_progress")
+      return slots.flatMap(getLayers).some(({ address }) => pendingChanges.get(address)?.some(isInProgress));
     return !only || isMissing(group) || slots.some(({ differs }) => differs);
   };
   const rowMatchesKind = ({ differs, cells }: KeyRow) =>
     only === "differences"
       ? differs
-      : !only || cells.some(({ next }) => next.some(({ gray }) => (gray ? "gray" : "drafts") === only));
+      : !only || cells.some(({ next }) => next.some(({ change }) => (change ? "in_progress" : "drafts") === only));
 
   const matches = (group: ConfigGroup) => isNamed(group) && matchesKind(group);
   const possible = groups.filter((group) => matchesKind(group) || (only === "differences" && !isIdentical(group)));

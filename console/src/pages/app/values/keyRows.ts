@@ -8,8 +8,8 @@ export interface Layer {
   config: string;
   origin: Origin;
   values: Values;
-  // What would replace `values`: the draft (gray: undefined), or a gray release.
-  next: { gray: string | undefined; values: Values }[];
+  // What would replace `values`: the draft (change: undefined), or the edit of a change in progress.
+  next: { change: number | undefined; values: Values }[];
 }
 
 export interface Column {
@@ -21,7 +21,7 @@ export interface Column {
 export interface KeyCell {
   value: (Value & Pick<Layer, "config" | "origin">) | undefined;
   overrides: Value | undefined; // the shared value
-  next: { gray: string | undefined; value: Value | undefined }[];
+  next: { change: number | undefined; value: Value | undefined }[];
   state: Column["state"];
   differsFrom?: number; // the nearest column to the left that has a value
 }
@@ -52,15 +52,15 @@ function resolve({ layers, siblings, state }: Column) {
   const live = merge(layers, siblings);
   const shared = layers.filter(({ origin }) => origin === "shared");
   const pending = layers.flatMap((layer) =>
-    layer.next.map(({ gray, values }) => {
+    layer.next.map(({ change, values }) => {
       const replaced = layers.map((candidate) => (candidate === layer ? { ...layer, values } : candidate));
-      return { gray, values: merge(replaced, siblings) };
+      return { change, values: merge(replaced, siblings) };
     }),
   );
   const getCell = (id: string): KeyCell => {
     const value = live.get(id);
     const overridden = value && value.origin !== "shared" ? shared.find(({ values }) => values.has(id)) : undefined;
-    const next = pending.map(({ gray, values }) => ({ gray, value: values.get(id) }));
+    const next = pending.map(({ change, values }) => ({ change, value: values.get(id) }));
     return {
       value,
       overrides: overridden?.values.get(id),

@@ -3,7 +3,7 @@ import { keepPreviousData, useQuery, type QueryClient } from "@tanstack/react-qu
 
 import { api, unwrap } from "../../../api/client";
 import { isNotFound } from "../../../api/errors";
-import type { GrayRelease } from "../../../api/gray";
+import { isInProgress } from "../../../api/changes";
 import { parseAddress, configScope } from "../../../api/address";
 import { useCan } from "../../../api/authorization";
 import { recordRevision, readDraft, releaseQuery } from "../../config/queries";
@@ -18,18 +18,22 @@ export interface KeyRowsResult {
   error?: unknown;
 }
 
-type Content = Config | Draft | GrayRelease;
-type GrayLookup = (config: Config) => GrayRelease[];
+// The edit of a change in progress. `revision` is that of the change.
+type RunningEdit = Pick<Config, "address" | "format" | "revision" | "secret"> & { number: number; remove: boolean };
+type Content = Config | Draft | RunningEdit;
+type EditLookup = (address: string) => RunningEdit[];
 
 // Lists have no checksums of secrets.
-const isReadable = (item: Content) => hasKeys(item.format) && item.md5 !== "" && !("secret" in item && item.secret);
+const isReadable = (item: Content) =>
+  hasKeys(item.format) && !("md5" in item && item.md5 === "") && !("secret" in item && item.secret);
 
 async function read(content: Content): Promise<string> {
   const path = parseAddress(content.address);
   recordRevision(content.revision);
   if ("release" in content) return (await releaseQuery(path, content.release).queryFn()).content;
-  if (!("percent" in content)) return (await readDraft(path)).text;
-  const query = { gray: content.name, min_revision: content.revision };
+  if (!("number" in content)) return (await readDraft(path)).text;
+  if (content.remove) return "";
+  const query = { change: content.number, min_revision: content.revision };
   const params = { path, query, header: { "X-Config-Values": "encrypted" as const } };
   return (await unwrap(api.GET("/v1/configs/{env}/{app}/{cluster}/{name}", { params, parseAs: "text" }))) ?? "";
 }
@@ -40,17 +44,17 @@ const load = (client: QueryClient, content: Content): Promise<Values> =>
     queryKey: [
       "values",
       content.format,
-      "release" in content ? content.sha256 : [content.address, content.revision, content.md5],
+      "release" in content ? content.sha256 : [content.address, content.revision, "md5" in content && content.md5],
     ],
     queryFn: async () => parseValues(await read(content), content.format),
     staleTime: Infinity,
     meta: { live: false },
   });
 
-async function loadNext(client: QueryClient, contents: (Draft | GrayRelease)[]): Promise<Layer["next"]> {
+async function loadNext(client: QueryClient, contents: (Draft | RunningEdit)[]): Promise<Layer["next"]> {
   const loading = contents.filter(isReadable).map(async (item) => {
     try {
-      return [{ gray: "percent" in item ? item.name : undefined, values: await load(client, item) }];
+      return [{ change: "number" in item ? item.number : undefined, values: await load(client, item) }];
     } catch (error) {
       if (isNotFound(error)) return []; // it ended after it was listed
       throw error;
@@ -63,7 +67,7 @@ async function loadColumn(
   client: QueryClient,
   group: ConfigGroup,
   slot: ConfigSlot,
-  listGrays: GrayLookup,
+  listEdits: EditLookup,
 ): Promise<Column> {
   const configs = getLayers(slot);
   const own = slot.config ?? slot.fallback;
@@ -75,7 +79,7 @@ async function loadColumn(
       config: config.address,
       origin: config === slot.config ? "own" : config === own ? "default" : "shared",
       values: await load(client, config),
-      next: await loadNext(client, [...listGrays(config), ...(config === own ? drafts : [])]),
+      next: await loadNext(client, [...listEdits(config.address), ...(config === own ? drafts : [])]),
     })),
   );
   if (!own) layers.unshift({ config: "", origin: "own", values: new Map(), next: await loadNext(client, drafts) });
@@ -90,17 +94,27 @@ async function loadColumn(
 // Loads the key rows, indexed by group name. The previous rows remain while new ones load.
 export function useKeyRows(groups: readonly ConfigGroup[], pendingChanges: ReadonlyMap<string, PendingChanges>) {
   const can = useCan();
-  const listGrays: GrayLookup = ({ address }) =>
-    can("read_draft", configScope(parseAddress(address))) ? (pendingChanges.get(address)?.grays ?? []) : [];
+  const listEdits: EditLookup = (address) =>
+    (pendingChanges.get(address) ?? [])
+      .filter((change) => isInProgress(change) && can("read_draft", configScope(parseAddress(address))))
+      .flatMap(({ number, revision, edits }) => {
+        const {
+          format = "properties",
+          remove = false,
+          masked,
+          secret,
+        } = edits.find((edit) => edit.address === address) ?? {};
+        return { address, number, revision, format, remove, secret: Boolean(masked || secret) };
+      });
   const getState = (slot: ConfigSlot) =>
-    [getLayers(slot), getLayers(slot).flatMap(listGrays), slot.siblings, slot.draft ?? []]
+    [getLayers(slot), getLayers(slot).flatMap(({ address }) => listEdits(address)), slot.siblings, slot.draft ?? []]
       .flat()
       .map(({ address, revision }) => `${address}@${revision}`);
   return useQuery({
     queryKey: ["key rows", groups.map(({ name, slots }) => [name, slots.map(getState)])],
     queryFn: async ({ client }) => {
       const loadGroup = (group: ConfigGroup): Promise<KeyRowsResult> =>
-        Promise.all(group.slots.map((slot) => loadColumn(client, group, slot, listGrays))).then(
+        Promise.all(group.slots.map((slot) => loadColumn(client, group, slot, listEdits))).then(
           (columns) => ({ rows: buildKeyRows(columns) }),
           (error: unknown) => ({ rows: [], error }),
         );

@@ -1,32 +1,22 @@
 import { useMemo } from "react";
 import { useQuery } from "@tanstack/react-query";
 
-import { openRequestsQuery } from "../../../api/changeRequests";
-import { allGrayQuery, type GrayRelease } from "../../../api/gray";
-import { useCan } from "../../../api/authorization";
+import { activeChangesQuery, endedChangesQuery, isLastStop, type Change } from "../../../api/changes";
 
-// What is under way for a config, besides its draft.
-export interface PendingChanges {
-  grays: GrayRelease[];
-  requests: number[];
-}
+// The changes of a config that are open or in progress, and the latest that has ended, if it was stopped.
+export type PendingChanges = Change[];
 
-// Returns the running gray releases and open change requests, indexed by config address.
-export function usePendingChanges(app: string, environments: readonly string[]): ReadonlyMap<string, PendingChanges> {
-  const can = useCan();
-  const canReadRequests = environments.some((environment) => can("read_draft", { environment, application: app }));
-  const grays = useQuery({ ...allGrayQuery, refetchInterval: false }).data;
-  const requests = useQuery({ ...openRequestsQuery, enabled: canReadRequests }).data;
+// Returns them by config address.
+export function usePendingChanges(app: string): ReadonlyMap<string, PendingChanges> {
+  const active = useQuery(activeChangesQuery).data;
+  const ended = useQuery(endedChangesQuery({ application: app, limit: 20 })).data;
   return useMemo(() => {
-    const pendingChanges = new Map<string, PendingChanges>();
-    const getOrCreate = (address: string) => {
-      const result = pendingChanges.get(address) ?? { grays: [], requests: [] };
-      pendingChanges.set(address, result);
-      return result;
-    };
-    for (const gray of grays ?? []) getOrCreate(gray.address).grays.push(gray);
-    for (const { number, configs } of requests ?? [])
-      for (const { address } of configs) getOrCreate(address).requests.push(number);
-    return pendingChanges;
-  }, [grays, requests]);
+    const result = new Map<string, Change[]>();
+    for (const change of ended ?? [])
+      for (const { address } of change.edits)
+        if (!result.has(address)) result.set(address, [change].filter(isLastStop));
+    for (const change of active ?? [])
+      for (const { address } of change.edits) result.set(address, [change, ...(result.get(address) ?? [])]);
+    return result;
+  }, [active, ended]);
 }

@@ -1,5 +1,5 @@
 // Loads and removes the example, with the ordinary requests and the permissions of the user.
-import { openRequestsQuery } from "../../../api/changeRequests";
+import { activeChangesQuery, controlChange, reviewChange } from "../../../api/changes";
 import { api, unwrap, fetchAllPages } from "../../../api/client";
 import { parseAddress } from "../../../api/address";
 import { applicationsQuery, environmentsQuery } from "../../../api/authorization";
@@ -61,16 +61,15 @@ export async function removeExample() {
   const names = (await applicationsQuery.queryFn()).filter(isExampleApplication).map(({ name }) => name);
   const isOurs = (address: string) => names.includes(parseAddress(address).app);
 
-  // First, and in one commit: if a rule of an environment refuses this, nothing has changed. It ends gray releases, too.
+  // First, and in one commit: if a rule of an environment refuses this, nothing has changed.
   const published = (await Promise.all(names.map((name) => configsQuery(name).queryFn()))).flat();
   if (published.length > 0) {
     const configs = published.map(({ address }) => ({ address, delete: true }));
     await unwrap(api.POST("/v1/configs", { params: { query: { comment: "Remove the example" } }, body: { configs } }));
   }
-  for (const { number, configs } of await openRequestsQuery.queryFn()) {
-    if (!configs.every(({ address }) => isOurs(address))) continue;
-    const params = { path: { number } };
-    await unwrap(api.POST("/v1/change-requests/{number}/reviews", { params, body: { verdict: "withdraw" } }));
+  for (const change of await activeChangesQuery.queryFn()) {
+    if (!names.includes(change.application)) continue;
+    await (change.state === "open" ? reviewChange(change, { verdict: "close" }) : controlChange(change, "stop"));
   }
   for (const { pattern } of await fetchAllPages((cursor) =>
     api.GET("/v1/schemas", { params: { query: { cursor } } }),

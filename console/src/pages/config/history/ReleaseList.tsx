@@ -2,11 +2,15 @@ import { useEffect } from "react";
 import { Badge, Box, Checkbox, Group, Loader, Text, UnstyledButton } from "@mantine/core";
 import { useIntersection } from "@mantine/hooks";
 
+import type { Schemas } from "../../../api/client";
+import { ChangeLink } from "../../../components/changes/ChangeLink";
+import { messages as statusMessages } from "../../../components/changes/messages";
+import { Actor } from "../../../components/names";
 import { ReleaseSource } from "../../../components/ReleaseSource";
 import { RelativeTime } from "../../../components/RelativeTime";
 import { useMessages } from "../../../i18n";
 import type { Release } from "../queries";
-import { releaseId, type ReleasePair, type GrayHistoryEntry } from "./queries";
+import { releaseId, type ReleasePair } from "./queries";
 import classes from "./History.module.css";
 import { messages } from "./messages";
 
@@ -14,7 +18,6 @@ interface Props {
   releases: readonly Release[];
   selected: ReleasePair | undefined;
   checked: readonly number[]; // see releaseId()
-  shownGray: GrayHistoryEntry | undefined;
   onOpen: (id: number) => void;
   onToggle: (release: Release) => void;
   onLoadMore: (() => void) | undefined; // loads older ones
@@ -68,9 +71,9 @@ function ReleaseSummary({ release, isLive }: { release: Release; isLive: boolean
         )}
       </Group>
       <Text size="xs" c="dimmed">
-        {release.author} · <RelativeTime at={release.time} />
+        <Actor name={release.author} /> · <RelativeTime at={release.time} />
         {release.draft_author && ` · ${t("draft_by", { author: release.draft_author })}`}
-        {release.change_request !== undefined && ` · ${t("by_request", { number: release.change_request })}`}
+        {release.change !== undefined && ` · #${release.change}`}
       </Text>
       {release.source && (
         <Text size="xs" c="dimmed">
@@ -91,31 +94,24 @@ function ReleaseSummary({ release, isLive }: { release: Release; isLive: boolean
   );
 }
 
-function GrayEntry({ gray, isShown, onOpen }: { gray: GrayHistoryEntry; isShown: boolean; onOpen: () => void }) {
-  const t = useMessages(messages);
+// Instances have read this edit, although it is not a release.
+function UnpublishedEntry({ edit }: { edit: Schemas["UnpublishedEdit"] }) {
+  const t = useMessages(statusMessages);
   return (
-    <li className={classes.release} data-shown={isShown || undefined}>
-      <UnstyledButton className={classes.open} pl={26} onClick={onOpen} aria-current={isShown || undefined}>
-        <Group gap={6}>
-          <Text size="sm">{t("gray", { name: gray.name })}</Text>
-          <Badge size="sm" color={gray.status === "running" ? "violet" : "gray"}>
-            {t(`gray_${gray.status}`)}
-          </Badge>
-        </Group>
-        <Text size="xs" c="dimmed">
-          {gray.author} · <RelativeTime at={gray.time} />
-        </Text>
-        {gray.comment && (
-          <Text size="sm" lineClamp={2} className={classes.comment} title={gray.comment}>
-            {gray.comment}
-          </Text>
-        )}
-      </UnstyledButton>
-    </li>
+    <Box component="li" className={classes.release} display="block" pl={34} py={6} fz="sm">
+      <ChangeLink number={edit.change} />{" "}
+      <Badge size="sm" color="gray">
+        {t(edit.state === "rolling_out" ? "in_progress" : edit.state)}
+      </Badge>
+      <Text size="xs" c="dimmed" lineClamp={2}>
+        <Actor name={edit.author} /> · <RelativeTime at={edit.time} />
+        {(edit.title || edit.name) && ` · ${edit.title || edit.name}`}
+      </Text>
+    </Box>
   );
 }
 
-export function ReleaseList({ releases, selected, shownGray, checked, onOpen, onToggle, onLoadMore }: Props) {
+export function ReleaseList({ releases, selected, checked, onOpen, onToggle, onLoadMore }: Props) {
   const t = useMessages(messages);
   return (
     <ul className={classes.list} aria-label={t("versions")}>
@@ -123,16 +119,8 @@ export function ReleaseList({ releases, selected, shownGray, checked, onOpen, on
         const name = release.deleted ? t("deletion") : t("version", { version: release.release });
         const id = releaseId(releases, release);
         const isShown = release === selected?.after || release === selected?.before;
-        const grays = (release.gray_contents ?? []).map((gray) => (
-          <GrayEntry
-            key={`@${gray.revision}`}
-            gray={gray}
-            isShown={gray === shownGray}
-            onOpen={() => onOpen(gray.revision)}
-          />
-        ));
         return [
-          ...grays,
+          ...(release.unpublished ?? []).map((edit) => <UnpublishedEntry key={`#${edit.change}`} edit={edit} />),
           <li key={id} className={classes.release} data-shown={isShown || undefined}>
             <Checkbox
               size="xs"

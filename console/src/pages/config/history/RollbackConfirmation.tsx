@@ -14,7 +14,6 @@ import { messages as rollbackMessages } from "../../../rollback/messages";
 import { RollbackWarnings } from "../../../rollback/RollbackWarnings";
 import type { Release } from "../queries";
 import { messages as configMessages } from "../messages";
-import { useGrayOverrideWarning, useRollout } from "../useGrayOverrideWarning";
 import { ReleaseDiff } from "./ReleaseDiff";
 import { messages } from "./messages";
 import { useRollback } from "./useRollback";
@@ -27,7 +26,7 @@ interface Props {
 }
 
 // Shows the changes before the rollback. If another user publishes in the meantime, the new version is shown first. Where
-// changes need approvals, a change request is opened.
+// changes need approvals, a change is opened for review.
 export function RollbackConfirmation({ address, live, target, onClose }: Props) {
   const t = useMessages(messages);
   const tConfig = useMessages(configMessages);
@@ -40,8 +39,6 @@ export function RollbackConfirmation({ address, live, target, onClose }: Props) 
     true,
     can("edit_draft", { environment: env, application: app, config: address.name }),
   );
-  const grayWarning = useGrayOverrideWarning(address);
-  const rollout = useRollout(address);
   const [seen, setSeen] = useState(live.revision);
   const [comment, setComment] = useState("");
   const [busy, setBusy] = useState(false);
@@ -89,16 +86,6 @@ export function RollbackConfirmation({ address, live, target, onClose }: Props) 
         </Alert>
       )}
       <RollbackWarnings preview={preview.data} keepPasswords={keepPasswords} setKeepPasswords={setKeepPasswords} />
-      {rollout && (
-        <Alert color="violet" role="status" py="xs">
-          {t("abandons", { rollout })}
-        </Alert>
-      )}
-      {grayWarning && (
-        <Alert color="yellow" role="status" py="xs">
-          {grayWarning}
-        </Alert>
-      )}
       {live.revision !== seen && (
         <Alert color="yellow" role="alert" py="xs">
           {t("changed", { version: live.release, author: live.author })}

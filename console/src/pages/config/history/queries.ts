@@ -15,8 +15,6 @@ export const historyQuery = (address: ConfigAddress) => ({
   meta: dependsOn(["config"], address),
 });
 
-export type GrayHistoryEntry = Schemas["GrayContent"];
-
 export interface ReleasePair {
   before?: Release | undefined; // absent: there was nothing
   after: Release;

@@ -1,8 +1,8 @@
 import { useQueryClient } from "@tanstack/react-query";
-import { useNavigate } from "@tanstack/react-router";
 
 import { formatAddress, type ConfigAddress } from "../../../api/address";
-import { proposeRollback, rollBack as rollBackTarget } from "../../../api/rollback";
+import { rollBack as rollBackTarget } from "../../../api/rollback";
+import { useFollowChanges } from "../../../components/changes/publishing";
 import { notifySuccess, notifyError } from "../../../components/notify";
 import { useMessages } from "../../../i18n";
 import { deleteConfig, rollBack } from "../mutations";
@@ -13,7 +13,7 @@ import { messages } from "./messages";
 export function useRollback(address: ConfigAddress) {
   const t = useMessages(messages);
   const client = useQueryClient();
-  const navigate = useNavigate();
+  const followChanges = useFollowChanges();
   const refetchAll = () => client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
 
   const undo = async (live: Release, revision: number, emergency: string | undefined) => {
@@ -37,8 +37,7 @@ export function useRollback(address: ConfigAddress) {
         release: releaseNumber,
         keep_passwords: keepPasswords || undefined,
       };
-      const { number } = await proposeRollback(target, live, title);
-      await navigate({ to: "/changes/$number", params: { number: String(number) } });
+      followChanges(await rollBackTarget(target, live, { title }));
     },
     rollBack: async (
       releaseNumber: number,
@@ -49,7 +48,7 @@ export function useRollback(address: ConfigAddress) {
     ) => {
       if (keepPasswords) {
         const target = { scope: formatAddress(address), release: releaseNumber, keep_passwords: true };
-        await rollBackTarget(target, live, comment, emergency);
+        await rollBackTarget(target, live, { comment }, emergency);
         await refetchAll();
         return notifySuccess(t("kept_passwords", { version: releaseNumber }));
       }

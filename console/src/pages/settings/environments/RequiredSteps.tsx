@@ -1,41 +1,29 @@
 // The rule that each change of an environment is rolled out in steps.
 import { useState, type FormEvent } from "react";
-import {
-  Alert,
-  Button,
-  Group,
-  Modal,
-  NumberInput,
-  SimpleGrid,
-  Stack,
-  Switch,
-  TagsInput,
-  Text,
-  TextInput,
-} from "@mantine/core";
+import { Alert, Button, Group, Modal, Stack, Switch, TagsInput, Text } from "@mantine/core";
 import { useMutation, useQuery } from "@tanstack/react-query";
 import defaultSteps from "virtual:default-steps";
 
 import { applicationsQuery } from "../../../api/authorization";
+import { toStepsForm, toStepsRequest } from "../../../components/audience/form";
+import { messages as stepMessages } from "../../../components/audience/messages";
+import { StepFields } from "../../../components/audience/StepFields";
 import { ErrorAlert } from "../../../components/ErrorAlert";
 import { useMessages } from "../../../i18n";
-import { messages as grayMessages } from "../../config/gray/messages";
 import { updateEnvironment, updateRules, type RuleTarget } from "./mutations";
 import { messages } from "./messages";
 
 function Form({ environment, onClose }: { environment: RuleTarget; onClose: () => void }) {
   const t = useMessages(messages);
-  const tGray = useMessages(grayMessages);
-  const { name, steps = defaultSteps } = environment;
+  const tSteps = useMessages(stepMessages);
+  const { name } = environment;
   const [isOn, setOn] = useState(environment.steps !== undefined);
-  const [instances, setInstances] = useState<string | number>(steps.instances ?? "");
-  const [percents, setPercents] = useState((steps.percents ?? []).map(String));
-  const [every, setEvery] = useState(steps.every ?? "");
+  const [steps, setSteps] = useState(toStepsForm(environment.steps ?? defaultSteps));
   const [exempt, setExempt] = useState(environment.exempt ?? []);
   const applications = useQuery(applicationsQuery).data ?? [];
   const save = useMutation({
     mutationFn: async () => {
-      const requested = { instances: Number(instances) || undefined, percents: percents.map(Number), every };
+      const requested = toStepsRequest(steps);
       if (environment.team) return updateRules(environment, { steps: isOn ? requested : null });
       await updateEnvironment(name, isOn ? { steps: requested, exempt } : { steps: null, exempt: [] });
     },
@@ -54,30 +42,7 @@ function Form({ environment, onClose }: { environment: RuleTarget; onClose: () =
       <Switch label={t("require_steps")} checked={isOn} onChange={(event) => setOn(event.currentTarget.checked)} />
       {isOn && (
         <>
-          <SimpleGrid cols={{ base: 1, xs: 2 }} verticalSpacing="sm">
-            <NumberInput
-              label={tGray("first_step")}
-              value={instances}
-              onChange={setInstances}
-              min={0}
-              max={100}
-              allowDecimal={false}
-            />
-            <TextInput
-              label={tGray("every")}
-              placeholder={tGray("every_help")}
-              value={every}
-              onChange={(event) => setEvery(event.currentTarget.value)}
-              required
-            />
-          </SimpleGrid>
-          <TagsInput
-            label={tGray("percents")}
-            value={percents}
-            onChange={setPercents}
-            splitChars={[",", " ", "%"]}
-            acceptValueOnBlur
-          />
+          <StepFields steps={steps} onChange={setSteps} />
           {!environment.team && (
             <TagsInput
               label={t("exempt")}
@@ -100,10 +65,10 @@ function Form({ environment, onClose }: { environment: RuleTarget; onClose: () =
       {save.error && <ErrorAlert error={save.error} />}
       <Group justify="end">
         <Button variant="default" onClick={onClose}>
-          {tGray("cancel")}
+          {tSteps("cancel")}
         </Button>
         <Button type="submit" color={isRemoved ? "caution" : undefined} loading={save.isPending}>
-          {isRemoved ? t("steps_action") : tGray("save")}
+          {isRemoved ? t("steps_action") : tSteps("save")}
         </Button>
       </Group>
     </Stack>

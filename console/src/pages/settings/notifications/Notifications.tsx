@@ -20,6 +20,7 @@ import { ErrorAlert } from "../../../components/ErrorAlert";
 import { notifySuccess, notifyError, notifyWarning } from "../../../components/notify";
 import { OneTimeSecrets, useOneTimeSecrets } from "../../../components/OneTimeSecrets";
 import { formatDateTime } from "../../../components/RelativeTime";
+import { TeamScope } from "../../../components/ScopeSelect";
 import { useMessages } from "../../../i18n";
 import { deleteSubscription, subscriptionsQuery, testSubscription, type Subscription } from "./queries";
 import { DeliveryTable } from "./DeliveryTable";
@@ -102,11 +103,17 @@ export default function Notifications() {
       id: "place",
       title: t("place"),
       hideOnMobile: true,
-      cell: ({ environment, application }) =>
-        environment || application ? (
+      cell: ({ environment, application, team }) =>
+        environment || application || team ? (
           <Group gap={6} wrap="nowrap">
             {environment && <EnvironmentBadge name={environment} size="sm" />}
-            {application ? <ApplicationName name={application} /> : t("any_application")}
+            {team ? (
+              <TeamScope team={team} />
+            ) : application ? (
+              <ApplicationName name={application} />
+            ) : (
+              t("any_application")
+            )}
           </Group>
         ) : (
           t("everywhere")

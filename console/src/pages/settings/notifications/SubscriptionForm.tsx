@@ -2,9 +2,9 @@ import { useState, type FormEvent } from "react";
 import { Button, Group, Modal, MultiSelect, NativeSelect, Select, Stack, Switch, TextInput } from "@mantine/core";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 
-import { applicationsQuery, environmentsQuery, useCan, useCanEverywhere } from "../../../api/authorization";
-import { useApplicationOption } from "../../../components/ApplicationName";
+import { environmentsQuery, useCanEverywhere } from "../../../api/authorization";
 import { ErrorAlert } from "../../../components/ErrorAlert";
+import { ScopeSelect } from "../../../components/ScopeSelect";
 import { getLanguage, languages, useMessages } from "../../../i18n";
 import {
   events,
@@ -25,14 +25,9 @@ interface Props {
 
 export function SubscriptionForm({ subscription, onClose, onCreated }: Props) {
   const t = useMessages(messages);
-  const applicationOption = useApplicationOption();
   const client = useQueryClient();
-  const can = useCan();
   const canEverywhere = useCanEverywhere()("manage_applications");
   const environments = (useQuery(environmentsQuery).data ?? []).map(({ name }) => name);
-  const applications = (useQuery(applicationsQuery).data ?? [])
-    .map(({ name }) => name)
-    .filter((application) => can("manage_applications", { application }));
   const existing = useQuery(subscriptionsQuery).data ?? [];
   const [name, setName] = useState(subscription?.name ?? "");
   const [address, setAddress] = useState("");
@@ -40,6 +35,7 @@ export function SubscriptionForm({ subscription, onClose, onCreated }: Props) {
   const [fields, setFields] = useState({
     environment: subscription?.environment ?? "",
     application: subscription?.application ?? "",
+    team: subscription?.team ?? "",
     events: subscription?.events ?? [...defaultEvents],
     form: subscription?.form ?? ("webhook" as Subscription["form"]),
     language: subscription?.language ?? getLanguage(),
@@ -93,23 +89,23 @@ export function SubscriptionForm({ subscription, onClose, onCreated }: Props) {
               onChange={(environment) => set({ environment: environment ?? "" })}
               clearable
             />
-            <Select
+            <ScopeSelect
               label={t("application")}
               placeholder={canEverywhere ? t("any_application") : undefined}
-              data={applications.map(applicationOption)}
-              value={fields.application || null}
-              onChange={(application) => set({ application: application ?? "" })}
+              permission="manage_applications"
+              scope={fields}
+              onChange={set}
               required={!canEverywhere}
               clearable
-              searchable
-              limit={100}
             />
           </Group>
           <MultiSelect
             label={t("events")}
             data={events.map((value) => ({
               value,
-              label: t(value === "environment" || value === "application" ? `event-${value}` : value),
+              label: t(
+                value === "environment" || value === "application" || value === "change" ? `event-${value}` : value,
+              ),
             }))}
             value={fields.events}
             onChange={(selected) => set({ events: selected as Subscription["events"] })}

@@ -41,8 +41,6 @@ export const messages = defineMessages("notifications", {
     publish: "Every new release",
     delete: "Delete",
     rollback: "Roll back",
-    "gray-release": "Gray releases",
-    "change-request": "Change requests",
     emergency: "Emergencies and weakened rules",
     "key-expiry": "Access keys that expire soon",
     draft: "Drafts",
@@ -93,6 +91,7 @@ export const messages = defineMessages("notifications", {
     retry_all: "Resend all failed messages",
     no_deliveries: "No messages sent yet",
     retried: "Resending messages",
+    "event-change": "Reviews and rollouts",
   },
   zh: {
     title: "订阅",
@@ -133,8 +132,6 @@ export const messages = defineMessages("notifications", {
     publish: "所有新版本",
     delete: "删除",
     rollback: "回滚",
-    "gray-release": "灰度发布",
-    "change-request": "变更申请",
     emergency: "紧急发布和规则放宽",
     "key-expiry": "即将过期的访问密钥",
     draft: "草稿",
@@ -184,5 +181,6 @@ export const messages = defineMessages("notifications", {
     retry_all: "重发所有失败的通知",
     no_deliveries: "还没有发送过通知",
     retried: "正在重新发送",
+    "event-change": "评审、灰度与分批发布",
   },
 });

@@ -17,13 +17,12 @@ export const forms = [
   "spring-bus-refresh",
 ] as const satisfies Subscription["form"][];
 
-// The first seven are what a subscription has unless told otherwise.
+// The first six are what a subscription has unless told otherwise.
 export const events = [
   "publish",
   "delete",
   "rollback",
-  "gray-release",
-  "change-request",
+  "change",
   "emergency",
   "key-expiry",
   "draft",
@@ -35,7 +34,7 @@ export const events = [
   "operation",
   "all",
 ] as const satisfies Subscription["events"];
-export const defaultEvents = events.slice(0, 7);
+export const defaultEvents = events.slice(0, 6);
 
 export const subscriptionsQuery = {
   queryKey: ["subscriptions"],

@@ -27,7 +27,7 @@ namespace cc::cli {
 namespace {
 
 Result<> validate_migration_options(const Session& session, const ImportOptions& options) {
-  if (options.as_drafts || options.show_diff || options.change_request.is_set() || options.split_by_application ||
+  if (options.as_drafts || options.show_diff || options.review.is_set() || options.split_by_application ||
       options.allow_split || session.no_wait || !options.format_overrides.empty() ||
       !options.read_options.include_glob.empty()) {
     return usage_error(
@@ -45,7 +45,7 @@ Result<> check_target_rules(MigrationContext& context) {
     for (const auto& [name, planned] : context.plan.environments) {
       if (planned.target != target.name || (target.approvals == 0 && !target.frozen_until)) continue;
       return fail(Code::conflict,
-                  tr("{} needs approvals or is frozen, and a migration does not open change requests; nothing "
+                  tr("{} needs approvals or is frozen, and a migration does not ask for reviews; nothing "
                      "was changed. Have the plan reviewed, and add --emergency REASON",
                      target.name));
     }

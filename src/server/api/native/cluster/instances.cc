@@ -1,5 +1,6 @@
 #include "contract/cluster/instances.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -11,6 +12,7 @@
 #include "server/api/native/routes.h"
 #include "server/service/authorization.h"
 #include "server/service/instances/instance_queries.h"
+#include "server/service/run_on_worker.h"
 
 namespace cc::api::native {
 namespace {
@@ -24,38 +26,71 @@ bool can_see_access_key(const service::ServiceContext& services, const identity:
          caller.has_permission(Permission::read, config.environment, instance.access_key_application);
 }
 
+bool is_behind(const service::ServiceContext& services, const service::MergedInstance& instance) {
+  const view::PackedRelease* const latest = services.view.find_packed(instance.config_address);
+  if (latest == nullptr || (instance.running_content.release_number == 0 && instance.state != InstanceState::refused &&
+                            instance.running_content.change == 0 && view::is_deleted_for(*latest, instance.identity)))
+    return false;
+  return view::effective_revision(*latest, instance.identity) > instance.running_content.revision;
+}
+
 contract::Instance to_instance_record(const service::ServiceContext& services, const identity::Caller& caller,
                                       const service::MergedInstance& instance) {
-  const view::PackedRelease* const latest = services.view.find_packed(instance.config_address);
   const AccessKeyActor credential = can_see_access_key(services, caller, instance)
                                         ? parse_access_key_actor(instance.principal_name)
                                         : AccessKeyActor{};
-  contract::Instance record{
-      .address = instance.config_address,
-      .ip = instance.ip,
-      .user_agent = escape_unprintable(instance.user_agent),
-      .name = escape_unprintable(instance.name),
-      .protocol = instance.protocol,
-      .application = escape_unprintable(instance.identity.application),
-      .release_number = instance.running_content.release_number,
-      .revision = instance.running_content.revision,
-      .gray_name = instance.running_content.gray_name,
-      .has_outdated_release =
-          latest != nullptr && view::effective_revision(*latest, instance.identity) > instance.running_content.revision,
-      .state = instance.state,
-      .received_at = instance.received_at,
-      .last_seen_at = instance.last_seen_at,
-      .node = instance.node,
-      .site = instance.site,
-      .access_key_id = std::string(credential.id),
-      .access_key_name = escape_unprintable(credential.name)};
+  contract::Instance record{.address = instance.config_address,
+                            .ip = instance.ip,
+                            .user_agent = escape_unprintable(instance.user_agent),
+                            .name = escape_unprintable(instance.name),
+                            .protocol = instance.protocol,
+                            .application = escape_unprintable(instance.identity.application),
+                            .release_number = instance.running_content.release_number,
+                            .revision = instance.running_content.revision,
+                            .change = instance.running_content.change,
+                            .has_outdated_release = is_behind(services, instance),
+                            .state = instance.state,
+                            .received_at = instance.received_at,
+                            .last_seen_at = instance.last_seen_at,
+                            .node = instance.node,
+                            .site = instance.site,
+                            .access_key_id = std::string(credential.id),
+                            .access_key_name = escape_unprintable(credential.name)};
   if (const auto& refusal = instance.refusal) {
     record.refusal = contract::InstanceConfigRefusal{.release_number = refusal->content.release_number,
-                                                     .gray_name = refusal->content.gray_name,
+                                                     .change = refusal->content.change,
                                                      .reason = refusal->reason ? refusal->reason->text : "",
                                                      .time = refusal->refused_at};
   }
   return record;
+}
+
+contract::Instance to_program_record(const service::ServiceContext& services, const identity::Caller& caller,
+                                     const service::Program& program) {
+  contract::Instance record = to_instance_record(services, caller, program.worst());
+  for (const service::MergedInstance& config : program.configs) {
+    record.configs.push_back({.address = config.config_address,
+                              .release_number = config.running_content.release_number,
+                              .change = config.running_content.change,
+                              .has_outdated_release = is_behind(services, config),
+                              .state = config.state});
+    record.has_outdated_release = record.has_outdated_release || record.configs.back().has_outdated_release;
+    record.last_seen_at = std::max(record.last_seen_at, config.last_seen_at);
+  }
+  return record;
+}
+
+// Returns a change without edits if there is none. Like an unknown address, that has no instances, and so does a change
+// that the caller may not read.
+Task<Result<Change>> load_change_edits(service::ServiceContext& services, const service::RequestContext& ctx,
+                                       ChangeNumber number) {
+  const Timestamp now = services.clock.wall_time();
+  const auto load = [&](const state::Queries& queries) -> Result<Change> {
+    auto change = queries.get_change(number, now);
+    if (!change && change.error().code != Code::not_found) return fail(std::move(change).error());
+    return change ? Change(*std::move(change)) : Change();
+  };
+  co_return co_await service::query_state(services, ctx, service::WorkKind::sql_query, load);
 }
 
 Task<Result<contract::InstancePage>> handle_list_instances(service::ServiceContext& services,
@@ -68,12 +103,31 @@ Task<Result<contract::InstancePage>> handle_list_instances(service::ServiceConte
                                           .is_prefix = !filter.address,
                                           .cursor = *after,
                                           .with_refusal_reasons = true};
-  CO_TRY(service::InstancePage found, co_await service::list_instances(services, ctx, range, filter.page.limit));
-  contract::InstancePage page{.next = to_base64url(found.next_cursor),
-                              .missing_nodes = std::move(found.missing_nodes),
-                              .warming_up = found.is_warming_up};
-  for (const service::MergedInstance& item : found.items)
-    page.items.push_back(to_instance_record(services, *ctx.caller, item));
+  const auto make_page = [](const auto& found) {
+    return contract::InstancePage{.next = to_base64url(found.next_cursor),
+                                  .missing_nodes = found.missing_nodes,
+                                  .warming_up = found.is_warming_up};
+  };
+  if (filter.address) {
+    CO_TRY(const service::InstancePage found,
+           co_await service::list_instances(services, ctx, range, filter.page.limit));
+    contract::InstancePage page = make_page(found);
+    for (const service::MergedInstance& item : found.items)
+      page.items.push_back(to_instance_record(services, *ctx.caller, item));
+    co_return page;
+  }
+  Change change;
+  if (filter.change) {
+    CO_TRY(change, co_await load_change_edits(services, ctx, *filter.change));
+  }
+  if (!ctx.caller->has_permission(Permission::read, change.environment, change.application)) change.edits.clear();
+  CO_TRY(const service::ProgramPage found,
+         co_await service::list_programs(services, ctx, range, filter.change ? &change : nullptr, filter.page.limit));
+  contract::InstancePage page = make_page(found);
+  for (const service::Program& program : found.items) {
+    page.items.push_back(to_program_record(services, *ctx.caller, program));
+    if (filter.change) page.items.back().has_change = program.has_change;
+  }
   co_return page;
 }
 
@@ -86,7 +140,7 @@ Task<Result<contract::InstanceCountsResponse>> handle_count_instances(service::S
                                           .warming_up = found.is_warming_up};
   for (const service::ReleaseInstanceCounts& item : found.items)
     counts.items.push_back({.release_number = item.release_number,
-                            .gray_name = item.gray_name,
+                            .change = item.change,
                             .instances = item.state_counts.total(),
                             .states = item.state_counts});
   for (const auto& [application, states] : found.by_application)

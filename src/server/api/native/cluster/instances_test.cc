@@ -52,7 +52,7 @@ TEST(Instances, AreListedInPages) {
   TestApi api;
   for (const std::string name : {"a", "b", "c"}) {
     api.put("/v1/configs/dev/shop/default/" + name, "x");
-    api.get("/v1/configs/dev/shop/default/" + name, {{"X-Config-Instance", "shop-1"}});
+    api.get("/v1/configs/dev/shop/default/" + name, {{"X-Config-Instance", "shop-" + name}});
   }
   const auto first = json_body(api.get("/v1/instances?limit=2"));
   EXPECT_EQ(first.at("items").as_array().size(), 2u);

@@ -12,7 +12,6 @@
 #include "server/api/native/long_poll.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
-#include "server/service/gray/gray.h"
 #include "server/service/history/history.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "server/service/secrets/value_encryption.h"
@@ -65,19 +64,19 @@ Task<Result<http::Response>> read_with_options(service::ServiceContext& services
                                          make_ready_task(std::move(full_response)));
 }
 
-Task<Result<http::Response>> read_gray(service::ServiceContext& services, service::RequestContext ctx,
-                                       http::Request& request) {
-  CO_TRYV(validate_read_query_parameter_names(request, {"gray"}));
+Task<Result<http::Response>> read_by_change(service::ServiceContext& services, service::RequestContext ctx,
+                                            http::Request& request) {
+  CO_TRYV(validate_read_query_parameter_names(request, {"change"}));
   CO_TRY(const ConfigAddress address, parse_config_address(request));
-  const std::string name(request.query_param("gray").value_or(""));
-  if (name.starts_with('@')) {
-    CO_TRY(const service::DiffSide side, service::DiffSide::parse(name));
-    CO_TRY(ReleasePtr content, co_await service::read_gray_content(services, ctx, address, side.revision,
-                                                                   identify_recipient(request, ctx.instance)));
-    co_return content_response(request, std::move(content));
+  CO_TRY(const ChangeNumber change, parse_uint(request.query_param("change").value_or(""), "change"));
+  const service::Recipient recipient = identify_recipient(request, ctx.instance);
+  ReleasePtr release;
+  if (change == 0) {
+    ctx.instance = {};
+    CO_TRY(release, service::read_config(services, ctx, address, recipient));
+  } else {
+    CO_TRY(release, co_await service::read_edit_content(services, ctx, address, change, recipient));
   }
-  CO_TRY(ReleasePtr release,
-         service::read_gray_release(services, ctx, address, name, identify_recipient(request, ctx.instance)));
   co_return latest_response(request, address.to_string(), std::move(release));
 }
 
@@ -140,10 +139,10 @@ Task<http::Response> build_poll_response(service::ServiceContext& services, http
   response.add_header("X-Config-Revision", std::to_string(changes.resume_revision));
   // A client that waits for a mistyped name must get the error.
   const auto address = parse_config_address(request);
-  const ReleasePtr published = address ? services.view.find(address->to_string()) : nullptr;
-  if (!published) {
+  const ReleasePtr served = address ? services.view.find(address->to_string(), watch.instance()) : nullptr;
+  if (!served) {
     response.add_header("X-Config-Missing", "true");
-  } else if (published->deleted) {
+  } else if (served->deleted) {
     response.add_header("X-Config-Deleted", "true");
   }
   co_return response;
@@ -200,7 +199,12 @@ Task<Result<Reply<contract::DeleteConfigResponse>>> delete_config(service::Servi
          co_await service::delete_config(services, ctx, config.address, std::move(config.comment), expected));
   contract::DeleteConfigResponse deleted{
       .address = config.address.to_string(), .revision = change.revision, .emergency = change.is_emergency};
-  if (!change.published.empty()) deleted.release_number = change.published.front().release_number;
+  deleted.changes = change.changes;
+  for (const service::PublishedConfig& item : change.published) {
+    if (item.release_number != 0) deleted.release_number = item.release_number;
+    deleted.change = item.change;
+    deleted.steps_skipped = item.steps_skipped;
+  }
   co_return Reply<contract::DeleteConfigResponse>{std::move(deleted), make_publish_reply_metadata(change)};
 }
 
@@ -277,17 +281,17 @@ void add_config_routes(RouteRegistry& routes) {
   routes.add_raw_route(
       contract::kReadConfig,
       [&services, by_release_number = make_authenticated_handler(services, read_by_release_number),
-       by_gray = make_authenticated_handler(services, read_gray),
+       by_change = make_authenticated_handler(services, read_by_change),
        with_options =
            make_authenticated_handler(services, read_with_options)](http::Request& request) -> Task<http::Response> {
         const bool events = accepts_event_stream(request);
         if (!events && !request.target.contains('?') && request.header(http::kAvailableDictionaryHeader).empty())
           return make_ready_task(read_now(services, request));
-        if (const auto valid = validate_read_query_parameter_names(request, {"release", "after", "wait", "gray"});
+        if (const auto valid = validate_read_query_parameter_names(request, {"release", "after", "wait", "change"});
             !valid) {
           return make_ready_task(http::Response::error(valid.error(), request.request_id));
         }
-        if (request.query_param("gray")) return by_gray(request);
+        if (request.query_param("change")) return by_change(request);
         if (request.query_param("release")) {
           if (!events && !request.query_param("after") && !request.query_param("wait"))
             return by_release_number(request);

@@ -24,7 +24,8 @@ TEST(Configs, ReturnsPublishedVersionsWithHeaders) {
   TestApi api;
   const auto published = api.put(kConfig, "a: 1\n");
   ASSERT_EQ(published.status, 201u) << published.body();
-  EXPECT_EQ(json_body(published).size(), 5u);
+  EXPECT_EQ(json_body(published).size(), 6u);
+  EXPECT_EQ(json_body(published).at("change").as_int64(), 1);
   EXPECT_EQ(json_body(published).at("address").as_string(), "dev/shop/default/application.yaml");
   EXPECT_EQ(json_body(published).at("release").as_int64(), 1);
   EXPECT_EQ(api.put(kConfig, "a: 2\n").status, 200u);

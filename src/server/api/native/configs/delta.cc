@@ -22,7 +22,7 @@ Task<service::CachedResponsePtr> compute_delta(service::ServiceContext& services
       .release_number = dictionary.release_number.value_or(release.number - 1),
       .matches_client_content = [&](const Release& base) { return base.sha256 == dictionary.sha256; }};
   const ReleasePtr in_view = service::find_delta_base_in_view(services, instance, query);
-  // A base in the view can be a gray release, so other instances must not find its delta.
+  // A base in the view can be the edit of a change, so other instances must not find its delta.
   service::ResponseCacheKey key("dcz");
   key.add_parameter(dictionary.sha256)
       .add_parameter(in_view ? "" : std::to_string(query.release_number))

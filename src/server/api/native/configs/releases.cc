@@ -134,11 +134,18 @@ Task<Result<http::Response>> history_page(service::ServiceContext& services, con
                                           const ConfigAddress& address, PageRequest page) {
   CO_TRY(auto found, co_await service::list_releases(services, ctx, address, std::move(page)));
   Page<contract::HistoryEntry> entries{.next_cursor = std::move(found.value.next_cursor)};
-  CO_TRY(const auto gray_contents, co_await service::list_gray_contents(services, ctx, address, found.value.items));
+  CO_TRY(const auto changes, co_await service::list_unpublished_changes(services, ctx, address, found.value.items));
   for (ReleaseInfo& release : found.value.items) {
     contract::HistoryEntry entry{std::move(release)};
-    for (const GrayContentInfo& gray : gray_contents) {
-      if (!entry.deleted && gray.base_release == entry.number) entry.gray_contents.push_back(gray);
+    for (const Change& change : changes) {
+      if (entry.deleted || change.edits.front().base_release != entry.number) continue;
+      entry.unpublished.push_back({.change = change.number,
+                                   .state = change.state,
+                                   .name = change.name,
+                                   .title = change.title,
+                                   .author = change.author,
+                                   .revision = change.state_revision,
+                                   .time = change.updated_at});
     }
     entries.items.push_back(std::move(entry));
   }

@@ -9,7 +9,6 @@
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/service/access/login.h"
-#include "server/service/history/recent_changes.h"
 #include "server/service/history/rollback.h"
 
 namespace cc::api::native {
@@ -22,11 +21,15 @@ Task<Result<Reply<contract::CommitResponse>>> roll_back(service::ServiceContext&
   co_return make_commit_reply(change);
 }
 
-Task<Result<Reply<contract::CommitResponse>>> roll_back_target(service::ServiceContext& services,
-                                                               const service::RequestContext& ctx,
-                                                               contract::RollbackRequest params) {
-  CO_TRY(const service::PublishResult change, co_await service::roll_back_configs(services, ctx, std::move(params)));
-  co_return make_commit_reply(change);
+Task<Result<Reply<contract::RollbackResponse>>> roll_back_target(service::ServiceContext& services,
+                                                                 const service::RequestContext& ctx,
+                                                                 contract::RollbackRequest params) {
+  CO_TRY(service::RollbackResult result, co_await service::roll_back_configs(services, ctx, std::move(params)));
+  Reply<contract::CommitResponse> commit = make_commit_reply(result.commit);
+  commit.metadata.status = result.commit.changes.empty() ? 200 : 202;
+  co_return Reply<contract::RollbackResponse>{
+      .body = {std::move(commit.body), result.change, std::move(result.already_undone), result.commit.superseded},
+      .metadata = std::move(commit.metadata)};
 }
 
 // --- waiting for the next commit ---
@@ -101,7 +104,6 @@ void add_revision_routes(RouteRegistry& routes) {
   routes.add_raw_route(contract::kWatchRevisions, std::bind_front(watch_revisions, std::ref(routes.services())));
   routes.add_route(contract::kReadRevision, service::describe_revision);
   routes.add_route(contract::kRollBackRevision, roll_back);
-  routes.add_route(contract::kListRecentChanges, service::list_recent_changes);
   routes.add_route(contract::kPreviewRollback, service::preview_rollback);
   routes.add_route(contract::kRollBack, roll_back_target);
 }

@@ -37,7 +37,7 @@ class SnapshotPoll {
       CO_TRYV(co_await catch_up());
     const auto client_cursor = service::parse_snapshot_cursor(services_, params_.after_cursor);
 
-    CO_TRY(snapshot_, co_await service::take_config_snapshot(services_, ctx_, params_));
+    CO_TRYV(co_await take_snapshot());
     CO_TRYV(service::record_snapshot_apply_report(services_, ctx_, requester(), params_, snapshot_));
     if (client_cursor && wait.count() != 0 && client_cursor->release_hashes == snapshot_.cursor.release_hashes) {
       CO_TRY(const bool has_changed, co_await wait_for_change(*client_cursor, deadline));
@@ -49,6 +49,13 @@ class SnapshotPoll {
  private:
   service::Requester requester() const {
     return make_requester(request_, *ctx_.caller, kNativeProtocolName, ctx_.instance);
+  }
+
+  Task<Result<>> take_snapshot() {
+    auto snapshot = co_await service::take_config_snapshot(services_, ctx_, params_);
+    if (!snapshot) service::record_snapshot_failure(services_, ctx_, requester(), params_, snapshot.error());
+    CO_TRY(snapshot_, std::move(snapshot));
+    co_return Result<>();
   }
 
   Task<Result<>> catch_up() {
@@ -68,6 +75,7 @@ class SnapshotPoll {
       for (std::string& address : service::snapshot_addresses(snapshot_))
         configs.push_back({.address = std::move(address), .after_revision = snapshot_.view_revision});
       instance.track(services_, requester(), configs, service::PollRequest::Kind::long_poll);
+      service::track_future_configs(services_, ctx_, requester(), params_, snapshot_, instance);
     }
     service::Watch watch(services_, ctx_.session, ctx_.instance,
                          service::snapshot_watch_keys(services_, ctx_, params_, snapshot_), std::move(instance));
@@ -82,7 +90,7 @@ class SnapshotPoll {
       if (watch.has_changes() || watch.caller() != ctx_.caller) {
         ctx_.caller = watch.caller();
         ctx_.deadline = services_.clock.now() + services_.request_timeout;
-        CO_TRY(snapshot_, co_await service::take_config_snapshot(services_, ctx_, params_));
+        CO_TRYV(co_await take_snapshot());
         if (snapshot_.cursor.release_hashes != client_cursor.release_hashes) co_return true;
         watch.advance_to(snapshot_.view_revision);
       }
@@ -94,7 +102,7 @@ class SnapshotPoll {
 
   Task<Result<http::Response>> respond() {
     const bool is_start = params_.applied_cursor.empty() && params_.refusal_reason.empty();
-    service::record_instance_reads(services_, requester(), snapshot_.property_sources->releases, is_start);
+    service::record_instance_reads(services_, requester(), snapshot_.releases, is_start);
     CachedBodySpec body{
         .cache_key = service::ResponseCacheKey("snapshot"),
         .quota_owner = ctx_.quota_owner(),

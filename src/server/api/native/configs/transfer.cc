@@ -50,7 +50,10 @@ contract::ImportResponse to_import_response(const service::ImportResult& result,
       .retained_configs = is_migration ? std::optional(printable_names(result.skipped_addresses)) : std::nullopt,
       .rejection = result.dry_run_rejection,
       .emergency = result.is_emergency,
-      .rollout = result.rollout,
+      .changes = result.changes,
+      .superseded_changes = result.superseded,
+      .refused_applications = result.refused_applications,
+      .not_deleted = printable_names(result.not_deleted),
       .conflicts = result.conflicts,
       .other_sources = {result.other_migration_sources.begin(), result.other_migration_sources.end()},
       .imported_history_count = result.imported_history_count,
@@ -62,10 +65,11 @@ contract::ImportResponse to_import_response(const service::ImportResult& result,
                                   .md5 = published.md5,
                                   .sha256 = published.sha256,
                                   .warnings = contract::to_warnings(published.warnings),
-                                  .gray_releases = published.gray_releases,
+                                  .overlays = published.overlays,
                                   .unchanged = published.unchanged,
                                   .format = published.format,
-                                  .rollout_skip_reason = published.rollout_skip_reason});
+                                  .steps_skipped = published.steps_skipped,
+                                  .change = published.change});
     if (const auto found = result.plaintext_secrets.find(published.address); found != result.plaintext_secrets.end())
       response.published.back().plaintext_secrets = found->second;
   }

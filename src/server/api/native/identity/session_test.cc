@@ -139,7 +139,10 @@ TEST_F(SessionApi, ReadsPublishedContentWhereAnonymousClientsGetAGrayRelease) {
                                   std::make_shared<const identity::UserDirectory>(std::move(content), policy));
   api.node.change_grant("ann", {.role = Role::viewer, .scope = {}});
   ASSERT_EQ(api.put("/v1/configs/dev/a/b/c.txt", "published").status, 201u);
-  ASSERT_EQ(api.put("/v1/gray/dev/a/b/c.txt?gray=canary", R"({"content":"gray"})", kSentAsJson).status, 201u);
+  ASSERT_EQ(
+      api.post("/v1/changes", R"({"edits":[{"address":"dev/a/b/c.txt","content":"gray"}],"targeting":{}})", kSentAsJson)
+          .status,
+      201u);
   EXPECT_EQ(api.get("/v1/configs/dev/a/b/c.txt", {}, "").body(), "gray");
   EXPECT_EQ(by_cookie(Method::get, "/v1/configs/dev/a/b/c.txt", log_in()).body(), "published");
 }

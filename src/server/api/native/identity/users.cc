@@ -101,7 +101,7 @@ constexpr std::array<RoleDescription, 9> kRoles{
      {Role::publisher, "Reads, edits drafts, publishes, rolls back, imports and deletes configs"},
      {Role::developer, "Reads configs and edits drafts, which a publisher publishes"},
      {Role::operator_, "Operates the cluster and its backups and reads the audit records; reads no configs"},
-     {Role::auditor, "Reads users, teams, access keys, rules, change requests and audit records; reads no configs"},
+     {Role::auditor, "Reads users, teams, access keys, rules, changes and audit records; reads no configs"},
      {Role::viewer, "Reads published configs and their history"},
      {Role::emergency,
       "Together with the role publisher: publishes without approvals and in freeze times, with a reason"},

@@ -121,6 +121,17 @@ groups:
           runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenteraccesskeyexpiring"
           runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcenteraccesskeyexpiring"
 
+      - alert: ConfigCenterChangePaused
+        expr: max by (job, environment) (config_center_changes{state="paused"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A change in {{ $labels.environment }} is paused"
+          description: "Some instances run it and others do not, and later changes of its configs wait. For the change: config-center change list"
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterchangepaused"
+          runbook_copy_url: "https://10.0.0.51:9090/user/runbooks.html#configcenterchangepaused"
+
       - alert: ConfigCenterLdapCheckFails
         expr: max by (job) (config_center_ldap_check_failing) > 0
         for: 10m

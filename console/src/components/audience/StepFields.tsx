@@ -1,0 +1,75 @@
+import { NativeSelect, NumberInput, SimpleGrid, TagsInput, TextInput } from "@mantine/core";
+
+import { useMessages } from "../../i18n";
+import type { StepsForm } from "./form";
+import { messages } from "./messages";
+
+// The advice is below, so that fields beside each other are level.
+export const fieldOrder: ("label" | "input" | "description" | "error")[] = ["label", "input", "description", "error"];
+
+interface Props {
+  steps: StepsForm;
+  onChange: (steps: StepsForm) => void;
+  withFirstStep?: boolean;
+}
+
+// The steps, bake time and guard of a gray release, an environment or a team.
+export function StepFields({ steps, onChange, withFirstStep = true }: Props) {
+  const t = useMessages(messages);
+  const set = (changed: Partial<StepsForm>) => onChange({ ...steps, ...changed });
+  const field = (name: "interval" | "bakeTime" | "prometheus" | "query" | "webhook" | "token") => ({
+    label: t(name),
+    value: steps[name],
+    onChange: (event: { currentTarget: HTMLInputElement }) => set({ [name]: event.currentTarget.value }),
+    required: name !== "bakeTime" && name !== "token",
+    inputWrapperOrder: fieldOrder,
+  });
+  return (
+    <SimpleGrid cols={{ base: 1, xs: 2 }} verticalSpacing="sm">
+      <NumberInput
+        label={t("first_step")}
+        value={withFirstStep ? steps.instances : ""}
+        onChange={(instances) => withFirstStep && set({ instances })}
+        disabled={!withFirstStep}
+        min={0}
+        max={100}
+        allowDecimal={false}
+      />
+      <TagsInput
+        label={t("percents")}
+        value={steps.percents}
+        onChange={(percents) => set({ percents })}
+        splitChars={[",", " ", "%"]}
+        acceptValueOnBlur
+      />
+      <TextInput {...field("interval")} description={t("interval_help")} />
+      <TextInput {...field("bakeTime")} description={t("bake_help")} placeholder={steps.interval} />
+      <NativeSelect
+        label={t("guard")}
+        value={steps.guard}
+        onChange={(event) => set({ guard: event.currentTarget.value as StepsForm["guard"] })}
+        data={[
+          { value: "none", label: t("guard_none") },
+          { value: "prometheus", label: "Prometheus" },
+          { value: "webhook", label: "Webhook" },
+        ]}
+      />
+      {steps.guard !== "none" && (
+        <NativeSelect
+          label={t("on_failure")}
+          value={steps.onFailure}
+          onChange={(event) => set({ onFailure: event.currentTarget.value as StepsForm["onFailure"] })}
+          data={(["pause", "stop"] as const).map((value) => ({ value, label: t(value) }))}
+        />
+      )}
+      {steps.guard === "prometheus" && (
+        <>
+          <TextInput {...field("prometheus")} placeholder="http://prometheus:9090" />
+          <TextInput {...field("query")} placeholder="rate(errors[1m]) > 5" />
+        </>
+      )}
+      {steps.guard === "webhook" && <TextInput {...field("webhook")} placeholder="https://" />}
+      {steps.guard !== "none" && <TextInput {...field("token")} type="password" autoComplete="new-password" />}
+    </SimpleGrid>
+  );
+}

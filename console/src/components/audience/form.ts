@@ -1,0 +1,129 @@
+// Converts between the fields of the forms and the audience and steps of the API. It imports only types, so that a test
+// needs no browser.
+import type { Change, Targeting } from "../../api/changes";
+import type { RequiredSteps } from "../../api/publishRules";
+
+export interface StepsForm {
+  instances: string | number; // of the first step
+  percents: string[];
+  interval: string;
+  bakeTime: string;
+  guard: "none" | "prometheus" | "webhook";
+  prometheus: string;
+  query: string;
+  webhook: string;
+  token: string;
+  onFailure: "pause" | "stop";
+}
+
+export interface TargetingForm {
+  name: string;
+  percent: string | number | undefined; // absent: the user has not chosen one; "": none
+  labels: string[];
+  addresses: string[];
+  members: string[];
+  hasSteps: boolean | undefined; // absent: the user has not chosen
+  thenPublish: boolean;
+  steps: StepsForm;
+}
+
+export function toStepsForm({
+  instances,
+  percents = [],
+  interval = "",
+  bake_time = "",
+  guards,
+}: RequiredSteps): StepsForm {
+  const guard = guards?.[0];
+  return {
+    instances: instances || "",
+    percents: percents.map(String),
+    interval,
+    bakeTime: bake_time === interval ? "" : bake_time,
+    guard: guard?.prometheus_url ? "prometheus" : guard?.webhook_url ? "webhook" : "none",
+    prometheus: guard?.prometheus_url ?? "",
+    query: guard?.query ?? "",
+    webhook: guard?.webhook_url ?? "",
+    token: "", // The server does not return it.
+    onFailure: guard?.on_failure === "stop" ? "stop" : "pause",
+  };
+}
+
+export const toStepsRequest = (steps: StepsForm) => ({
+  instances: Number(steps.instances) || undefined,
+  percents: steps.percents.map(Number),
+  interval: steps.interval,
+  bake_time: steps.bakeTime || undefined,
+  guard:
+    steps.guard === "none"
+      ? undefined
+      : {
+          ...(steps.guard === "webhook"
+            ? { webhook_url: steps.webhook }
+            : { prometheus_url: steps.prometheus, query: steps.query }),
+          on_failure: steps.onFailure,
+          token: steps.token || undefined,
+        },
+});
+
+// Returns the fields for a change in progress, or for a new gray release. They show `proposed` if it has no steps.
+export function toTargetingForm(running: Change | undefined, proposed: RequiredSteps = {}): TargetingForm {
+  const { audience, steps } = running ?? {};
+  return {
+    name: running?.name ?? "",
+    percent: running && (audience?.percent || ""),
+    labels: audience?.labels ?? [],
+    addresses: audience?.ip_ranges ?? [],
+    members: audience?.members ?? [],
+    hasSteps: running && steps !== undefined,
+    thenPublish: steps ? Boolean(steps.then_publish) : true,
+    // The server adds the guards that the policy requires.
+    steps: toStepsForm(steps ?? { ...proposed, guards: [] }),
+  };
+}
+
+const hasSelector = ({ labels, addresses }: TargetingForm) => labels.length + addresses.length > 0;
+
+// A text for certain labels or hosts is often not meant for all, so it is not published unasked.
+export const hasSteps = (form: TargetingForm) => form.hasSteps ?? !hasSelector(form);
+
+// What the field shows. A tenth of one host is usually no instance, so labels and addresses begin with all theirs.
+export const effectivePercent = (form: TargetingForm) =>
+  form.percent ?? (form.members.length > 0 || hasSteps(form) ? "" : hasSelector(form) ? 100 : 10);
+
+// Whether the first step is a number of instances, which the node chooses.
+export const canChooseFirst = (form: TargetingForm) =>
+  hasSteps(form) && effectivePercent(form) === "" && form.members.length === 0;
+
+export const toAudience = (form: TargetingForm) => ({
+  percent: Number(effectivePercent(form)) || undefined,
+  labels: form.labels,
+  ip_ranges: form.addresses,
+  members: form.members,
+});
+
+// Returns the steps that the percentage has not reached yet.
+export function toSteps(form: TargetingForm) {
+  const steps = toStepsRequest(form.steps);
+  const percents = steps.percents.filter((percent) => !(percent <= Number(effectivePercent(form))));
+  // The node would take its usual steps for none.
+  if (!hasSteps(form) || (percents.length === 0 && !form.thenPublish)) return null;
+  return {
+    ...steps,
+    instances: canChooseFirst(form) ? steps.instances : undefined,
+    percents,
+    then_publish: form.thenPublish,
+  };
+}
+
+// For a change in progress, it has only what the user has altered, because new steps begin their time again.
+export function toTargeting(form: TargetingForm, running?: Change): Targeting {
+  const before = running && toTargetingForm(running);
+  const differs = (part: (of: TargetingForm) => unknown) =>
+    !before || JSON.stringify(part(form)) !== JSON.stringify(part(before));
+  return {
+    ...(!running && form.name.trim() !== "" && { name: form.name.trim() }),
+    ...(differs(toAudience) && toAudience(form)),
+    ...(differs((of) => hasSteps(of) && [of.steps, of.thenPublish]) && { steps: toSteps(form) }),
+  };
+}

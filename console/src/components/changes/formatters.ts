@@ -1,0 +1,76 @@
+import { parseAddress } from "../../api/address";
+import { hasFailed, isFailing, isInProgress, isRollout, type Change } from "../../api/changes";
+import { formatError } from "../../api/errors";
+import type { RequiredSteps } from "../../api/publishRules";
+import { useMessages } from "../../i18n";
+import { messages } from "./messages";
+import type { Step } from "./steps";
+
+// Each change has one status, and its color says whether it needs attention.
+function getStatus(change: Change) {
+  switch (change.state) {
+    case "open":
+      if (change.sent_back) return ["sent_back", "caution"] as const;
+      if (change.approvals_missing) return ["in_review", "blue"] as const;
+      if (change.publish_at) return ["scheduled", "blue"] as const;
+      return [change.publisher ? "waiting" : change.approvals_needed ? "in_review" : "open", "blue"] as const;
+    case "rolling_out":
+      return [isRollout(change) ? "rolling_out" : "gray_release", "violet"] as const;
+    case "baking":
+      return ["baking", "violet"] as const;
+    case "paused":
+      return ["paused", "caution"] as const;
+    case "published":
+      return isFailing(change) ? (["failing", "failure"] as const) : (["published", "teal"] as const);
+    default:
+      if (change.stop?.kind === "superseded") return ["superseded", "gray"] as const;
+      return [change.state, hasFailed(change) ? "failure" : "gray"] as const;
+  }
+}
+
+export function useChangeFormatters() {
+  const t = useMessages(messages);
+  const formatStep = (step: Step) =>
+    "instances" in step
+      ? t("instances", { count: step.instances })
+      : "percent" in step
+        ? t("percent", { percent: step.percent })
+        : t("publish");
+  // "10%", "100% of blue, 10.0.0.7", "1 instance"
+  const formatReach = ({ audience }: Change) => {
+    const { percent = 0, labels = [], ip_ranges: ranges = [], members = [] } = audience ?? {};
+    const all = [...labels, ...ranges];
+    const some = all.length > 2 ? `${all.slice(0, 2).join(", ")}, …` : all.join(", ");
+    return percent === 0
+      ? t("instances", { count: members.length })
+      : t(some ? "percent_of" : "percent", { percent, some });
+  };
+  return {
+    formatStep,
+    formatNumber: (number: number) => t("number", { number }),
+    // "1 instance → 10% → 100%, 1m each"
+    formatPlan: ({ instances, percents = [], interval = "" }: RequiredSteps) => {
+      const steps = [...(instances ? [{ instances }] : []), ...percents.map((percent) => ({ percent }))];
+      return t("plan", { steps: steps.map(formatStep).join(" → "), interval });
+    },
+    // "Stopped: cart-1 refused pool.size", in the user's language
+    formatStop: (change: Change) => {
+      const reason = formatError(change.stop?.description ?? "").replace(/key:([^\s:]+):ck_\w+/, "$1");
+      return t("with_reason", { status: t(change.state === "published" ? "failed" : change.state), reason });
+    },
+    // A change that was published without a comment has no title.
+    formatTitle: ({ title, name, edits: [first], edit_count: number }: Change) =>
+      title ||
+      name ||
+      (first && number === 1
+        ? t(first.remove ? "remove" : first.create ? "create" : "update", { name: parseAddress(first.address).name })
+        : t("several", { number })),
+    formatStatus: (change: Change) => {
+      const [key, color] = getStatus(change);
+      const { approvals_needed: needed = 0, approvals_missing: missing = 0 } = change;
+      const status = t(key, { given: needed - missing, needed });
+      const hasReach = isInProgress(change) && change.state !== "baking";
+      return { color, label: hasReach ? t("with_reach", { status, reach: formatReach(change) }) : status };
+    },
+  };
+}

@@ -1,0 +1,259 @@
+// The review and the buttons of a change. It only displays the server's `actions`: the first is the filled button.
+import { useState, type Ref } from "react";
+import { Alert, Button, Divider, Grid, Group, Menu, Paper, Text, Textarea } from "@mantine/core";
+import { getHotkeyHandler } from "@mantine/hooks";
+import { useMutation, useQueryClient } from "@tanstack/react-query";
+import { useNavigate } from "@tanstack/react-router";
+
+import { configScope, parseAddress } from "../../api/address";
+import { useCan } from "../../api/authorization";
+import {
+  controlChange,
+  findAction,
+  isAllowed,
+  isFailing,
+  isInProgress,
+  openChange,
+  reviewChange,
+  updateChange,
+  useCanComment,
+  type Action,
+  type Change,
+} from "../../api/changes";
+import { useUser } from "../../api/session";
+import { ChangeLink, changeRoute } from "../../components/changes/ChangeLink";
+import { ConfirmPopover } from "../../components/ConfirmPopover";
+import { ErrorAlert } from "../../components/ErrorAlert";
+import { formatActor } from "../../components/names";
+import { formatDateTime } from "../../components/RelativeTime";
+import { useMessages } from "../../i18n";
+import { RollbackButton } from "../../rollback/RollbackButton";
+import { PublishDialog, type PublishAction } from "./PublishDialog";
+import { Reviewers } from "./Reviewers";
+import { messages } from "./messages";
+import { useFormatRefusal } from "./useFormatRefusal";
+
+const isFrozen = (refusal: Action["refusal"]) => refusal?.reason === "environment_frozen";
+
+// What the change waits for, in the server's words where it has refused something.
+function Status({ change, canRetry }: { change: Change; canRetry: boolean }) {
+  const t = useMessages(messages);
+  const formatRefusal = useFormatRefusal(change);
+  const { state, environment, publish_at: at, blocked_by: blocker, ignored_approvals: ignored = [] } = change;
+  const explained = [change.approvals_missing ? "approve" : "", state === "open" ? "publish" : "", "resume"];
+  const refusals = explained.flatMap((name) => findAction(change, name)?.refusal ?? []).map(formatRefusal);
+  const stuck = change.edits.find((edit) => edit.insufficient_approvers);
+  const isReady = state === "open" && !change.publisher && isAllowed(change, "publish");
+  const lines = [
+    canRetry && t("retry_help"),
+    isReady && t("ready", { environment }),
+    state === "open" &&
+      at &&
+      t("scheduled", { time: formatDateTime(new Date(at)), name: formatActor(change.publisher ?? "") }),
+    ...new Set(refusals),
+    state === "open" && change.publish_when_approved && !change.publisher && t("publishes_when_approved"),
+    state === "open" && change.publisher && !at && !blocker && t("publishes_when_allowed"),
+    stuck && t("too_few_approvers", { key: stuck.address }),
+    ignored.length > 0 && t("ignored", { names: ignored.join(", ") }),
+  ].filter(Boolean);
+  return (
+    <Text component="div" role="status" size="sm" flex="1 1 260px" style={{ overflowWrap: "anywhere" }}>
+      {lines.map((line, index) => (
+        <div key={index}>{line}</div>
+      ))}
+      {blocker ? <ChangeLink number={blocker}>{t("blocked_by", { number: blocker })}</ChangeLink> : null}
+      {change.problem && <div lang="en">{change.problem}</div>}
+    </Text>
+  );
+}
+
+interface Props {
+  ref: Ref<HTMLDivElement>;
+  change: Change;
+  isShown: boolean; // all differences are on the page
+  onEdit: () => void;
+}
+
+export function Actions({ ref, change, isShown, onEdit }: Props) {
+  const t = useMessages(messages);
+  const can = useCan();
+  const { name: user } = useUser();
+  const client = useQueryClient();
+  const navigate = useNavigate();
+  const canComment = useCanComment(change);
+  const [text, setText] = useState("");
+  const [dialog, setDialog] = useState<PublishAction>();
+  const [confirming, setConfirming] = useState<"close" | "stop">();
+  // The page follows the change, but an approval is of contents that the user has had time to read.
+  const [seen, setSeen] = useState(change.revision);
+  const { state, edits } = change;
+  const hasText = text.trim() !== "";
+  const isSentBack = state === "open" && Boolean(change.sent_back);
+
+  const review = (verdict: "comment" | "approve" | "send_back" | "close", configs?: string[]) =>
+    reviewChange(change, { verdict, text, configs }).then(() => setText(""));
+  const requests = {
+    comment: () => review("comment"),
+    approve: () =>
+      review(
+        "approve",
+        edits.filter((edit) => !edit.masked || edit.remove).map(({ address }) => address),
+      ),
+    send_back: () => review("send_back"),
+    close: () => review("close"),
+    request_review_again: async () => {
+      if (hasText) await review("comment");
+      await updateChange(change, {});
+    },
+    pause: () => controlChange(change, "pause"),
+    resume: () => controlChange(change, "resume"),
+    stop: () => controlChange(change, "stop"),
+    retry: async () => navigate(changeRoute((await openChange({ from: change.number })).number)),
+  };
+  const send = useMutation({
+    mutationFn: async (name: keyof typeof requests) => void (await requests[name]()),
+    onSettled: () => {
+      setConfirming(undefined);
+      return client.invalidateQueries({ queryKey: ["changes"] });
+    },
+  });
+
+  // During a freeze time, a change can still be scheduled.
+  const canSchedule = ({ action, refusal }: Action) => action === "publish" && state === "open" && isFrozen(refusal);
+  const offered = (change.actions ?? []).filter((item) => !item.refusal || canSchedule(item));
+  const emergencies = (["publish", "target", "resume"] as const).filter((name) => findAction(change, name)?.emergency);
+  const targetLabel = state === "open" ? "start_gray" : "alter_audience";
+  const first = change.actions?.[0];
+  const primary = first && !first.refusal ? first.action : undefined;
+  const canOpen = edits.every((edit) => !edit.masked && can("edit_draft", configScope(parseAddress(edit.address))));
+  const canRetry = canOpen && ["stopped", "rolled_back", "closed"].includes(state);
+  const button = (label: Parameters<typeof t>[0], onClick: () => void, isPrimary = false, isReady = true) => (
+    <Button
+      key={label}
+      variant={isPrimary ? "filled" : "default"}
+      disabled={!isReady || send.isPending}
+      onClick={onClick}
+    >
+      {t(label)}
+    </Button>
+  );
+  const renderAction = ({ action }: Action) => {
+    const isPrimary = action === primary;
+    switch (action) {
+      case "update":
+        return [
+          !edits.some(({ masked }) => masked) && button("edit", onEdit, isPrimary && !isSentBack),
+          isSentBack && button("request_review_again", () => send.mutate("request_review_again"), isPrimary),
+        ];
+      case "approve":
+        if (edits.every(({ approvals }) => approvals?.includes(user))) return null;
+        return button(action, () => send.mutate(action), isPrimary, isShown && seen === change.revision);
+      case "send_back":
+        return button(action, () => send.mutate(action), false, hasText);
+      case "publish":
+        return button(state === "open" ? "publish" : "publish_all", () => setDialog(action), isPrimary);
+      case "target":
+        return button(targetLabel, () => setDialog(action), isPrimary);
+      case "pause":
+        return button(state === "open" ? "unschedule" : action, () => send.mutate(action), isPrimary);
+      case "resume":
+        return button(action, () => send.mutate(action), isPrimary);
+      case "close":
+      case "stop":
+        return (
+          <ConfirmPopover
+            key={action}
+            opened={confirming === action}
+            onClose={() => setConfirming(undefined)}
+            message={t(`${action}_question`)}
+            confirmLabel={t(action)}
+            onConfirm={() => send.mutate(action)}
+            isLoading={send.isPending}
+          >
+            {button(action, () => setConfirming(action), isPrimary)}
+          </ConfirmPopover>
+        );
+      default:
+        return null;
+    }
+  };
+  // The rollback dialog opens a change for review if the user may not roll back at once.
+  const canRollBack = state === "published" && (canOpen || isAllowed(change, "roll_back"));
+  const buttons = [
+    emergencies.length > 0 && (
+      <Menu key="emergencies" position="top-end">
+        <Menu.Target>
+          <Button variant="subtle" color="gray">
+            {t("in_emergency")}
+          </Button>
+        </Menu.Target>
+        <Menu.Dropdown>
+          {emergencies.map((name) => (
+            <Menu.Item key={name} onClick={() => setDialog(name)}>
+              {t(name === "target" ? targetLabel : name)}
+            </Menu.Item>
+          ))}
+        </Menu.Dropdown>
+      </Menu>
+    ),
+    canComment && hasText && button("comment", () => send.mutate("comment")),
+    canOpen && isInProgress(change) && change.name && button("new_content", onEdit),
+    offered.toReversed().map(renderAction),
+    canRollBack && (
+      <RollbackButton key="roll_back" change={change.number} variant={isFailing(change) ? "filled" : "default"} />
+    ),
+    canRetry && button("retry", () => send.mutate("retry"), state === "stopped" && !change.stop?.superseded_by),
+  ]
+    .flat(2)
+    .filter(Boolean);
+
+  if (!canComment && state !== "open" && buttons.length === 0) return <Reviewers change={change} />;
+  return (
+    <Paper ref={ref} withBorder component="section" aria-label={t("actions")} style={{ scrollMarginTop: 72 }}>
+      {(canComment || state === "open" || Boolean(change.approvals?.length)) && (
+        <>
+          <Grid gap="xl" p="md">
+            {canComment && (
+              <Grid.Col span={{ base: 12, md: "auto" }}>
+                <Textarea
+                  label={t(isSentBack ? "answer" : "review_title")}
+                  placeholder={t(isSentBack ? "answer_hint" : "review_hint")}
+                  value={text}
+                  onChange={(event) => setText(event.currentTarget.value)}
+                  onKeyDown={getHotkeyHandler([
+                    ["mod+Enter", () => hasText && !send.isPending && send.mutate("comment")],
+                  ])}
+                  maxLength={10_000}
+                  autosize
+                  minRows={2}
+                />
+              </Grid.Col>
+            )}
+            <Grid.Col span={{ base: 12, md: 4 }}>
+              <Reviewers change={change} />
+            </Grid.Col>
+          </Grid>
+          <Divider />
+        </>
+      )}
+      {seen !== change.revision && isAllowed(change, "approve") && (
+        <Alert color="yellow" py="xs" m="md" mb={0}>
+          <Group gap="sm">
+            {t("newer")}
+            <Button size="compact-sm" variant="default" onClick={() => setSeen(change.revision)}>
+              {t("newer_seen")}
+            </Button>
+          </Group>
+        </Alert>
+      )}
+      {send.error && <ErrorAlert error={send.error} />}
+      <Group p="md" gap="sm">
+        <Status change={change} canRetry={canRetry} />
+        <Group gap="xs" justify="flex-end" ml="auto">
+          {buttons}
+        </Group>
+      </Group>
+      {dialog && <PublishDialog change={change} action={dialog} onClose={() => setDialog(undefined)} />}
+    </Paper>
+  );
+}

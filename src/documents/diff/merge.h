@@ -1,0 +1,14 @@
+// Three-way merge by lines.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace cc {
+
+// Applies the edits of both sides to `base`. Returns nullopt if they replace the same line, or insert at the same
+// place, in different ways. Unlike in Git, edits of adjacent lines do not conflict, since each line is usually a key.
+std::optional<std::string> merge_lines(std::string_view base, std::string_view left, std::string_view right);
+
+}  // namespace cc

@@ -1,0 +1,154 @@
+#include "model/changes/change.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/text/text.h"
+#include "model/changes/errors.h"
+
+namespace cc {
+namespace {
+
+constexpr auto kChangeStateNames = std::to_array<std::string_view>(
+    {"open", "rolling_out", "paused", "baking", "published", "stopped", "rolled_back", "closed"});
+constexpr auto kChangeKindNames = std::to_array<std::string_view>({"publish", "import", "rollback", "restore"});
+constexpr auto kStopKindNames = std::to_array<std::string_view>(
+    {"refused", "restarting", "lost", "guard", "blocked", "manual", "superseded", "restore"});
+
+template <class Enum>
+std::optional<Enum> find_enumerator(const auto& names, std::string_view name) {
+  const auto found = std::ranges::find(names, name);
+  return found == names.end() ? std::nullopt : std::optional(static_cast<Enum>(found - names.begin()));
+}
+
+MessageArg describe_stop_instances(const Stop& stop) {
+  constexpr std::size_t kMaxNamed = 3;
+  const std::size_t named = std::min(stop.instances.size(), kMaxNamed);
+  const std::string names = fmt::to_string(fmt::join(std::span(stop.instances).first(named), ", "));
+  if (stop.instance_count <= named) return names;
+  return errors::InstancesAndMore{.names = names, .count = stop.instance_count - named};
+}
+
+}  // namespace
+
+std::string_view to_string(ChangeState state) {
+  return kChangeStateNames.at(std::to_underlying(state));
+}
+std::string_view to_string(ChangeKind kind) {
+  return kChangeKindNames.at(std::to_underlying(kind));
+}
+std::string_view to_string(Stop::Kind kind) {
+  return kStopKindNames.at(std::to_underlying(kind));
+}
+std::optional<ChangeState> parse_change_state(std::string_view name) {
+  return find_enumerator<ChangeState>(kChangeStateNames, name);
+}
+std::optional<ChangeKind> parse_change_kind(std::string_view name) {
+  return find_enumerator<ChangeKind>(kChangeKindNames, name);
+}
+std::optional<Stop::Kind> parse_stop_kind(std::string_view name) {
+  return find_enumerator<Stop::Kind>(kStopKindNames, name);
+}
+
+bool can_transition(ChangeState from, ChangeState to) {
+  using enum ChangeState;
+  switch (to) {
+    case open:
+    case closed:
+      return from == open;
+    case rolling_out:
+    case baking:
+    case published:
+      return !has_ended(from);
+    case paused:
+    case stopped:
+      return is_in_progress(from);
+    case rolled_back:
+      return from == baking || from == published;
+  }
+  std::unreachable();
+}
+
+std::string serialize(const Stop& stop) {
+  return boost::json::serialize(boost::json::object{{"kind", to_string(stop.kind)},
+                                                    {"instances", boost::json::value_from(stop.instances)},
+                                                    {"instance_count", stop.instance_count},
+                                                    {"spared_count", stop.spared_count},
+                                                    {"config", stop.config},
+                                                    {"key", stop.key},
+                                                    {"text", stop.text},
+                                                    {"inconclusive", stop.inconclusive},
+                                                    {"superseded_by", stop.superseded_by},
+                                                    {"actor", stop.actor},
+                                                    {"time_ms", stop.time.time_since_epoch().count()}});
+}
+
+Result<Stop> parse_stop(std::string_view text) {
+  try {
+    const boost::json::value stored = boost::json::parse(text);
+    const auto get = [&](const char* member) { return boost::json::value_to<std::string>(stored.at(member)); };
+    return Stop{.kind = parse_stop_kind(get("kind")).value(),
+                .instances = boost::json::value_to<std::vector<std::string>>(stored.at("instances")),
+                .instance_count = stored.at("instance_count").to_number<std::uint64_t>(),
+                .spared_count = stored.at("spared_count").to_number<std::uint64_t>(),
+                .config = get("config"),
+                .key = get("key"),
+                .text = get("text"),
+                .inconclusive = stored.at("inconclusive").as_bool(),
+                .superseded_by = stored.at("superseded_by").to_number<ChangeNumber>(),
+                .actor = get("actor"),
+                .time = Timestamp(std::chrono::milliseconds(stored.at("time_ms").to_number<std::int64_t>()))};
+  } catch (const std::exception&) {
+    return fail(errors::StoredChangeCorrupt{});
+  }
+}
+
+LocalizedMessage describe_stop(const Stop& stop) {
+  switch (stop.kind) {
+    case Stop::Kind::refused:
+      if (stop.key.empty()) return errors::StopRefused{.instances = describe_stop_instances(stop)};
+      return errors::StopRefusedKey{.instances = describe_stop_instances(stop), .key = stop.key};
+    case Stop::Kind::restarting:
+      return errors::StopRestarting{.instances = describe_stop_instances(stop)};
+    case Stop::Kind::lost:
+      return errors::StopLost{.instances = describe_stop_instances(stop), .count = stop.instance_count};
+    case Stop::Kind::guard:
+      return errors::StopGuard{.text = stop.text};
+    case Stop::Kind::blocked:
+      return errors::StopBlocked{.text = stop.text};
+    case Stop::Kind::manual:
+      if (stop.text.empty()) return errors::StopManual{.actor = stop.actor};
+      return errors::StopManualWithComment{.actor = stop.actor, .text = escape_unprintable(stop.text)};
+    case Stop::Kind::superseded:
+      return errors::StopSuperseded{.number = stop.superseded_by};
+    case Stop::Kind::restore:
+      return errors::StopRestore{};
+  }
+  std::unreachable();
+}
+
+const Edit* Change::find_edit(const ConfigAddress& address) const {
+  const auto found = std::ranges::lower_bound(edits, address, {}, &Edit::address);
+  return found != edits.end() && found->address == address ? &*found : nullptr;
+}
+
+bool Change::overlaps(const Change& other) const {
+  return std::ranges::any_of(edits, [&](const Edit& edit) { return other.find_edit(edit.address) != nullptr; });
+}
+
+Result<> validate_change_name(std::string_view name) {
+  constexpr std::size_t kMaxLength = 64;
+  const bool is_plain = std::ranges::all_of(name, [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_' ||
+           c == '-';
+  });
+  if (!name.empty() && name.size() <= kMaxLength && is_plain) return {};
+  return fail(errors::InvalidChangeName{.name = name, .limit = kMaxLength});
+}
+
+}  // namespace cc

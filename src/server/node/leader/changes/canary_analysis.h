@@ -1,0 +1,169 @@
+// Decides whether a content harms the instances of a config, by comparing those that got it with those that did not,
+// over the same time: docs/decisions/0064-a-bad-config-stops-itself.md. It has no clock and asks nobody.
+//
+//   witness  an instance that was known before the content existed. Only witnesses give evidence
+//   exposed  it has had the content since it last started; the others are controls
+//   end      it is lost, or has started again
+//   cohort   the witnesses of one credential. Each is judged alone, so that no other credential can dilute it
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/clock.h"
+#include "model/changes/change.h"
+#include "model/instance.h"
+
+namespace cc::state {
+class Queries;
+}
+
+namespace cc::node {
+
+// Returns the team of an application, or "" if it has none.
+using TeamLookup = std::function<std::string(const std::string& application)>;
+// `queries` must outlive the result.
+TeamLookup make_team_lookup(const state::Queries& queries);
+
+// Evidence that a content is bad.
+struct CanaryFailure {
+  // Has the kind and the instances. It is inconclusive if it comes from anonymous callers, or if it is about a shared
+  // config and does not come from the access keys of two teams. An application without a team counts as one.
+  Stop stop;
+  std::string witness;  // ClientInstance::program_key() of the first instance
+};
+
+// Why the instances do not allow the next step yet.
+struct StepBlocker {
+  std::string text;
+  bool is_long_running = false;  // somebody is known to work on it
+};
+
+// One content of one config. Not thread-safe.
+class CanaryAnalysis {
+ public:
+  using Duration = std::chrono::milliseconds;
+  // For so long after an instance got a content, its end is held against that content, unless steps are running.
+  static constexpr std::chrono::minutes kObservationWindow{2};
+
+  struct Subject {
+    Revision content_id = 0;      // ClientInstance::content_id of those that have it
+    Revision since_revision = 0;  // the revision that introduced it
+    bool is_shared = false;       // the config is one of the shared application
+  };
+  struct Round {
+    Timestamp now{};  // before the nodes were asked
+    Duration observation_window = kObservationWindow;
+    std::optional<Duration> step_duration{};  // the duration of a step, if steps are running
+    bool is_warming_up = false;  // the nodes may have forgotten since when they know the instances that come now
+    bool has_missing_nodes = false;
+    std::vector<Revision> unpublished_contents{};  // of all changes in progress that edit the config
+  };
+
+  explicit CanaryAnalysis(const Subject& subject) : subject_(subject) {}
+
+  // Takes all instances of the config. Call it every second or more often: the closer, the more exact.
+  void observe(std::span<const ClientInstance> instances, const Round& round);
+
+  // Without `find_team`, no application has a team.
+  std::optional<CanaryFailure> find_failure(const TeamLookup& find_team = {}) const;
+  // A person has decided to go on: what has happened so far is no evidence any more.
+  void dismiss_evidence();
+
+  // Sets `exposed`, by ClientInstance::program_key(), for the programs that run or have had the content. Keeps `true`.
+  void collect_exposure(std::map<std::string, bool>& exposed) const;
+
+  // --- for steps ---
+
+  // Whether the audience can select a witness that waits. Otherwise, an end would not be noticed.
+  bool is_observable(const AudienceMatcher& audience) const;
+  // Whether any instance has the content.
+  bool has_exposed_instances() const;
+  // Whether all who got it are lost, before any has run with it for a step.
+  bool are_all_exposed_lost() const;
+  // Whether the losses so far will be find_failure(), unless controls follow soon. No further instance may get the
+  // content.
+  bool is_failure_suspected() const;
+  // requires: is_observable(), and Round::step_duration was given. `is_last_step`: the next step publishes the change.
+  std::optional<StepBlocker> find_blocker(const AudienceMatcher& audience, bool is_last_step) const;
+
+  enum class MemberState : unsigned char {
+    absent,  // no witness of this config has that name
+    healthy,
+    lost,  // lost, out of sight, or it does not take the content
+  };
+  // `selected_at`: when it became a member.
+  MemberState member_state(const std::string& name, Timestamp selected_at) const;
+  // The best `count` further members, or none if `members` has one that can show whether the content works.
+  std::vector<std::string> select_members(const AudienceMatcher& audience, std::size_t count,
+                                          const std::vector<std::string>& members,
+                                          const std::vector<std::string>& tried) const;
+
+ private:
+  struct Termination {
+    Timestamp at{};
+    Duration lifetime{};  // with the content, if it was exposed
+    double share = 0;  // of the exposed in its cohort at that time: the chance that an unrelated end hits one of them
+    bool is_exposed = false, is_loss = false;
+    Timestamp expires_at = Timestamp::max();  // of a control that has gone on without a restart
+  };
+  struct Track {
+    ClientInstance last;  // as the nodes have last described it
+    bool is_witness = false;
+    std::optional<Duration> loop{};  // the time between its restarts, if it kept restarting before it got the content
+    bool is_dismissed = false;       // its refusal
+    bool is_listed = true;           // in the last round
+    bool is_unseen = false;          // the node that knew most about it does not answer, or has restarted
+    bool was_unseen = false;
+    bool is_lost = false;
+    Timestamp alive{}, started{};
+    std::optional<Timestamp> exposed{};  // since when, in this life
+    double share = 0;                    // Termination::share, from when it was last alive
+    Duration max_lifetime{};             // with the content
+    std::vector<Termination> ends{};     // oldest first
+  };
+  struct Cohort;
+  struct Finding;
+
+  Track make_track(const ClientInstance& instance) const;
+  void update_track(Track& track, const ClientInstance& instance) const;
+  void record_restarts(Track& track, const ClientInstance& instance) const;
+  void record_silence(Track& track) const;
+  void add_termination(Track& track, Timestamp at, bool is_loss) const;
+  void detect_outage();
+  void discard_common_silences();
+  void discard_interrupted_reads();
+  void update_shares();
+  void admit_successors();
+
+  bool is_awaited(const Track& track) const;
+  bool has_content(const Track& track) const { return track.last.content_id == subject_.content_id; }
+  bool has_other_change(const Track& track) const;
+  bool is_present(const Track& track) const;
+  bool is_proven(const Cohort& cohort) const;
+  bool counts_as_proof(const Track& track) const;
+  std::vector<Cohort> cohorts() const;
+  // `assumes_worst`: exposed instances that are silent now count as lost.
+  std::optional<Finding> evaluate_losses(const Cohort& cohort, bool assumes_worst) const;
+  std::vector<const ClientInstance*> find_looping(const Cohort& cohort) const;
+  std::optional<Finding> evaluate(const Cohort& cohort) const;
+
+  Subject subject_;
+  Round round_{};
+  std::optional<Timestamp> started_at_{};  // earlier ends have nothing to do with the content
+  Timestamp outage_until_{};
+  bool started_during_warmup_ = false;
+  bool has_trusted_waiter_ = false;                              // a witness with a credential
+  std::map<std::pair<std::string, std::string>, Track> tracks_;  // by ClientInstance::name_or_ip() and sender
+  std::map<std::string, Timestamp> first_newcomer_;              // by owner
+  std::size_t replaced_ = 0;  // the witnesses that were lost when successors were last admitted
+};
+
+}  // namespace cc::node

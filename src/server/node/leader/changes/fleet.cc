@@ -1,0 +1,152 @@
+#include "server/node/leader/changes/fleet.h"
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+namespace cc::node {
+namespace {
+
+// After a node has stopped, the most patient client has come to another one within this time, and most within the
+// other.
+constexpr std::chrono::seconds kMaxReconnectTime{40}, kTypicalReconnectTime{5};
+
+}  // namespace
+
+void Fleet::observe(const Change& change, const Dependencies& dependencies) {
+  const Clock& clock = dependencies.clock;
+  const bool is_resumed = std::exchange(is_paused_, change.state == ChangeState::paused) && !is_paused_;
+  audience_ = change.audience;
+  first_step_size_ = change.steps ? change.steps->instance_count : 0;
+  tried_members_ = change.tried_members;
+  const bool has_steps = change.steps && change.step_due_at != Timestamp{};
+  now_ = clock.wall_time();
+  if (configs_.empty()) {
+    started_at_ = now_;
+    has_taken_over_ = !audience_.members.empty() || now_ - change.updated_at > std::chrono::seconds(2);
+  }
+  const bool is_early = now_ - started_at_ < kMaxReconnectTime;
+  is_empty_ = true;
+  can_return_ = is_truncated_ = false;
+  for (const Edit& edit : change.edits) {
+    const std::string address = edit.address.to_string();
+    const CanaryAnalysis::Subject subject{.content_id = edit.content_id,
+                                          .since_revision = change.start_revision,
+                                          .is_shared = change.application == dependencies.shared_application};
+    Config& config = configs_.try_emplace(address, CanaryAnalysis(subject)).first->second;
+    CanaryAnalysis& analysis = config.analysis;
+    CanaryAnalysis::Round round{.now = clock.wall_time(),
+                                .unpublished_contents = dependencies.unpublished_contents.at(address)};
+    if (has_steps) round.step_duration = std::min(change.steps->interval, change.steps->duration(audience_.share()));
+    if (has_steps && !is_paused_) round.observation_window = CanaryAnalysis::Duration::max();
+    service::ConfigInstancesSnapshot fleet = dependencies.query_config_instances(
+        address, !edit.remove && edit.base_release == 0 ? std::optional(edit.format) : std::nullopt);
+    round.is_warming_up = is_early && (fleet.is_warming_up || (has_taken_over_ && fleet.has_missing_nodes));
+    round.has_missing_nodes = fleet.has_missing_nodes;
+    analysis.observe(fleet.instances, round);
+    if (is_resumed) analysis.dismiss_evidence();
+    const bool can_return =
+        fleet.is_warming_up || fleet.has_missing_nodes ||
+        std::ranges::any_of(fleet.instances, [&](const ClientInstance& instance) {
+          return instance.is_watcher && !instance.is_waiting && now_ - instance.last_seen_at < kMaxReconnectTime;
+        });
+    can_return_ = can_return_ || (can_return && is_early);
+    is_truncated_ = is_truncated_ || fleet.is_truncated;
+    is_empty_ = is_empty_ && fleet.is_known_to_have_no_instances();
+    config.refusal_reasons = std::move(fleet.refusal_reasons);
+  }
+  std::map<std::string, Timestamp> chosen;
+  for (const std::string& member : audience_.members)
+    chosen.emplace(member, selected_at_.contains(member) ? selected_at_.at(member) : now_);
+  selected_at_ = std::move(chosen);
+}
+
+std::optional<Fleet::Failure> Fleet::find_failure(const TeamLookup& find_team) const {
+  std::optional<Failure> found;
+  for (const auto& [address, config] : configs_) {
+    auto failure = config.analysis.find_failure(find_team);
+    if (!failure || (found && (!found->stop.inconclusive || failure->stop.inconclusive))) continue;
+    const auto reason = config.refusal_reasons.find(failure->witness);
+    found = {std::move(failure->stop), reason != config.refusal_reasons.end() ? reason->second : nullptr};
+    found->stop.config = address;
+  }
+  if (found) found->stop.spared_count = count_spared();
+  return found;
+}
+
+std::uint64_t Fleet::count_spared() const {
+  std::map<std::string, bool> exposed;
+  for (const Config& config : configs_ | std::views::values)
+    config.analysis.collect_exposure(exposed);
+  return static_cast<std::uint64_t>(std::ranges::count(exposed | std::views::values, false));
+}
+
+std::optional<StepBlocker> Fleet::find_blocker(bool is_last_step) const {
+  // Otherwise a caller could hide refusals behind many instances of its own.
+  if (is_truncated_)
+    return StepBlocker{.text = "a node does not list all its instances in time", .is_long_running = true};
+  const bool is_for_some = audience_.has_selector() || (first_step_size_ == 0 && !selected_at_.empty());
+  const AudienceMatcher matcher(audience_);
+  for (const auto& [address, config] : configs_) {
+    if (config.analysis.is_observable(matcher)) {
+      if (auto blocker = config.analysis.find_blocker(matcher, is_last_step)) return blocker;
+    } else if (can_return_ && first_step_size_ > 0) {
+      return StepBlocker{.text = "no instance waits now, but some may return after an outage", .is_long_running = true};
+    } else if (is_last_step && is_for_some && !config.analysis.has_exposed_instances()) {
+      return StepBlocker{.text = "no instance has read it"};
+    }
+  }
+  return std::nullopt;
+}
+
+bool Fleet::should_keep(const std::string& member) const {
+  using Member = CanaryAnalysis::MemberState;
+  bool is_known = false;
+  for (const auto& [address, config] : configs_) {
+    const Member state = config.analysis.member_state(member, selected_at_.at(member));
+    if (state == Member::lost) return false;
+    is_known = is_known || state == Member::healthy;
+  }
+  // The leader replaces only its own choice: a name from a person may be misspelled.
+  return is_known || first_step_size_ == 0 || now_ - selected_at_.at(member) < kTypicalReconnectTime;
+}
+
+std::optional<std::vector<std::string>> Fleet::remaining_members() const {
+  const auto configs = configs_ | std::views::values;
+  std::vector<std::string> retained;
+  if (!audience_.slots.empty()) {
+    if (std::ranges::none_of(configs, [](const Config& config) { return config.analysis.are_all_exposed_lost(); }))
+      return std::nullopt;
+    return retained;
+  }
+  for (const std::string& member : audience_.members) {
+    if (should_keep(member)) retained.push_back(member);
+  }
+  if (retained.size() == audience_.members.size()) return std::nullopt;
+  return retained;
+}
+
+std::vector<std::string> Fleet::select_extra_members() const {
+  const auto configs = configs_ | std::views::values;
+  if (!audience_.slots.empty() || first_step_size_ == 0 ||
+      std::ranges::any_of(configs, [](const Config& config) { return config.analysis.is_failure_suspected(); }))
+    return {};
+  std::vector<std::string> members = audience_.members;
+  const std::size_t existing_count = members.size();
+  // One that is not known yet may still return, and have the content.
+  const auto is_known = [&](const std::string& member) {
+    return std::ranges::any_of(configs, [&](const Config& config) {
+      return config.analysis.member_state(member, now_) != CanaryAnalysis::MemberState::absent;
+    });
+  };
+  if (!std::ranges::all_of(members, is_known)) return {};
+  for (const Config& config : configs) {
+    const std::size_t count = tried_members_.empty() ? first_step_size_ : 1;
+    for (std::string& name : config.analysis.select_members(AudienceMatcher(audience_), count, members, tried_members_))
+      members.push_back(std::move(name));
+  }
+  members.erase(members.begin(), members.begin() + static_cast<std::ptrdiff_t>(existing_count));
+  return members;
+}
+
+}  // namespace cc::node

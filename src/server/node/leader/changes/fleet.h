@@ -1,0 +1,74 @@
+// What the instances say about a change in progress.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/clock.h"
+#include "model/changes/change.h"
+#include "server/node/leader/changes/canary_analysis.h"
+#include "server/service/instances/instance_queries.h"
+
+namespace cc::node {
+
+// One CanaryAnalysis for each edit. Not thread-safe.
+class Fleet {
+ public:
+  using FleetQuery = std::function<service::ConfigInstancesSnapshot(const std::string& address,
+                                                                    std::optional<ConfigFormat> created_format)>;
+
+  struct Dependencies {
+    const FleetQuery& query_config_instances;
+    const Clock& clock;
+    std::string_view shared_application;
+    const std::map<std::string, std::vector<Revision>>& unpublished_contents;  // of all changes in progress, by address
+  };
+
+  struct Failure {
+    Stop stop;
+    service::ReportedTextPtr report;  // may be null
+  };
+
+  // Asks for the instances of each edit. If a person has resumed the change, earlier evidence no longer counts.
+  // requires: `change` is the same one in each call. All const functions require a call of this one.
+  void observe(const Change& change, const Dependencies& dependencies);
+  // In place of observe(), while the change is paused and nothing happens.
+  void mark_paused() { is_paused_ = true; }
+
+  std::optional<Failure> find_failure(const TeamLookup& find_team) const;
+  // Returns how many running programs have never had the change.
+  std::uint64_t count_spared() const;
+  // Whether none of the configs has an instance, for certain.
+  bool is_empty() const { return is_empty_; }
+  // `is_last_step`: the next step publishes the change.
+  std::optional<StepBlocker> find_blocker(bool is_last_step) const;
+
+  // The members that remain, if the content must be taken back from others, or from its whole percentage.
+  std::optional<std::vector<std::string>> remaining_members() const;
+  // In a first step: the instances that must become members, so that each config has one that can show whether it
+  // works.
+  std::vector<std::string> select_extra_members() const;
+
+ private:
+  struct Config {
+    CanaryAnalysis analysis;
+    std::map<std::string, service::ReportedTextPtr> refusal_reasons{};  // see service::ConfigInstancesSnapshot
+  };
+  bool should_keep(const std::string& member) const;
+
+  std::map<std::string, Config> configs_;  // by address
+  Audience audience_{};
+  std::uint32_t first_step_size_ = 0;  // Steps::instance_count
+  std::vector<std::string> tried_members_{};
+  std::map<std::string, Timestamp> selected_at_;  // since when it is known to be a member
+  Timestamp started_at_{}, now_{};
+  bool is_empty_ = false, is_paused_ = false;
+  bool is_truncated_ = false;    // see service::ConfigInstancesSnapshot
+  bool can_return_ = false;      // instances that are not listed as running
+  bool has_taken_over_ = false;  // from another leader
+};
+
+}  // namespace cc::node

@@ -1,0 +1,290 @@
+#include "server/node/leader/changes/stepper.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/async/interruptible_sleep.h"
+#include "model/changes/errors.h"
+#include "server/node/leader/changes/stop_command.h"
+#include "server/node/logger.h"
+#include "server/node/raft_future.h"
+#include "server/service/checks/public_error_message.h"
+
+namespace cc::node {
+namespace {
+
+constexpr std::chrono::milliseconds kStepPollInterval{250};
+constexpr std::chrono::seconds kActivityPollInterval{1};
+constexpr std::chrono::seconds kGuardPollInterval{10};
+constexpr std::chrono::seconds kMaxVerdictAge{2};  // maximum age of a guard's response when a step is due
+constexpr std::chrono::seconds kStepRetryDelay{10}, kStepTimeout{10};
+constexpr std::size_t kMaxGuardQueries = 50;  // at the same time; each has a thread
+constexpr std::size_t kMaxRetries = 10;       // with other members, in a first step
+// A step that is due shows after the first time what it waits for. After the others it pauses, but not before three
+// steps have passed.
+constexpr std::chrono::milliseconds kBlockerReportDelay{5'000}, kBlockedTimeout{30'000},
+    kLongBlockedTimeout = std::chrono::minutes(15);
+
+log::AdvanceChange with_members(const std::vector<std::string>& names) {
+  log::AdvanceChange operation;
+  operation.mutable_members()->mutable_names()->Add(names.begin(), names.end());
+  return operation;
+}
+
+// Whether the state refuses the command. Outages are not recorded in the state.
+bool is_rejection(const Error& error) {
+  return error.code != Code::unavailable && error.code != Code::timeout;
+}
+
+}  // namespace
+
+Stepper::Stepper(const StepperDependencies& dependencies, const std::stop_token& stop)
+    : dependencies_(dependencies), stop_(stop) {}
+
+void Stepper::run_once() {
+  const auto changes = dependencies_.queries.list_changes_in_progress();
+  if (!changes) return;  // the state is being replaced or cannot be read, which is reported elsewhere
+  std::map<std::string, std::vector<Revision>> unpublished_contents;
+  for (const Change& change : *changes) {
+    for (const Edit& edit : change.edits)
+      unpublished_contents[edit.address.to_string()].push_back(edit.content_id);
+  }
+  std::vector<const Change*> to_query;
+  for (const Change& change : *changes) {
+    if (stop_.stop_requested()) return;
+    const bool is_paused = change.state == ChangeState::paused;
+    const bool has_steps = change.steps && change.step_due_at != Timestamp{} && !is_paused;
+    if (!has_steps) steps_.erase(change.number);
+    if (!has_steps && !has_recent_activity(change)) {
+      if (is_paused) {
+        fleets_[change.number].mark_paused();
+      } else {
+        fleets_.erase(change.number);
+      }
+      continue;
+    }
+    Fleet& fleet = fleets_[change.number];
+    fleet.observe(change, {.query_config_instances = dependencies_.query_config_instances,
+                           .clock = dependencies_.clock,
+                           .shared_application = dependencies_.shared_application,
+                           .unpublished_contents = unpublished_contents});
+    if (!stop_if_failing(change, fleet) && has_steps && !update(change, fleet)) to_query.push_back(&change);
+  }
+  const auto is_gone = [&](const auto& entry) {
+    return !std::ranges::binary_search(*changes, entry.first, {}, &Change::number);
+  };
+  std::erase_if(steps_, is_gone);
+  std::erase_if(fleets_, is_gone);
+  std::erase_if(guard_queries_,
+                [&](const auto& entry) { return !steps_.contains(entry.first) && has_response(entry.second); });
+  query_guards(std::move(to_query));
+}
+
+void Stepper::wait_for_guards() const {
+  for (const auto& [id, query] : guard_queries_)
+    query.response.wait();
+}
+
+bool Stepper::has_recent_activity(const Change& change) {
+  if (!changed_at_ || dependencies_.clock.now() - *changed_at_ >= kActivityPollInterval) {
+    const std::vector<std::string> addresses = dependencies_.changed_configs();
+    changed_ = {addresses.begin(), addresses.end()};
+    changed_at_ = dependencies_.clock.now();
+  }
+  return std::ranges::any_of(change.edits,
+                             [&](const Edit& edit) { return changed_.contains(edit.address.to_string()); });
+}
+
+bool Stepper::stop_if_failing(const Change& change, const Fleet& fleet) {
+  const auto failure = fleet.find_failure(make_team_lookup(dependencies_.queries));
+  if (!failure) return false;
+  if (change.state == ChangeState::paused && failure->stop.inconclusive) return true;
+  kLog.warn("a change harms its instances, and is stopped", {{"change", change.number},
+                                                             {"key", failure->stop.config},
+                                                             {"reason", to_string(failure->stop.kind)},
+                                                             {"instance", failure->stop.instances.front()}});
+  log::Command command = make_failure_command(dependencies_.queries, dependencies_.get_keyring().get(), change,
+                                              failure->stop, failure->report, dependencies_.clock.wall_time());
+  // If it has been published meanwhile, the monitor of releases takes over.
+  command.mutable_stop_change()->set_state_revision(change.state_revision);
+  static_cast<void>(check_and_propose(command));
+  return true;
+}
+
+bool Stepper::adjust_members(const Change& change, const Fleet& fleet, StepState& step) {
+  if (!change.has_steps_ahead()) return false;
+  // Taking it back is a command of its own, because no freeze time or permission may prevent it.
+  if (const auto remaining = fleet.remaining_members())
+    return propose_advance(change, with_members(*remaining)).has_value();
+  if (step.last_attempt_at && dependencies_.clock.now() - *step.last_attempt_at < kStepRetryDelay) return false;
+  const Audience& audience = change.audience;
+  const bool has_started = !audience.slots.empty() || !audience.members.empty() || !change.tried_members.empty();
+  if (!has_started && change.is_rollout() && fleet.is_empty()) {
+    log::AdvanceChange operation;
+    operation.set_skip_steps(true);
+    take_step(change, step, std::move(operation));
+    return step.step_problem.empty();
+  }
+  std::vector<std::string> members = fleet.select_extra_members();
+  if (members.empty()) return false;
+  if (change.tried_members.size() >= change.steps->instance_count + kMaxRetries) {
+    return propose_stop(change, Stop::Kind::blocked,
+                        fmt::format("{} instances were tried, and none has run with it for a whole step",
+                                    change.tried_members.size()))
+        .has_value();
+  }
+  members.insert(members.begin(), audience.members.begin(), audience.members.end());
+  take_step(change, step, with_members(members));
+  return step.step_problem.empty();
+}
+
+bool Stepper::update(const Change& change, const Fleet& fleet) {
+  StepState& step = steps_[change.number];
+  if (step.revision != change.state_revision || step.due != change.step_due_at)
+    step = {.revision = change.state_revision, .due = change.step_due_at};
+  if (adjust_members(change, fleet, step)) return true;
+  const SteadyTime now = dependencies_.clock.now();
+  const bool is_due = change.step_due_at <= dependencies_.clock.wall_time() && !is_blocked(change, fleet, step);
+  const bool tries = is_due && (!step.last_attempt_at || now - *step.last_attempt_at >= kStepRetryDelay);
+  if (!change.steps->guards.empty()) {
+    poll_guard_response(change, step);
+    if (!step.guard_responded_at || now - *step.guard_responded_at >= (tries ? kMaxVerdictAge : kGuardPollInterval))
+      return false;
+  } else {
+    step.guard_passed = true;
+  }
+  if (tries && step.guard_passed) {
+    if (!change.has_steps_ahead()) {
+      static_cast<void>(propose_advance(change, {}));  // the guards are no longer asked
+      return true;
+    }
+    take_step(change, step);
+  }
+  store_problem(change, step);
+  return true;
+}
+
+bool Stepper::is_blocked(const Change& change, const Fleet& fleet, StepState& step) {
+  const bool is_last_step = change.steps->next_share(change.audience.share()) == 0;
+  const auto blocker = change.has_steps_ahead() ? fleet.find_blocker(is_last_step) : std::nullopt;
+  if (!blocker) step.fleet_problem.clear();
+  const bool is_rejected = !step.step_problem.empty() && !step.is_frozen;
+  if (!blocker && step.guard_problem.empty() && !is_rejected) {
+    step.blocked_since.reset();
+    return false;
+  }
+  const bool can_take_long = !is_rejected && (!blocker || blocker->is_long_running);
+  const SteadyTime now = dependencies_.clock.now();
+  if (!step.blocked_since) step.blocked_since = now;
+  if (can_take_long) step.excused_at = now;
+  const auto waited = now - *step.blocked_since, unexcused = now - std::max(*step.blocked_since, step.excused_at);
+  if (blocker && waited >= kBlockerReportDelay) step.fleet_problem = "waiting: " + blocker->text;
+  const auto three_steps = 3 * change.steps->interval;
+  if (waited < std::max(three_steps, kLongBlockedTimeout) && unexcused < std::max(three_steps, kBlockedTimeout))
+    return blocker.has_value();
+  // Not the refusal itself, which can quote a value: messages carry the reason for a pause.
+  const std::string reason = is_rejected ? "its next step is refused: " + step.public_step_problem
+                             : blocker   ? blocker->text
+                                         : "the guard does not respond";
+  static_cast<void>(propose_stop(change, Stop::Kind::blocked, reason));
+  return true;
+}
+
+void Stepper::store_problem(const Change& change, StepState& step) {
+  const std::string cause = !step.guard_problem.empty() ? "guard" : !step.step_problem.empty() ? "checks" : "";
+  const std::string& problem = cause == "guard"    ? step.guard_problem
+                               : cause == "checks" ? step.step_problem
+                                                   : step.fleet_problem;
+  if (change.problem == problem) return;
+  const bool is_new = !cause.empty() && !step.reported.contains(cause);
+  log::AdvanceChange operation;
+  operation.mutable_wait()->set_problem(problem);
+  if (is_new) operation.mutable_wait()->set_cause(cause == "checks" ? "checks: " + step.public_step_problem : cause);
+  if (propose_advance(change, std::move(operation)) && is_new) step.reported.insert(cause);
+}
+
+void Stepper::query_guards(std::vector<const Change*> changes) {
+  // If there are too many, those that have waited for the longest time are the first.
+  std::ranges::sort(changes, {}, [&](const Change* change) { return steps_.at(change->number).guard_responded_at; });
+  for (const Change* const change : changes) {
+    if (guard_queries_.size() >= kMaxGuardQueries) return;
+    if (guard_queries_.contains(change->number)) continue;  // the guards have not responded yet
+    auto response =
+        std::async(std::launch::async, [this, queried = *change] { return dependencies_.query_guard(queried); });
+    guard_queries_.emplace(change->number,
+                           GuardQuery{.revision = change->state_revision, .response = std::move(response)});
+  }
+}
+
+void Stepper::poll_guard_response(const Change& change, StepState& step) {
+  const auto query = guard_queries_.find(change.number);
+  if (query == guard_queries_.end() || !has_response(query->second)) return;
+  const Result<GuardVerdict> verdict = query->second.response.get();
+  const bool is_current = query->second.revision == change.state_revision;
+  guard_queries_.erase(query);
+  if (!is_current) return;
+  step.guard_responded_at = dependencies_.clock.now();
+  step.guard_passed = verdict && !verdict->unhealthy;
+  step.guard_problem =
+      verdict ? "" : fmt::format("waiting: no valid response from the guard: {}", verdict.error().message);
+  if (!verdict || !verdict->unhealthy) return;
+  kLog.warn("the guard of a change reports a problem", {{"change", change.number}, {"reason", verdict->reason}});
+  static_cast<void>(propose_stop(change, Stop::Kind::guard, verdict->reason, !verdict->stops));
+}
+
+void Stepper::take_step(const Change& change, StepState& step, log::AdvanceChange operation) {
+  const auto take = [&]() -> Result<> {
+    const Result<Revision> schemas = dependencies_.check_step(change.number);
+    if (!schemas && schemas.error().code == Code::permission_denied)
+      return propose_stop(change, Stop::Kind::blocked, schemas.error().message);
+    if (!schemas) return fail(schemas.error());
+    operation.set_schema_revision(*schemas);
+    return propose_advance(change, std::move(operation));
+  };
+  const Result<> result = take();
+  if (result) {
+    step.step_problem.clear();
+  } else if (is_rejection(result.error())) {
+    step.step_problem = result.error().message;
+    step.public_step_problem = service::public_error_message(result.error());
+    step.is_frozen = result.error().is<errors::EnvironmentFrozen>();
+    step.last_attempt_at = dependencies_.clock.now();
+  }
+}
+
+Result<> Stepper::propose_advance(const Change& change, log::AdvanceChange operation) {
+  log::Command command = make_system_command(dependencies_.clock.wall_time());
+  operation.set_number(change.number);
+  operation.set_state_revision(change.state_revision);
+  *command.mutable_advance_change() = std::move(operation);
+  return check_and_propose(command);
+}
+
+Result<> Stepper::propose_stop(const Change& change, Stop::Kind kind, std::string text, bool pauses) {
+  const Stop stop{.kind = kind, .spared_count = fleets_.at(change.number).count_spared(), .text = std::move(text)};
+  log::Command command = make_stop_command(change.number, stop, pauses, dependencies_.clock.wall_time());
+  command.mutable_stop_change()->set_state_revision(change.state_revision);
+  return check_and_propose(command);
+}
+
+Result<> Stepper::check_and_propose(const log::Command& command) {
+  std::string bytes = command.SerializeAsString();
+  // A freeze time may last for days. Each refused proposal would be a log entry, and some of them an audit record.
+  TRYV(dependencies_.queries.dry_run_command(bytes));
+  return propose_and_wait(dependencies_.log, std::move(bytes), kStepTimeout, stop_);
+}
+
+void run_stepper(const StepperDependencies& dependencies, const std::stop_token& stop) {
+  Stepper stepper(dependencies, stop);
+  while (!stop.stop_requested()) {
+    const SteadyTime started_at = dependencies.clock.now();
+    stepper.run_once();
+    // Very many instances do not take a whole core.
+    const auto elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(dependencies.clock.now() - started_at);
+    interruptible_sleep(std::clamp(elapsed, kStepPollInterval, 4 * kStepPollInterval), stop);
+  }
+}
+
+}  // namespace cc::node

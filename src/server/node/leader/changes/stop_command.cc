@@ -1,0 +1,101 @@
+#include "server/node/leader/changes/stop_command.h"
+
+#include <cctype>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "documents/diff/key_diff.h"
+#include "model/encrypted_content.h"
+#include "server/node/raft_future.h"
+#include "server/service/changes/stop_report.h"
+
+namespace cc::node {
+namespace {
+
+// Returns nullopt if the keys are secret or not known.
+std::optional<std::vector<ChangedKey>> find_edited_keys(const state::Queries& queries, ChangeNumber number,
+                                                        const Edit& edit, const Deadline& deadline) {
+  const Result<ReleasePtr> none = ReleasePtr();
+  const ReleaseNumber base = edit.release_number != 0 ? edit.release_number - 1 : edit.base_release;
+  const Result<ReleasePtr> before = base != 0 ? queries.get_release(edit.address, base) : none;
+  const Result<ReleasePtr> after = edit.remove                ? none
+                                   : edit.release_number != 0 ? queries.get_release(edit.address, edit.release_number)
+                                                              : queries.get_edit_content(edit.address, number);
+  if (!before || !after || edit.masked || (!edit.remove && !*after)) return std::nullopt;
+  std::vector<std::pair<ConfigFormat, std::string_view>> sides;
+  for (const Release* const release : {before->get(), after->get()}) {
+    if (release == nullptr || release->deleted) {
+      sides.emplace_back(ConfigFormat::properties, "");
+      continue;
+    }
+    const std::string_view content = release->content.unchecked_bytes();
+    if (release->is_secret || is_encrypted(content) || !can_flatten(release->format)) return std::nullopt;
+    sides.emplace_back(release->format, content);
+  }
+  return diff_keys(sides[0].first, sides[0].second, sides[1].first, sides[1].second, deadline);
+}
+
+// A library refuses all edits of a change together, so the key can be in another config than the evidence.
+void add_refused_key(const state::Queries& queries, const Change& change, std::string_view text, Stop& stop) {
+  constexpr std::size_t kMaxEdits = 20, kMaxKeyBytes = 200;
+  const SystemClock clock;
+  const Deadline deadline(clock, clock.now() + std::chrono::milliseconds(500));
+  std::vector<std::pair<std::string, std::string>> edited;  // Pairs of a config and a key.
+  bool is_complete = change.edits.size() <= kMaxEdits;
+  for (const Edit& edit : change.edits) {
+    const std::string address = edit.address.to_string();
+    if (change.edits.size() > kMaxEdits && address != stop.config) continue;
+    const auto keys = find_edited_keys(queries, change.number, edit, deadline);
+    is_complete = is_complete && keys;
+    for (const ChangedKey& changed : keys.value_or(std::vector<ChangedKey>()))
+      edited.emplace_back(address, changed.key);
+  }
+  const bool is_only_key = is_complete && edited.size() == 1;
+  for (const auto& [address, key] : edited) {
+    if (key.size() > stop.key.size() && key.size() <= kMaxKeyBytes && (is_only_key || mentions_key(text, key))) {
+      stop.config = address;
+      stop.key = key;
+    }
+  }
+}
+
+}  // namespace
+
+bool mentions_key(std::string_view text, std::string_view key) {
+  const auto is_word = [&](std::size_t at) {
+    return at < text.size() &&
+           (std::isalnum(static_cast<unsigned char>(text[at])) != 0 || text[at] == '_' || text[at] == '-');
+  };
+  const auto is_dot = [&](std::size_t at) { return at < text.size() && text[at] == '.'; };
+  for (std::size_t at = text.find(key); at != std::string_view::npos; at = text.find(key, at + 1)) {
+    const std::size_t end = at + key.size();
+    const bool follows_key = at > 0 && (is_word(at - 1) || (at > 1 && is_dot(at - 1) && is_word(at - 2)));
+    if (!follows_key && !is_word(end) && !(is_dot(end) && is_word(end + 1))) return true;
+  }
+  return false;
+}
+
+log::Command make_stop_command(ChangeNumber number, const Stop& stop, bool pauses, Timestamp now) {
+  log::Command command = make_system_command(now);
+  log::StopChange& operation = *command.mutable_stop_change();
+  operation.set_number(number);
+  operation.set_action(pauses ? "pause" : "stop");
+  operation.set_stop(serialize(stop));
+  return command;
+}
+
+log::Command make_failure_command(const state::Queries& queries, const encryption::Keyring* keyring,
+                                  const Change& change, Stop stop, const service::ReportedTextPtr& report,
+                                  Timestamp now) {
+  if (stop.kind == Stop::Kind::refused) add_refused_key(queries, change, report ? report->text : "", stop);
+  log::Command command = make_stop_command(change.number, stop, stop.inconclusive && is_in_progress(change.state), now);
+  if (report) {
+    command.mutable_stop_change()->set_encrypted_report(
+        service::encrypt_stop_report(keyring, queries, stop.config, *report).value_or(""));
+  }
+  return command;
+}
+
+}  // namespace cc::node

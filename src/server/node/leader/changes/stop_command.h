@@ -1,0 +1,27 @@
+// Turns the leader's evidence against a change into the command that records it.
+#pragma once
+
+#include <string_view>
+
+#include "model/changes/change.h"
+#include "server/service/instances/reported_text.h"
+#include "store/encryption/keyring.h"
+#include "store/proto/command.pb.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::node {
+
+// Returns a log::StopChange that pauses the change, or else stops it.
+log::Command make_stop_command(ChangeNumber number, const Stop& stop, bool pauses, Timestamp now);
+
+// Like make_stop_command(), for the evidence of instances. For a refusal, it adds `report`, which may be null, and the
+// changed key that the report names or else the only one. Details that cannot be read are left out, because they must
+// not delay the stop. `keyring` may be null. Blocks.
+log::Command make_failure_command(const state::Queries& queries, const encryption::Keyring* keyring,
+                                  const Change& change, Stop stop, const service::ReportedTextPtr& report,
+                                  Timestamp now);
+
+// Returns true if `text` has `key` other than as a part of a longer word or key.
+bool mentions_key(std::string_view text, std::string_view key);
+
+}  // namespace cc::node

@@ -1,0 +1,236 @@
+#include "server/service/changes/targeting.h"
+
+#include <algorithm>
+#include <limits>
+#include <set>
+#include <utility>
+
+#include "base/text/text.h"
+#include "model/changes/errors.h"
+#include "server/service/admin_helpers.h"
+#include "server/service/authorization.h"
+#include "server/service/changes/change_access.h"
+#include "server/service/changes/guard.h"
+#include "server/service/instances/instance_queries.h"
+#include "server/service/run_on_worker.h"
+#include "store/state/changes/targeting.h"
+#include "store/state/errors.h"
+
+namespace cc::service {
+namespace {
+
+constexpr std::size_t kMaxSampledInstances = 10'000;
+
+Task<Result<std::vector<Change>>> load_changes_in_progress(ServiceContext& services, const RequestContext& ctx,
+                                                           const Change& change) {
+  CO_TRY(auto changes, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
+           return queries.list_active_changes(change.environment, change.application);
+         }));
+  std::erase_if(changes, [](const Change& other) { return !is_in_progress(other.state); });
+  co_return changes;
+}
+
+// Gives `change` the audience and steps that the targeting starts from: its own, or those of the gray release that it
+// supersedes by name. Removes that change from `others`.
+void inherit_audience(Change& change, const std::string& name, std::vector<Change>& others) {
+  const auto found = std::ranges::find_if(others, [&](const Change& other) {
+    return is_in_progress(change.state) ? other.number == change.number
+                                        : !name.empty() && other.name == name && other.overlaps(change);
+  });
+  if (found == others.end()) {
+    change.audience = {};
+    change.precedence = std::numeric_limits<Revision>::max();
+    change.steps.reset();
+    return;
+  }
+  change.audience = found->audience;
+  change.precedence = found->precedence;
+  change.steps = found->steps;
+  others.erase(found);
+}
+
+// Leaves the steps empty, because their guards must first be encrypted.
+Result<log::Targeting> targeting_to_proto(const contract::Targeting& targeting) {
+  log::Targeting out;
+  if (!targeting.name.empty()) TRYV(validate_change_name(targeting.name));
+  out.set_name(targeting.name);
+  if (targeting.steps) out.set_steps("");
+  if (targeting.percent) out.set_share(targeting.percent->share);
+  if (!targeting.labels && !targeting.ip_ranges && !targeting.members) return out;
+  const std::vector<std::string> none;
+  TRY(const Audience audience, normalize_audience({.labels = targeting.labels.value_or(none),
+                                                   .ip_ranges = targeting.ip_ranges.value_or(none),
+                                                   .members = targeting.members.value_or(none)}));
+  log::Targeting::Selector& selector = *out.mutable_selector();
+  selector.mutable_labels()->Assign(audience.labels.begin(), audience.labels.end());
+  selector.mutable_ip_ranges()->Assign(audience.ip_ranges.begin(), audience.ip_ranges.end());
+  selector.mutable_members()->Assign(audience.members.begin(), audience.members.end());
+  return out;
+}
+
+// Returns an edit without content and format, which suffices to find the instances of the config.
+Edit make_blank_edit(const ServiceContext& services, const ConfigAddress& address) {
+  Edit edit{.address = address};
+  const view::PackedRelease* const published = services.view.find_packed(address.to_string());
+  if (published != nullptr && !published->is_deleted()) edit.base_release = published->number();
+  return edit;
+}
+
+// Returns the programs that read a config of the change, or would, except lost ones.
+Task<Result<ProgramPage>> sample_programs(ServiceContext& services, const RequestContext& ctx, const Change& change) {
+  CO_TRY(ProgramPage page, co_await list_programs(services, ctx, {}, &change, kMaxSampledInstances));
+  std::erase_if(page.items, [](const Program& program) {
+    return std::ranges::all_of(program.configs,
+                               [](const MergedInstance& config) { return config.state == InstanceState::lost; });
+  });
+  co_return page;
+}
+
+Task<Result<>> check_coverage(ServiceContext& services, RequestContext ctx, const Change& change,
+                              const std::vector<Change>& in_progress) {
+  ctx.caller = system_caller();
+  for (const Edit& edit : change.edits) {
+    const ConfigAddress& address = edit.address;
+    if (!services.user_directory->requires_steps(address.environment, address.application, address.name)) continue;
+    std::vector<AudienceMatcher> gray_releases{AudienceMatcher(change.audience)};
+    for (const Change& other : in_progress) {
+      if (!other.is_rollout() && other.find_edit(address) != nullptr) gray_releases.emplace_back(other.audience);
+    }
+    Change part{.environment = change.environment, .application = change.application};
+    part.edits.push_back(make_blank_edit(services, address));
+    CO_TRY(const ProgramPage page, co_await sample_programs(services, ctx, part));
+    const auto reached = static_cast<std::size_t>(std::ranges::count_if(page.items, [&](const Program& program) {
+      return std::ranges::any_of(gray_releases, [&](const AudienceMatcher& audience) {
+        return audience.matches(program.configs.front().identity);
+      });
+    }));
+    if (reached <= 1 || reached * kSlotCount <= page.items.size() * kMaxManualShare) continue;
+    co_return fail(
+        errors::GrayReachesTooMany{
+            .environment = address.environment, .key = address.to_string(), .limit = format_percent(kMaxManualShare)},
+        R"({"rule":"steps"})");
+  }
+  co_return Result<>{};
+}
+
+// Returns true if the instance gets one of `earlier`, which are sorted by precedence, and that overlaps `change`.
+bool gets_overlapping_change(const InstanceIdentity& instance, const Change& change,
+                             const std::vector<std::pair<const Change*, AudienceMatcher>>& earlier) {
+  std::vector<const Change*> taken;
+  const auto overlaps_taken = [&](const Change& next) {
+    return std::ranges::any_of(taken, [&](const Change* other) { return other->overlaps(next); });
+  };
+  for (const auto& [other, audience] : earlier) {
+    if (audience.matches(instance) && !overlaps_taken(*other)) taken.push_back(other);
+  }
+  return overlaps_taken(change);
+}
+
+std::pair<int, Revision> precedence_key(const Change& change) {
+  const bool names_instances = change.audience.has_selector() || change.audience.slots.empty();
+  return {change.is_rollout() ? 2 : names_instances ? 0 : 1, change.precedence};
+}
+
+}  // namespace
+
+ReleasePtr find_gray_content(const ServiceContext& services, const ConfigAddress& address, std::string_view name) {
+  const view::PackedRelease* const published = services.view.find_packed(address.to_string());
+  if (name.empty() || published == nullptr || published->overlay() == nullptr) return nullptr;
+  for (const ReleasePtr& content : published->overlay()->contents()) {
+    if (content && content->change_name == name) return content;
+  }
+  return nullptr;
+}
+
+Task<Result<log::Targeting>> prepare_targeting(ServiceContext& services, const RequestContext& ctx, Change change,
+                                               contract::Targeting targeting) {
+  CO_TRY(log::Targeting out, targeting_to_proto(targeting));
+  const bool starts = !is_in_progress(change.state);
+  for (const Edit& edit : change.edits) {
+    const ReleasePtr published = services.view.find(edit.address.to_string());
+    if (published && published->load_error)
+      co_return fail(Error(*published->load_error));  // No instance would get the edit.
+  }
+  CO_TRY(const std::vector<Change> in_progress, co_await load_changes_in_progress(services, ctx, change));
+  std::vector<Change> others = in_progress;
+  inherit_audience(change, targeting.name, others);
+  if (targeting.steps && targeting.steps->value) {
+    CO_TRY(Steps steps, contract::to_steps(*targeting.steps->value));
+    CO_TRYV(prepare_steps(services, change.steps, steps));
+    out.set_steps(serialize(steps));
+  }
+  const std::uint32_t share_before = final_share(change);
+  ChangeFacts facts;
+  CO_TRY(change, state::apply_targeting(std::move(change), out, {}, {}, facts));
+  // The policy limits plain percentages, and the later steps of a rollout.
+  Audience& audience = change.audience;
+  if (!ctx.emergency_reason.empty() || (!audience.has_selector() && audience.members.empty())) co_return out;
+  if (!change.is_rollout()) CO_TRYV(allocate_slots(audience, final_share(change), {}));
+  if (starts || out.has_selector() || audience.share() > share_before)
+    CO_TRYV(co_await check_coverage(services, ctx, change, in_progress));
+  co_return out;
+}
+
+Task<Result<contract::AudiencePreview>> preview_audience(ServiceContext& services, const RequestContext& ctx,
+                                                         contract::PreviewAudienceRequest request) {
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::change_read));
+  Change change;
+  if (request.change != 0) {
+    CO_TRY(change, co_await load_change(services, ctx, request.change));
+    const Permission permission = is_in_progress(change.state) ? Permission::read : Permission::read_draft;
+    std::erase_if(change.edits,
+                  [&](const Edit& edit) { return !ctx.caller->has_permission(permission, edit.address); });
+    if (change.edits.empty()) co_return fail(errors::ChangeNotFound{.number = request.change});
+  } else {
+    for (const ConfigAddress& address : std::set(request.configs.begin(), request.configs.end()))
+      change.edits.push_back(make_blank_edit(services, address));
+    if (change.edits.empty()) co_return contract::AudiencePreview{};
+    change.environment = change.edits.front().address.environment;
+    change.application = change.edits.front().address.application;
+  }
+  for (const Edit& edit : change.edits)
+    CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::change_read, edit.address));
+  CO_TRY(std::vector<Change> others, co_await load_changes_in_progress(services, ctx, change));
+  inherit_audience(change, request.targeting.name, others);
+  CO_TRY(log::Targeting targeting, targeting_to_proto(request.targeting));
+  if (request.targeting.steps && request.targeting.steps->value) {
+    CO_TRY(const Steps steps, contract::to_steps(*request.targeting.steps->value));
+    targeting.set_steps(serialize(steps));
+  }
+  ChangeFacts facts;
+  CO_TRY(change, state::apply_targeting(std::move(change), targeting, {}, others, facts));
+  std::ranges::sort(others, {}, precedence_key);
+  std::vector<std::pair<const Change*, AudienceMatcher>> earlier;
+  for (const Change& other : others) {
+    if (precedence_key(other) < precedence_key(change)) earlier.emplace_back(&other, AudienceMatcher(other.audience));
+  }
+
+  const AudienceMatcher matcher(change.audience);
+  CO_TRY(const ProgramPage page, co_await sample_programs(services, ctx, change));
+  contract::AudiencePreview preview{.incomplete = page.is_incomplete() || !page.next_cursor.empty()};
+  for (const Program& program : page.items) {
+    const MergedInstance& instance = program.configs.front();
+    const bool is_free = !gets_overlapping_change(instance.identity, change, earlier);
+    preview.items.push_back({.name = escape_unprintable(instance.name_or_ip()),
+                             .ip = instance.ip,
+                             .matches = is_free && matcher.matches_selector(instance.identity),
+                             .selected = is_free && matcher.matches(instance.identity)});
+  }
+  co_return preview;
+}
+
+Task<bool> selects_no_instance(ServiceContext& services, const RequestContext& ctx, ChangeNumber number) {
+  const RequestContext short_ctx = with_short_fan_out_deadline(services, ctx);
+  const auto change = co_await load_change(services, short_ctx, number);
+  if (!change || !is_in_progress(change->state)) co_return false;
+  if (change->audience.slots.empty() && change->steps && change->steps->instance_count > 0) co_return false;
+  const auto page = co_await list_programs(services, short_ctx, {}, &*change, kMaxSampledInstances);
+  if (!page || page->is_incomplete() || !page->next_cursor.empty() || page->items.empty()) co_return false;
+  const std::string address = change->edits.front().address.to_string();
+  co_return std::ranges::none_of(page->items, [&](const Program& program) {
+    const ReleasePtr served = services.view.find(address, program.configs.front().identity);
+    return served && served->is_candidate && served->change_number == number;
+  });
+}
+
+}  // namespace cc::service

@@ -1,0 +1,691 @@
+#include "store/state/changes/publish.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <unordered_map>
+#include <utility>
+
+#include <boost/json.hpp>
+
+#include "base/text/text.h"
+#include "model/changes/errors.h"
+#include "model/changes/overlay.h"
+#include "store/state/apply/imported_history.h"
+#include "store/state/apply/json_text.h"
+#include "store/state/apply/pipeline_marks.h"
+#include "store/state/changes/approvals.h"
+#include "store/state/changes/change_facts.h"
+#include "store/state/changes/change_rows.h"
+#include "store/state/changes/change_users.h"
+#include "store/state/changes/errors.h"
+#include "store/state/changes/overlay_rows.h"
+#include "store/state/changes/targeting.h"
+#include "store/state/changes/transitions.h"
+#include "store/state/tables/draft_rows.h"
+
+namespace cc::state {
+namespace {
+
+// These limit the open changes of one owner.
+constexpr std::uint64_t kMaxOpenChanges = 200, kMaxOpenBytes = 128u << 20;
+
+// What a command does to one application.
+struct PlannedChange {
+  enum class Effect : unsigned char { publish, start, wait, join };
+
+  std::vector<PlannedRelease*> plans{};
+  Effect effect = Effect::publish;
+  // Absent if the change needs no row of its own before its releases. For `join`, the change that has the same edits.
+  std::optional<Change> change{};
+  ChangeNumber blocked_by = 0;
+  std::vector<Change> superseded{};
+  std::set<ChangeNumber> undone{};  // For a rollback, the changes whose releases it replaces.
+};
+using Effect = PlannedChange::Effect;
+
+ChangeKind classify(const ApplyContext& context, const Release& release) {
+  const AuditAction action = context.audit_action();
+  if (action == AuditAction::cluster_restore) return ChangeKind::restore;
+  if (action == AuditAction::config_rollback || release.rolled_back_from) return ChangeKind::rollback;
+  return action == AuditAction::config_import ? ChangeKind::import : ChangeKind::publish;
+}
+
+bool is_emergency(const ApplyContext& context) {
+  return !context.command.emergency_reason().empty();
+}
+
+bool is_rollback(const ApplyContext& context, const PlannedChange& planned) {
+  return std::ranges::all_of(planned.plans, [&](const PlannedRelease* plan) {
+    return classify(context, plan->release) == ChangeKind::rollback;
+  });
+}
+
+bool is_unloadable(const log::Command& command, const PlannedRelease& plan) {
+  return is_published(plan.before) && std::ranges::any_of(command.unloadable_configs(), [&](const auto& config) {
+           return config.address() == plan.release.address_text && config.revision() == plan.before->revision;
+         });
+}
+
+// --- deciding ---
+
+Change make_change(const ApplyContext& context, const ConfigAddress& address, ChangeKind kind, std::string title) {
+  return {.environment = address.environment,
+          .application = address.application,
+          .kind = kind,
+          .title = std::move(title),
+          .author = context.author(),
+          .emergency_reason = context.command.emergency_reason(),
+          .created_at = context.now()};
+}
+
+// Makes the edit describe the release as instances would get it. The content is added when the edit is written.
+void copy_release_to_edit(const PlannedRelease& plan, Edit& edit) {
+  const Release& release = plan.release;
+  edit.remove = release.deleted;
+  edit.format = release.format;
+  edit.secret = release.is_secret;
+  edit.masked = !release.deleted && (edit.masked || release.is_secret || (plan.before && plan.before->is_secret));
+  edit.size_bytes = release.content.size();
+  edit.md5 = release.md5;
+  edit.sha256 = release.sha256;
+  edit.warnings_json = release.warnings_json;
+  edit.declared_type = release.declared_type;
+  edit.encrypted_data_key = release.encrypted_data_key;
+  edit.consul_flags = plan.flags;
+}
+
+Change make_new_change(ApplyContext& context, const PlannedChange& planned, const Commit& commit) {
+  const Release& first = planned.plans.front()->release;
+  const ChangeKind kind = is_rollback(context, planned)                          ? ChangeKind::rollback
+                          : context.audit_action() == AuditAction::config_import ? ChangeKind::import
+                                                                                 : ChangeKind::publish;
+  Change change = make_change(context, first.address, kind, commit.title);
+  change.owner = context.quota_owner();
+  change.pipeline = context.command.pipeline();
+  change.migration = commit.migration;
+  change.revision = context.apply_state.position.revision + 1;
+  for (const PlannedRelease* const plan : planned.plans) {
+    if (plan->unchanged) continue;
+    const Release& release = plan->release;
+    const bool exists = is_published(plan->before);
+    Edit& edit = change.edits.emplace_back(
+        Edit{.address = release.address,
+             .author = release.draft_author.empty() ? context.command.actor() : release.draft_author,
+             .source = release.provenance_json,
+             .base_release = exists ? plan->before->number : 0,
+             .base_revision = exists ? plan->before->revision : 0,
+             .overwrites = plan->overwrites,
+             .draft_revision = plan->draft ? plan->draft->revision : 0,
+             .rolled_back_from = release.rolled_back_from.value_or(0)});
+    copy_release_to_edit(*plan, edit);
+  }
+  std::ranges::sort(change.edits, {}, &Edit::address);
+  return change;
+}
+
+// Completes the plans with what only the stored edits know, and the edits with the checked contents.
+Change merge_stored_change(ApplyContext& context, PlannedChange& planned, Change change) {
+  for (PlannedRelease* const plan : planned.plans) {
+    Edit& edit = *std::ranges::lower_bound(change.edits, plan->release.address, {}, &Edit::address);
+    Release& release = plan->release;
+    release.comment = change.title;
+    release.provenance_json = edit.source;
+    release.draft_author = edit.author == context.author() ? "" : edit.author;
+    if (edit.rolled_back_from != 0) release.rolled_back_from = edit.rolled_back_from;
+    if (!edit.declared_type.empty()) release.declared_type = edit.declared_type;
+    if (!edit.encrypted_data_key.empty()) release.encrypted_data_key = edit.encrypted_data_key;
+    plan->flags = edit.consul_flags;
+    if (change.state == ChangeState::open && !plan->unchanged) copy_release_to_edit(*plan, edit);
+  }
+  count_approvals(context.db, context.apply_state.policies, change);
+  return change;
+}
+
+// Returns true if both edits are equal, as far as the user of the command may know.
+bool is_same_edit(const ApplyContext& context, const Edit& edit, const Edit& other) {
+  return edit.address == other.address && edit.remove == other.remove && edit.sha256 == other.sha256 &&
+         edit.format == other.format &&
+         (!(edit.masked || other.masked) || can_compare_secrets(context, edit.address, edit.author, other.author));
+}
+
+// Returns the edit's content ID. Equal contents share one, so that instances are not notified of what they have.
+Revision resolve_content_id(ApplyContext& context, const Edit& edit, std::span<const Change> others) {
+  for (const Change& other : others) {
+    const Edit* const existing = is_in_progress(other.state) ? other.find_edit(edit.address) : nullptr;
+    if (existing != nullptr && is_same_edit(context, edit, *existing)) return existing->content_id;
+  }
+  const std::string address = edit.address.to_string();
+  const auto current = find_latest_release(context, address);
+  const bool is_already_served = is_published(current) && !edit.masked && current->sha256 == edit.sha256 &&
+                                 current->format == to_string(edit.format);
+  return is_already_served ? find_published_content_id(context.db, address, current->revision)
+                           : context.apply_state.position.revision + 1;
+}
+
+// Returns true if the change deletes a config that has instances, and would leave the application without any.
+bool empties_application(ApplyContext& context, const PlannedChange& planned, std::span<const Change> in_progress) {
+  const Change& change = *planned.change;
+  const auto harms = [](const PlannedRelease* plan) { return plan->release.deleted && !plan->has_no_instances; };
+  if (std::ranges::none_of(planned.plans, harms) || !std::ranges::all_of(change.edits, &Edit::remove)) return false;
+  RowCursor rows = context.db.query("SELECT key FROM config WHERE key > ?1 || '/' AND key < ?1 || '0' AND NOT deleted",
+                                    change.scope());
+  while (rows.next()) {
+    const auto address = ConfigAddress::from_parts(split_config_address(rows.get_string_view(0)));
+    const auto deletes = [&](const Change& other) {
+      const Edit* const edit = other.find_edit(address);
+      return edit != nullptr && edit->remove;
+    };
+    if (!deletes(change) && std::ranges::none_of(in_progress, deletes)) return false;
+  }
+  return true;
+}
+
+bool edits_any(const Change& other, const PlannedChange& planned, const auto& predicate) {
+  return std::ranges::any_of(planned.plans, [&](const PlannedRelease* plan) {
+    return predicate(*plan) && other.find_edit(plan->release.address) != nullptr;
+  });
+}
+
+// Returns true if `other` ends, whatever the policy says. This includes configs that the command leaves unchanged,
+// because publishing the published content again is how a revert in Git, or a rollback, asks for that.
+bool is_always_superseded(const ApplyContext& context, const Change& other, const PlannedChange& planned,
+                          const Commit& commit) {
+  const Change& change = *planned.change;
+  if (!edits_any(other, planned, [](const PlannedRelease&) { return true; })) return false;
+  const bool is_earlier_run = commit.targeting == nullptr && !change.pipeline.empty() &&
+                              other.pipeline == change.pipeline && other.revision < change.revision;
+  const bool never_waits =
+      commit.targeting == nullptr &&
+      (is_emergency(context) || change.kind == ChangeKind::rollback || context.command.has_delete_application());
+  // A change that waits was written before the incident, and would otherwise start in the middle of it.
+  if (other.state == ChangeState::open)
+    return other.is_pending() && (is_earlier_run || (never_waits && !other.publish_at));
+  if (std::ranges::count(commit.supersedes, other.number) != 0) return true;
+  if (commit.targeting != nullptr && !change.name.empty() && other.name == change.name) return true;
+  if (is_earlier_run && other.is_rollout()) return true;
+  return never_waits && other.has_steps_ahead();
+}
+
+// Moves the changes that satisfy `predicate` from `others` to PlannedChange::superseded.
+void supersede_if(std::vector<Change>& others, PlannedChange& planned, const auto& predicate) {
+  for (Change& other : std::exchange(others, {}))
+    (predicate(other) ? planned.superseded : others).push_back(std::move(other));
+}
+
+Result<> plan_immediate_publish(PlannedChange& planned, std::vector<Change>& in_progress) {
+  supersede_if(in_progress, planned, [&](const Change& other) {
+    return edits_any(other, planned, [&](const PlannedRelease& plan) {
+      return !plan.unchanged && (other.has_steps_ahead() || plan.release.deleted || plan.repairs);
+    });
+  });
+  for (const Change& other : in_progress) {
+    for (const PlannedRelease* const plan : planned.plans) {
+      const Edit* const edit = other.find_edit(plan->release.address);
+      if (edit != nullptr && !edit->remove && edit->secret == false && !plan->unchanged && plan->release.is_secret)
+        return fail(errors::GrayReleasesNotSecret{.key = plan->release.address_text, .number = other.number});
+    }
+  }
+  return {};
+}
+
+Result<> plan_start(ApplyContext& context, PlannedChange& planned, std::vector<Change> in_progress) {
+  Change& change = *planned.change;
+  if (change.state != ChangeState::open) return {};
+  std::set<ConfigAddress> unchanged;
+  for (const PlannedRelease* const plan : planned.plans) {
+    if (plan->unchanged) unchanged.insert(plan->release.address);
+  }
+  std::erase_if(change.edits, [&](const Edit& edit) { return unchanged.contains(edit.address); });
+  std::vector<Change> known = in_progress;
+  known.insert(known.end(), planned.superseded.begin(), planned.superseded.end());
+  for (Edit& edit : change.edits)
+    edit.content_id = resolve_content_id(context, edit, known);
+  in_progress.push_back(change);
+  for (const auto& group : group_overlapping(in_progress)) {
+    if (group.size() > kMaxOverlappingChanges)
+      return fail(errors::TooManyOverlappingChanges{.limit = kMaxOverlappingChanges});
+  }
+  return {};
+}
+
+ChangeFacts collect_facts(ApplyContext& context, const PlannedChange& planned, const Commit& commit,
+                          std::span<const Change> in_progress) {
+  ChangeFacts facts{
+      .now = context.now(), .is_emergency = is_emergency(context), .from_compat_protocol = commit.from_compat_protocol};
+  if (commit.stored) add_state_facts(context.db, *planned.change, in_progress, facts);
+  facts.blocked_by = find_blocker(*planned.change, in_progress);
+  facts.empties_application =
+      context.command.has_delete_application() || empties_application(context, planned, in_progress);
+  facts.reaches_instances = false;
+  for (const PlannedRelease* const plan : planned.plans) {
+    if (plan->unchanged || plan->repairs) continue;
+    facts.reaches_instances = facts.reaches_instances || !(plan->has_same_text || plan->has_no_instances);
+    if (is_published(plan->before) && plan->before->is_secret != plan->release.is_secret)
+      facts.secrecy_config = plan->release.address_text;
+  }
+  // No instance can read a config that cannot be loaded, so the change that holds it must not delay its repair.
+  if (!facts.reaches_instances && std::ranges::any_of(planned.plans, &PlannedRelease::repairs)) facts.blocked_by = 0;
+  return facts;
+}
+
+Result<Route> plan_gray_release(PlannedChange& planned, const Commit& commit, const Policy& policy,
+                                std::span<const Change> in_progress, ChangeFacts facts) {
+  Change& change = *planned.change;
+  if (change.edits.empty()) return fail(errors::ChangeWithoutEdits{});
+  Change base = change;
+  for (const Change& predecessor : planned.superseded) {
+    if (change.name.empty() || predecessor.name != change.name || base.precedence != 0) continue;
+    base.precedence = predecessor.precedence;
+    if (change.is_pending()) continue;  // It has already inherited the rest.
+    base.audience = predecessor.audience;
+    base.steps = predecessor.steps;
+  }
+  TRY(Change targeted, apply_targeting(std::move(base), *commit.targeting, policy, in_progress, facts));
+  facts.targeted = &targeted;
+  TRY(const Route route, evaluate_policy(policy, change, ChangeAction::target, facts));
+  change = std::move(targeted);
+  return route == Route::wait ? Route::wait : Route::steps;
+}
+
+// Returns true if the change is published at once and meets no other. An ordinary publish needs no query to find that
+// out, because it does not supersede pending changes.
+bool is_plain(const ApplyContext& context, const PlannedChange& planned, const Commit& commit) {
+  const auto may_meet_others = [&](const PlannedRelease* plan) {
+    return get_policy(context, plan->release.address).steps ||
+           context.apply_state.addresses_with_overlay.contains(plan->release.address_text);
+  };
+  if (commit.stored || commit.targeting != nullptr || std::ranges::any_of(planned.plans, may_meet_others)) return false;
+  const ConfigAddress& address = planned.plans.front()->release.address;
+  const bool is_ordinary = context.command.pipeline().empty() && !is_emergency(context) &&
+                           !context.command.has_delete_application() && !is_rollback(context, planned);
+  return is_ordinary || load_active_changes(context.db, address.environment, address.application).empty();
+}
+
+// Decides how the change takes effect, and which others end. Writes nothing.
+Result<> plan_change(ApplyContext& context, PlannedChange& planned, const Commit& commit) {
+  if (is_plain(context, planned, commit)) {
+    for (const PlannedRelease* const plan : planned.plans) {
+      if (!plan->unchanged) TRYV(check_change_allowed(context, plan->release.address));
+    }
+    return {};
+  }
+  Change& change = planned.change.emplace(commit.stored ? merge_stored_change(context, planned, *commit.stored)
+                                                        : make_new_change(context, planned, commit));
+  if (commit.targeting != nullptr && !commit.targeting->name().empty()) change.name = commit.targeting->name();
+  std::vector<Change> others = load_active_changes(context.db, change.environment, change.application);
+  std::erase_if(others, [&](const Change& other) { return other.number == change.number; });
+
+  const auto has_same_edits = [&](const Change& other) {
+    return (other.is_pending() || (is_in_progress(other.state) && other.is_rollout())) &&
+           std::ranges::equal(change.edits, other.edits,
+                              [&](const Edit& a, const Edit& b) { return is_same_edit(context, a, b); });
+  };
+  const bool can_join = !commit.stored && commit.targeting == nullptr && !commit.from_compat_protocol &&
+                        !is_emergency(context) && change.kind != ChangeKind::rollback &&
+                        std::ranges::none_of(planned.plans, &PlannedRelease::repairs);
+  if (const auto same = std::ranges::find_if(others, has_same_edits); can_join && same != others.end()) {
+    planned.effect = Effect::join;
+    change = *same;
+    std::erase_if(others, [](const Change& other) { return other.state == ChangeState::open; });
+    if (change.is_pending()) planned.blocked_by = find_blocker(change, others);
+    return {};
+  }
+
+  supersede_if(others, planned,
+               [&](const Change& other) { return is_always_superseded(context, other, planned, commit); });
+  std::erase_if(others, [](const Change& other) { return other.state == ChangeState::open; });
+  if (change.edits.empty() && commit.targeting == nullptr) {
+    // A person who asks for the published content must learn that a rollout is about to replace it.
+    const auto replaces = [&](const Change& other) {
+      return other.is_rollout() && edits_any(other, planned, [](const PlannedRelease&) { return true; });
+    };
+    const auto rollout = std::ranges::find_if(others, replaces);
+    const bool is_manual =
+        change.kind == ChangeKind::publish && change.pipeline.empty() && !commit.stored && !commit.from_compat_protocol;
+    if (is_manual && rollout != others.end()) return fail(errors::ChangeBlocked{.number = rollout->number});
+    return {};
+  }
+
+  const Policy policy = get_change_policy(context.db, context.apply_state.policies, change);
+  const ChangeFacts facts = collect_facts(context, planned, commit, others);
+  const ChangeAction action = commit.has_taken_steps ? ChangeAction::advance : ChangeAction::publish;
+  TRY(const Route route, commit.targeting != nullptr ? plan_gray_release(planned, commit, policy, others, facts)
+                                                     : evaluate_policy(policy, change, action, facts));
+  switch (route) {
+    case Route::now:
+      if (policy.steps && !facts.reaches_instances && !facts.is_emergency && change.kind != ChangeKind::rollback) {
+        for (PlannedRelease* const plan : planned.plans)
+          plan->immediate_reason = plan->repairs ? "" : plan->has_same_text ? "same_content" : "no_instances";
+      }
+      return plan_immediate_publish(planned, others);
+    case Route::wait:
+      planned.effect = Effect::wait;
+      planned.blocked_by = facts.blocked_by;
+      // A gray release keeps its instances until its successor starts.
+      std::erase_if(planned.superseded,
+                    [&](const Change& other) { return !change.name.empty() && other.name == change.name; });
+      return commit.stored ? Result<>() : check_open_quota(context.db, change);
+    case Route::steps:
+      planned.effect = Effect::start;
+      if (commit.targeting == nullptr) begin_required_steps(change, *policy.steps);
+      return plan_start(context, planned, std::move(others));
+  }
+  std::unreachable();
+}
+
+void find_undone_changes(Database& db, PlannedChange& planned) {
+  for (const PlannedRelease* const plan : planned.plans) {
+    if (plan->unchanged || !plan->before) continue;
+    const ReleaseNumber target = plan->release.rolled_back_from.value_or(plan->before->number);
+    RowCursor rows =
+        db.query("SELECT change FROM release WHERE config = ?1 AND version >= ?2 AND (version > ?2 OR id = ?3)",
+                 plan->before->config_id, target, plan->before->release_id);
+    while (rows.next())
+      planned.undone.insert(rows.get_uint(0));
+  }
+}
+
+// A dry run ends at the first write, so this is all that it returns.
+void report_plan(ApplyContext& context, const PlannedChange& planned) {
+  for (const Change& other : planned.superseded)
+    context.outcome.add_superseded(other.number);
+  if (planned.effect == Effect::publish) return;
+  report_change(context, *planned.change, planned.blocked_by);
+  if (planned.effect == Effect::start)
+    context.outcome.mutable_changes()->rbegin()->set_state(std::string(to_string(ChangeState::rolling_out)));
+}
+
+// --- writing ---
+
+log::PublishResult& add_result(ApplyContext& context, const std::string& address, const auto& release) {
+  log::PublishResult& result = *context.outcome.add_published();
+  result.set_address(address);
+  result.set_md5(release.md5);
+  result.set_sha256(release.sha256);
+  return result;
+}
+
+void keep_unchanged(ApplyContext& context, const PlannedRelease& plan) {
+  if (is_published(plan.before)) {
+    log::PublishResult& result = add_result(context, plan.release.address_text, *plan.before);
+    result.set_release_number(plan.before->number);
+    result.set_revision(plan.before->revision);
+    result.set_format(plan.before->format);
+    result.set_size(plan.before->size_bytes);
+    result.set_unchanged(true);
+  }
+  record_ci_sync(context, plan.release.address_text);
+  if (plan.draft) discard_draft(context, *plan.draft);
+}
+
+void write_release(ApplyContext& context, AuditAction action, PlannedRelease& plan) {
+  const ConfigAddress& address = plan.release.address;
+  if (!is_published(plan.before)) {
+    ensure_application_and_cluster(context, address.environment, address.application, address.cluster);
+    context.outcome.set_created(true);
+  }
+  if (plan.draft) context.db.execute("DELETE FROM draft WHERE key = ?", plan.release.address_text);
+  // Imported history may have come in between.
+  const auto latest = plan.imported == nullptr ? plan.before : find_latest_release(context, plan.release.address_text);
+  add_release(context, latest, std::move(plan.release), plan.flags, plan.authorship);
+  log::PublishResult& result = *context.outcome.mutable_published()->rbegin();
+  result.set_is_first_release(!plan.before);
+  if (!plan.immediate_reason.empty()) result.set_immediate_reason(std::string(plan.immediate_reason));
+  const Release& release = *context.apply_state.pending_changes.events.back().release;
+  context.audit_change(release.deleted ? AuditAction::config_delete : action, release.address_text,
+                       state::to_audit_json(plan.before), state::to_audit_json(release));
+}
+
+// Returns the number of the change that the releases belong to, or 0 if there are none.
+ChangeNumber write_releases(ApplyContext& context, PlannedChange& planned, AuditAction action,
+                            const std::string& migration) {
+  ChangeNumber number = 0;
+  for (PlannedRelease* const plan : planned.plans) {
+    const std::string imported = migration.empty() ? "" : plan->release.address_text;
+    if (plan->unchanged) {
+      keep_unchanged(context, *plan);
+    } else {
+      write_release(context, action, *plan);
+      number = context.outcome.published().rbegin()->change();
+    }
+    if (!imported.empty()) record_import(context, imported, migration);
+  }
+  return number;
+}
+
+void publish_stored_change(ApplyContext& context, PlannedChange& planned) {
+  Change& change = *planned.change;
+  const std::uint64_t last_release_id = context.apply_state.last_release_id;
+  context.staged_change = &change;
+  write_releases(context, planned,
+                 change.kind == ChangeKind::rollback ? AuditAction::config_rollback
+                 : change.kind == ChangeKind::import ? AuditAction::config_import
+                                                     : AuditAction::config_publish,
+                 change.migration);
+  context.staged_change = nullptr;
+  if (context.apply_state.last_release_id != last_release_id) change.first_release_id = last_release_id + 1;
+
+  std::set<std::string> approvers;
+  for (Edit& edit : change.edits) {
+    const std::string address = edit.address.to_string();
+    const auto current = find_latest_release(context, address);
+    edit.release_number = current ? current->number : 0;
+    update_edit(context.db, change.number, edit);
+    context.db.execute("DELETE FROM draft WHERE key = ? AND revision = ?", address, edit.draft_revision);
+    if (is_in_progress(change.state)) context.touched_configs[address] = edit.content_id;
+    approvers.insert(edit.approvals.begin(), edit.approvals.end());
+  }
+  context.db.execute("UPDATE change_edit SET content = NULL WHERE change = ?", change.number);
+  set_state(context, change, ChangeState::published);
+  change.publisher = context.author();
+  change.problem.clear();
+  change.stop.reset();
+  change.encrypted_report.clear();
+  boost::json::object details;
+  if (!approvers.empty()) details["approved_by"] = boost::json::array(approvers.begin(), approvers.end());
+  record_event(context, change, AuditAction::change_publish, context.command.emergency_reason(), std::move(details));
+}
+
+// Writes the edits of an open change with the contents of their plans.
+void write_planned_edits(ApplyContext& context, PlannedChange& planned) {
+  Change& change = *planned.change;
+  if (change.number == 0) {
+    change.number = allocate_change_number(context);
+    add_author(context.db, change, context.command.actor());
+    for (const Edit& edit : change.edits) {
+      if (edit.author != context.command.actor()) add_author(context.db, change, edit.author);
+    }
+    set_state(context, change, ChangeState::open);
+  }
+  change.edit_count = change.edits.size();
+  for (const PlannedRelease* const plan : planned.plans) {
+    const ConfigAddress& address = plan->release.address;
+    const Edit* const edit = change.find_edit(address);
+    if (edit == nullptr) {
+      context.db.execute("DELETE FROM change_edit WHERE change = ? AND key = ?", change.number, address.to_string());
+    } else if (!plan->unchanged) {
+      ensure_application(context, address.application);
+      Edit with_content = *edit;
+      with_content.content = plan->release.content.unchecked_bytes();
+      write_edit(context.db, change.number, with_content);
+    }
+  }
+}
+
+void stage_change(ApplyContext& context, PlannedChange& planned) {
+  Change& change = *planned.change;
+  const bool was_open = change.state == ChangeState::open;
+  if (planned.effect == Effect::start) {
+    if (was_open) {
+      write_planned_edits(context, planned);
+      change.start_revision = context.get_or_assign_revision();
+      if (change.precedence == 0) change.precedence = change.start_revision;
+    }
+    change.publisher = context.command.actor();
+    enter_step(context, change, was_open ? AuditAction::change_start : AuditAction::change_step);
+  } else if (planned.effect == Effect::wait && (change.publish_at || !context.command.publish_change().is_due())) {
+    if (change.number == 0) write_planned_edits(context, planned);
+    change.publisher = context.command.actor();
+    change.publish_at.reset();
+    change.problem.clear();
+    record_event(context, change, AuditAction::change_wait, std::to_string(planned.blocked_by),
+                 {{"waits_for", "change"}, {"blocked_by", planned.blocked_by}});
+  }
+  for (const PlannedRelease* const plan : planned.plans) {
+    if (plan->unchanged) {
+      keep_unchanged(context, *plan);
+      continue;
+    }
+    log::PublishResult& result = add_result(context, plan->release.address_text, plan->release);
+    result.set_revision(change.state_revision);
+    result.set_format(std::string(to_string(plan->release.format)));
+    result.set_size(plan->release.content.size());
+    result.set_change(change.number);
+  }
+}
+
+void end_superseded(ApplyContext& context, PlannedChange& planned, ChangeNumber successor, const std::string& title) {
+  for (Change& other : planned.superseded) {
+    if (other.state == ChangeState::open) {
+      close_change(context, other, "a later run of its pipeline, a rollback or an emergency has superseded it");
+    } else if (successor != 0) {
+      stop_change(context, other, {.kind = Stop::Kind::superseded, .superseded_by = successor});
+    } else {
+      stop_change(context, other, {.kind = Stop::Kind::manual, .text = title});
+    }
+  }
+}
+
+void mark_rolled_back(ApplyContext& context, const std::set<ChangeNumber>& undone, ChangeNumber rollback) {
+  for (const ChangeNumber number : undone) {
+    std::optional<Change> change = find_change(context.db, number);
+    if (!change || change->state != ChangeState::published) continue;
+    const bool is_partly_live =
+        context.db
+            .query(
+                "SELECT 1 FROM release r CROSS JOIN config c ON c.number = r.config AND c.release = r.id "
+                "WHERE r.id >= ?1 AND r.id < ?1 + ?2 AND r.change = ?3",
+                change->first_release_id, change->edit_count, number)
+            .next();
+    if (is_partly_live) continue;
+    set_state(context, *change, ChangeState::rolled_back);
+    change->rolled_back_by = rollback;
+    record_event(context, *change, AuditAction::change_roll_back, std::to_string(rollback), {{"by", rollback}});
+  }
+}
+
+void write_planned_change(ApplyContext& context, PlannedChange& planned, const Commit& commit) {
+  ChangeNumber number = 0;
+  if (planned.effect == Effect::publish && !commit.stored) {
+    number = write_releases(context, planned, context.audit_action(), commit.migration);
+  } else {
+    Change& change = *planned.change;
+    if (is_emergency(context)) change.emergency_reason = context.command.emergency_reason();
+    (planned.effect == Effect::publish ? publish_stored_change : stage_change)(context, planned);
+    report_change(context, change, planned.blocked_by);
+    number = change.number;
+  }
+  end_superseded(context, planned, number, commit.title);
+  mark_rolled_back(context, planned.undone, number);
+}
+
+std::vector<PlannedChange> split_by_application(std::span<PlannedRelease> plans) {
+  std::vector<PlannedChange> changes;
+  std::map<std::pair<std::string_view, std::string_view>, std::size_t> indexes;
+  for (PlannedRelease& plan : plans) {
+    const ConfigAddress& address = plan.release.address;
+    const auto [entry, is_new] = indexes.try_emplace({address.environment, address.application}, changes.size());
+    (is_new ? changes.emplace_back() : changes[entry->second]).plans.push_back(&plan);
+  }
+  return changes;
+}
+
+}  // namespace
+
+Result<> commit_changes(ApplyContext& context, std::span<PlannedRelease> plans, const Commit& commit) {
+  std::vector<PlannedChange> changes = split_by_application(plans);
+  if (commit.targeting != nullptr && changes.size() > 1) {
+    const ConfigAddress& first = plans.front().release.address;
+    return fail(errors::ChangeSpansApplications{.key = changes[1].plans.front()->release.address_text,
+                                                .scope = first.environment + "/" + first.application});
+  }
+  std::unordered_map<std::string, std::size_t> positions;
+  for (PlannedRelease& plan : plans) {
+    plan.repairs = is_unloadable(context.command, plan);
+    plan.unchanged = plan.unchanged && !plan.repairs;
+    if (changes.size() > 1) positions.emplace(plan.release.address_text, positions.size());
+  }
+  for (PlannedChange& planned : changes) {
+    TRYV(plan_change(context, planned, commit));
+    if (planned.effect == Effect::publish && is_rollback(context, planned)) find_undone_changes(context.db, planned);
+    report_plan(context, planned);
+  }
+
+  // Imported history goes first, because the releases of a change need consecutive IDs.
+  for (PlannedChange& planned : changes) {
+    if (planned.effect != Effect::publish) continue;
+    for (PlannedRelease* const plan : planned.plans)
+      store_imported_history(context, *plan);
+  }
+  for (PlannedChange& planned : changes)
+    write_planned_change(context, planned, commit);
+  if (!context.has_changes()) context.audit_no_op();
+
+  // Callers expect the results in the order of their items.
+  if (auto& results = *context.outcome.mutable_published(); !positions.empty()) {
+    std::sort(results.pointer_begin(), results.pointer_end(),
+              [&](const auto* a, const auto* b) { return positions.at(a->address()) < positions.at(b->address()); });
+  }
+  return {};
+}
+
+Result<> check_open_quota(Database& db, const Change& change) {
+  RowCursor others = db.query(
+      "SELECT count(DISTINCT number), coalesce(sum(size), 0) FROM change c INDEXED BY change_without_releases "
+      "CROSS JOIN change_edit e ON e.change = c.number WHERE first_release = 0 AND owner = ? AND state = 'open' "
+      "AND number <> ?",
+      change.owner, change.number);
+  others.next();
+  if (change.number == 0 && others.get_uint(0) >= kMaxOpenChanges)
+    return fail(errors::TooManyOpenChanges{.author = change.owner, .limit = kMaxOpenChanges});
+  std::uint64_t bytes = others.get_uint(1);
+  for (const Edit& edit : change.edits)
+    bytes += edit.size_bytes;
+  if (bytes <= kMaxOpenBytes) return {};
+  return fail(errors::OpenChangesTooLarge{.author = change.owner, .limit = format_byte_size(kMaxOpenBytes)},
+              to_json_string({{"limit_bytes", kMaxOpenBytes}}));
+}
+
+ChangeNumber assign_change(ApplyContext& context, const Release& release) {
+  if (context.staged_change != nullptr) return context.staged_change->number;
+  const std::uint64_t release_id = context.apply_state.last_release_id + 1;
+  std::vector<Change>& changes = context.new_changes;
+  const bool continues = !changes.empty() && changes.back().application == release.address.application &&
+                         changes.back().environment == release.address.environment &&
+                         changes.back().first_release_id + changes.back().edit_count == release_id;
+  if (!continues) {
+    // In a migration, each release can have its own comment.
+    const log::PublishConfigs& publishing = context.command.publish_configs();
+    Change& change =
+        changes.emplace_back(make_change(context, release.address, classify(context, release),
+                                         publishing.migration().empty() ? release.comment : publishing.comment()));
+    change.number = allocate_change_number(context);
+    change.pipeline = context.command.pipeline();
+    change.first_release_id = release_id;
+    set_state(context, change, ChangeState::published);
+    change.revision = change.state_revision;
+  }
+  ++changes.back().edit_count;
+  return changes.back().number;
+}
+
+void write_new_changes(ApplyContext& context) {
+  for (const Change& change : context.new_changes) {
+    kChangeTable.with_column_values(
+        change, [&](const auto&... values) { context.db.defer_insert("change", {values..., false}); });
+  }
+  context.new_changes.clear();
+}
+
+}  // namespace cc::state
