@@ -35,7 +35,7 @@ enum class Permission {
   read_audit,
   operate,    // Manage nodes, backups and maintenance.
   emergency,  // Bypass approvals and freeze windows.
-  inspect,    // View users, teams, access keys, rules, access reports, and change requests without their contents.
+  inspect,    // View users, teams, access keys, rules, access reports, and changes without their contents.
 };
 std::string_view to_string(Permission permission) noexcept;
 inline constexpr std::array kAllPermissions{

@@ -34,7 +34,7 @@ struct ManifestEntry {
   Revision revision = 0;  // revision of the export; 0 if it is unknown or the config did not exist
   std::string md5 = {};   // MD5 of the exported content; empty if unknown
   bool removed = false;   // the file was removed, and the config must be deleted
-  // MD5 of newer content that was proposed in a change request or saved as a draft, or kDeletionMd5Sentinel. Empty
+  // MD5 of newer content that was proposed for review or saved as a draft, or kDeletionMd5Sentinel. Empty
   // if nothing was proposed.
   std::string proposed_md5 = {};
   std::string declared_type = {}, encrypted_data_key = {};  // as in ReleaseInfo
