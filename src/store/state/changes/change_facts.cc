@@ -74,6 +74,10 @@ std::vector<std::string> count_approvals(Database& db, PolicyCache& policies, Ch
   return ignored;
 }
 
+bool is_earlier_run(const Change& other, const Change& change) {
+  return !change.pipeline.empty() && other.pipeline == change.pipeline && other.revision < change.revision;
+}
+
 ChangeNumber find_blocker(const Change& change, std::span<const Change> in_progress) {
   const auto blocker = std::ranges::find_if(in_progress, [&](const Change& other) {
     return other.number != change.number && other.has_steps_ahead() && other.overlaps(change);
@@ -115,10 +119,7 @@ std::vector<NextAction> evaluate_next_actions(Database& db, PolicyCache& policie
   }
   // A publish supersedes the rollouts of its pipeline's earlier runs. A gray release waits for them.
   const ChangeNumber blocks_gray_release = facts.blocked_by;
-  std::erase_if(in_progress, [&](const Change& other) {
-    return !change.pipeline.empty() && other.pipeline == change.pipeline && other.revision < change.revision &&
-           other.is_rollout();
-  });
+  std::erase_if(in_progress, [&](const Change& other) { return is_earlier_run(other, change) && other.is_rollout(); });
   const ChangeNumber blocks_publish = find_blocker(change, in_progress);
   blocked_by = change.steps ? blocks_gray_release : blocks_publish;
   const Policy policy = get_change_policy(db, policies, change);

@@ -24,6 +24,9 @@ std::vector<std::string> count_approvals(Database& db, PolicyCache& policies, Ch
 // REQUIRES: count_approvals() has been called.
 void add_state_facts(Database& db, const Change& change, std::span<const Change> in_progress, ChangeFacts& facts);
 
+// Returns true if `other` has edits from an earlier run of the pipeline that wrote `change`.
+bool is_earlier_run(const Change& other, const Change& change);
+
 // Returns the first other change that overlaps `change` and has steps ahead, or 0.
 ChangeNumber find_blocker(const Change& change, std::span<const Change> in_progress);
 

@@ -61,6 +61,11 @@ bool is_rollback(const ApplyContext& context, const PlannedChange& planned) {
   });
 }
 
+// Returns true if the command supersedes the changes that others would wait for.
+bool never_waits(const ApplyContext& context, bool rolls_back) {
+  return rolls_back || is_emergency(context) || context.command.has_delete_application();
+}
+
 bool is_unloadable(const log::Command& command, const PlannedRelease& plan) {
   return is_published(plan.before) && std::ranges::any_of(command.unloadable_configs(), [&](const auto& config) {
            return config.address() == plan.release.address_text && config.revision() == plan.before->revision;
@@ -193,18 +198,14 @@ bool is_always_superseded(const ApplyContext& context, const Change& other, cons
                           const Commit& commit) {
   const Change& change = *planned.change;
   if (!edits_any(other, planned, [](const PlannedRelease&) { return true; })) return false;
-  const bool is_earlier_run = commit.targeting == nullptr && !change.pipeline.empty() &&
-                              other.pipeline == change.pipeline && other.revision < change.revision;
-  const bool never_waits =
-      commit.targeting == nullptr &&
-      (is_emergency(context) || change.kind == ChangeKind::rollback || context.command.has_delete_application());
+  const bool is_replaced_run = commit.targeting == nullptr && is_earlier_run(other, change);
+  const bool is_urgent = commit.targeting == nullptr && never_waits(context, change.kind == ChangeKind::rollback);
   // A change that waits was written before the incident, and would otherwise start in the middle of it.
   if (other.state == ChangeState::open)
-    return other.is_pending() && (is_earlier_run || (never_waits && !other.publish_at));
+    return other.is_pending() && (is_replaced_run || (is_urgent && !other.publish_at));
   if (std::ranges::count(commit.supersedes, other.number) != 0) return true;
   if (commit.targeting != nullptr && !change.name.empty() && other.name == change.name) return true;
-  if (is_earlier_run && other.is_rollout()) return true;
-  return never_waits && other.has_steps_ahead();
+  return (is_replaced_run && other.is_rollout()) || (is_urgent && other.has_steps_ahead());
 }
 
 // Moves the changes that satisfy `predicate` from `others` to PlannedChange::superseded.
@@ -254,7 +255,7 @@ ChangeFacts collect_facts(ApplyContext& context, const PlannedChange& planned, c
   ChangeFacts facts{
       .now = context.now(), .is_emergency = is_emergency(context), .from_compat_protocol = commit.from_compat_protocol};
   if (commit.stored) add_state_facts(context.db, *planned.change, in_progress, facts);
-  facts.blocked_by = find_blocker(*planned.change, in_progress);
+  if (!commit.stored) facts.blocked_by = find_blocker(*planned.change, in_progress);
   facts.empties_application =
       context.command.has_delete_application() || empties_application(context, planned, in_progress);
   facts.reaches_instances = false;
@@ -297,8 +298,7 @@ bool is_plain(const ApplyContext& context, const PlannedChange& planned, const C
   };
   if (commit.stored || commit.targeting != nullptr || std::ranges::any_of(planned.plans, may_meet_others)) return false;
   const ConfigAddress& address = planned.plans.front()->release.address;
-  const bool is_ordinary = context.command.pipeline().empty() && !is_emergency(context) &&
-                           !context.command.has_delete_application() && !is_rollback(context, planned);
+  const bool is_ordinary = context.command.pipeline().empty() && !never_waits(context, is_rollback(context, planned));
   return is_ordinary || load_active_changes(context.db, address.environment, address.application).empty();
 }
 
