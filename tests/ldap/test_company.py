@@ -75,15 +75,17 @@ def test_after_the_set_up_no_step_needs_the_administrator(slapd, make_node, make
     commit(tmp_path / "git", {CART: "pool: 20\n", TRIPS: "pool: 5\n"})
     pipeline = Command(tmp_path / "pipeline", node, CONFIG_CENTER_TOKEN=git_key["key"])
     pipeline("apply", tmp_path / "git/prod", "--change-request", "Release 1")
-    [request] = cli["tom"].json("change", "list", "--waiting")
-    number = request["number"]
-    output = cli["tom"]("change", "show", number).stdout
-    assert TRIPS in output and CART not in output
-    cli["dora"]("change", "approve", number, "--if-match", request["revision"], expect=1)
-    for approver in ("tom", "lea", "sam"):
-        pipeline("change", "publish", number, "--yes", expect=1)
-        cli[approver]("change", "approve", number, "--if-match", request["revision"])
-    assert cli["tom"].json("change", "show", number)["state"] == "published", "by the last approval"
+    for own, other, approvers in ((TRIPS, CART, ["tom"]), (CART, TRIPS, ["lea", "sam"])):
+        lead = cli[approvers[0]]
+        [change] = lead.json("change", "list", "--waiting")
+        number = change["number"]
+        output = lead("change", "show", number).stdout
+        assert own in output and other not in output
+        cli["dora"]("change", "approve", number, "--if-match", change["revision"], expect=1)
+        for approver in approvers:
+            pipeline("change", "publish", number, "--yes", expect=1)
+            cli[approver]("change", "approve", number, "--if-match", change["revision"])
+        assert lead.json("change", "show", number)["state"] == "published", "by the last approval"
     application = Client(node, application_key["key"])
     assert application.read(CART).text == "pool: 20\n"
 
@@ -107,6 +109,7 @@ def test_after_the_set_up_no_step_needs_the_administrator(slapd, make_node, make
     assert report["sam"]["publish"] == ["prod"] and not report["dora"].get("publish")
     assert {reason["group"] for reason in report["dora"]["reasons"]} == {group("shop-developers")}
     for key, approvers in ((CART, ["lea", "sam"]), (TRIPS, ["tom"])):
-        assert sorted(auditor.items("/v1/audit", target=key)[0]["after"]["approved_by"]) == approvers
+        [publish] = auditor.items("/v1/audit", target=key, action="config.publish")
+        assert sorted(publish["after"]["approved_by"]) == approvers
     auditor.get(config_path(CART), expect=403)
     assert admin_changes() == set_up
