@@ -18,6 +18,12 @@ const resolveColor = (name: string, isDark: boolean) =>
 // So that sizes are labelled 64 MiB, not 61.
 const powersOfTwo = Array.from({ length: 50 }, (_, power) => 2 ** power);
 
+// At least five minutes, so that the labels of a node that has just started differ.
+function timeRange({ data: [times] }: uPlot): [number, number] {
+  const last = times[times.length - 1] ?? Date.now() / 1000;
+  return [Math.min(times[0] ?? last, last - 300), last];
+}
+
 interface Props {
   metric: Metric;
   recent: RecentMetrics;
@@ -53,10 +59,13 @@ export default function Chart({ metric, recent, times }: Props) {
       {
         width,
         height,
-        padding: [8, 4, 0, 0],
+        padding: [8, 18, 0, 0], // A time at the right edge is centered on it.
         legend: { show: false },
         cursor: { y: false, drag: { x: false, y: false }, sync: { key: "nodes" }, points: { size: 6 } },
-        scales: { y: { range: (_, __, highest) => [0, Math.max(highest * 1.1, Number.MIN_VALUE) || 1] } },
+        scales: {
+          x: { range: timeRange },
+          y: { range: (_, __, highest) => [0, Math.max(highest * 1.1, Number.MIN_VALUE) || 1] },
+        },
         axes: [
           { ...axis, size: 24, space: 60, values: (_, splits) => splits.map(formatClockTime) },
           {
