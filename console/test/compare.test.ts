@@ -167,7 +167,7 @@ test("a comparison of environments shows the differences found so far, and is re
       await node.request("PUT", `environments/${env}`, {});
       await node.publish(`${env}/${app}/default/long.yaml`, `size: ${env.length}\n`);
     }
-  const page = await console.open("/compare");
+  const page = await console.open("/search");
   let resume = () => {};
   const resumed = new Promise<void>((resolve) => (resume = resolve));
   await page.route(/\/v1\/compare\?/, async (route) => {
@@ -184,6 +184,23 @@ test("a comparison of environments shows the differences found so far, and is re
   await node.publish("right/a/default/long.yaml", "size: 4\n");
   await page.getByRole("button", { name: "Compare again" }).click();
   await page.getByText("1 of 2 configs differs").waitFor();
+});
+
+test("without sides, the page compares the last two environments, of the application that was opened last", async () => {
+  const password = "a long password";
+  await node.addUser("carla", password, { role: "viewer" });
+  const { items } = await node.request<{ items: { name: string }[] }>("GET", "environments");
+  const [previous, last] = items.slice(-2).map(({ name }) => name);
+  const page = await console.open("/compare", { username: "carla", password });
+  const hasSides = (from: string, to: string) =>
+    page.waitForURL(({ searchParams }) => searchParams.get("from") === from && searchParams.get("to") === to);
+  await hasSides(`${previous}`, `${last}`);
+  await page.goto(`${console.url}/console/apps/shop/prod/default/app.yaml`);
+  await page.locator(".cm-line").first().waitFor();
+  await page.getByRole("link", { name: "Compare" }).click();
+  await hasSides(`${previous}/shop`, `${last}/shop`);
+  await page.goto(`${console.url}/console/compare?from=staging/shop`);
+  await hasSides("staging/shop", "prod/shop");
 });
 
 test("a single result is open from the start, and can be closed", async () => {

@@ -1,11 +1,12 @@
 import { lazy, Suspense, useMemo, useState } from "react";
 import { Button, EmptyState, Group, Loader, Switch, Text, TextInput } from "@mantine/core";
 import { useQuery, useQueryClient, type QueryClient } from "@tanstack/react-query";
-import { getRouteApi } from "@tanstack/react-router";
+import { getRouteApi, Navigate } from "@tanstack/react-router";
 import { IconArrowsDiff, IconArrowUpRight, IconEqual, IconSearch } from "@tabler/icons-react";
 
 import { comparisonQuery, environmentComparisonQuery } from "../../api/comparison";
-import { rolesQuery, useCan } from "../../api/authorization";
+import { environmentsQuery, rolesQuery, useCan, usePermissionsLoaded } from "../../api/authorization";
+import { useRecentConfigs } from "../../api/recentConfigs";
 import { ErrorAlert } from "../../components/ErrorAlert";
 import { KeyChanges } from "../../components/KeyChanges";
 import { AnchorLink } from "../../components/links";
@@ -15,7 +16,7 @@ import { RelativeTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
 import { ComparisonTable } from "./ComparisonTable";
 import { ConfigPairDiff } from "./ConfigPairDiff";
-import { completeScope, formatScope, resolveAddress, parseScope, type Scope } from "./scopes";
+import { completeScope, formatScope, resolveAddress, parseScope, suggestScopes, type Scope } from "./scopes";
 import { ScopePickers } from "./ScopePickers";
 import { configsQuery, draftsQuery, isSame, buildRows } from "./rows";
 import { messages } from "./messages";
@@ -178,6 +179,34 @@ function Comparison({ from, to }: { from: Scope; to: Scope }) {
   );
 }
 
+// Leads to a comparison, so that the page does not open empty. It is of the application that the user opened last.
+function Suggestion({ from, to }: { from: Scope | undefined; to: Scope | undefined }) {
+  const t = useMessages(messages);
+  const can = useCan();
+  const hasPermissions = usePermissionsLoaded();
+  const { data: environments = [], isPending } = useQuery(environmentsQuery);
+  const recent = useRecentConfigs()[0]?.app;
+  if (isPending || !hasPermissions) return <Loader m="xl" />;
+  const application = (from ?? to ?? { app: recent }).app;
+  const readable = environments.filter(({ name }) => can("read", { environment: name, application }));
+  const sides = suggestScopes(
+    from,
+    to,
+    readable.map(({ name }) => name),
+    application,
+  );
+  if (sides)
+    return <Navigate to="/compare" search={{ from: formatScope(sides[0]), to: formatScope(sides[1]) }} replace />;
+  return (
+    <EmptyState
+      mt="xl"
+      icon={<IconArrowsDiff size={36} stroke={1.5} />}
+      title={t("choose")}
+      description={t("choose_help")}
+    />
+  );
+}
+
 export default function Page() {
   const t = useMessages(messages);
   const search = route.useSearch();
@@ -221,12 +250,7 @@ export default function Page() {
       )}
       <ScopePickers from={from} to={to} onChange={change} />
       {!sides ? (
-        <EmptyState
-          mt="xl"
-          icon={<IconArrowsDiff size={36} stroke={1.5} />}
-          title={t("choose")}
-          description={t("choose_help")}
-        />
+        <Suggestion from={from} to={to} />
       ) : formatScope(sides[0]) === formatScope(sides[1]) ? (
         <Text>{t("same_scope")}</Text>
       ) : (

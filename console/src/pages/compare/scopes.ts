@@ -26,6 +26,22 @@ export const completeScope = (scope: Scope, other: Scope): Scope => ({
   name: scope.name ?? other.name,
 });
 
+// Chooses the sides that are missing, in the direction of a promotion: the neighbor of the given side, or else the last
+// two environments, with `app`. Returns undefined if there are fewer than two environments.
+export function suggestScopes(
+  from: Scope | undefined,
+  to: Scope | undefined,
+  environments: readonly string[],
+  app: string | undefined,
+): [Scope, Scope] | undefined {
+  const given = from ?? to ?? { env: environments.at(-1) ?? "", app };
+  const index = environments.indexOf(given.env);
+  const [previous, next] = [environments[index - 1], environments[index + 1]];
+  const env = from ? (next ?? previous) : (previous ?? next);
+  if (env === undefined) return undefined;
+  return from ? [given, { ...given, env }] : [{ ...given, env }, given];
+}
+
 // Returns the config's path relative to the scope. Configs with equal paths are compared with each other.
 export const relativeName = (scope: Scope, { application, cluster, name }: Schemas["Config"]) =>
   [scope.app ? "" : application, scope.cluster ? "" : cluster, name].filter(Boolean).join("/");
