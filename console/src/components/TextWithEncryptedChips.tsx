@@ -16,7 +16,7 @@ export function TextWithEncryptedChips({ text }: { text: string }) {
   return text.split(encryptedValuePattern()).map((part, index) => (
     <Fragment key={index}>
       {index > 0 && (
-        <Badge component="span" color="grape" leftSection={<IconLock size={11} />}>
+        <Badge component="span" color="gray" leftSection={<IconLock size={11} />}>
           {t("encrypted")}
         </Badge>
       )}

@@ -86,7 +86,7 @@ const frame = EditorView.theme({
   ".cm-encrypted": {
     padding: "1px 8px",
     borderRadius: "9px",
-    background: "var(--mantine-color-grape-light)",
+    background: "var(--mantine-color-gray-light)",
     color: "var(--mantine-color-text)",
     fontFamily: "var(--mantine-font-family)",
     fontSize: "12px",

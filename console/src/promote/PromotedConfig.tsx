@@ -17,7 +17,7 @@ const colors = {
   keys: "caution",
   text: "caution",
   unchanged: "gray",
-  hidden: "grape",
+  hidden: "gray",
   target_only: "gray",
 };
 

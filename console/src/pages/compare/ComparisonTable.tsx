@@ -34,7 +34,7 @@ const shortNames = (from: Scope, to: Scope): [string, string] =>
 const colors = {
   differs: "brand",
   only_from: "cyan",
-  only_to: "grape",
+  only_to: "cyan",
   unreadable: "gray",
   hidden: "gray",
   equivalent: "gray",

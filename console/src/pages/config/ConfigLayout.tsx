@@ -70,7 +70,7 @@ export function ConfigLayout({ address, latest, actions, children }: Props) {
             {name}
           </span>
           {latest?.secret && (
-            <Badge color="grape" leftSection={<IconLock size={11} />}>
+            <Badge color="gray" leftSection={<IconLock size={11} />}>
               {t("secret")}
             </Badge>
           )}

@@ -80,7 +80,7 @@ Result<> propose_initialization(const BootstrapClusterOptions& options, const Ge
   operation.set_keyring(keyring.wrap(options.encryption_keys));
   add_environment(operation, "dev", "green");
   add_environment(operation, "staging", "orange");
-  add_environment(operation, "prod", "red").set_production(true);
+  add_environment(operation, "prod", "pink").set_production(true);
   for (const NameMappingEntry& initial : options.mappings) {
     log::PutMapping& mapping = *operation.add_mappings();
     mapping.set_kind(std::string(to_string(initial.kind)));

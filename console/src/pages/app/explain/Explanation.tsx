@@ -31,7 +31,7 @@ export function Value({ value }: { value: string | undefined }) {
       {t("empty")}
     </Badge>
   ) : (
-    <Badge component="span" color="grape" leftSection={<IconLock size={11} />}>
+    <Badge component="span" color="gray" leftSection={<IconLock size={11} />}>
       {t("secret")}
     </Badge>
   );
