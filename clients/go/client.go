@@ -12,12 +12,12 @@
 //
 // # Decoding
 //
-// The key of a field is the name in its tag json, yaml or mapstructure, otherwise the name of the field. Case is
-// ignored. Embedded structs are flattened. Unknown keys are ignored, and a key that is missing or null keeps its
-// default. A list replaces its default, and a map is merged into it.
+// A type that encoding/json or go-yaml fills from a file gets the same values here: its tags, embedded structs and
+// unmarshalers apply. A missing key keeps its default, and so does a null, except in a pointer or an interface. A list
+// replaces its default, and a map is merged into it. Keys that no field takes are logged once.
 //
-// A string also takes a number or a boolean, and so does an [encoding.TextUnmarshaler]. A [time.Duration] takes text
-// such as "5s". A number in a field of type any is a [encoding/json.Number].
+// The type of the field decides: a string gets any scalar as it was written, and values of .env and properties configs
+// are converted. A [time.Duration] takes text such as "5s". The README has all rules.
 package configcenter
 
 import (
@@ -27,6 +27,7 @@ import (
 	"log/slog"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 )
@@ -65,6 +66,8 @@ type Client[T any] struct {
 	log      *slog.Logger
 	stop     func() // ends the background loop, and waits for it
 	closed   atomic.Bool
+
+	loggedKeys sync.Map // the unused keys that have been logged
 
 	mu        sync.Mutex // guards the fields below, and orders the stores of current with changes of listeners
 	listeners []*listener[T]
@@ -163,7 +166,7 @@ func (c *Client[T]) Close() error {
 
 // apply makes the snapshot current, or returns why the program refuses it.
 func (c *Client[T]) apply(snapshot *rawSnapshot) error {
-	value, err := c.decodeAndCheck(snapshot.Values)
+	value, err := c.decodeAndCheck(snapshot)
 	if err != nil {
 		return err
 	}
@@ -183,7 +186,7 @@ func (c *Client[T]) apply(snapshot *rawSnapshot) error {
 	return nil
 }
 
-func (c *Client[T]) decodeAndCheck(values []byte) (value *T, err error) {
+func (c *Client[T]) decodeAndCheck(snapshot *rawSnapshot) (value *T, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			c.log.Error("config-center: the check panicked", "panic", p, "stack", string(debug.Stack()))
@@ -194,7 +197,8 @@ func (c *Client[T]) decodeAndCheck(values []byte) (value *T, err error) {
 	if c.defaults != nil {
 		*value = c.defaults()
 	}
-	err = decode(values, value)
+	unusedKeys, err := decode(snapshot, value)
+	c.logUnusedKeys(unusedKeys)
 	if v, ok := any(value).(interface{ Validate() error }); ok && err == nil {
 		err = v.Validate()
 	}
@@ -202,6 +206,16 @@ func (c *Client[T]) decodeAndCheck(values []byte) (value *T, err error) {
 		err = c.check(value)
 	}
 	return value, err
+}
+
+func (c *Client[T]) logUnusedKeys(keys []string) {
+	keys = slices.DeleteFunc(keys, func(key string) bool {
+		_, isLogged := c.loggedKeys.LoadOrStore(key, nil)
+		return isLogged
+	})
+	if len(keys) > 0 {
+		c.log.Warn("config-center: no field takes these keys; check their spelling", "keys", strings.Join(keys, ", "))
+	}
 }
 
 func (c *Client[T]) notify(l *listener[T], value *T) {

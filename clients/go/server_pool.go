@@ -44,6 +44,9 @@ type rawSnapshot struct {
 	Revision int64           `json:"revision"`
 	Sources  []string        `json:"sources"`
 	Values   json.RawMessage `json:"values"`
+	// Literals and Formats are keyed by JSON Pointers into Values.
+	Literals map[string]string `json:"literals"`
+	Formats  map[string]string `json:"formats"`
 
 	body []byte
 }

@@ -4,8 +4,6 @@ go 1.24
 
 require github.com/apolloconfig/agollo/v4 v4.4.0
 
-require github.com/go-viper/mapstructure/v2 v2.6.0 // indirect
-
 require (
 	config-center.example/go/v2 v2.0.0
 	github.com/fsnotify/fsnotify v1.4.9 // indirect
