@@ -8,6 +8,7 @@
 #include <climits>
 #include <cstdlib>
 
+#include "config_center/detail/untyped_text.h"
 #include "files.h"
 #include "transport.h"
 
@@ -21,11 +22,6 @@ namespace {
 std::string get_env(const char* name) {
   const char* value = std::getenv(name);
   return value ? value : "";
-}
-
-std::string trim(const std::string& text) {
-  const auto begin = text.find_first_not_of(" \t\r\n");
-  return begin == std::string::npos ? "" : text.substr(begin, text.find_last_not_of(" \t\r\n") + 1 - begin);
 }
 
 std::vector<std::string> split(const std::string& text, char separator) {
@@ -46,8 +42,8 @@ void default_from_env(std::string& option, const char* name) {
 
 void default_from_env(std::vector<std::string>& option, const char* name) {
   if (!option.empty()) return;
-  for (const auto& part : split(get_env(name), ',')) {
-    if (!trim(part).empty()) option.push_back(trim(part));
+  for (const auto& part : split_at_commas(get_env(name))) {
+    if (!part.empty()) option.push_back(part);
   }
 }
 

@@ -45,6 +45,17 @@ void from_json(const nlohmann::json& json, Custom& custom) {
   custom.rules = nlohmann::json::parse(json.at("rules").get<std::string>()).dump();
 }
 
+// Does not write its password.
+struct Login {
+  std::string user, password;
+};
+void from_json(const nlohmann::json& json, Login& login) {
+  login = {json.value("user", ""), json.value("password", "")};
+}
+void to_json(nlohmann::json& json, const Login& login) {
+  json = {{"user", login.user}};
+}
+
 }  // namespace shop
 
 namespace config_center {
@@ -53,10 +64,10 @@ namespace {
 using shop::Shop;
 using Strings = std::vector<std::string>;
 
-// Takes text, because a nlohmann::json for the fake has already lost the spelling of numbers.
+// `others` are further members of the snapshot.
 template <class T = Shop>
-T decode(const std::string& values) {
-  return detail::Decoder<T>("{\"revision\":1,\"values\":" + values + "}").decode();
+T decode(const std::string& values, const std::string& others = R"("revision":1)") {
+  return detail::Decoder<T>("{" + others + ",\"values\":" + values + "}").decode();
 }
 
 template <class Function>
@@ -81,18 +92,50 @@ TEST(Decoding, MissingKeysAndNullGetDefaults) {
   EXPECT_EQ(shop.replicas.at(0).size, 1);
 }
 
-TEST(Decoding, TextTakesNumbersAndBooleansWithTheirSpelling) {
-  const Shop shop = decode(R"({"a":7,"greeting":1.10,"pool":{"size":8,"password":1234},
-    "replicas":[{"size":2,"password":true},{"size":3,"password":-0}],
-    "texts":{"a/~\"1\\":1e3,"b":123456789012345678901234567890,"c":"5 \" 6","0":false}})");
+TEST(Decoding, TextTakesNumbersAndBooleansAsTheyAreWritten) {
+  const Shop shop = decode(R"({"greeting":1.1,"pool":{"size":8,"password":1234},
+    "replicas":[{"password":true},{"password":true}],"texts":{"a/~":420}})",
+                           R"("literals":{"/greeting":"1.10","/replicas/1/password":"True","/texts/a~1~0":"0644"})");
   EXPECT_EQ(shop.greeting, "1.10");
   EXPECT_EQ(shop.pool.size, 8);
   EXPECT_EQ(shop.pool.password, "1234");
   EXPECT_EQ(shop.replicas.at(0).password, "true");
-  EXPECT_EQ(shop.replicas.at(1).password, "-0");
-  const decltype(shop.texts) texts{
-      {"a/~\"1\\", "1e3"}, {"b", "123456789012345678901234567890"}, {"c", "5 \" 6"}, {"0", "false"}};
-  EXPECT_EQ(shop.texts, texts);
+  EXPECT_EQ(shop.replicas.at(1).password, "True");
+  EXPECT_EQ(shop.texts.at("a/~"), "0644");
+}
+
+TEST(Decoding, UntypedKeysFindTheirMembersAndAreConverted) {
+  const Shop shop = decode(R"({"GREETING":0.1,"POOL":{"SIZE":"08"},"PORTS":"80, 443","RATIO":".50",
+    "REPLICAS":"[{\"Password\":1.10}]","texts":{"GREETING":"a"}})",
+                           R"("formats":{"":"env"},"literals":{"/GREETING":"0.1"})");
+  EXPECT_EQ(shop.greeting, "0.1");
+  EXPECT_EQ(shop.pool.size, 8);
+  EXPECT_EQ(shop.ports, (std::set<std::uint16_t>{80, 443}));
+  EXPECT_EQ(shop.ratio, 0.5);
+  EXPECT_EQ(shop.replicas.at(0).password, "1.10");
+  EXPECT_EQ(shop.texts.at("GREETING"), "a");
+}
+
+TEST(Decoding, UntypedKeyFindsARequiredMemberWithoutToJson) {
+  EXPECT_EQ(
+      decode<shop::Custom>(R"({"SIZE":"08","RULES":1})", R"("formats":{"":"yaml","/SIZE":"env","/RULES":"env"})").size,
+      8);
+}
+
+TEST(Decoding, UnusedKeysAreLoggedOnceWithoutTheirValues) {
+  Strings logged;
+  Options<Shop> options;
+  options.logger = [&](Level, const std::string& message) { logged.push_back(message); };
+  Fake<Shop> fake({{"color", "secret"}, {"texts", {{"a", "b"}}}}, options);
+  fake.set(nlohmann::json::parse(R"({"color":1,"Greeting":"a","replicas":[{"szie":1},{"szie":2}]})"));
+  const std::string start = "No member takes these keys; check their spelling: ";
+  EXPECT_EQ(logged, (Strings{start + "color", start + "Greeting, replicas[].szie"}));
+}
+
+TEST(Decoding, KeyThatOnlyFromJsonKnowsIsNotUnused) {
+  detail::Decoder<shop::Login> decoder(R"({"values":{"user":"a","password":"b","color":"c"}})");
+  EXPECT_EQ(decoder.decode().password, "b");
+  EXPECT_EQ(decoder.unused_keys(), std::set<std::string>{"color"});
 }
 
 TEST(Decoding, ReasonNamesTheKeyButNoValue) {

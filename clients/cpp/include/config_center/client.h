@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <thread>
 #include <utility>
@@ -143,8 +144,9 @@ class Client {
     std::string apply(const detail::RawSnapshot& raw) {
       std::shared_ptr<const Snapshot<T>> next;
       try {
-        next = std::make_shared<Snapshot<T>>(
-            Snapshot<T>{detail::Decoder<T>(raw.body).decode(), raw.revision, raw.secret, raw.sources});
+        detail::Decoder<T> decoder(raw.body);
+        next = std::make_shared<Snapshot<T>>(Snapshot<T>{decoder.decode(), raw.revision, raw.secret, raw.sources});
+        log_unused_keys(decoder.unused_keys());
         if (const auto reason = check ? check(next->value) : ""; !reason.empty())
           return detail::truncate_reason(reason);
       } catch (...) {
@@ -161,6 +163,18 @@ class Client {
         if (!closed && listeners.count(id)) call_listener(*listener, next->value);
       }
       return "";
+    }
+
+    void log_unused_keys(const std::set<std::string>& keys) {
+      std::string names;
+      {
+        const detail::MutexLock lock(mutex);
+        for (const std::string& key : keys) {
+          if (logged_keys.insert(key).second) names += (names.empty() ? "" : ", ") + key;
+        }
+      }
+      if (!names.empty())
+        detail::log(logger, Level::warning, "No member takes these keys; check their spelling: " + names);
     }
 
     void call_listener(const Listener& listener, const T& value) const {
@@ -185,6 +199,7 @@ class Client {
 
     detail::Mutex mutex;  // It is held only briefly, and never while user code runs.
     std::shared_ptr<const Snapshot<T>> current CONFIG_CENTER_GUARDED_BY(mutex);
+    std::set<std::string> logged_keys CONFIG_CENTER_GUARDED_BY(mutex);
 
     using Listeners = std::map<std::uint64_t, std::shared_ptr<Listener>>;
     detail::RecursiveMutex listeners_mutex;  // It is held while listeners run, and is acquired before `mutex`.
