@@ -1,16 +1,23 @@
 import datetime
+import json
 import pickle
 import traceback
 import uuid
 from dataclasses import dataclass
-from typing import Literal
+from decimal import Decimal
+from pathlib import Path
+from typing import Annotated, Literal
 
 import pytest
-from pydantic import BaseModel, ConfigDict, Field, SecretStr
-from pydantic_settings import BaseSettings, SettingsConfigDict
+from pydantic import AliasChoices, BaseModel, BeforeValidator, ConfigDict, Field, Json, SecretStr, StrictBool
+from pydantic import create_model, model_validator
+from pydantic_settings import BaseSettings, DotEnvSettingsSource, SettingsConfigDict
+from typing_extensions import TypedDict
 
 import config_center
 from config_center import Fake, RefusedError
+from config_center._decode import make_decoder
+from config_center._snapshot import parse_snapshot
 from config_center.pydantic_settings import ConfigCenterSource
 
 
@@ -37,6 +44,134 @@ class CenterFirst(Settings):
 def test_a_text_field_takes_numbers_and_booleans():
     value = Fake(Database, {"password": 1234, "hosts": [1.5, True], "port": 80, "pool-size": 2, "other": 1}).value
     assert value == Database(password="1234", hosts=["1.5", "true"], port=80, **{"pool-size": 2})
+
+
+def decode(kind, **snapshot):
+    """Returns the value and the unused keys."""
+    unused = []
+    return make_decoder(kind)(parse_snapshot(json.dumps({"cursor": "c", **snapshot}).encode()).values, unused), unused
+
+
+class Image(TypedDict):
+    tag: str
+
+
+class Tagged(BaseModel):
+    kind: Literal["tagged"]
+    version: str
+
+
+class Counted(BaseModel):
+    kind: Literal["counted"]
+    version: float
+
+
+@pytest.mark.parametrize(
+    "kind, format, value, expected",
+    [
+        (str | None, "yaml", 1.1, "1.10"),
+        (str | list[str], "yaml", 1.1, "1.10"),
+        (float | str, "yaml", 1.1, 1.1),
+        (Path, "yaml", 1.1, Path("1.10")),
+        (Decimal, "yaml", 1.1, Decimal("1.10")),
+        (Literal["1.10"], "yaml", 1.1, "1.10"),
+        (tuple[float, str], "yaml", [1.1, 1.1], (1.1, "1.10")),
+        (Image | None, "yaml", {"tag": 1.1}, {"tag": "1.10"}),
+        (Image | str, "yaml", {"tag": 1.1}, {"tag": "1.10"}),
+        (float, "yaml", "-.inf", float("-inf")),
+        (StrictBool, "yaml", "off", False),
+        (list[int], "env", "1, 02", [1, 2]),
+        (Image, "env", '{"TAG": 1.10}', {"tag": "1.10"}),
+        (Json[list[int]], "env", "[1]", [1]),
+        (Annotated[list[str], BeforeValidator(lambda text: text.split())], "env", 80, ["80"]),
+        (
+            Annotated[Counted | Tagged, Field(discriminator="kind")],
+            "yaml",
+            {"kind": "tagged", "version": 1.1},
+            Tagged(kind="tagged", version="1.10"),
+        ),
+    ],
+)
+def test_a_field_of_a_model_reads_what_is_written(kind, format, value, expected):
+    literals = dict.fromkeys(["/key", "/key/1", "/key/tag", "/key/version"], "1.10") if format == "yaml" else {}
+    model, unused = decode(
+        create_model("Model", key=(kind, ...)), values={"key": value}, literals=literals, formats={"": format}
+    )
+    assert (repr(model.key), unused) == (repr(expected), [])
+
+
+def test_a_key_is_unused_only_if_the_model_cannot_take_it():
+    class Open(Database, extra="allow"):
+        pass
+
+    class Migrating(Database):
+        @model_validator(mode="before")
+        @classmethod
+        def rename(cls, values):
+            return {"port": values["other"]}
+
+    assert [decode(kind, values={"other": 1})[1] for kind in (Database, Open, Migrating)] == [["other"], [], []]
+
+
+@pytest.mark.parametrize(
+    "config, variables, unused",
+    [
+        ({}, {"GREETING": "1.10", "DATABASE": '{"hosts": ["a"]}', "LEGACY": 5}, []),
+        (
+            {"env_prefix": "SHOP_", "extra": "ignore"},
+            {"SHOP_GREETING": True, "GREETING": "b", "LIMIT": 5},
+            ["GREETING"],
+        ),
+        ({"env_prefix": "SHOP_", "extra": "allow"}, {"SHOP_COLOR": 1}, []),
+        ({"env_nested_delimiter": "__"}, {"DATABASE__PORT": 80, "DATABASE__HOSTS": '["a"]'}, []),
+        ({"case_sensitive": True, "extra": "ignore"}, {"GREETING": "a", "greeting": "b"}, ["GREETING"]),
+        ({"env_ignore_empty": True}, {"LIMIT": ""}, []),
+        ({"env_parse_none_str": "none"}, {"LIMIT": "none"}, []),
+    ],
+)
+def test_settings_get_from_an_env_config_what_they_get_from_the_file(config, variables, unused, tmp_path):
+    class Shop(BaseSettings, **config):
+        greeting: str = ""
+        database: Database = Database()
+        limit: int | None = Field(1, validation_alias=AliasChoices("limit", "legacy"))
+
+    lines = [f"{name}='{value if isinstance(value, str) else json.dumps(value)}'" for name, value in variables.items()]
+    (tmp_path / ".env").write_text("\n".join(lines))
+    assert decode(Shop, values=variables, formats={"": "env"}) == (Shop(_env_file=tmp_path / ".env"), unused)
+
+
+def test_variables_override_other_formats_in_settings_and_unknown_keys_are_not_refused():
+    values = {"greeting": "a", "database": {"port": 1, "hosts": [1.1]}, "color": "red"}
+    values |= {"SHOP_DATABASE__PORT": 2, "OTHER": {"a": 1}}
+    formats = {"": "yaml", "/SHOP_DATABASE__PORT": "env", "/OTHER": "env"}
+    assert decode(Settings, values=values, formats=formats, literals={"/database/hosts/0": "1.10"}) == (
+        Settings(greeting="a", database={"port": "2", "hosts": ["1.10"]}),
+        ["color", "OTHER.a"],
+    )
+
+
+def test_settings_keep_their_own_source_for_env_files():
+    class Commas(DotEnvSettingsSource):
+        def decode_complex_value(self, field_name, field, value):
+            return value.split(",")
+
+    class Shop(BaseSettings):
+        hosts: list[str] = []
+
+        @classmethod
+        def settings_customise_sources(cls, settings_cls, **_):
+            return (Commas(settings_cls, env_prefix="SHOP_"),)
+
+    assert Fake(Shop, {"SHOP_HOSTS": "a,b"}, format="env").value.hosts == ["a", "b"]
+
+
+@pytest.mark.filterwarnings("ignore:Config key")
+@pytest.mark.parametrize("config", [{"yaml_config_section": "apps.shop"}, {"toml_table_header": ("apps", "shop")}])
+def test_settings_can_name_their_section(config):
+    class Shop(Settings):
+        model_config = config
+
+    assert Fake(Shop, {"greeting": "a", "apps": {"shop": {"greeting": "b"}}}).value.greeting == "b"
 
 
 def test_a_strict_model_in_a_dataclass():

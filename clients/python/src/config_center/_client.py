@@ -8,12 +8,13 @@ import logging
 import threading
 from collections.abc import AsyncGenerator, Callable, Mapping
 from dataclasses import dataclass, field
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, Literal, TypeVar
 
-from ._decode import RawNumber, make_decoder, refusal_reason
+from ._decode import make_decoder, refusal_reason
 from ._snapshot import RawSnapshot
 from ._errors import CALLBACK_ERRORS, RefusedError
 from ._settings import LOGGER
+from ._values import Decoder, build_node
 
 T = TypeVar("T")
 _Self = TypeVar("_Self", bound="Client[Any]")
@@ -53,13 +54,14 @@ class Client(Generic[T]):
     snapshot: Snapshot[T]
     """Holds the last accepted value together with its revision."""
 
-    def __init__(self, type: type[T], check: Callable[[T], object] | None, logger: logging.Logger) -> None:
+    def __init__(self, decode: Decoder, check: Callable[[T], object] | None, logger: logging.Logger) -> None:
         if inspect.iscoroutinefunction(check):
             raise TypeError("The check is a coroutine function, and would never run. Use a plain function.")
-        self._decode = make_decoder(type)
+        self._decode = decode
         self._check = check
         self._logger = logger
         self._closed = False
+        self._logged_keys: set[str] = set()
         # Single operations of a list are atomic, so subscribing needs no lock. Iterate over a copy.
         self._listeners: list[_Listener[T]] = []
         self._wakeups: list[Callable[[], None]] = []
@@ -131,14 +133,21 @@ class Client(Generic[T]):
 
     def _apply(self, raw: RawSnapshot) -> None:
         """Makes the snapshot the current value, or raises RefusedError."""
+        unused: list[str] = []
         try:
-            value = self._decode(raw.values)
+            value = self._decode(raw.values, unused)
+            self._log_unused(unused)
             if self._check and self._check(value) is False:
                 raise ValueError("the check returned False")
         except CALLBACK_ERRORS as error:
             raise RefusedError(refusal_reason(error)) from None  # the cause can quote values
         if not self._closed:
             self.value, self.snapshot = value, Snapshot(value, raw.revision, raw.sources, raw.secret)
+
+    def _log_unused(self, keys: list[str]) -> None:
+        if keys := sorted(set(keys) - self._logged_keys):
+            self._logged_keys.update(keys)
+            self._logger.warning("No field takes these keys, so they have no effect: %s", ", ".join(keys))
 
     def _notify(self) -> None:
         for wake in self._wakeups.copy():
@@ -161,7 +170,8 @@ class Client(Generic[T]):
 class Fake(Client[T]):
     """A client for unit tests, without a server, a thread or files. It decodes and checks as the real one does.
 
-    `values` is what a server would send: anything that JSON can represent. Raises RefusedError.
+    `values` is what a server would send: anything that JSON can represent. `format` is that of the config they
+    stand for: with "env", `{"PORT": "80"}` fills `port: int`. Raises RefusedError.
     """
 
     def __init__(
@@ -169,10 +179,12 @@ class Fake(Client[T]):
         type: type[T],
         values: Mapping[str, Any] | None = None,
         *,
+        format: Literal["json", "yaml", "toml", "properties", "env"] = "json",
         check: Callable[[T], object] | None = None,
         logger: logging.Logger | None = None,
     ) -> None:
-        super().__init__(type, check, logger or LOGGER)
+        super().__init__(make_decoder(type), check, logger or LOGGER)
+        self._format = format
         self._revision = 0
         self._lock = threading.RLock()
         self.set(values or {})
@@ -182,7 +194,7 @@ class Fake(Client[T]):
 
         If the values are refused, it raises RefusedError and keeps the old value.
         """
-        received = json.loads(json.dumps(dict(values)), parse_float=RawNumber)
+        received = build_node(json.loads(json.dumps(dict(values))), {}, {}, self._format)
         with self._lock:
             self._revision += 1
             self._apply(RawSnapshot(b"", "", self._revision, (), False, received))

@@ -1,41 +1,47 @@
 """Decoding into pydantic models. Imported only if the program uses one."""
 
-import dataclasses
 import json
-import sys
 import typing
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
 from typing import Any
 
-from pydantic import AliasChoices, AliasPath, RootModel, SecretStr, TypeAdapter, ValidationError
-from pydantic.fields import FieldInfo
+from pydantic import TypeAdapter, ValidationError
 
-from ._decode import Decoder, DecodeError, is_union, join_key, to_builtin, scalar_text
+from ._values import READERS, DecodeError, Decoder, Node, join_key, match_names
+
+Schema = Mapping[str, Any]  # a core schema of pydantic
 
 # Parameters of pydantic's messages that come from the type. Others, such as `tag`, can quote the value.
 _SAFE_PARAMETERS = {"gt", "ge", "lt", "le", "multiple_of", "pattern", "expected", "expected_schemes", "class_name"}
 _SAFE_PARAMETERS |= {"min_length", "max_length", "actual_length", "field_type", "discriminator"}
 
+_SCALARS: dict[str, Callable[[Node], Any]] = {kind.__name__: read for kind, read in READERS.items()}
+_SCALARS["bytes"] = Node.as_text
+_SCALARS["decimal"] = lambda node: node.text if isinstance(node.value, float) else None
+_OBJECTS = ("model-fields", "typed-dict", "dataclass-args")
+_PARSERS = ("function-before", "function-wrap", "function-plain")
+_ANY: Schema = {"type": "any"}
+
 
 def model_decoder(kind: Any) -> Decoder:
-    validate: Callable[[Any], Any]
-    settings = sys.modules.get("pydantic_settings")
-    if settings and issubclass(kind, settings.BaseSettings):
-        from .pydantic_settings import _make_validator
+    adapter = TypeAdapter(kind)
 
-        validate = _make_validator(kind)
-    else:
-        adapter = TypeAdapter(kind)
+    def decode(node: Node, unused: list[str]) -> Any:
+        # As JSON, because a strict model takes an enum or a date only from there.
+        return adapter.validate_json(json.dumps(prepare_input(adapter.core_schema, node, unused)))
 
-        def validate(raw: Any) -> Any:
-            # As JSON, because a strict model takes an enum or a date only from there.
-            return adapter.validate_json(json.dumps(coerce_strings(kind, raw)))
+    return with_safe_errors(decode)
 
-    def decode(raw: Any, key: str) -> Any:
+
+def with_safe_errors(decoder: Decoder) -> Decoder:
+    """Replaces pydantic's errors, which quote values."""
+
+    def decode(node: Node, unused: list[str]) -> Any:
         try:
-            return validate(raw)
+            return decoder(node, unused)
         except ValidationError as error:
-            raise DecodeError(format_validation_error(error, key)) from None
+            raise DecodeError(format_validation_error(error, node.key)) from None
 
     return decode
 
@@ -54,37 +60,125 @@ def format_validation_error(error: BaseException, key: str) -> str:
     return "; ".join(messages)
 
 
-def field_keys(name: str, field: FieldInfo) -> set[str]:
-    """The aliases of the field, or else its name."""
-    alias = field.validation_alias or name
-    choices = alias.choices if isinstance(alias, AliasChoices) else [alias]
-    return {str(choice.path[0]) if isinstance(choice, AliasPath) else choice for choice in choices}
+def prepare_input(schema: Schema, node: Node, unused: list[str]) -> Any:
+    """Returns the values as the types of their fields read them. What does not fit is left for pydantic to judge.
+
+    The core schema is used instead of annotations, because it has resolved aliases, generics and forward references.
+    """
+    return _Walker({}).prepare(schema, node, unused)
 
 
-def coerce_strings(kind: Any, raw: Any) -> Any:
-    """A copy with texts where the type needs them. pydantic does not take `password=1234` as a text."""
-    origin, arguments = typing.get_origin(kind), typing.get_args(kind)
-    if origin is typing.Annotated:
-        return coerce_strings(arguments[0], raw)
-    if is_union(kind):
-        # Only if the members agree: `int | str` keeps its number.
-        first, *others = (coerce_strings(member, raw) for member in arguments if member is not type(None))
-        return first if all(other == first for other in others) else to_builtin(raw)
-    if kind is str or kind is SecretStr:
-        return scalar_text(raw) or to_builtin(raw)
-    if isinstance(kind, type) and not origin and issubclass(kind, RootModel):
-        return coerce_strings(kind.model_fields["root"].annotation, raw)
-    if isinstance(raw, list) and (len(arguments) == 1 or arguments[1:] == (...,)):
-        return [coerce_strings(arguments[0], item) for item in raw]
-    if isinstance(raw, dict) and len(arguments) == 2:
-        return {name: coerce_strings(arguments[1], item) for name, item in raw.items()}
-    if isinstance(raw, dict):
-        hints: dict[str, Any] = {}
-        if fields := getattr(kind, "__pydantic_fields__", None) or getattr(kind, "model_fields", None):
-            hints = {
-                key: field.annotation for name, field in fields.items() for key in (name, *field_keys(name, field))
-            }
-        elif dataclasses.is_dataclass(kind):
-            hints = {field.name: field.type for field in dataclasses.fields(kind)}
-        return {name: coerce_strings(hints.get(name), item) for name, item in raw.items()}
-    return to_builtin(raw)
+@dataclass(frozen=True)
+class _Walker:
+    definitions: dict[str, Schema]
+    extra: str | None = None
+    """What the enclosing model does with keys that are not its fields."""
+    by_name: bool = False
+    """Whether the enclosing model also takes a field with an alias by its name."""
+
+    def prepare(self, schema: Schema, node: Node, unused: list[str]) -> Any:
+        kind = schema["type"]
+        self.definitions.update((entry["ref"], entry) for entry in schema.get("definitions", ()))
+        if kind in ("model", "dataclass", "typed-dict"):
+            config = schema.get("config", {})
+            by_name = bool(config.get("validate_by_name") or config.get("populate_by_name"))
+            self = replace(self, extra=config.get("extra_fields_behavior"), by_name=by_name)
+        if node.value is None:
+            return None
+        if node.text is not None and (kind == "json" or (kind in _PARSERS and node.is_untyped)):
+            return node.text  # the program's own parser gets the text, as it did from the file
+        if kind in _PARSERS and isinstance(node.value, dict):
+            left: list[str] = []
+            value = self.prepare(schema.get("schema", _ANY), node, left)
+            unused += set(left) - {member.key for member in node.value.values()}  # the parser can take any of these
+            return value
+        if kind in _SCALARS and (value := _SCALARS[kind](node)) is not None:
+            return value
+        if kind in ("literal", "enum"):
+            choices = [getattr(choice, "value", choice) for choice in schema.get("expected") or schema["members"]]
+            if (index := node.find_choice(choices)) is not None:
+                return choices[index]
+        if kind in ("union", "tagged-union"):
+            return self._prepare_union(schema, node, unused)
+        if kind in _OBJECTS and (members := node.as_map()) is not None:
+            return self._prepare_object(schema, members, unused)
+        if "values_schema" in schema and (members := node.as_map()) is not None:
+            return {name: self.prepare(schema["values_schema"], item, unused) for name, item in members.items()}
+        if (schemas := _item_schemas(schema)) and (items := node.as_list()) is not None:
+            schemas += schemas[-1:] * len(items)
+            return [self.prepare(item_schema, item, unused) for item_schema, item in zip(schemas, items)]
+        inner = self._unwrap(schema)
+        return self.prepare(inner, node, unused) if inner else node.to_builtin()
+
+    def _unwrap(self, schema: Schema) -> Schema | None:
+        """Returns the schema that gets the same input."""
+        if schema["type"] == "definition-ref":
+            return self.definitions[schema["schema_ref"]]
+        if schema["type"] == "chain":
+            return typing.cast(Schema, schema["steps"][0])
+        return schema.get("schema") or schema.get("lax_schema") or schema.get("json_schema")
+
+    def _prepare_object(self, schema: Schema, members: dict[str, Node], unused: list[str]) -> dict[str, Any]:
+        fields = schema["fields"]
+        schemas: dict[str, Schema] = {}
+        for name, field in fields.items() if isinstance(fields, dict) else ((field["name"], field) for field in fields):
+            alias = field.get("validation_alias") or name
+            paths = [[alias]] if isinstance(alias, str) else alias if isinstance(alias[0], list) else [alias]
+            for head, *rest in [*paths, [name]] if self.by_name else paths:
+                schemas[head] = _ANY if rest else field["schema"]
+        members = match_names(members, schemas)
+        if (schema.get("extra_behavior") or self.extra) != "allow":
+            unused += [member.key for name, member in members.items() if name not in schemas]
+        other: Schema = schema.get("extras_schema", _ANY)
+        return {name: self.prepare(schemas.get(name, other), member, unused) for name, member in members.items()}
+
+    def _prepare_union(self, schema: Schema, node: Node, unused: list[str]) -> Any:
+        choices, tag, members = schema["choices"], schema.get("discriminator"), node.as_map()
+        if isinstance(choices, dict):
+            tags = [getattr(value, "value", value) for value in choices]
+            names = [tag] if isinstance(tag, str) else [path[0] for path in tag] if isinstance(tag, list) else []
+            matched = match_names(members or {}, names)
+            index = next((matched[name].find_choice(tags) for name in names if name in matched), None)
+            choices = list(choices.values()) if index is None else [list(choices.values())[index]]
+        choices = [choice[0] if isinstance(choice, tuple) else choice for choice in choices]
+        if node.text is not None and any(self._takes_unchanged(choice, node) for choice in choices):
+            return node.value  # `int | str` keeps its number
+        candidates = []
+        for choice in choices:
+            left: list[str] = []
+            if self._takes_shape(choice, node):
+                candidates.append((self.prepare(choice, node, left), left))
+        if not candidates:
+            return node.to_builtin()
+        # pydantic prefers the model that takes the most keys.
+        fewest = min((left for _, left in candidates), key=len)
+        unused += fewest
+        first, *others = (value for value, left in candidates if len(left) == len(fewest))
+        if node.text is not None:
+            return next((value for value in (first, *others) if type(value) is not type(node.value)), first)
+        return first if all(other == first for other in others) else node.to_builtin()
+
+    def _innermost(self, schema: Schema) -> Schema:
+        inner = self._unwrap(schema)
+        return self._innermost(inner) if inner else schema
+
+    def _takes_unchanged(self, schema: Schema, node: Node) -> bool:
+        schema, own = self._innermost(schema), type(node.value).__name__
+        is_number = (own, schema["type"]) == ("int", "float")
+        return is_number or schema["type"] in (own, "any") or node.value in schema.get("expected", ())
+
+    def _takes_shape(self, schema: Schema, node: Node) -> bool:
+        schema = self._innermost(schema)
+        if schema["type"] in _OBJECTS or "values_schema" in schema:
+            return node.as_map() is not None
+        if _item_schemas(schema):
+            return node.as_list() is not None
+        return node.text is not None or schema["type"] in ("any", "union", "tagged-union", "function-plain")
+
+
+def _item_schemas(schema: Schema) -> list[Schema]:
+    """Returns the schema of each item of a sequence. The last one also applies to further items."""
+    items = schema.get("items_schema", [])
+    if schema["type"] == "named-tuple":
+        items = [field["schema"] for field in schema["fields"]]
+    return list(items) if isinstance(items, list) else [items]

@@ -11,11 +11,13 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from ._client import Client, T
+from ._decode import make_decoder
 from ._transport import CONNECT_TIMEOUT
 from ._snapshot import DiskCopy, RawSnapshot
 from ._errors import RefusedError, RejectedError, UnavailableError
 from ._server_pool import REQUEST_TIMEOUT, PollResult, ServerPool
 from ._settings import Options, Settings
+from ._values import Decoder
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -33,7 +35,7 @@ def open(
 
     Raises SettingsError, RejectedError, RefusedError or UnavailableError.
     """
-    client = _RemoteClient(Settings(application, options), type, check)
+    client = RemoteClient(Settings(application, options), make_decoder(type), check)
     client.start()
     return client
 
@@ -42,7 +44,7 @@ async def open_async(
     application: str, type: type[T], *, check: Callable[[T], object] | None = None, **options: Unpack[Options]
 ) -> Client[T]:
     """Like `open`, but does not block the event loop, and can be cancelled. The check runs in another thread."""
-    client = _RemoteClient(Settings(application, options), type, check)
+    client = RemoteClient(Settings(application, options), make_decoder(type), check)
     try:
         await asyncio.to_thread(client.start)
     except asyncio.CancelledError:
@@ -51,9 +53,9 @@ async def open_async(
     return client
 
 
-class _RemoteClient(Client[T]):
-    def __init__(self, settings: Settings, type: type[T], check: Callable[[T], object] | None) -> None:
-        super().__init__(type, check, settings.logger)
+class RemoteClient(Client[T]):
+    def __init__(self, settings: Settings, decode: Decoder, check: Callable[[T], object] | None) -> None:
+        super().__init__(decode, check, settings.logger)
         self._settings = settings
         self._application = settings.application
         self._copy = DiskCopy(settings)
@@ -205,10 +207,10 @@ class _RemoteClient(Client[T]):
             self._start_thread()
 
 
-_running_clients: set[_RemoteClient[Any]] = set()
+_running_clients: set[RemoteClient[Any]] = set()
 
 
-def _for_each_client(method: Callable[[_RemoteClient[Any]], None]) -> Callable[[], None]:
+def _for_each_client(method: Callable[[RemoteClient[Any]], None]) -> Callable[[], None]:
     def call() -> None:
         for client in _running_clients.copy():
             method(client)
@@ -218,7 +220,7 @@ def _for_each_client(method: Callable[[_RemoteClient[Any]], None]) -> Callable[[
 
 if hasattr(os, "register_at_fork"):  # not on Windows
     os.register_at_fork(
-        before=_for_each_client(_RemoteClient.before_fork),
-        after_in_parent=_for_each_client(_RemoteClient.after_fork_in_parent),
-        after_in_child=_for_each_client(_RemoteClient.after_fork_in_child),
+        before=_for_each_client(RemoteClient.before_fork),
+        after_in_parent=_for_each_client(RemoteClient.after_fork_in_parent),
+        after_in_child=_for_each_client(RemoteClient.after_fork_in_child),
     )

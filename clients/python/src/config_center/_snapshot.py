@@ -7,10 +7,9 @@ import os
 import stat
 import tempfile
 from dataclasses import dataclass
-from typing import Any
 
-from ._decode import RawNumber
 from ._settings import Settings
+from ._values import Node, build_node
 
 
 @dataclass(frozen=True, repr=False)
@@ -20,17 +19,18 @@ class RawSnapshot:
     revision: int
     sources: tuple[str, ...]
     secret: bool
-    values: dict[str, Any]
+    values: Node
 
 
 def parse_snapshot(body: bytes) -> RawSnapshot | None:
     """Returns None if the body is not a snapshot."""
-    with contextlib.suppress(ValueError, TypeError, KeyError, OverflowError, RecursionError):
-        payload = json.loads(body, parse_float=RawNumber)
+    with contextlib.suppress(ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError):
+        payload = json.loads(body)
         cursor, values = payload["cursor"], payload["values"]
         if cursor and isinstance(cursor, str) and isinstance(values, dict):
             revision, sources = int(payload.get("revision", 0)), tuple(payload.get("sources", ()))
-            return RawSnapshot(body, cursor, revision, sources, bool(payload.get("secret")), values)
+            root = build_node(values, payload.get("literals") or {}, payload.get("formats") or {}, "json")
+            return RawSnapshot(body, cursor, revision, sources, bool(payload.get("secret")), root)
     return None
 
 

@@ -1,0 +1,140 @@
+"""Decoding into classes of pydantic-settings, by its own sources. Imported only if the program uses one."""
+
+import copy
+from collections.abc import Iterator
+from contextvars import ContextVar
+from dataclasses import replace
+from typing import Any
+
+import pydantic_settings.sources
+from pydantic import AliasChoices, AliasPath
+from pydantic._internal._utils import deep_update
+from pydantic.fields import FieldInfo
+from pydantic_settings import BaseSettings, DotEnvSettingsSource, InitSettingsSource, PydanticBaseSettingsSource
+
+from ._errors import SettingsError
+from ._pydantic import prepare_input, with_safe_errors
+from ._values import DecodeError, Decoder, Node, match_names
+
+# The class that is being decoded, the values of the snapshot, and the list for the keys that no field takes.
+_decoding: ContextVar[tuple[type[BaseSettings], Node, list[str]] | None] = ContextVar("decoding", default=None)
+
+
+class SnapshotSource(PydanticBaseSettingsSource):
+    """Provides the snapshot that is being decoded: env configs as a .env file, and the others as a YAML file."""
+
+    dotenv: DotEnvSettingsSource | None = None
+    """The class's own source for .env files, which can be a subclass or have arguments."""
+
+    def get_field_value(self, field: FieldInfo, field_name: str) -> tuple[Any, str, bool]:
+        """Required by the base class. `__call__` returns all fields at once."""
+        return None, field_name, False
+
+    def __call__(self) -> dict[str, Any]:
+        if type(self).__name__ in self.settings_sources_data:
+            raise SettingsError(f"{self.settings_cls.__name__} has two ConfigCenterSources. Use a class for each.")
+        decoding = _decoding.get()
+        node, unused = decoding[1:] if decoding and decoding[0] is self.settings_cls else (self._fetch(), [])
+        if (members := node.as_map()) is None:
+            raise DecodeError(f"{node.key} must be a map")
+        variables: dict[str, Node] = {}
+        members = _extract_variables(members, variables, "")
+        return deep_update(self._read_members(members, unused), self._read_variables(variables, unused))
+
+    def _fetch(self) -> Node:
+        """Returns the values when the program itself creates the settings."""
+        raise NotImplementedError
+
+    def _read_variables(self, variables: dict[str, Node], unused: list[str]) -> dict[str, Any]:
+        if not variables:
+            return {}
+        source = copy.copy(self.dotenv) if self.dotenv else DotEnvSettingsSource(self.settings_cls, env_file=None)
+        fields = self.settings_cls.model_fields.items()
+        names = {info[1] for name, field in fields for info in source._extract_field_info(field, name)}
+        prefixes = tuple(name + source.env_nested_delimiter for name in names) if source.env_nested_delimiter else ()
+        extra, texts = self.config.get("extra"), {}
+        for name, node in variables.items():
+            cased = name if source.case_sensitive else name.lower()
+            is_taken = extra == "allow" or cased in names or cased.startswith(prefixes)
+            if not is_taken:
+                unused.append(node.key)
+            if is_taken or extra != "forbid":
+                texts[name] = node.text
+        source.env_vars = _parse_env_vars(
+            texts, source.case_sensitive, source.env_ignore_empty, source.env_parse_none_str
+        )
+        return source()
+
+    def _read_members(self, members: dict[str, Node], unused: list[str]) -> dict[str, Any]:
+        section: Any = self.config.get("yaml_config_section") or ""
+        table: Any = self.config.get("toml_table_header") or ()
+        for name in [section] if section in members else table or section.split("."):
+            if name in members and isinstance(members[name].value, dict):
+                unused += [member.key for other, member in members.items() if other != name]
+                members = members[name].value
+        names = list(self._field_keys())
+        members = match_names(members, names, ignore_case=not self.config.get("case_sensitive"))
+        if self.config.get("extra") == "forbid":
+            # BaseSettings forbids unknown keys by default, but a snapshot also has those of shared configs.
+            unused += [member.key for name, member in members.items() if name not in names]
+            members = {name: member for name, member in members.items() if name in names}
+        values = prepare_input(self.settings_cls.__pydantic_core_schema__, Node("", "json", members), unused)
+        return InitSettingsSource(self.settings_cls, values)()
+
+    def _field_keys(self) -> Iterator[str]:
+        for name, field in self.settings_cls.model_fields.items():
+            alias = field.validation_alias or name
+            for choice in alias.choices if isinstance(alias, AliasChoices) else [alias]:
+                yield str(choice.path[0]) if isinstance(choice, AliasPath) else choice
+            if self.config.get("populate_by_name") or self.config.get("validate_by_name"):
+                yield name
+
+
+def _parse_env_vars(*arguments: Any) -> Any:
+    sources: Any = pydantic_settings.sources
+    return getattr(sources, "utils", sources).parse_env_vars(*arguments)  # it has moved to utils in version 2.9
+
+
+def _extract_variables(members: dict[str, Node], variables: dict[str, Node], prefix: str) -> dict[str, Node]:
+    """Adds the values of env configs to `variables`, under the names that they have there. Returns the others."""
+    others = {}
+    for name, member in members.items():
+        if isinstance(member.value, dict) and member.value:
+            if rest := _extract_variables(member.value, variables, f"{prefix}{name}."):
+                others[name] = replace(member, value=rest)
+        elif member.format == "env" and not isinstance(member.value, list):
+            variables[prefix + name] = member
+        else:
+            others[name] = member
+    return others
+
+
+def create_settings(kind: type[BaseSettings], node: Node, unused: list[str], arguments: dict[str, Any]) -> BaseSettings:
+    token = _decoding.set((kind, node, unused))
+    try:
+        return kind(**arguments)
+    finally:
+        _decoding.reset(token)
+
+
+def settings_decoder(kind: type[BaseSettings]) -> Decoder:
+    """Creates the settings from all their sources. The snapshot has the lowest priority, unless the class places it."""
+
+    def customise(cls: type[BaseSettings], /, *args: Any, **kwargs: Any) -> tuple[PydanticBaseSettingsSource, ...]:
+        sources = kind.settings_customise_sources(*args, **kwargs)
+        if any(isinstance(source, SnapshotSource) for source in sources):
+            return sources
+        added = SnapshotSource(cls)
+        added.dotenv = next((source for source in sources if isinstance(source, DotEnvSettingsSource)), None)
+        return (*sources, added)
+
+    # Only a subclass can add a source.
+    namespace = {"__module__": kind.__module__, "settings_customise_sources": classmethod(customise)}
+    subclass = type(kind.__name__, (kind,), namespace)
+
+    def decode(node: Node, unused: list[str]) -> BaseSettings:
+        settings = create_settings(subclass, node, unused, {})
+        object.__setattr__(settings, "__class__", kind)  # == and pickle need the program's own class
+        return settings
+
+    return with_safe_errors(decode)
