@@ -53,6 +53,7 @@ export abstract class BaseConfig<T> implements Config<T> {
   readonly #schema: ConfigOptions<T>["schema"];
   readonly #check: ConfigOptions<T>["check"];
   readonly #listeners = new Set<(value: Frozen<T>) => void>();
+  readonly #loggedKeys = new Set<string>();
   #snapshot!: Snapshot<T>; // set before the program gets this object
   #closed = false;
 
@@ -116,6 +117,7 @@ export abstract class BaseConfig<T> implements Config<T> {
   async #decodeAndCheck(body: string): Promise<DecodeResult<Frozen<T>>> {
     const decoded = await decode(body, this.#schema);
     if (decoded.refusal !== undefined) return decoded;
+    this.#logUnused(decoded.unused);
     try {
       // The type forbids a predicate, but in JavaScript one would silently accept everything.
       const result: unknown = await this.#check?.(decoded.value);
@@ -123,6 +125,12 @@ export abstract class BaseConfig<T> implements Config<T> {
     } catch (error) {
       return { refusal: errorMessage(error) };
     }
+  }
+
+  #logUnused(unused: string[]): void {
+    const keys = unused.filter((key) => !this.#loggedKeys.has(key)).sort();
+    for (const key of keys) this.#loggedKeys.add(key);
+    if (keys.length > 0) this.log("warn", `No field takes these keys, so they have no effect: ${keys.join(", ")}`);
   }
 }
 

@@ -1,3 +1,5 @@
+const BRAND = Symbol.for("config-center.ConfigError");
+
 /** Reports why `open` failed, or why a fake refused its values. Branch on `code`; `message` is meant for people. */
 export class ConfigError extends Error {
   override readonly name = "ConfigError";
@@ -6,13 +8,19 @@ export class ConfigError extends Error {
     /**
      * - `settings`: an option or a variable is invalid.
      * - `rejected`: the server has rejected the request, for example its access key.
-     * - `refusedError`: the schema or the check has refused the values.
+     * - `refused`: the schema or the check has refused the values.
      * - `unavailable`: no server has responded in time, and there is no usable copy on disk.
      */
     readonly code: "settings" | "rejected" | "refused" | "unavailable",
     message: string,
   ) {
     super(message);
+    Object.defineProperty(this, BRAND, { value: true });
+  }
+
+  /** Also recognizes the errors of the package's other build, in a program that uses both `import` and `require`. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    return this === ConfigError ? BRAND in Object(value) : super[Symbol.hasInstance](value);
   }
 }
 

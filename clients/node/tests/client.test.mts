@@ -21,9 +21,9 @@ async function serve(t: TestContext) {
   t.after(() => server.close().closeAllConnections());
   let revision = 0;
   const next = async () => (await requests.next()).value as [IncomingMessage, ServerResponse];
-  const respond = async (values = "{}") => {
+  const respond = async (values = "{}", members = {}) => {
     const [request, response] = await next();
-    response.end(`{"cursor":"c${++revision}","revision":${revision},"values":${values}}`);
+    response.end(JSON.stringify({ cursor: `c${++revision}`, revision, values: JSON.parse(values), ...members }));
     return request;
   };
   const url = `http://localhost:${(server.address() as AddressInfo).port}`;
@@ -38,12 +38,14 @@ function run(t: TestContext, options: Options, afterOpen = "") {
   return { child, exit: once(child, "exit") };
 }
 
-test("a string gets the spelling of a number", async (t) => {
+test("a string gets the text as written, and each value has the format of its config", async (t) => {
   const { respond, options } = await serve(t);
-  const schema = z.object({ a: z.array(z.string()) });
-  void respond(String.raw`{"a":[1.10,12345678901234567890,-1E+3,false,"\"1\\",2]}`);
+  const schema = z.object({ "a/~": z.array(z.string()), port: z.int(), id: z.bigint(), tag: z.coerce.string() });
+  const literals = { "/a~1~0/0": "1.10", "/id": "12345678901234567891", "/tag": "1.10" };
+  const values = { "a/~": [1.1, false, 2], PORT: "080", id: 12345678901234567891, tag: 1.1 };
+  void respond(JSON.stringify(values), { literals, formats: { "": "yaml", "/PORT": "env" } });
   await using config = await open("prod/shop", { ...options, schema });
-  assert.deepEqual(config.value.a, ["1.10", "12345678901234567890", "-1E+3", "false", '"1\\', "2"]);
+  assert.deepEqual(config.value, { "a/~": ["1.10", "false", "2"], port: 80, id: 12345678901234567891n, tag: "1.10" });
 });
 
 test("headers have the version of the package and UTF-8, and a logged client shows no token", async (t) => {

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { createRequire } from "node:module";
 import { test } from "node:test";
 import { type Config, ConfigError, Fake } from "config-center";
 import * as v from "valibot";
@@ -24,8 +23,8 @@ async function refusalReason(refused: Promise<unknown>): Promise<string | undefi
 }
 
 for (const [name, schema] of Object.entries({ zod, valibot })) {
-  test(`${name}: missing keys get defaults, and unknown keys are ignored`, async () => {
-    const config: Config<Shop> = await Fake.open<Shop>({ other: 1 }, { schema });
+  test(`${name}: missing keys get defaults`, async () => {
+    const config: Config<Shop> = await Fake.open<Shop>({}, { schema });
     assert.deepEqual(config.snapshot, { value: { greeting: "", pool: { size: 1 }, hosts: [] }, revision: 1 });
   });
 
@@ -33,7 +32,7 @@ for (const [name, schema] of Object.entries({ zod, valibot })) {
     const { value } = await Fake.open<Shop>({ greeting: null, pool: { size: null }, hosts: null }, { schema });
     assert.deepEqual(value, { greeting: "", pool: { size: 1 }, hosts: [] });
     const refused = Fake.open<Shop>({ hosts: [null] }, { schema });
-    assert.equal(await refusalReason(refused), "hosts.0 is invalid (expected string)");
+    assert.equal(await refusalReason(refused), "hosts[0] is invalid (expected string)");
   });
 
   test(`${name}: a string takes a number or a boolean`, async () => {
@@ -120,8 +119,4 @@ test("a listener is removed by its function, its signal and await using", async 
   assert.deepEqual(seen, ["function", "signal", "using", "using"]);
   fake.onChange((value) => seen.push(`closed at ${value.n}`));
   assert.equal(seen.at(-1), "closed at 1");
-});
-
-test("import and require give the same classes", () => {
-  assert.equal(createRequire(import.meta.url)("config-center").ConfigError, ConfigError);
 });
