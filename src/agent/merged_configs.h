@@ -27,9 +27,7 @@ using PlaceholderResolver = std::function<Result<FlatKeyValues>(const FlatKeyVal
 Result<FlatKeyValues> resolve_merged_placeholders(const MergedConfigs& merged, const PlaceholderResolver& resolve);
 
 // Merges the selected configs; later selectors win. Consecutive prefixes act like the applications of one server
-// request: select_property_sources() chooses their `application` configs, which take precedence over the other configs
-// of a prefix. NAME-PROFILE.yml is skipped if the profile is inactive and either NAME is `application`, or `profiles`
-// is not empty and another config has the same NAME.
+// request, whose configs are merged in the order of documents/merge/merge_order.h.
 //
 // A config whose format has no keys is an error if selected by address, and is skipped if matched by a prefix.
 Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const std::string> selectors,

@@ -67,5 +67,12 @@ TEST_F(MergedConfigsTest, WarnsIfItTakesAnotherNameForAProfile) {
   EXPECT_EQ(values({"shop/default/"}), (Values{{"db", "local"}, {"pool", "5"}}));
 }
 
+TEST_F(MergedConfigsTest, TakesTheOverlayOfTheEnvironmentWithoutAProfile) {
+  put("shop/default/config.yaml", "{db: local, pool: 1}");
+  put("shop/default/config.Development.yaml", "db: dev");
+  put("shop/default/config.prod.yaml", "{db: prod, pool: 9}");
+  EXPECT_EQ(values({"shop/default/"}), (Values{{"db", "dev"}, {"pool", "1"}}));
+}
+
 }  // namespace
 }  // namespace cc::agent

@@ -70,7 +70,8 @@ ConfigFormat format_from_extension(std::string_view config_name) noexcept {
   for (const auto& [format, name] : kFormatNames) {
     if (equals_ignore_case(extension, name)) return format;
   }
-  return ConfigFormat::text;
+  const std::string_view file_name = config_name.substr(config_name.rfind('/') + 1);  // npos + 1 is 0
+  return file_name.starts_with(".env.") ? ConfigFormat::env : ConfigFormat::text;
 }
 
 ConfigFormat infer_validation_format(std::string_view config_name) noexcept {

@@ -181,7 +181,11 @@ TEST(Formats, FollowFromTheLastExtension) {
   EXPECT_EQ(format_from_extension("a.xml.toml"), ConfigFormat::toml);
   EXPECT_EQ(format_from_extension("logback.xml"), ConfigFormat::xml);
   EXPECT_EQ(format_from_extension("a.properties"), ConfigFormat::properties);
-  for (const std::string_view name : {"", "README", "nginx.conf", "a.json/readme", "a.", "yaml"}) {
+  for (const std::string_view name : {".env", "prod.env", ".env.production", "web/.env.production.local"})
+    EXPECT_EQ(format_from_extension(name), ConfigFormat::env) << name;
+  EXPECT_EQ(format_from_extension(".env.json"), ConfigFormat::json);
+  for (const std::string_view name :
+       {"", "README", ".envrc", ".env.d/readme", "nginx.conf", "a.json/readme", "a.", "yaml"}) {
     EXPECT_EQ(format_from_extension(name), ConfigFormat::text) << name;
   }
 }

@@ -124,7 +124,10 @@ def test_value_is_the_one_that_the_instance_gets(node, admin, env, app, seed):
         label = "" if cluster == "default" else f"/{cluster}"
         spring = other.get(f"/spring/{env}{label}/{app}-us,eu.properties", headers=headers, expect=200).text
         responses.append(
-            ({"profiles": "us,eu"}, dict(line.replace(": ", "=").split("=") for line in spring.splitlines()))
+            (
+                {"profiles": "us,eu", "configs": "application"},
+                dict(line.replace(": ", "=").split("=") for line in spring.splitlines()),
+            )
         )
         for namespace in ("application", "common"):
             path = f"/apollo/{env}/configs/{app}/{cluster}/{namespace}"

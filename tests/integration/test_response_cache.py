@@ -15,8 +15,8 @@ from harness.watchers import BackgroundCall, wait_for_watchers
 FILLER = "".join(f"filler.{n}={n}\n" for n in range(200)) + "copy=${filler.1}\n"  # large enough to be compressed
 OWN = "application.properties"
 MERGING = [
-    "/v1/merged/dev/{app}/default?resolve=true",
-    "/v1/merged/dev/{app}/default?as=yaml",
+    "/v1/merged/dev/{app}/default?configs=application&resolve=true",
+    "/v1/merged/dev/{app}/default?configs=application&as=yaml",
     "/spring/dev/{app}/default",
     "/spring/dev/{app}-default.yml",
     "/spring/dev/{app}-default.json",
@@ -100,7 +100,7 @@ def cache_misses(node):
 
 def test_all_clients_share_a_response_until_a_source_changes(node, admin, app, publish, new_key, fetch):
     keys = [new_key(), new_key(), admin.token]
-    publish("b=0", name="unrelated.properties")  # /v1/merged names it as left out
+    publish("b=0", name="unrelated.properties")
     for value in ("first-value", "second-value"):
         publish(f"a={value}")
         before = cache_misses(node)

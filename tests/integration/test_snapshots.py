@@ -274,12 +274,41 @@ def test_stopping_node_sends_a_waiting_program_to_another_node(make_node):
         assert waiting.result()["error"]["reason"] == "node_stopping_use_another"
 
 
-def test_people_get_the_configs_of_an_application_without_one_called_application(cli, app, publish):
-    publish("order.yaml", "Timeout: 3000\n")
-    assert cli("get", f"dev/{app}", "--merged").stdout == "Timeout=3000\n"
-    assert "Timeout = 3000" in cli("explain", f"dev/{app}", "Timeout").stdout
+@pytest.mark.parametrize(
+    "base, overlay, other",
+    [
+        ("config.yaml", "config.dev.yaml", "config.prod.yaml"),
+        ("appsettings.json", "appsettings.Development.json", "appsettings.Production.json"),
+        ("default.json", "development.json", "production.json"),
+        (".env", ".env.development", ".env.production"),
+    ],
+)
+def test_libraries_agent_and_people_get_one_merge_order(cli, app, program, publish, base, overlay, other):
+    for name, value in {base: "base", overlay: "overlay", other: "other"}.items():
+        publish(name, f"DB={value}\n" if ".env" in name else f'{{"DB": "{value}"}}')
     publish("application.yaml", "port: 80\n")
-    merged = cli("get", f"dev/{app}", "--merged")
-    assert merged.stdout == "port=80\n" and "left out: order.yaml" in merged.stderr
-    assert "Left out:  order.yaml" in cli("explain", f"dev/{app}", "Timeout", expect=1).stdout
-    assert "Timeout = 3000" in cli("explain", f"dev/{app}", "Timeout", "--configs", "order.yaml").stdout
+    for profiles, expected, left_out in [([], "overlay", other), (["prod"], "other", overlay)]:
+        option = ["--profiles", *profiles] if profiles else []
+        assert program.fetch(profiles=profiles)["values"] == {"DB": expected, "port": 80}
+        merged = cli("get", f"dev/{app}", "--merged", *option)
+        assert sorted(merged.stdout.split()) == [f"DB={expected}", "port=80"]
+        assert f"left out: {left_out}" in merged.stderr
+        assert f"DB = {expected}" in cli("explain", f"dev/{app}", "DB", *option).stdout
+        option = ["--profile", *profiles] if profiles else []
+        ran = cli("run", "--no-copy", "--from", f"dev/{app}/default/", *option, "--", "printenv", "DB")
+        assert ran.stdout == f"{expected}\n"
+    assert program.fetch(configs=[base])["values"] == {"DB": "base"}
+    assert "DB = base" in cli("explain", f"dev/{app}", "DB", "--configs", base).stdout
+
+
+def test_imported_config_ranks_where_spring_puts_it(program, publish):
+    publish("application.yaml", "pool: 1\nspring.config.import: db.yaml\n")
+    publish("db.yaml", "pool: 2\n")
+    assert program.fetch()["values"]["pool"] == 2
+
+
+def test_env_file_stored_as_text_is_named_as_left_out(cli, app, publish):
+    publish("order.yaml", "a: 1\n")
+    publish(".env", "DB=x\n", format="text")
+    assert "left out: .env" in cli("get", f"dev/{app}", "--merged").stderr
+    assert "Left out:  .env" in cli("explain", f"dev/{app}", "DB", expect=1).stdout

@@ -104,7 +104,7 @@ std::string format_explanation(const contract::ExplainKeyResponse& explanation) 
     out += tr("Searched:  {}\n",
               explanation.configs.empty() ? tr("no configs") : escape_for_terminal(format_list(explanation.configs)));
     if (!explanation.omitted_configs.empty())
-      out += tr("Left out:  {}; include them with --configs\n",
+      out += tr("Left out:  {} (for other profiles, samples, or stored as text)\n",
                 escape_for_terminal(format_list(explanation.omitted_configs)));
   }
   if (explanation.last_change) out += tr("Changed:   {}\n", format_last_change(*explanation.last_change));
@@ -256,7 +256,7 @@ void add_explain_command(CLI::App& root, Session& session) {
       ->type_name("NAMES");
   command
       ->add_option("--configs", request.configs,
-                   "Names without profile or extension; the last one wins. Default: application")
+                   "Names of configs; the last one wins. Default: those that a library gets")
       ->excludes(apollo)
       ->type_name("NAMES");
   command

@@ -88,8 +88,8 @@ Result<> get_merged(Session& session, const GetOptions& options) {
     keys.push_back({key, value});
   TRYV(validate_merged_config_scope(session, options.address, merged.sources));
   if (!merged.omitted_configs.empty())
-    session.add_notice(
-        tr("left out: {}; include them with --configs", escape_for_terminal(format_list(merged.omitted_configs))));
+    session.add_notice(tr("left out: {} (for other profiles, samples, or stored as text)",
+                          escape_for_terminal(format_list(merged.omitted_configs))));
   if (!options.key.empty()) return print_value(session, options, keys);
   const std::string text = merged.document ? *merged.document : format_properties(keys);
   if (!options.output_file.empty() && options.output_file != "-")
@@ -194,7 +194,7 @@ void add_get_command(CLI::App& root, Session& session) {
       ->type_name("NAMES");
   command
       ->add_option("--configs", options->configs,
-                   "With --merged: names without profile or extension; the last one wins. Default: application")
+                   "With --merged: names of configs; the last one wins. Default: those that a library gets")
       ->needs(merged)
       ->type_name("NAMES");
   command->add_flag("--resolve", options->resolve, "With --merged: resolve placeholders such as ${server.port}")

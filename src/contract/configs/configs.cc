@@ -224,7 +224,7 @@ RecordDescriptor describe(TypeTag<ReadMergedConfigRequest> tag) {
       query_param<&T::configs>(
           "configs",
           "Names of configs, separated by commas: either all full names, or all without profile and extension. The "
-          "last one has priority. Default: application; without such a config, all configs with keys",
+          "last one has priority. Default: the configs that a library gets",
           R"("application")"),
       query_param<&T::resolve_placeholders>(
           "resolve", "Replaces placeholders such as ${server.port:8080}; placeholders with an unknown key are kept",
@@ -249,7 +249,9 @@ RecordDescriptor describe(TypeTag<ReadMergedConfigResponse> tag) {
           "The configs and their documents, in order of priority: the first one with a key provides its value"),
       member<&T::keys>("keys"), member<&T::document>("document", "Only with the parameter as"),
       member<&T::omitted_configs>(
-          "skipped", "Without the parameter configs: the names of the other configs of the application; at most 100")
+          "skipped",
+          "Without the parameter configs: the overlays for other profiles, the samples, and the env files stored as "
+          "text that are not merged; at most 100")
           .omit_empty());
 }
 

@@ -1,7 +1,6 @@
 #include "documents/merge/source_selection.h"
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <iterator>
 #include <map>
@@ -29,9 +28,6 @@ constexpr std::size_t kMaxDirectiveSteps = 2'000'000;  // bytes of directives, a
 constexpr std::size_t kStepsPerNode = 200;             // to search for a config, or to add a document
 constexpr std::size_t kStepsPerName = 8;               // to copy or evaluate one, apart from its bytes
 
-// In Spring Boot's order of precedence.
-constexpr std::array<std::string_view, 5> kSourceExtensions{".properties", ".yml", ".yaml", ".json", ".toml"};
-
 constexpr std::string_view kIncludeKey = "spring.profiles.include";
 constexpr std::string_view kGroupKey = "spring.profiles.group";
 constexpr std::string_view kImportKey = "spring.config.import";
@@ -40,29 +36,7 @@ constexpr std::string_view kImportKey = "spring.config.import";
 struct SourceLocation {
   const ConfigAddressPrefixes* prefixes = nullptr;
   std::string stem, extension{};
-  bool is_exact_name = false;  // only `extension`, whatever it is
 };
-
-// {"db/pool", ".yml"}. The dot at the beginning of ".env" is a part of the stem.
-std::pair<std::string_view, std::string_view> split_extension(std::string_view name) {
-  const std::size_t dot = name.rfind('.');
-  if (dot == std::string_view::npos || dot <= name.rfind('/') + 1) return {name, {}};  // npos + 1 is 0
-  return {name.substr(0, dot), name.substr(dot)};
-}
-
-constexpr std::string_view kMainStem = "application";
-
-bool is_main_stem(std::string_view stem) {
-  return stem.substr(0, stem.find('-')) == kMainStem;
-}
-
-// The offset of the first '-' for which `predicate` is true, or npos.
-std::size_t find_dash(std::string_view text, const std::function<bool(std::size_t)>& predicate) {
-  std::size_t dash = text.find('-');
-  while (dash != std::string_view::npos && !predicate(dash))
-    dash = text.find('-', dash + 1);
-  return dash;
-}
 
 // A document with what it imports, or a marker for a config's position, after its documents. The root is neither.
 struct SourceNode {
@@ -70,7 +44,7 @@ struct SourceNode {
   const ConfigAddressPrefixes* prefixes = nullptr;
   std::string directory{};   // of the config below its directory: "" or "db/"
   bool for_profile = false;  // found by a name with a profile
-  bool moved_up = false;
+  bool is_imported = false, moved_up = false;
   // Imported after and before the profiles are known; the first wins.
   std::vector<SourceNode> late_imports{}, early_imports{};
 };
@@ -125,7 +99,7 @@ Result<std::vector<SourceLocation>> resolve_import_locations(std::string_view lo
   if (name == "." || name == "./") name.clear();
   if (name.empty() || name.ends_with('/'))
     return std::vector<SourceLocation>{{.prefixes = from.prefixes, .stem = name + "application"}};
-  for (const std::string_view extension : kSourceExtensions) {
+  for (const std::string_view extension : kSpringExtensions) {
     if (!name.ends_with(extension)) continue;
     name.resize(name.size() - extension.size());
     return std::vector<SourceLocation>{{.prefixes = from.prefixes, .stem = name, .extension = std::string(extension)}};
@@ -145,11 +119,10 @@ class SourceSelector {
   bool is_aborted() const { return aborted_; }  // the result of select() then has no meaning
 
   Result<PropertySourceSelection> select() {
-    TRYV(import_all(root_, 0));
-    TRY(profiles_, active_profiles());
-    profiles_known_ = true;
-    TRYV(import_all(root_, 0));
+    TRYV(find_imports_of_main_configs());
+    TRYV(run_phases());
     PropertySourceSelection selection{.documents = {}, .searched_configs = {}, .profiles = profiles_};
+    selection.left_out = std::move(left_out_);
     visit_sources(root_, [&](const SourceNode& node) {
       if (node.selected.document == nullptr) {
         selection.searched_configs.push_back(
@@ -158,11 +131,38 @@ class SourceSelector {
         selection.documents.push_back(node.selected);
       }
     });
+    std::erase_if(selection.left_out, [&](const LeftOutConfig& config) {
+      return std::ranges::any_of(imported_,
+                                 [&](const std::string& address) { return address.ends_with('/' + config.name); });
+    });
     return selection;
   }
 
  private:
   using Names = std::vector<std::string>;
+
+  Result<> run_phases() {
+    TRYV(import_all(root_, 0));
+    TRY(profiles_, active_profiles());
+    profiles_known_ = true;
+    return import_all(root_, 0);
+  }
+
+  // A config that `application` imports must rank where Spring Boot puts it, and not where its name would.
+  Result<> find_imports_of_main_configs() {
+    if (!query_.named_configs || query_.named_configs->is_explicit) return {};
+    only_main_configs_ = true;
+    TRYV(run_phases());
+    visit_sources(root_, [&](const SourceNode& node) {
+      if (node.is_imported && node.selected.document != nullptr) imported_.insert(node.selected.address);
+    });
+    only_main_configs_ = profiles_known_ = false;
+    root_ = {};
+    profiles_.clear();
+    exists_.clear();
+    documents_ = searches_ = 0;
+    return {};
+  }
 
   Result<> charge(std::size_t steps) {
     other_steps_ += steps;
@@ -330,18 +330,15 @@ class SourceSelector {
     return known->second;
   }
 
-  // `profile`: empty for the config without one.
+  // `profile`: empty for the config without one. An import also searches the shared application.
   Result<> load_location(std::vector<SourceNode>& out, const SourceLocation& location, std::string_view profile,
-                         bool include_shared) {
+                         bool is_import) {
     std::set<std::string_view> found;  // endings
-    const std::string_view exact_extension = location.extension;
-    const auto extensions =
-        location.is_exact_name ? std::span(&exact_extension, 1) : std::span<const std::string_view>(kSourceExtensions);
     std::vector<const ConfigAddressPrefixes*> applications{location.prefixes};
-    if (include_shared && location.prefixes != &query_.shared_prefixes) applications.push_back(&query_.shared_prefixes);
+    if (is_import && location.prefixes != &query_.shared_prefixes) applications.push_back(&query_.shared_prefixes);
     for (const ConfigAddressPrefixes* prefixes : applications) {
       for (const std::string& prefix : *prefixes) {
-        for (const std::string_view extension : extensions) {
+        for (const std::string_view extension : kSpringExtensions) {
           if (!location.extension.empty() && extension != location.extension) continue;
           // The shared application may import its hidden config itself.
           if (prefixes != location.prefixes && found.contains(extension)) continue;
@@ -349,7 +346,8 @@ class SourceSelector {
                                                                 profile.empty() ? "" : "-", profile, extension)},
                             .prefixes = location.prefixes,
                             .directory = location.stem.substr(0, location.stem.rfind('/') + 1),
-                            .for_profile = !profile.empty()};
+                            .for_profile = !profile.empty(),
+                            .is_imported = is_import};
           TRY(const bool exists, load_config(out, std::move(marker), found.contains(extension)));
           if (exists) found.insert(extension);
         }
@@ -359,37 +357,68 @@ class SourceSelector {
   }
 
   // The configs of `locations`, of which the last one wins. Those for a later profile win over all for earlier ones.
-  Result<> load(std::vector<SourceNode>& out, const std::vector<SourceLocation>& locations, bool include_shared) {
+  Result<> load(std::vector<SourceNode>& out, const std::vector<SourceLocation>& locations, bool is_import) {
     for (const std::string& profile : std::views::reverse(profiles_)) {
       for (const SourceLocation& location : std::views::reverse(locations))
-        TRYV(load_location(out, location, profile, include_shared));
+        TRYV(load_location(out, location, profile, is_import));
     }
     for (const SourceLocation& location : std::views::reverse(locations))
-      TRYV(load_location(out, location, {}, include_shared));
+      TRYV(load_location(out, location, {}, is_import));
+    return {};
+  }
+
+  Result<> load_named_config(std::vector<SourceNode>& out, const ConfigAddressPrefixes& prefixes,
+                             const OrderedConfig& config) {
+    // Among the formats and clusters of its own configs, Spring Boot's order applies.
+    if (!query_.named_configs->is_explicit && is_spring_application_config(config.name)) {
+      const std::string_view stem = *config_name_stem(config.name);
+      const std::size_t dash = std::min(stem.find('-'), stem.size());
+      return load_location(out, {.prefixes = &prefixes, .stem = std::string(stem.substr(0, dash))},
+                           stem.substr(std::min(dash + 1, stem.size())), false);
+    }
+    if (only_main_configs_) return {};
+    bool is_hidden = false;
+    for (const std::string& prefix : prefixes) {
+      SourceNode marker{.selected = {.address = prefix + std::string(config.name)},
+                        .prefixes = &prefixes,
+                        .directory = std::string(config.name.substr(0, config.name.rfind('/') + 1))};
+      if (imported_.contains(marker.selected.address)) break;
+      TRY(const bool exists, load_config(out, std::move(marker), is_hidden));
+      is_hidden = is_hidden || exists;
+    }
+    return {};
+  }
+
+  Result<> load_named_configs(std::vector<SourceNode>& out, const NamedConfigs& named) {
+    TRYV(charge(kStepsPerNode * (named.names.size() + named.optional_names.size())));
+    MergeOrder order = order_configs({.names = named.names,
+                                      .is_explicit = named.is_explicit,
+                                      .optional_names = named.optional_names,
+                                      .environment = named.environment,
+                                      .profiles = query_.profiles,
+                                      .active_profiles = profiles_});
+    left_out_ = std::move(order.left_out);
+    std::ranges::reverse(order.configs);
+    for (auto begin = order.configs.begin(), end = begin; begin != order.configs.end(); begin = end) {
+      end = std::find_if(begin, order.configs.end(), [&](const auto& config) { return config.layer != begin->layer; });
+      if (begin->layer != 0 && !profiles_known_) continue;
+      for (const ConfigAddressPrefixes& prefixes : std::views::reverse(query_.application_prefixes)) {
+        for (const OrderedConfig& config : std::span(begin, end))
+          TRYV(load_named_config(out, prefixes, config));
+      }
+      for (const OrderedConfig& config : std::span(begin, end))
+        TRYV(load_named_config(out, query_.shared_prefixes, config));
+    }
     return {};
   }
 
   Result<> load_requested(std::vector<SourceNode>& out) {
+    if (query_.named_configs) return load_named_configs(out, *query_.named_configs);
     std::vector<SourceLocation> locations;
     for (const std::string& config : query_.config_base_names) {
       locations.push_back({.prefixes = &query_.shared_prefixes, .stem = config});
       for (const ConfigAddressPrefixes& prefixes : query_.application_prefixes)
         locations.push_back({.prefixes = &prefixes, .stem = config});
-    }
-    if (!query_.extra_config_names.empty()) {
-      std::vector<SourceLocation> named;
-      for (const std::string& name : query_.extra_config_names) {
-        const auto [stem, extension] = split_extension(name);
-        SourceLocation location{&query_.shared_prefixes, std::string(stem), std::string(extension), true};
-        named.push_back(location);
-        for (const ConfigAddressPrefixes& prefixes : query_.application_prefixes) {
-          location.prefixes = &prefixes;
-          named.push_back(location);
-        }
-      }
-      locations.insert(locations.begin(), named.begin(), named.end());
-      std::ranges::stable_partition(
-          locations, [&](const auto& candidate) { return candidate.prefixes == &query_.shared_prefixes; });
     }
     return load(out, locations, false);
   }
@@ -448,7 +477,9 @@ class SourceSelector {
   const ContinuePredicate& should_continue_;
   SourceNode root_;
   Names profiles_;  // empty until they are known
-  bool profiles_known_ = false;
+  bool profiles_known_ = false, only_main_configs_ = false;
+  std::set<std::string> imported_;  // see find_imports_of_main_configs()
+  std::vector<LeftOutConfig> left_out_;
   std::map<std::string, bool> exists_;  // by address, of all configs that were searched for
   std::size_t documents_ = 0, searches_ = 0;
   std::size_t steps_ = 0, other_steps_ = 0;  // those that kMaxDirectiveSteps limits, and the rest
@@ -456,43 +487,6 @@ class SourceSelector {
 };
 
 }  // namespace
-
-std::optional<std::string_view> config_name_stem(std::string_view name) {
-  for (const std::string_view extension : kSourceExtensions)
-    if (name.ends_with(extension)) return name.substr(0, name.size() - extension.size());
-  return std::nullopt;
-}
-
-bool is_spring_application_config(std::string_view name) {
-  const std::optional<std::string_view> stem = config_name_stem(name);
-  return stem && is_main_stem(*stem);
-}
-
-std::vector<std::string> select_extra_config_names(std::span<const std::string> config_names,
-                                                   std::span<const std::string> profiles) {
-  const std::set<std::string_view> active(profiles.begin(), profiles.end());
-  std::set<std::string> names, main_names;
-  std::set<std::string_view> stems;
-  for (const std::string& name : config_names) {
-    if (is_spring_application_config(name)) continue;
-    auto [stem, extension] = split_extension(name);
-    if (is_main_stem(stem)) {
-      main_names.insert(fmt::format("{}{}", kMainStem, extension));
-      continue;
-    }
-    stem = stem.substr(0, find_dash(stem, [&](std::size_t dash) { return active.contains(stem.substr(dash + 1)); }));
-    stems.insert(stem);
-    names.insert(fmt::format("{}{}", stem, extension));
-  }
-  std::vector<std::string> merged;
-  for (const std::string& name : names) {
-    const std::string_view stem = split_extension(name).first;
-    const auto follows_stem = [&](std::size_t dash) { return stems.contains(stem.substr(0, dash)); };
-    if (active.empty() || find_dash(stem, follows_stem) == std::string_view::npos) merged.push_back(name);
-  }
-  merged.insert(merged.end(), main_names.begin(), main_names.end());
-  return merged;
-}
 
 std::string format_property_source_name(const SelectedDocument& selected) {
   return selected.document_count == 1 ? selected.address

@@ -5,6 +5,8 @@
 // Each name is tried in all formats that have keys. Within a config, later documents come first. The first document
 // that has a key wins. spring.profiles.include and spring.profiles.group.* add profiles; spring.config.import adds
 // configs.
+//
+// For all other readers, the configs are those of merge_order.h in place of `application`, with the same directives.
 #pragma once
 
 #include <cstddef>
@@ -17,6 +19,7 @@
 
 #include "base/result.h"
 #include "documents/keys/flat_keys.h"
+#include "documents/merge/merge_order.h"
 
 namespace cc {
 
@@ -24,32 +27,26 @@ namespace cc {
 // the same name in later directories.
 using ConfigAddressPrefixes = std::vector<std::string>;
 
+// See MergeOrderQuery.
+struct NamedConfigs {
+  std::vector<std::string> names;
+  bool is_explicit = false;
+  std::vector<std::string> optional_names{};
+  std::string environment{};
+};
+
 struct PropertySourceQuery {
   std::vector<ConfigAddressPrefixes> application_prefixes{};  // the last one wins
   ConfigAddressPrefixes shared_prefixes{};                    // the shared application has the lowest precedence
   std::vector<std::string> profiles{"default"};               // the last one wins
   std::vector<std::string> config_base_names{"application"};  // without profile and extension; the last one wins
-  // Whole names in any format, with a lower precedence than `config_base_names`; the last one wins. "db.env" also
-  // stands for "db-PROFILE.env". If any are given, all configs of the shared application rank below those of the
-  // others.
-  std::vector<std::string> extra_config_names{};
+  // If set, order_configs() selects the configs, and `config_base_names` is ignored.
+  std::optional<NamedConfigs> named_configs{};
 };
-
-// Whether the default of PropertySourceQuery::config_base_names covers this name: application.yaml, or
-// application-dev.yaml.
-bool is_spring_application_config(std::string_view name);
-// Returns the PropertySourceQuery::extra_config_names for an application: all `config_names` but the main ones, sorted
-// by name. With `profiles`, db-dev.yaml counts as a profile variant if a config db exists, plain or for an active
-// profile.
-std::vector<std::string> select_extra_config_names(std::span<const std::string> config_names,
-                                                   std::span<const std::string> profiles);
 
 // Returns the documents of the config at `address`, or null if there is no such config, or if its format has no keys.
 // They must outlive the selection.
 using DocumentLookup = std::function<const FlatDocuments*(const std::string& address)>;
-
-// "db/pool" for "db/pool.yml"; nullopt for a name with an extension that select_property_sources() does not search for.
-std::optional<std::string_view> config_name_stem(std::string_view name);
 
 struct SelectedDocument {
   std::string address;
@@ -69,6 +66,7 @@ struct PropertySourceSelection {
   std::vector<SelectedDocument> documents;       // the first wins
   std::vector<SearchedConfig> searched_configs;  // each address that was searched for, once; the first wins
   std::vector<std::string> profiles;             // with included ones and the members of groups; the last one wins
+  std::vector<LeftOutConfig> left_out{};         // by order_configs(), unless another config imports them
 };
 
 // An import names a config of the same application, or else of the shared one. Imports of missing configs and of other

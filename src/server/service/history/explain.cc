@@ -322,21 +322,21 @@ Task<std::vector<ReplacedSources>> select_replaced(ServiceContext& services, Req
 
 }  // namespace
 
-Task<Result<ClientPropertySources>> select_spring_property_sources(ServiceContext& services, const RequestContext& ctx,
+Task<Result<ClientPropertySources>> select_merged_property_sources(ServiceContext& services, const RequestContext& ctx,
                                                                    const contract::ExplainKeyRequest& query) {
   PropertySourcesRequest request{
       .environment = query.environment, .applications = {query.application}, .cluster = query.cluster};
   if (query.profiles) request.profiles = parse_name_list(*query.profiles);
-  std::vector<std::string> omitted = apply_config_selection(services, ctx, query.configs, request);
+  CO_TRYV(apply_config_selection(services, ctx, query.configs, request));
   CO_TRYV(authorize_property_sources(services, ctx, request));
-  CO_TRY(PropertySources sources, co_await load_property_sources_for_display(services, ctx, request));
+  CO_TRY(const ResolvedPropertySourcesPtr selected, co_await load_property_sources_for_display(services, ctx, request));
   const std::string& shared = services.user_directory->auth_policy().shared_application;
   ClientPropertySources found{
-      .sources = sources,
+      .sources = selected->sources,
       .has_hidden_shared_configs =
           !shared.empty() && !ctx.caller->has_permission(Permission::read, query.environment, shared),
-      .omitted_config_names = exclude_resolved_config_names(std::move(omitted), sources)};
-  found.merge_properties = [all_sources = std::move(sources)] { return merge_property_sources(all_sources); };
+      .omitted_config_names = visible_left_out_names(ctx, *selected)};
+  found.merge_properties = [selected] { return merge_property_sources(selected->sources); };
   co_return found;
 }
 

@@ -21,13 +21,13 @@ struct ClientPropertySources {
   std::function<FlatKeyValues()> merge_properties{};  // returns the merged keys; called on a worker
   // The client may also receive configs of the shared application that the caller cannot read.
   bool has_hidden_shared_configs = false;
-  std::vector<std::string> omitted_config_names{};  // see apply_config_selection()
+  std::vector<std::string> omitted_config_names{};  // see visible_left_out_names()
 };
 // Selects the sources for RequestContext::instance by the rules of one protocol.
 using PropertySourceSelector = Task<Result<ClientPropertySources>> (*)(ServiceContext&, const RequestContext&,
                                                                        const contract::ExplainKeyRequest&);
-// The selector for Spring Cloud Config and /v1/merged.
-Task<Result<ClientPropertySources>> select_spring_property_sources(ServiceContext& services, const RequestContext& ctx,
+// The selector for libraries and /v1/merged; with a list of stems, for Spring Cloud Config.
+Task<Result<ClientPropertySources>> select_merged_property_sources(ServiceContext& services, const RequestContext& ctx,
                                                                    const contract::ExplainKeyRequest& query);
 
 // Explains query.key, or lists all keys if it is empty. Requires the permission to read the application. Revealed

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/system/ip_address.h"
-#include "documents/merge/source_selection.h"
+#include "documents/merge/merge_order.h"
 
 namespace cc::service {
 namespace {
@@ -295,15 +295,11 @@ bool would_read(const InstanceRecord& prefix_record, const std::string& name, st
   const ClientTraits& traits = *prefix_record.traits;
   if (traits.merged_profiles.empty()) return true;
   if (format && !can_flatten(*format)) return false;
-  const std::string_view stem = std::string_view(name).substr(0, name.rfind('.'));
-  if (std::ranges::any_of(traits.merged_profiles,
-                          [&](const std::string& profile) { return stem.ends_with('-' + profile); }))
-    return true;
-  if (is_spring_application_config(name)) return stem == "application";
-  if (traits.merged_names.empty()) return true;
   std::vector<std::string> names = traits.merged_names;
   names.push_back(name);
-  return std::ranges::count(select_extra_config_names(names, traits.merged_profiles), name) != 0;
+  const std::string_view address = prefix_record.config_address();
+  const std::string_view environment = address.substr(0, address.find('/'));
+  return order_configs({.names = names, .environment = environment, .profiles = traits.merged_profiles}).contains(name);
 }
 
 std::string linked_record_key(std::span<const InstanceRecord> records) {

@@ -66,7 +66,7 @@ struct ClientTraits {
   std::string poll_ip{};
   RequestedScopeNames requested_names{};
   // Set in the prefix records of a library, which merges only some of the configs. Which ones depends on its profiles
-  // and, unless it has the default one, on the names of the configs that it already merges.
+  // and on the names of the configs that it already merges.
   std::vector<std::string> merged_profiles{}, merged_names{};
   bool operator==(const ClientTraits&) const = default;
 };

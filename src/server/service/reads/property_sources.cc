@@ -43,8 +43,8 @@ constexpr std::size_t kMaxQuickSteps = 100'000;    // of one selection on this t
 constexpr std::size_t kNamesPerStem = 5;  // a whole name is looked up in one format
 
 std::size_t count_combinations(const PropertySourcesRequest& request) {
-  return request.applications.size() * request.profiles.size() *
-         (request.config_base_names.size() + request.config_names.size() / kNamesPerStem);
+  if (request.named_configs) return request.profiles.size() + request.named_configs->names.size() / kNamesPerStem;
+  return request.applications.size() * request.profiles.size() * request.config_base_names.size();
 }
 
 // With the shared application, if the caller may read it.
@@ -60,7 +60,8 @@ PropertySourceQuery make_source_query(const ServiceContext& services, const Requ
   };
   PropertySourceQuery query{.profiles = request.profiles,
                             .config_base_names = request.config_base_names,
-                            .extra_config_names = request.config_names};
+                            .named_configs = request.named_configs};
+  if (query.named_configs) query.named_configs->environment = request.environment;
   const std::string& shared = services.user_directory->auth_policy().shared_application;
   if (!readable_shared_application(services, ctx, request.environment).empty())
     query.shared_prefixes = list_directories(shared);
@@ -104,6 +105,16 @@ class PinnedReleases {
     return packed == nullptr ? nullptr : view::select_release(packed->unpack(), instance);
   }
 
+  // Returns the releases and tombstones in `prefixes`.
+  std::vector<const view::PackedRelease*> list(const ConfigAddressPrefixes& prefixes) const {
+    std::vector<const view::PackedRelease*> releases;
+    for (const std::string& prefix : prefixes) {
+      for (const view::PackedReleasePtr& release : by_directory_.find(directory_of(prefix))->second)
+        releases.push_back(release.get());
+    }
+    return releases;
+  }
+
  private:
   // Returns the part up to the third slash, such as "prod/shop/default/".
   static std::string_view directory_of(std::string_view address) {
@@ -112,6 +123,34 @@ class PinnedReleases {
 
   std::map<std::string, std::vector<view::PackedReleasePtr>, std::less<>> by_directory_;  // each sorted by address
 };
+
+// Lists the names that may be overlays. They are the same for all instances, whatever changes are in progress.
+void add_optional_names(const PinnedReleases& pinned, PropertySourceQuery& query) {
+  const auto add = [&](const ConfigAddressPrefixes& prefixes) {
+    for (const view::PackedRelease* const release : pinned.list(prefixes)) {
+      if (release->overlay() != nullptr || release->is_deleted() || can_flatten(release->format()))
+        query.named_configs->optional_names.emplace_back(split_config_address(release->address()).name);
+    }
+  };
+  add(query.shared_prefixes);
+  std::ranges::for_each(query.application_prefixes, add);
+}
+
+std::vector<std::string> list_left_out_names(const PropertySourceSelection& selection, const PinnedReleases& pinned,
+                                             const PropertySourceQuery& query) {
+  if (!query.named_configs || query.named_configs->is_explicit) return {};
+  std::set<std::string_view> names;
+  for (const LeftOutConfig& config : selection.left_out)
+    if (config.reason != LeftOutConfig::Reason::spring_profile) names.insert(config.name);
+  for (const view::PackedRelease* const release :
+       pinned.list(query.application_prefixes.empty() ? query.shared_prefixes : query.application_prefixes.back())) {
+    const std::string_view name = split_config_address(release->address()).name;
+    if (!release->is_deleted() && is_env_file_stored_as_text(name, release->format())) names.insert(name);
+  }
+  std::vector<std::string> listed(names.begin(), names.end());
+  listed.resize(std::min(listed.size(), kMaxNames));
+  return listed;
+}
 
 using LoadedConfigs = std::map<std::string, FlatConfigPtr, std::less<>>;
 
@@ -163,8 +202,10 @@ class SourceSearch {
   SourceSearch(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request,
                LoadConfig load)
       : services_(services), ctx_(ctx), query_(make_source_query(services, ctx, request)), load_(load) {
-    services.cpu_budget.run_and_charge(services.clock, ctx.quota_owner(),
-                                       [&] { pinned_.emplace(services.view, query_); });
+    services.cpu_budget.run_and_charge(services.clock, ctx.quota_owner(), [&] {
+      pinned_.emplace(services.view, query_);
+      if (query_.named_configs) add_optional_names(*pinned_, query_);
+    });
   }
 
   ReleasePtr find_release(std::string_view address) const { return pinned_->find(address, ctx_.instance); }
@@ -220,7 +261,9 @@ class SourceSearch {
     } else if (!*selection) {
       selected_.emplace(fail(selection->error()));
     } else {
+      std::vector<std::string> left_out = list_left_out_names(**selection, *pinned_, query_);
       ResolvedPropertySources sources = to_selected_sources(**std::move(selection), loaded_, *pinned_, ctx_.instance);
+      sources.left_out_names = std::move(left_out);
       sources.caller_specific_releases.assign(caller_specific_.begin(), caller_specific_.end());
       selected_.emplace(std::make_shared<const ResolvedPropertySources>(std::move(sources)));
     }
@@ -236,7 +279,7 @@ class SourceSearch {
 
   ServiceContext& services_;
   const RequestContext& ctx_;
-  const PropertySourceQuery query_;
+  PropertySourceQuery query_;
   const LoadConfig load_;
   std::optional<PinnedReleases> pinned_;  // always set
   LoadedConfigs loaded_;
@@ -248,8 +291,10 @@ class SourceSearch {
 ResponseCacheKey selection_cache_key(const PropertySourcesRequest& request, std::string_view shared) {
   ResponseCacheKey name(request.environment);
   name.add_parameter(request.cluster).add_parameter(shared);
+  const auto& named = request.named_configs;
+  name.add_parameter(!named ? "spring" : named->is_explicit ? "listed" : "all");
   for (const auto* names :
-       {&request.applications, &request.profiles, &request.config_base_names, &request.config_names}) {
+       {&request.applications, &request.profiles, named ? &named->names : &request.config_base_names}) {
     name.add_parameter(std::to_string(names->size()));
     for (const std::string& item : *names)
       name.add_parameter(item);
@@ -275,7 +320,8 @@ std::size_t retained_bytes(const ResolvedPropertySources& selected) {
   // The names in `sources` and `config_precedences` are also in the key.
   return content_bytes + selected.parsed_bytes + 2 * selected.cache_key.size_bytes() +
          selected.sources.size() * (sizeof(PropertySource) + SizeLimits{}.max_address_bytes()) +
-         (selected.config_precedences.size() + selected.caller_specific_releases.size()) *
+         (selected.config_precedences.size() + selected.caller_specific_releases.size() +
+          selected.left_out_names.size()) *
              kEstimatedResponseBytesPerItem;
 }
 
@@ -349,39 +395,31 @@ ConfigNameList list_available_config_names(ServiceContext& services, const Reque
   return available_configs;
 }
 
-std::vector<std::string> mergeable_config_names(const ConfigNameList& available_configs,
-                                                const PropertySourcesRequest& request) {
-  return select_extra_config_names(available_configs.names, request.profiles == kDefaultSpringProfiles
-                                                                ? std::vector<std::string>()
-                                                                : request.profiles);
+Result<> select_all_configs(const ConfigNameList& available_configs, PropertySourcesRequest& request) {
+  const std::vector<std::string>& names = available_configs.names;
+  const auto count_merged = [&] {
+    return order_configs({.names = names, .environment = request.environment, .profiles = request.profiles})
+        .configs.size();
+  };
+  if (!available_configs.is_complete || (names.size() > kMaxNames && count_merged() > kMaxNames))
+    return fail(errors::SnapshotTooManyConfigs{.limit = kMaxNames});
+  request.named_configs = {.names = names};
+  return {};
 }
 
-std::vector<std::string> apply_config_selection(ServiceContext& services, const RequestContext& ctx,
-                                                const std::optional<std::string>& config_list,
-                                                PropertySourcesRequest& request) {
+Result<> apply_config_selection(ServiceContext& services, const RequestContext& ctx,
+                                const std::optional<std::string>& config_list, PropertySourcesRequest& request) {
   const ConfigNameList available_configs = list_available_config_names(services, ctx, request);
-  if (config_list) {
-    request.config_base_names = parse_name_list(*config_list);
-    const auto exists = [&](const std::string& name) { return std::ranges::count(available_configs.names, name) != 0; };
-    if (request.config_base_names.size() <= kMaxNames && std::ranges::all_of(request.config_base_names, exists))
-      request.config_names = std::exchange(request.config_base_names, {});
-    return {};
-  }
-  if (!can_list_secret_configs(*ctx.caller)) return {};
-  std::vector<std::string> others = mergeable_config_names(available_configs, request);
-  if (available_configs.is_complete && others.size() <= kMaxNames &&
-      std::ranges::none_of(available_configs.names, is_spring_application_config)) {
-    request.config_names = std::move(others);
-    return {};
-  }
-  others.resize(std::min(others.size(), kMaxNames));
-  return others;
+  if (!config_list) return select_all_configs(available_configs, request);
+  request.config_base_names = parse_name_list(*config_list);
+  const auto exists = [&](const std::string& name) { return std::ranges::count(available_configs.names, name) != 0; };
+  if (request.config_base_names.size() <= kMaxNames && std::ranges::all_of(request.config_base_names, exists))
+    request.named_configs = {.names = std::exchange(request.config_base_names, {}), .is_explicit = true};
+  return {};
 }
 
-std::vector<std::string> exclude_resolved_config_names(std::vector<std::string> names, const PropertySources& sources) {
-  for (const PropertySource& source : sources)
-    std::erase(names, source.config->release->address.name);
-  return names;
+std::vector<std::string> visible_left_out_names(const RequestContext& ctx, const ResolvedPropertySources& resolved) {
+  return can_list_secret_configs(*ctx.caller) ? resolved.left_out_names : std::vector<std::string>();
 }
 
 std::vector<std::string> parse_name_list(std::string_view list) {
@@ -405,8 +443,10 @@ bool is_property_source_lookup_expensive(ServiceContext& services, const Request
 
 Result<> authorize_property_sources(ServiceContext& services, const RequestContext& ctx,
                                     const PropertySourcesRequest& request) {
-  if (request.applications.empty() || request.profiles.empty() ||
-      (request.config_base_names.empty() && request.config_names.empty()) || request.config_names.size() > kMaxNames ||
+  const auto& named = request.named_configs;
+  const bool has_bad_list = named ? named->is_explicit && (named->names.empty() || named->names.size() > kMaxNames)
+                                  : request.config_base_names.empty();
+  if (request.applications.empty() || request.profiles.empty() || has_bad_list ||
       request.applications.size() + request.profiles.size() + request.config_base_names.size() > kMaxNames) {
     return fail(errors::MergeNamesOutOfRange{.limit = kMaxNames});
   }
@@ -479,14 +519,15 @@ Task<Result<FlatConfigPtr>> load_config_for_display(ServiceContext& services, co
       FlatConfig{.release = std::move(visible), .documents = FlatDocuments(1)});
 }
 
-Task<Result<PropertySources>> load_property_sources_for_display(ServiceContext& services, const RequestContext& ctx,
-                                                                const PropertySourcesRequest& request) {
+Task<Result<ResolvedPropertySourcesPtr>> load_property_sources_for_display(ServiceContext& services,
+                                                                           const RequestContext& ctx,
+                                                                           const PropertySourcesRequest& request) {
   SourceSearch search(services, ctx, request, load_config_for_display);
   CO_TRY(ResolvedPropertySourcesPtr selected, co_await search.run_inline());
   if (!selected) {
     CO_TRY(selected, co_await search.run_on_workers(nullptr));
   }
-  co_return selected->sources;
+  co_return selected;
 }
 
 std::uint64_t estimate_merge_bytes(const ResolvedPropertySources& resolved, bool expand_placeholders) {

@@ -1,5 +1,5 @@
-// Selects an application's configs in Spring Boot's order of precedence (see documents/merge/source_selection.h), as
-// the caller may read them. Each comes from the requested cluster, or else from `default`.
+// Selects an application's configs in their order of precedence (see documents/merge/source_selection.h), as the
+// caller may read them. Each comes from the requested cluster, or else from `default`.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +30,8 @@ struct PropertySourcesRequest {
   std::string cluster;                                         // empty means `default`
   std::vector<std::string> profiles = kDefaultSpringProfiles;  // the last one wins
   std::vector<std::string> config_base_names{"application"};   // without profile and extension; the last one wins
-  std::vector<std::string> config_names{};                     // see PropertySourceQuery
+  // If set, these are merged in place of `config_base_names`. Only `names` and `is_explicit` are used.
+  std::optional<NamedConfigs> named_configs{};
 };
 
 // Splits a list such as "dev, eu". Keeps only the first occurrence of each name.
@@ -47,15 +48,12 @@ struct ConfigNameList {
 // there are too many profiles.
 ConfigNameList list_available_config_names(ServiceContext& services, const RequestContext& ctx,
                                            const PropertySourcesRequest& request);
-// Returns the PropertySourcesRequest::config_names that select the whole inventory.
-std::vector<std::string> mergeable_config_names(const ConfigNameList& available_configs,
-                                                const PropertySourcesRequest& request);
-
-// Sets the configs of `request` from a user's list of Spring-style stems or full names. Without a list, keeps the stem
-// `application`, unless the application has only other configs. Returns the names that this default omits.
-std::vector<std::string> apply_config_selection(ServiceContext& services, const RequestContext& ctx,
-                                                const std::optional<std::string>& config_list,
-                                                PropertySourcesRequest& request);
+// Makes `request` select what a library gets by default: all of `available_configs`. Fails if they are too many.
+Result<> select_all_configs(const ConfigNameList& available_configs, PropertySourcesRequest& request);
+// Sets the configs of `request` from a user's list of Spring-style stems or full names. Without a list, it is like
+// select_all_configs().
+Result<> apply_config_selection(ServiceContext& services, const RequestContext& ctx,
+                                const std::optional<std::string>& config_list, PropertySourcesRequest& request);
 
 // One document of a config.
 struct PropertySource {
@@ -88,6 +86,9 @@ struct ResolvedPropertySources {
   std::vector<view::PackedReleasePtr> searched_releases;  // the release or tombstone of each of them
   // Each config that is used, once, in order of precedence. One without a source has no keys, or none for the profiles.
   std::vector<ReleasePtr> releases;
+  // The names of the configs that select_all_configs() does not merge, although a user might expect it: overlays other
+  // than Spring's, samples, and env files that are stored as text. See visible_left_out_names().
+  std::vector<std::string> left_out_names;
   ResponseCacheKey cache_key;      // covers `sources` and `config_precedences`
   std::uint64_t parsed_bytes = 0;  // memory used by the parsed configs
   bool has_placeholders = false;   // not searched for if `parsed_bytes` is kLargeResponseThresholdBytes or more
@@ -109,8 +110,9 @@ Task<Result<FlatConfigPtr>> load_config_for_display(ServiceContext& services, co
                                                     ReleasePtr release);
 // Like resolve_property_sources(), but loads the configs with load_config_for_display(). Call
 // authorize_property_sources() first.
-Task<Result<PropertySources>> load_property_sources_for_display(ServiceContext& services, const RequestContext& ctx,
-                                                                const PropertySourcesRequest& request);
+Task<Result<ResolvedPropertySourcesPtr>> load_property_sources_for_display(ServiceContext& services,
+                                                                           const RequestContext& ctx,
+                                                                           const PropertySourcesRequest& request);
 
 // Estimates the cost of merging the sources, for get_or_build_response().
 std::uint64_t estimate_merge_bytes(const ResolvedPropertySources& resolved, bool expand_placeholders);
@@ -122,8 +124,8 @@ Result<FlatKeyValues> resolve_source_placeholders(const PropertySources& sources
 std::vector<MergeInput> to_merge_inputs(const RequestContext& ctx, const PropertySources& sources);
 // Returns true if any source is a secret config or has decrypted values.
 bool has_secrets(const PropertySources& sources);
-// Removes the names that are among `sources`, for example because another config imports them.
-std::vector<std::string> exclude_resolved_config_names(std::vector<std::string> names, const PropertySources& sources);
+// Returns ResolvedPropertySources::left_out_names, or none for a caller who must not learn the names of secret configs.
+std::vector<std::string> visible_left_out_names(const RequestContext& ctx, const ResolvedPropertySources& resolved);
 // Returns 0 if there are no sources.
 Revision max_source_revision(const PropertySources& sources);
 

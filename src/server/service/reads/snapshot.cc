@@ -18,17 +18,17 @@ namespace {
 
 constexpr std::size_t kMaxSnapshotReleases = 400;  // with shared and imported ones; limits the size of a cursor
 
-PropertySourcesRequest build_sources_request(const contract::ConfigSnapshotRequest& request, ServiceContext& services,
-                                             const RequestContext& ctx, ConfigNameList& inventory) {
+Result<PropertySourcesRequest> build_sources_request(const contract::ConfigSnapshotRequest& request,
+                                                     ServiceContext& services, const RequestContext& ctx,
+                                                     ConfigNameList& inventory) {
   PropertySourcesRequest sources_request{
       .environment = request.environment, .applications = {request.application}, .cluster = request.cluster};
   if (!request.profiles.empty()) sources_request.profiles = request.profiles;
   if (request.configs.empty()) {
     inventory = list_available_config_names(services, ctx, sources_request);
-    sources_request.config_names = mergeable_config_names(inventory, sources_request);
+    TRYV(select_all_configs(inventory, sources_request));
   } else {
-    sources_request.config_base_names.clear();
-    sources_request.config_names = request.configs;
+    sources_request.named_configs = {.names = request.configs, .is_explicit = true};
   }
   return sources_request;
 }
@@ -103,9 +103,10 @@ std::vector<ReleasePtr> list_snapshot_releases(const InstanceIdentity& instance,
   // The search does not include the deleted ones among the configs that are merged only because they exist.
   for (const ReleasePtr& deletion : inventory.deletions)
     inventory.names.push_back(deletion->address.name);
-  const std::vector<std::string> merged = mergeable_config_names(inventory, request);
+  const MergeOrder order =
+      order_configs({.names = inventory.names, .environment = request.environment, .profiles = request.profiles});
   for (const ReleasePtr& deletion : inventory.deletions) {
-    if (std::ranges::count(merged, deletion->address.name) != 0) add_deletion(deletion);
+    if (order.contains(deletion->address.name)) add_deletion(deletion);
   }
   return releases;
 }
@@ -138,7 +139,7 @@ std::optional<SnapshotCursor> parse_snapshot_cursor(const ServiceContext& servic
 PropertySourcesRequest make_property_sources_request(ServiceContext& services, const RequestContext& ctx,
                                                      const contract::ConfigSnapshotRequest& request) {
   ConfigNameList inventory;
-  return build_sources_request(request, services, ctx, inventory);
+  return build_sources_request(request, services, ctx, inventory).value_or(PropertySourcesRequest());
 }
 
 Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, const RequestContext& ctx,
@@ -146,9 +147,7 @@ Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, cons
   constexpr std::size_t kMaxConfigs = 100;
   CO_TRYV(validate_name(request.cluster, "cluster", services.limits.max_name_bytes));
   ConfigNameList inventory;
-  const PropertySourcesRequest sources_request = build_sources_request(request, services, ctx, inventory);
-  if (!inventory.is_complete || (request.configs.empty() && sources_request.config_names.size() > kMaxConfigs))
-    co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
+  CO_TRY(const PropertySourcesRequest sources_request, build_sources_request(request, services, ctx, inventory));
   CO_TRYV(authorize_property_sources(services, ctx, sources_request));
   const Revision view_revision = services.view.revision();
   std::string timeline_id = services.timeline_id;
@@ -215,10 +214,8 @@ void track_future_configs(ServiceContext& services, const RequestContext& ctx, R
   for (const contract::ReportedConfig& deletion : find_refused_deletions(services, ctx, request))
     wait.track(services, requester, deletion.address, {.known_revision = snapshot.view_revision});
   requester.merged_profiles = request.profiles.empty() ? kDefaultSpringProfiles : request.profiles;
-  if (requester.merged_profiles != kDefaultSpringProfiles) {
-    for (const ReleasePtr& release : snapshot.releases)
-      requester.merged_names.push_back(release->address.name);
-  }
+  for (const ReleasePtr& release : snapshot.releases)
+    requester.merged_names.push_back(release->address.name);
   const std::string_view shared = readable_shared_application(services, ctx, request.environment);
   for (const std::string_view cluster : std::set<std::string_view>{request.cluster, "default"}) {
     const auto directory = [&](std::string_view application) {

@@ -14,7 +14,7 @@ Task<Result<contract::ExplainKeyResponse>> explain_for_client(service::ServiceCo
                                                               contract::ExplainKeyRequest params) {
   co_return co_await service::explain_key(
       services, ctx, params,
-      params.apollo_namespace.empty() ? service::select_spring_property_sources : apollo::select_namespace_sources);
+      params.apollo_namespace.empty() ? service::select_merged_property_sources : apollo::select_namespace_sources);
 }
 
 }  // namespace

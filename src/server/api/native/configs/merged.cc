@@ -52,7 +52,7 @@ Task<Result<http::Response>> read_merged(service::ServiceContext& services, cons
                                                   .applications = {std::move(params.application)},
                                                   .cluster = std::move(params.cluster)};
   if (params.profiles) sources_request.profiles = service::parse_name_list(*params.profiles);
-  std::vector<std::string> omitted = service::apply_config_selection(services, ctx, params.configs, sources_request);
+  CO_TRYV(service::apply_config_selection(services, ctx, params.configs, sources_request));
   if (service::is_property_source_lookup_expensive(services, ctx, sources_request) && request.try_defer_to_background())
     co_return http::Response();
   CO_TRYV(validate_name(sources_request.cluster, "cluster", services.limits.max_name_bytes));
@@ -60,7 +60,7 @@ Task<Result<http::Response>> read_merged(service::ServiceContext& services, cons
   CO_TRY(const service::ResolvedPropertySourcesPtr found,
          co_await service::resolve_property_sources(services, ctx, sources_request));
   record_instance_read(services, request, ctx, *found, kNativeProtocolName);
-  omitted = service::exclude_resolved_config_names(std::move(omitted), found->sources);
+  const std::vector<std::string> omitted = service::visible_left_out_names(ctx, *found);
   CachedBodySpec body{.cache_key = service::ResponseCacheKey("merged"),
                       .quota_owner = ctx.quota_owner(),
                       // A document needs the configs to be parsed again.
