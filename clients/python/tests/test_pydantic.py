@@ -150,6 +150,19 @@ def test_variables_override_other_formats_in_settings_and_unknown_keys_are_not_r
     )
 
 
+def test_nested_settings_take_the_variables_with_their_own_prefix(monkeypatch):
+    class Cache(BaseSettings, env_prefix="CACHE_", env_file=".env", extra="ignore"):
+        host: str
+        port: int = 1
+
+    class Shop(BaseSettings):
+        cache: Cache = Field(default_factory=Cache)
+
+    monkeypatch.setenv("CACHE_PORT", "3")
+    shop, unused = decode(Shop, values={"CACHE_HOST": "a", "CACHE_PORT": 2, "OTHER": 1}, formats={"": "env"})
+    assert (shop.cache.host, shop.cache.port, unused) == ("a", 3, ["OTHER"])
+
+
 def test_settings_keep_their_own_source_for_env_files():
     class Commas(DotEnvSettingsSource):
         def decode_complex_value(self, field_name, field, value):

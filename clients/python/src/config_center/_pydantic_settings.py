@@ -4,13 +4,19 @@ import copy
 from collections.abc import Iterator
 from contextvars import ContextVar
 from dataclasses import replace
-from typing import Any
+from typing import Any, get_origin
 
 import pydantic_settings.sources
 from pydantic import AliasChoices, AliasPath
 from pydantic._internal._utils import deep_update
 from pydantic.fields import FieldInfo
-from pydantic_settings import BaseSettings, DotEnvSettingsSource, InitSettingsSource, PydanticBaseSettingsSource
+from pydantic_settings import (
+    BaseSettings,
+    DotEnvSettingsSource,
+    EnvSettingsSource,
+    InitSettingsSource,
+    PydanticBaseSettingsSource,
+)
 
 from ._errors import SettingsError
 from ._pydantic import prepare_input, with_safe_errors
@@ -39,31 +45,17 @@ class SnapshotSource(PydanticBaseSettingsSource):
             raise DecodeError(f"{node.key} must be a map")
         variables: dict[str, Node] = {}
         members = _extract_variables(members, variables, "")
-        return deep_update(self._read_members(members, unused), self._read_variables(variables, unused))
+        values = self._read_members(members, unused)
+        if not variables:
+            return values
+        source = copy.copy(self.dotenv) if self.dotenv else DotEnvSettingsSource(self.settings_cls, env_file=None)
+        overrides, taken = _read_variables(source, variables)
+        unused += [node.key for name, node in variables.items() if name not in taken]
+        return deep_update(values, overrides)
 
     def _fetch(self) -> Node:
         """Returns the values when the program itself creates the settings."""
         raise NotImplementedError
-
-    def _read_variables(self, variables: dict[str, Node], unused: list[str]) -> dict[str, Any]:
-        if not variables:
-            return {}
-        source = copy.copy(self.dotenv) if self.dotenv else DotEnvSettingsSource(self.settings_cls, env_file=None)
-        fields = self.settings_cls.model_fields.items()
-        names = {info[1] for name, field in fields for info in source._extract_field_info(field, name)}
-        prefixes = tuple(name + source.env_nested_delimiter for name in names) if source.env_nested_delimiter else ()
-        extra, texts = self.config.get("extra"), {}
-        for name, node in variables.items():
-            cased = name if source.case_sensitive else name.lower()
-            is_taken = extra == "allow" or cased in names or cased.startswith(prefixes)
-            if not is_taken:
-                unused.append(node.key)
-            if is_taken or extra != "forbid":
-                texts[name] = node.text
-        source.env_vars = _parse_env_vars(
-            texts, source.case_sensitive, source.env_ignore_empty, source.env_parse_none_str
-        )
-        return source()
 
     def _read_members(self, members: dict[str, Node], unused: list[str]) -> dict[str, Any]:
         section: Any = self.config.get("yaml_config_section") or ""
@@ -72,7 +64,7 @@ class SnapshotSource(PydanticBaseSettingsSource):
             if name in members and isinstance(members[name].value, dict):
                 unused += [member.key for other, member in members.items() if other != name]
                 members = members[name].value
-        names = list(self._field_keys())
+        names = [key for name in self.settings_cls.model_fields for key in _field_keys(self.settings_cls, name)]
         members = match_names(members, names, ignore_case=not self.config.get("case_sensitive"))
         if self.config.get("extra") == "forbid":
             # BaseSettings forbids unknown keys by default, but a snapshot also has those of shared configs.
@@ -81,13 +73,38 @@ class SnapshotSource(PydanticBaseSettingsSource):
         values = prepare_input(self.settings_cls.__pydantic_core_schema__, Node("", "json", members), unused)
         return InitSettingsSource(self.settings_cls, values)()
 
-    def _field_keys(self) -> Iterator[str]:
-        for name, field in self.settings_cls.model_fields.items():
-            alias = field.validation_alias or name
-            for choice in alias.choices if isinstance(alias, AliasChoices) else [alias]:
-                yield str(choice.path[0]) if isinstance(choice, AliasPath) else choice
-            if self.config.get("populate_by_name") or self.config.get("validate_by_name"):
-                yield name
+
+def _field_keys(kind: type[BaseSettings], name: str) -> Iterator[str]:
+    alias = kind.model_fields[name].validation_alias or name
+    for choice in alias.choices if isinstance(alias, AliasChoices) else [alias]:
+        yield str(choice.path[0]) if isinstance(choice, AliasPath) else choice
+    if kind.model_config.get("populate_by_name") or kind.model_config.get("validate_by_name"):
+        yield name
+
+
+def _read_variables(source: DotEnvSettingsSource, variables: dict[str, Node]) -> tuple[dict[str, Any], set[str]]:
+    """Returns what the source makes of a file with these variables, and the names of those that are taken."""
+    kind, delimiter, extra = source.settings_cls, source.env_nested_delimiter, source.config.get("extra")
+    names = {info[1] for name, field in kind.model_fields.items() for info in source._extract_field_info(field, name)}
+    prefixes = tuple(name + delimiter for name in names) if delimiter else ()
+    cased = {name: name if source.case_sensitive else name.lower() for name in variables}
+    taken = {name for name in variables if extra == "allow" or cased[name] in names or cased[name].startswith(prefixes)}
+    texts = {name: node.text for name, node in variables.items() if name in taken or extra != "forbid"}
+    source.env_vars = _parse_env_vars(texts, source.case_sensitive, source.env_ignore_empty, source.env_parse_none_str)
+    values = source()
+
+    # A field can be a class of settings that reads the same file by itself, with a prefix of its own.
+    for name, field in kind.model_fields.items():
+        inner: Any = field.annotation
+        is_settings = isinstance(inner, type) and not get_origin(inner) and issubclass(inner, BaseSettings)
+        if is_settings and (inner.model_config.get("env_prefix") or inner.model_config.get("env_file")):
+            inner_values, inner_taken = _read_variables(DotEnvSettingsSource(inner, env_file=None), variables)
+            if inner_taken:
+                # These become its arguments, which must not override the variables of the process.
+                inner_values = deep_update(inner_values, EnvSettingsSource(inner)())
+                values = deep_update({next(_field_keys(kind, name)): inner_values}, values)
+                taken |= inner_taken
+    return values, taken
 
 
 def _parse_env_vars(*arguments: Any) -> Any:
