@@ -17,6 +17,7 @@ set(CC_HOT_FILES base/* documents/formats/* model/* monitoring/request_stats net
   server/api/native/responses server/api/native/route_registry server/api/request_fingerprint server/api/session_cookie
   server/api/spring/request server/identity/* server/service/access/rate_limiter server/service/access/session_cache
   server/service/authorization server/service/await_log server/service/checks/content_check
+  server/service/checks/edit_effects server/service/checks/warning_collector
   server/service/checks/content_policy server/service/cluster/propagation server/service/cluster/raft_cluster
   server/service/command_validation
   server/service/configs/command_conversion server/service/configs/configs server/service/context

@@ -47,9 +47,9 @@ class DocumentSelector {
       for (const FetchedConfig* config : select_configs(configs_, std::span(&prefix, 1))) {
         std::string directory = config_directory(config->address, prefix);
         if (can_flatten(config->format)) named.names.push_back(config->address.substr(directory.size()));
-        if (is_env_file_stored_as_text(config->address, config->format)) {
-          warnings.push_back(
-              fmt::format("{} is left out, because its format is text; publish it with --format env", config->address));
+        if (is_stored_as_text(config->address, config->format)) {
+          warnings.push_back(fmt::format("{} is left out, because its format is text; publish it with --format {}",
+                                         config->address, to_string(format_from_extension(config->address))));
         }
         named.environment = split_config_address(config->address).environment;
         std::erase(directories, directory);

@@ -169,7 +169,6 @@ Result<> open_change(Session& session, const ChangeOptions& options) {
   const Result<ParsedChange> opened = submit_change(session, plans.front());
   if (!opened) return fail(reword(opened.error()));
   const ParsedChange& change = *opened;
-  if (!change.edits.empty()) report_warnings(session, change.edits.front().address.to_string(), change.warnings);
   if (request.targeting) return print_gray_release(session, change, true);
   session.add_notice(tr("to see it: config-center change show {}", change.number));
   return print_submitted_changes(session, {change});

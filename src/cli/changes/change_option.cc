@@ -10,6 +10,7 @@
 
 #include "cli/changes/change_format.h"
 #include "cli/changes/change_wait.h"
+#include "cli/configs/warnings_output.h"
 #include "cli/i18n.h"
 #include "contract/identity/login.h"
 
@@ -162,7 +163,12 @@ Result<std::vector<ChangePlan>> plan_changes(Session& session, ChangeProposal pr
 
 Result<ParsedChange> submit_change(Session& session, const ChangePlan& plan) {
   TRY(const http::ClientResponse response, session.call(build_submit_request(plan)));
-  return api_client::parse_response(contract::kOpenChange, response);  // The other operations respond alike.
+  TRY(ParsedChange change, api_client::parse_response(contract::kOpenChange, response));  // The others respond alike.
+  report_warnings(session,
+                  change.edits.size() == 1 ? change.edits.front().address.to_string()
+                                           : change.environment + "/" + change.application,
+                  change.warnings);
+  return change;
 }
 
 Result<> submit_changes(Session& session, const std::vector<ChangePlan>& plans, const std::string& up_to_date_message) {

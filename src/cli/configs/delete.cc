@@ -4,6 +4,7 @@
 #include "cli/changes/change_option.h"
 #include "cli/changes/change_wait.h"
 #include "cli/commands.h"
+#include "cli/configs/warnings_output.h"
 #include "cli/i18n.h"
 #include "cli/session.h"
 
@@ -29,6 +30,7 @@ Result<> delete_config(Session& session, const DeleteOptions& options) {
     return session.validate_and_print_dry_run(api_client::make_request(contract::kDeleteConfig, config), action);
   TRYV(session.confirm(action));
   TRY(auto deleted, session.call(contract::kDeleteConfig, config));
+  report_warnings(session, deleted.address, deleted.warnings);
   TRYV(wait_for_config(session, deleted));
   return session.print(deleted.json, [&] {
     if (std::string pending = format_unpublished_changes(deleted.changes); !pending.empty()) return pending;

@@ -15,6 +15,7 @@
 #include "cli/configs/conflict_checks.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
+#include "cli/configs/warnings_output.h"
 #include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/suggestion.h"
@@ -236,6 +237,10 @@ Result<> set_values(Session& session, const SetOptions& options) {
   const contract::WriteConfigsRequest writes = build_config_writes(options, edits);
   if (session.dry_run) {
     TRYV(session.send_dry_run(api_client::make_request(contract::kWriteConfigs, writes)));
+    for (const ConfigEdit& edit : edits) {
+      TRYV(validate_content_on_server(session, edit.address, edit.before.format, edit.after,
+                                      diff_could_expose_secret(edit.before, edit.after)));
+    }
     return print_changes(session, edits);
   }
   if (any_pattern) {

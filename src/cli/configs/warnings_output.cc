@@ -89,7 +89,9 @@ Result<> validate_content_on_server(Session& session, const ConfigAddress& addre
                                     std::string_view content, bool is_secret) {
   TRY(const auto result, session.call(contract::kCheckConfig, {address, std::string(content), format}));
   const auto is_hidden = [&](const contract::ValidationProblem& problem) {
-    return is_secret && !problem.code.empty() && problem.code != lint::kSyntaxErrorCode;
+    // Syntax errors and the warnings about edits quote no values.
+    return is_secret && !problem.code.empty() && problem.code != lint::kSyntaxErrorCode &&
+           !problem.code.starts_with("edit-");
   };
   std::string errors;  // one on each line
   for (const contract::ValidationProblem& problem : result.problems) {

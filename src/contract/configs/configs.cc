@@ -250,7 +250,7 @@ RecordDescriptor describe(TypeTag<ReadMergedConfigResponse> tag) {
       member<&T::keys>("keys"), member<&T::document>("document", "Only with the parameter as"),
       member<&T::omitted_configs>(
           "skipped",
-          "Without the parameter configs: the overlays for other profiles, the samples, and the env files stored as "
+          "Without the parameter configs: the overlays for other profiles, the samples, and the files stored as "
           "text that are not merged; at most 100")
           .omit_empty());
 }

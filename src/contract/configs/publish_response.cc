@@ -78,7 +78,8 @@ RecordDescriptor describe(TypeTag<LintWarning> tag) {
       tag,
       {.name = "Warning",
        .description = "Common parsers refuse the content, read it differently, or read it differently than "
-                      "it looks. For secret configs, the text is omitted."},
+                      "it looks. For secret configs, the text is omitted. Codes that begin with edit- are about the "
+                      "difference to the published configs."},
       member<&T::severity>("severity").with_schema(kSeverities),
       member<&T::code>("code", "The rule, as in `config-center lint`: yaml-leading-zero"),
       member<&T::line>("line").with_schema(kPositiveIntegerSchema),
@@ -196,7 +197,7 @@ RecordDescriptor describe(TypeTag<DeleteConfigResponse> tag) {
       member<&T::revision>("revision", "The revision of the deletion, which watchers get"),
       member<&T::release_number>("release", "The number of the last release before the deletion"),
       emergency_field<&T::emergency>(), change_number_field<&T::change>(), steps_skipped_member<&T::steps_skipped>(),
-      unpublished_changes_member<&T::changes>());
+      unpublished_changes_member<&T::changes>(), warnings_field<&T::warnings>());
 }
 
 RecordDescriptor describe(TypeTag<WatchEvent> tag) {

@@ -35,7 +35,8 @@ auto emergency_field() {
 template <auto pointer>
 auto warnings_field() {
   return member<pointer>("warnings",
-                         "Content that common parsers read differently than it looks; absent if there are no warnings")
+                         "Content that common parsers read differently than it looks, and effects of the edit that may "
+                         "not be intended; absent if there are no warnings")
       .omit_empty();
 }
 
@@ -137,6 +138,7 @@ struct DeleteConfigResponse {
   ChangeNumber change = 0;
   std::string steps_skipped{};
   std::vector<ChangeStatus> changes{};
+  std::vector<LintWarning> warnings{};
 };
 RecordDescriptor describe(TypeTag<DeleteConfigResponse>);
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/text/text.h"
+#include "documents/keys/flat_keys.h"
 
 namespace cc {
 namespace {
@@ -155,9 +156,9 @@ class ConfigSorter {
     }
     MergeOrder order;
     std::erase_if(names, [&](const ConfigName& name) {
-      const auto reason = query_.is_explicit || name.layer != 0 ? std::nullopt : find_reason_to_leave_out(name);
-      if (reason) order.left_out.push_back({std::string(name.text), *reason});
-      return reason.has_value();
+      const auto left_out = query_.is_explicit || name.layer != 0 ? std::nullopt : find_reason_to_leave_out(name);
+      if (left_out) order.left_out.push_back(*left_out);
+      return left_out.has_value();
     });
     add_optional_overlays(names);
     for (ConfigName& name : names)
@@ -192,29 +193,31 @@ class ConfigSorter {
 
   // Apart from Spring's names and dotenv's samples, a name counts as an overlay only beside its base or an active
   // overlay. Otherwise load-test.yaml would be left out everywhere but in `test`.
-  std::optional<LeftOutConfig::Reason> find_reason_to_leave_out(const ConfigName& name) const {
+  std::optional<LeftOutConfig> find_reason_to_leave_out(const ConfigName& name) const {
     using enum LeftOutConfig::Reason;
-    if (name.is_spring_overlay()) return spring_profile;
-    const std::string_view last_word = name.stem.substr(name.stem.rfind('.') + 1);
-    const bool is_sample = is_sample_word(last_word);
-    if (is_sample && name.is_dotenv()) return sample;
+    const auto because = [&](LeftOutConfig::Reason reason, std::string_view profile = {}) {
+      return LeftOutConfig{std::string(name.text), reason, std::string(profile)};
+    };
+    if (name.is_spring_overlay()) return because(spring_profile, name.stem.substr(kMainStem.size() + 1));
+    const bool is_sample = is_sample_word(name.stem.substr(name.stem.rfind('.') + 1));
+    if (is_sample && name.is_dotenv()) return because(sample);
     if (bases_.contains({name.directory, ""})) {
-      if (!stage_of(name.stem).empty()) return other_stage;
-      if (is_sample && name.extension == kDotenv) return sample;
+      if (!stage_of(name.stem).empty()) return because(other_stage, name.stem);
+      if (is_sample && name.extension == kDotenv) return because(sample);
     }
-    std::optional<LeftOutConfig::Reason> reason;
+    std::optional<LeftOutConfig> left_out;
     any_split(name.stem, [&](std::string_view base, char separator, std::string_view profile) {
       if (!bases_.contains({name.directory, base})) return false;
       if (is_sample && separator == '.') {
-        reason = sample;
+        left_out = because(sample);
       } else if (!stage_of(profile).empty()) {
-        reason = other_stage;
+        left_out = because(other_stage, profile);
       } else if (has_profiles_ && separator != '_') {
-        reason = other_profile;
+        left_out = because(other_profile, profile);
       }
-      return reason.has_value();
+      return left_out.has_value();
     });
-    return reason;
+    return left_out;
   }
 
   void add_optional_overlays(std::vector<ConfigName>& names) {
@@ -251,8 +254,8 @@ MergeOrder order_configs(const MergeOrderQuery& query) {
   return ConfigSorter(query).sort();
 }
 
-bool is_env_file_stored_as_text(std::string_view name, ConfigFormat format) {
-  return format == ConfigFormat::text && format_from_extension(name) == ConfigFormat::env;
+bool is_stored_as_text(std::string_view name, ConfigFormat format) {
+  return format == ConfigFormat::text && can_flatten(format_from_extension(name));
 }
 
 std::optional<std::string_view> config_name_stem(std::string_view name) {

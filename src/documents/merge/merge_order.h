@@ -46,6 +46,7 @@ struct LeftOutConfig {
   };
   std::string name;
   Reason reason = Reason::other_profile;
+  std::string profile{};  // with which it would be merged; empty for a sample
 };
 
 struct MergeOrder {
@@ -57,8 +58,8 @@ struct MergeOrder {
 
 MergeOrder order_configs(const MergeOrderQuery& query);
 
-// Returns true for a config that its name would make an env file, but which has no keys, and so is never merged.
-bool is_env_file_stored_as_text(std::string_view name, ConfigFormat format);
+// Returns true for a config whose name promises keys, such as .env, but which is text, and so is never merged.
+bool is_stored_as_text(std::string_view name, ConfigFormat format);
 
 // "db/pool" for "db/pool.yml"; nullopt for a name with an extension that Spring Boot does not search for.
 std::optional<std::string_view> config_name_stem(std::string_view name);

@@ -59,15 +59,6 @@ void visit_sources(const SourceNode& node, const Visit& visit) {
   if (!node.selected.address.empty()) visit(node);
 }
 
-// "hosts" for "hosts[1].name"; "" when the key is not in a list.
-std::string_view enclosing_list_key(std::string_view key) {
-  for (std::size_t at = key.find('['); at != std::string_view::npos; at = key.find('[', at + 1)) {
-    const std::size_t end = key.find_first_not_of("0123456789", at + 1);
-    if (end != std::string_view::npos && end != at + 1 && key[end] == ']') return key.substr(0, at);
-  }
-  return {};
-}
-
 std::string_view strip_index(std::string_view key) {
   const std::string_view list = enclosing_list_key(key);
   return list.empty() ? key : list;
@@ -487,6 +478,14 @@ class SourceSelector {
 };
 
 }  // namespace
+
+std::string_view enclosing_list_key(std::string_view key) {
+  for (std::size_t at = key.find('['); at != std::string_view::npos; at = key.find('[', at + 1)) {
+    const std::size_t end = key.find_first_not_of("0123456789", at + 1);
+    if (end != std::string_view::npos && end != at + 1 && key[end] == ']') return key.substr(0, at);
+  }
+  return {};
+}
 
 std::string format_property_source_name(const SelectedDocument& selected) {
   return selected.document_count == 1 ? selected.address

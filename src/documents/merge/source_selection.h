@@ -79,6 +79,8 @@ using ContinuePredicate = std::function<bool(std::size_t steps)>;
 std::optional<Result<PropertySourceSelection>> select_property_sources_interruptible(
     const ContinuePredicate& should_continue, const PropertySourceQuery& query, const DocumentLookup& lookup);
 
+// "hosts" for "hosts[1].name"; "" when the key is not in a list.
+std::string_view enclosing_list_key(std::string_view key);
 // Returns each key once, with the value of the first document that has it. A list is taken completely from the first
 // document that has items of it. Leaves out `spring.profiles`, with which Spring Boot 3 does not start.
 FlatKeyValues merge_documents(std::span<const FlatDocument* const> documents);

@@ -109,7 +109,7 @@ Task<Result<>> reencrypt_gray_values(ServiceContext& services, const RequestCont
 
 // Checks the edit with the rules for publishing, and sets its content and format. `replaced` may be null.
 Task<Result<ContentCheckResult>> check_edit(ServiceContext& services, const RequestContext& ctx, EditRequest& edit,
-                                            ReleasePtr replaced, bool force, WarningsByAddress& warnings) {
+                                            ReleasePtr replaced, bool force, WarningCollector& warnings) {
   const ConfigAddress& address = edit.address;
   const std::string name = address.to_string();
   std::string hidden_author;
@@ -131,18 +131,20 @@ Task<Result<ContentCheckResult>> check_edit(ServiceContext& services, const Requ
   end_secret_validation(ctx);
   if (!checked && !hidden_author.empty())
     co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = name, .author = hidden_author});
-  if (checked && hidden_author.empty()) warnings[name] = checked->warnings;
+  if (checked && hidden_author.empty())
+    warnings.add_content(address, {*edit.format, content, secret, checked->warnings});
   co_return checked;
 }
 
 // Encrypts the content like that of a draft.
 Task<Result<>> add_edit(ServiceContext& services, const RequestContext& ctx, EditRequest edit,
-                        log::PutChange::Edit& out, WarningsByAddress& warnings) {
+                        log::PutChange::Edit& out, WarningCollector& warnings) {
   to_proto(edit.address, *out.mutable_address());
   if (edit.expected_revision) to_proto(ExpectedRevision(*edit.expected_revision), *out.mutable_expected());
   out.set_rolled_back_from(edit.rolled_back_from);
   out.set_remove(edit.remove);
   out.set_keep(edit.keep);
+  if (edit.remove) warnings.add_deletion(edit.address);
   if (edit.remove || edit.keep) co_return Result<>{};
   CO_TRYV(co_await check_edit(services, ctx, edit, nullptr, edit.rolled_back_from != 0, warnings));
   out.set_draft_revision(edit.draft_revision.value_or(0));
@@ -285,7 +287,7 @@ Task<Result<ChangeResult>> start_gray_release(ServiceContext& services, const Re
   for (const EditRequest& edit : request.edits)
     change.edits.push_back({.address = edit.address});
   std::ranges::sort(change.edits, {}, &Edit::address);
-  WarningsByAddress warnings;
+  WarningCollector warnings;
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
   do {
@@ -299,7 +301,10 @@ Task<Result<ChangeResult>> start_gray_release(ServiceContext& services, const Re
       to_proto(edit.address, *item.mutable_address());
       if (edit.expected_revision) to_proto(ExpectedRevision(*edit.expected_revision), *item.mutable_expected());
       item.set_remove(edit.remove);
-      if (edit.remove) continue;
+      if (edit.remove) {
+        warnings.add_deletion(edit.address);
+        continue;
+      }
       ReleasePtr replaced = find_gray_content(services, edit.address, request.targeting->name);
       CO_TRY(ContentCheckResult checked,
              co_await check_edit(services, ctx, edit, std::move(replaced), request.force, warnings));
@@ -311,10 +316,11 @@ Task<Result<ChangeResult>> start_gray_release(ServiceContext& services, const Re
                           item);
       CO_TRYV(check_total_size(services.limits, bytes += item.content().size()));
     }
+    if (!ctx.dry_run) co_await warnings.compare_with_published(services, ctx);
     outcome = co_await propose(services, ctx, std::move(command));
   } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
-  ChangeResult result = to_change_result(0, *outcome, std::move(warnings));
+  ChangeResult result = to_change_result(0, *outcome, warnings.take_warnings());
   result.created = true;
   co_return result;
 }
@@ -338,7 +344,7 @@ Task<Result<ChangeResult>> put_change(ServiceContext& services, const RequestCon
     CO_TRYV(authorize_all_edits(services, ctx, Permission::edit_draft, action, visible));
     existing = std::move(visible);
   }
-  WarningsByAddress warnings;
+  WarningCollector warnings;
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
   do {
@@ -371,10 +377,11 @@ Task<Result<ChangeResult>> put_change(ServiceContext& services, const RequestCon
                                      }));
     }
     CO_TRYV(co_await relocate_comments(services, ctx, existing, payload));
+    if (!ctx.dry_run) co_await warnings.compare_with_published(services, ctx);
     outcome = co_await propose(services, ctx, std::move(command));
   } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
-  co_return to_change_result(outcome->changes().empty() ? existing.number : 0, *outcome, std::move(warnings));
+  co_return to_change_result(outcome->changes().empty() ? existing.number : 0, *outcome, warnings.take_warnings());
 }
 
 Task<Result<ChangeResult>> open_change(ServiceContext& services, const RequestContext& ctx,

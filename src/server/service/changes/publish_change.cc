@@ -64,13 +64,16 @@ Task<Result<VisibleChange>> load_publishable_change(ServiceContext& services, co
 
 // Runs all checks of a direct publish.
 Task<Result<>> add_publish_item(ServiceContext& services, const RequestContext& ctx, const Edit& edit,
-                                log::PublishConfigs::Item& item, WarningsByAddress& warnings) {
+                                log::PublishConfigs::Item& item, WarningCollector& warnings) {
   const ConfigAddress& address = edit.address;
   const std::string name = address.to_string();
   to_proto(address, *item.mutable_address());
   item.set_rolled_back_from(edit.rolled_back_from);
   item.set_remove(edit.remove);
-  if (edit.remove) co_return Result<>{};
+  if (edit.remove) {
+    warnings.add_deletion(address);
+    co_return Result<>{};
+  }
   // The policy hides the errors from all callers. One who may see the content learns whether it is unchanged.
   if (is_secret_edit(services, edit) && !ctx.caller->matches_actor(edit.author)) authorize_secret_reveal(ctx, name, 0);
   auto content = decrypt_without_access_check(services.keyring.get(), name, edit.content);
@@ -82,7 +85,7 @@ Task<Result<>> add_publish_item(ServiceContext& services, const RequestContext& 
   // Reviewed content may contain secrets in clear.
   CO_TRY(ContentCheckResult checked, co_await check_and_encrypt_content(services, ctx, policy, name, edit.format,
                                                                         *content, to_plaintext_policy(true)));
-  if (!policy.redact_errors) warnings[name] = checked.warnings;
+  if (!policy.redact_errors) warnings.add_content(address, {edit.format, *content, secret, checked.warnings});
   item.set_format(std::string(to_string(edit.format)));
   if (edit.secret) item.set_secret(*edit.secret);
   if (is_secret(services, address)) mark_same_as_published(services.view.find(name), checked, item);
@@ -92,7 +95,7 @@ Task<Result<>> add_publish_item(ServiceContext& services, const RequestContext& 
 }
 
 Task<Result<>> add_publish_items(ServiceContext& services, const RequestContext& ctx, const Change& change,
-                                 log::PublishChange& out, WarningsByAddress& warnings) {
+                                 log::PublishChange& out, WarningCollector& warnings) {
   for (const Edit& edit : change.edits)
     CO_TRYV(co_await add_publish_item(services, ctx, edit, *out.mutable_configs()->add_configs(), warnings));
   if (!out.has_targeting()) enable_skip_unchanged(services, ctx, *out.mutable_configs());
@@ -102,7 +105,7 @@ Task<Result<>> add_publish_items(ServiceContext& services, const RequestContext&
 // Before more instances get a change in progress, checks its contents again, because schemas and refused warnings may
 // have changed. Returns the schema revision for the command.
 Task<Result<Revision>> check_contents_in_progress(ServiceContext& services, const RequestContext& ctx,
-                                                  const Change& change, WarningsByAddress& warnings) {
+                                                  const Change& change, WarningCollector& warnings) {
   const Revision schema_revision = services.schemas->latest_revision;
   for (const Edit& edit : change.edits) {
     const std::string name = edit.address.to_string();
@@ -117,7 +120,7 @@ Task<Result<Revision>> check_contents_in_progress(ServiceContext& services, cons
     const std::string& content = read_content_for_validation(ctx, *candidate, policy);
     CO_TRY(ContentCheckResult checked,
            co_await check_content_async(services, ctx, policy, candidate->format, content, edit.address.name));
-    if (!secret) warnings[name] = std::move(checked.warnings);
+    if (!secret) warnings.add_content(edit.address, {candidate->format, content, false, std::move(checked.warnings)});
   }
   co_return schema_revision;
 }
@@ -169,7 +172,7 @@ Task<Result<>> publish_pending(ServiceContext& services, const RequestContext& s
   payload.set_number(change.number);
   payload.set_revision(change.revision);
   payload.set_is_due(true);
-  WarningsByAddress accepted;
+  WarningCollector accepted;
   CO_TRYV(co_await add_publish_items(services, ctx, change, payload, accepted));
   CO_TRYV(co_await propose(services, ctx, std::move(command)));
   co_return Result<>{};
@@ -200,7 +203,7 @@ Task<Result<ChangeResult>> publish_change(ServiceContext& services, const Reques
   if (request.publish_at && !ctx.emergency_reason.empty()) co_return fail(errors::EmergencyCannotBeScheduled{});
   if (request.publish_at && *request.publish_at <= services.clock.wall_time())
     co_return fail(errors::ScheduleInPast{.time = format_timestamp(*request.publish_at)});
-  WarningsByAddress warnings;
+  WarningCollector warnings;
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
   do {
@@ -226,7 +229,10 @@ Task<Result<ChangeResult>> publish_change(ServiceContext& services, const Reques
     if (request.targeting) {
       CO_TRY(*payload.mutable_targeting(), co_await prepare_targeting(services, ctx, change, *request.targeting));
     }
-    if (starts) CO_TRYV(co_await add_publish_items(services, ctx, change, payload, warnings));
+    if (starts) {
+      CO_TRYV(co_await add_publish_items(services, ctx, change, payload, warnings));
+      if (!ctx.dry_run) co_await warnings.compare_with_published(services, ctx);
+    }
     if (is_in_progress(change.state) && may_widen(change, request.targeting)) {
       CO_TRY(const Revision schema_revision, co_await check_contents_in_progress(services, ctx, change, warnings));
       payload.set_schema_revision(schema_revision);
@@ -234,7 +240,7 @@ Task<Result<ChangeResult>> publish_change(ServiceContext& services, const Reques
     outcome = co_await propose(services, ctx, std::move(command));
   } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
-  co_return to_change_result(number, *outcome, std::move(warnings));
+  co_return to_change_result(number, *outcome, warnings.take_warnings());
 }
 
 Task<Result<ChangeResult>> pause_change(ServiceContext& services, const RequestContext& ctx,
@@ -298,7 +304,7 @@ Task<Result<Revision>> check_change_step(ServiceContext& services, ChangeNumber 
     if (is_covered_by_approver(services, change, edit)) continue;
     co_return fail(errors::PublisherMayNotPublish{.user = change.publisher, .number = number});
   }
-  WarningsByAddress accepted;
+  WarningCollector accepted;
   co_return co_await check_contents_in_progress(services, ctx, change, accepted);
 }
 

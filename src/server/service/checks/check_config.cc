@@ -12,6 +12,7 @@
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/errors.h"
+#include "server/service/checks/warning_collector.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 
@@ -25,17 +26,10 @@ contract::ValidationProblem to_check_problem(const Error& error, bool is_error =
                                 std::nullopt);
 }
 
-std::vector<contract::ValidationProblem> collect_problems(const ContentPolicy& policy, ConfigFormat format,
-                                                          std::string_view content, const Deadline& deadline) {
-  std::vector<contract::ValidationProblem> problems;
-  for (const lint::Problem& found : lint_content(policy, format, content, deadline)) {
-    Error error =
-        errors::SyntaxError{.line = found.line, .column = found.column, .problem = lint::to_error_value(found)};
-    problems.push_back(contract::make_problem(found.severity == lint::Severity::error,
-                                              std::move(error).with_context(policy.address.name), found.message,
-                                              found));
-  }
-  return problems;
+contract::ValidationProblem to_check_problem(const ConfigAddress& address, const lint::Problem& found) {
+  Error error = errors::SyntaxError{.line = found.line, .column = found.column, .problem = lint::to_error_value(found)};
+  return contract::make_problem(found.severity == lint::Severity::error, std::move(error).with_context(address.name),
+                                found.message, found);
 }
 
 // If the config exists, its environment exists, too.
@@ -63,15 +57,26 @@ Task<Result<contract::CheckConfigResponse>> check_config(ServiceContext& service
   // the caller has written the content, so warnings may quote it
   const ContentPolicy policy = make_content_policy(services, address, false);
   const bool is_encrypted = is_secret(services, address);
-  const auto find = [&](const Deadline& deadline) -> Result<std::vector<contract::ValidationProblem>> {
-    std::vector<contract::ValidationProblem> problems =
-        collect_problems(policy, result.format, request.content, deadline);
-    if (!is_encrypted && validate_syntax(result.format, request.content))
-      result.plaintext_secrets = contract::to_plaintext_secrets(find_plaintext_secrets(result.format, request.content));
+  WarningCollector warnings;
+  const auto find = [&](const Deadline& deadline) -> Result<std::vector<lint::Problem>> {
+    std::vector<lint::Problem> problems = lint_content(policy, result.format, request.content, deadline);
+    if (validate_syntax(result.format, request.content)) {
+      warnings.add_content(address, {result.format, request.content, is_encrypted});
+      if (!is_encrypted)
+        result.plaintext_secrets =
+            contract::to_plaintext_secrets(find_plaintext_secrets(result.format, request.content));
+    }
     TRYV(check_deadline(deadline));
     return problems;
   };
-  CO_TRY(result.problems, co_await run_on_worker(services, ctx, select_check_work_kind(policy, request.content), find));
+  CO_TRY(const auto problems,
+         co_await run_on_worker(services, ctx, select_check_work_kind(policy, request.content), find));
+  for (const lint::Problem& problem : problems)
+    result.problems.push_back(to_check_problem(address, problem));
+  co_await warnings.compare_with_published(services, ctx);
+  for (WarningsByAddress effects = warnings.take_warnings();
+       const lint::Problem& problem : effects[address.to_string()])
+    result.problems.push_back(to_check_problem(address, problem));
   CO_TRY(const bool has_environment, co_await environment_exists(services, ctx, address));
   if (!has_environment) {
     result.problems.push_back(to_check_problem(errors::ValidatedEnvironmentNotFound{.name = address.environment}));

@@ -1,19 +1,17 @@
 // Converts between log messages and service types. Internal to the service layer.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "model/types.h"
+#include "server/service/checks/warning_collector.h"
 #include "server/service/configs/configs.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::service {
-
-using WarningsByAddress = std::map<std::string, std::vector<lint::Problem>>;
 
 // Checks the draft of `address` and adds it to a publish command. Errors refer to it as `display_name`. Adds its
 // warnings to `warnings` if the caller may see it.
@@ -22,7 +20,7 @@ using WarningsByAddress = std::map<std::string, std::vector<lint::Problem>>;
 // `force` is set, it also fails if the config has changed since the draft was created.
 Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
                                     std::string_view display_name, bool force, log::PublishConfigs::Item& out,
-                                    WarningsByAddress& warnings);
+                                    WarningCollector& warnings);
 // Returns the changes of the outcome that are not published yet.
 std::vector<contract::ChangeStatus> to_change_statuses(const log::Outcome& outcome);
 // Returns the gray releases that edit a config, whose instances do not receive what `outcome` publishes.

@@ -88,23 +88,26 @@ Task<Result<PublishResult>> publish_config(ServiceContext& services, const Reque
       request.format ? *request.format : default_config_format(services, address, request.content);
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
-  WarningsByAddress warnings;
+  WarningCollector warnings;
   do {
     const ContentPolicy policy =
         make_content_policy(services, address, request.secret.value_or(is_secret(services, address)));
     CO_TRY(ContentCheckResult check_result,
            co_await check_and_encrypt_content(services, ctx, policy, address.name, format, request.content,
                                               to_plaintext_policy(request.force)));
-    outcome = co_await propose(services, ctx, make_publish_command(services, ctx, request, format, check_result));
-    warnings[address.to_string()] = std::move(check_result.warnings);
+    log::Command command = make_publish_command(services, ctx, request, format, check_result);
+    warnings.add_content(address, {format, request.content, policy.is_secret, std::move(check_result.warnings)});
+    // The responses of other protocols have no place for warnings.
+    if (!request.via_compat_protocol) co_await warnings.compare_with_published(services, ctx);
+    outcome = co_await propose(services, ctx, std::move(command));
   } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
-  co_return to_publish_result(services, ctx, *std::move(outcome), std::move(warnings));
+  co_return to_publish_result(services, ctx, *std::move(outcome), warnings.take_warnings());
 }
 
 Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
                                     std::string_view display_name, bool force, log::PublishConfigs::Item& out,
-                                    WarningsByAddress& warnings) {
+                                    WarningCollector& warnings) {
   // When a request is repeated, the draft is already gone. The log then returns the first outcome, so nothing unchecked
   // is published.
   auto draft = co_await query_state(services, ctx, WorkKind::sql_query,
@@ -131,7 +134,7 @@ Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestConte
     }
     CO_TRY(check_result, std::move(checked));
     set_command_warnings(secret, check_result.warnings, out);
-    if (!hidden) warnings[address.to_string()] = check_result.warnings;
+    if (!hidden) warnings.add_content(address, {format, draft->content, secret, check_result.warnings});
   } else if (draft.error().code != Code::not_found) {
     co_return fail(std::move(draft).error());
   }
@@ -158,7 +161,7 @@ Task<Result<PublishResult>> publish_draft(ServiceContext& services, const Reques
   CO_TRYV(resolve_expected_revision(services, ctx, address, request.expected_revision));
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
-  WarningsByAddress warnings;
+  WarningCollector warnings;
   do {
     log::Command command;
     log::PublishConfigs& payload = *command.mutable_publish_configs();
@@ -170,10 +173,11 @@ Task<Result<PublishResult>> publish_draft(ServiceContext& services, const Reques
     if (request.expected_revision) to_proto(*request.expected_revision, *item.mutable_expected());
     if (request.expected_draft_revision) to_proto(*request.expected_draft_revision, *item.mutable_expected_draft());
     if (!request.force) enable_skip_unchanged(services, ctx, payload);
+    if (!request.via_compat_protocol) co_await warnings.compare_with_published(services, ctx);
     outcome = co_await propose(services, ctx, std::move(command));
   } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
-  co_return to_publish_result(services, ctx, *std::move(outcome), std::move(warnings));
+  co_return to_publish_result(services, ctx, *std::move(outcome), warnings.take_warnings());
 }
 
 Task<Result<PublishResult>> delete_config(ServiceContext& services, const RequestContext& ctx,
@@ -187,8 +191,11 @@ Task<Result<PublishResult>> delete_config(ServiceContext& services, const Reques
   to_proto(address, *payload.mutable_address());
   payload.set_comment(std::move(comment));
   if (expected_revision) to_proto(*expected_revision, *payload.mutable_expected());
+  WarningCollector warnings;
+  warnings.add_deletion(address);
+  co_await warnings.compare_with_published(services, ctx);
   CO_TRY(log::Outcome outcome, co_await propose(services, ctx, std::move(command)));
-  co_return to_publish_result(services, ctx, std::move(outcome));
+  co_return to_publish_result(services, ctx, std::move(outcome), warnings.take_warnings());
 }
 
 Task<Result<Page<state::ConfigSearchResult>>> list_configs(ServiceContext& services, const RequestContext& ctx,

@@ -81,6 +81,12 @@ Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const Reques
                                                               encryption::PlaintextPolicy::allow, deadline);
                }));
   }
+  WarningCollector warnings;
+  if (check_result) {
+    warnings.add_content(
+        address, {*request.format, request.content, is_secret(services, address), std::move(check_result->warnings)});
+    co_await warnings.compare_with_published(services, ctx);
+  }
   const std::string md5 = md5_hex(request.content);
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
@@ -103,7 +109,7 @@ Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const Reques
       .base_release = outcome->published_size() == 1 ? outcome->published(0).release_number() : 0,
       .replayed = outcome->is_duplicate(),
       .validation_error = check_result ? std::nullopt : std::optional(check_result.error()),
-      .warnings = check_result ? std::move(check_result->warnings) : std::vector<lint::Problem>()};
+      .warnings = std::move(warnings.take_warnings()[address.to_string()])};
 }
 
 Task<Result<DraftWriteResult>> discard_draft(ServiceContext& services, const RequestContext& ctx,

@@ -18,7 +18,7 @@ Result<> authorize_write(ServiceContext& services, const RequestContext& ctx, co
 }
 
 Task<Result<log::Command>> make_transaction_command(ServiceContext& services, const RequestContext& ctx,
-                                                    const Transaction& transaction, WarningsByAddress& warnings) {
+                                                    const Transaction& transaction, WarningCollector& warnings) {
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
   publishing.set_comment(transaction.comment);
@@ -29,6 +29,7 @@ Task<Result<log::Command>> make_transaction_command(ServiceContext& services, co
     if (write.expected_revision) to_proto(*write.expected_revision, *item.mutable_expected());
     if (write.is_deletion) {
       item.set_remove(true);
+      warnings.add_deletion(write.address);
       continue;
     }
     if (write.draft_revision) {
@@ -47,7 +48,7 @@ Task<Result<log::Command>> make_transaction_command(ServiceContext& services, co
     CO_TRY(ContentCheckResult check_result,
            co_await check_and_encrypt_content(services, ctx, policy, write.address.name, format, content,
                                               to_plaintext_policy(false)));
-    warnings[write.address.to_string()] = check_result.warnings;
+    warnings.add_content(write.address, {format, content, policy.is_secret, check_result.warnings});
     item.set_format(std::string(to_string(format)));
     if (is_secret(services, write.address))
       mark_same_as_published(services.view.find(write.address.to_string()), check_result, item);
@@ -78,13 +79,14 @@ Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const R
 
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
-  WarningsByAddress warnings;
+  WarningCollector warnings;
   do {
     CO_TRY(log::Command command, co_await make_transaction_command(services, ctx, transaction, warnings));
+    if (!transaction.via_compat_protocol) co_await warnings.compare_with_published(services, ctx);
     outcome = co_await propose(services, ctx, std::move(command));
   } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
-  co_return to_publish_result(services, ctx, *std::move(outcome), std::move(warnings));
+  co_return to_publish_result(services, ctx, *std::move(outcome), warnings.take_warnings());
 }
 
 }  // namespace cc::service

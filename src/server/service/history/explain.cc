@@ -28,6 +28,7 @@ struct IdentifiedInstance {
   std::optional<contract::InstanceSummary> described{};
   std::string protocol{};
   std::set<std::string> configs{};  // addresses of the configs that it has received
+  bool is_spring_client = false;    // it uses no other protocol
 };
 
 // People know the name or the address of an instance, but rarely all that it sends. So its latest request is preferred.
@@ -57,14 +58,17 @@ Task<Result<IdentifiedInstance>> identify_instance(ServiceContext& services, con
       .described =
           contract::InstanceSummary{.name = latest->name, .ip = latest->ip, .last_seen_at = latest->last_seen_at},
       .protocol = latest->protocol};
+  found.is_spring_client = found.protocol == "spring";
   // It may also read other applications, such as a second group of Nacos.
   range.address = query.environment + "/";
   CO_TRY(const InstancePage others, co_await list_instances(services, ctx, range, kMaxRecords));
   for (const InstancePage* const part : {&listing, &others}) {
     for (const ClientInstance& item : part->items) {
       if (item.principal_name == latest->principal_name && item.name_or_ip() == latest->name_or_ip() &&
-          item.identity.application == latest->identity.application && item.release_number != 0)
+          item.identity.application == latest->identity.application && item.release_number != 0) {
         found.configs.insert(item.config_address);
+        found.is_spring_client = found.is_spring_client && item.protocol == "spring";
+      }
     }
   }
   co_return found;
@@ -350,7 +354,9 @@ Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services,
                     query.environment + "/" + query.application, query.environment, query.application));
   CO_TRY(IdentifiedInstance instance, co_await identify_instance(services, ctx, query));
   ctx.instance = std::move(instance.identity);
-  CO_TRY(ClientPropertySources client_sources, co_await selector(services, ctx, query));
+  contract::ExplainKeyRequest selection = query;
+  if (instance.is_spring_client && !query.configs) selection.configs = "application";
+  CO_TRY(ClientPropertySources client_sources, co_await selector(services, ctx, selection));
   std::vector<ReplacedSources> replaced;
   if (reads_other_configs(instance, query, client_sources.sources)) {
     CO_TRY(client_sources, co_await select_instance_configs(services, ctx, query, instance.configs));
@@ -359,7 +365,7 @@ Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services,
     if (auto published = co_await select_instance_configs(services, published_ctx, query, instance.configs))
       replaced.push_back({.overridden_by = contract::kOverriddenByChange, .sources = std::move(published->sources)});
   } else if (!query.key.empty()) {
-    replaced = co_await select_replaced(services, ctx, query, selector);
+    replaced = co_await select_replaced(services, ctx, selection, selector);
   }
 
   contract::ExplainKeyResponse explanation{.key = query.key, .instance = std::move(instance.described)};

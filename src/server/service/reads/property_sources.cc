@@ -145,7 +145,7 @@ std::vector<std::string> list_left_out_names(const PropertySourceSelection& sele
   for (const view::PackedRelease* const release :
        pinned.list(query.application_prefixes.empty() ? query.shared_prefixes : query.application_prefixes.back())) {
     const std::string_view name = split_config_address(release->address()).name;
-    if (!release->is_deleted() && is_env_file_stored_as_text(name, release->format())) names.insert(name);
+    if (!release->is_deleted() && is_stored_as_text(name, release->format())) names.insert(name);
   }
   std::vector<std::string> listed(names.begin(), names.end());
   listed.resize(std::min(listed.size(), kMaxNames));

@@ -87,7 +87,7 @@ struct ResolvedPropertySources {
   // Each config that is used, once, in order of precedence. One without a source has no keys, or none for the profiles.
   std::vector<ReleasePtr> releases;
   // The names of the configs that select_all_configs() does not merge, although a user might expect it: overlays other
-  // than Spring's, samples, and env files that are stored as text. See visible_left_out_names().
+  // than Spring's, samples, and files that are stored as text. See visible_left_out_names().
   std::vector<std::string> left_out_names;
   ResponseCacheKey cache_key;      // covers `sources` and `config_precedences`
   std::uint64_t parsed_bytes = 0;  // memory used by the parsed configs

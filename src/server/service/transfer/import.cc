@@ -953,6 +953,14 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
         return add_histories(services.limits, keyring.get(), ctx, params, manifest, files, result, deadline);
       }));
   if (!losses && (ctx.dry_run || losses.error().code != Code::conflict)) co_return fail(std::move(losses).error());
+  WarningCollector effects;
+  if (!params.migration) {
+    for (const ImportFile& file : files) {
+      if (file.removed) effects.add_deletion(file.address);
+      if (!file.removed) effects.add_content(file.address, {file.format, file.content, file.is_secret()});
+    }
+    co_await effects.compare_with_published(services, ctx);
+  }
   ImportRun run(services, ctx, params, files, active, result);
   if (!losses && !co_await run.is_replay()) co_return fail(std::move(losses).error());
   Result<> done;
@@ -965,6 +973,8 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
   if (done) done = co_await run.run();
   if (!done && !ctx.dry_run) co_return fail(std::move(done).error());
   run.complete_result(!done);
+  for (WarningsByAddress found = effects.take_warnings(); PublishedConfig & config : result.published)
+    std::ranges::move(found[config.address], std::back_inserter(config.warnings));
   if (!done) result.dry_run_rejection = std::move(done).error();
   result.published.insert(result.published.end(), masked.begin(), masked.end());
   co_return result;

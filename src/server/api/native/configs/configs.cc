@@ -204,6 +204,7 @@ Task<Result<Reply<contract::DeleteConfigResponse>>> delete_config(service::Servi
     if (item.release_number != 0) deleted.release_number = item.release_number;
     deleted.change = item.change;
     deleted.steps_skipped = item.steps_skipped;
+    deleted.warnings = contract::to_warnings(item.warnings);
   }
   co_return Reply<contract::DeleteConfigResponse>{std::move(deleted), make_publish_reply_metadata(change)};
 }

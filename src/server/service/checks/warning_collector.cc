@@ -1,0 +1,267 @@
+#include "server/service/checks/warning_collector.h"
+
+#include <algorithm>
+#include <functional>
+#include <iterator>
+#include <memory>
+#include <span>
+#include <utility>
+
+#include "documents/diff/changed_excerpt.h"
+#include "server/service/checks/content_check.h"
+#include "server/service/checks/edit_effects.h"
+#include "server/service/reads/property_sources.h"
+#include "server/service/response_queue.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/secrets/secret_access.h"
+
+namespace cc::service {
+namespace {
+
+using ProposedContent = std::optional<WarningCollector::Content>;  // unset for a deletion
+
+// An application with more configs is not merged, so each of them is compared only with its own release.
+constexpr std::size_t kMaxComparedConfigs = 200;
+// For all applications of a request, so that a large import does not time out.
+constexpr std::size_t kMaxComparedBytes = 16u << 20;
+
+// Finds the effects of the edits of one application.
+class EditComparison {
+ public:
+  EditComparison(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& scope,
+                 std::size_t& remaining_bytes, bool may_use_excerpts)
+      : services_(services),
+        ctx_(ctx),
+        scope_(scope),
+        remaining_bytes_(remaining_bytes),
+        may_use_excerpts_(may_use_excerpts) {}
+
+  // `content` must outlive this object.
+  void add_edit(const ConfigAddress& address, const ProposedContent& content) {
+    if (!ctx_.caller->has_permission(Permission::read, address)) return;
+    const view::PackedRelease* const published = services_.view.find_packed(address.to_string());
+    Source source{.edit = &content};
+    if (published != nullptr && !published->is_deleted()) source.published = view::PackedReleasePtr(published);
+    add_config(address, std::move(source));
+    ComparedConfig& config = configs_.back();
+    config.is_edited = true;
+    config.after = {};
+    if (content) config.after = {.has_keys = can_flatten(content->format), .format = content->format};
+    sources_.back().is_changed = !content || !is_known(sources_.back()) || content->is_secret ||
+                                 published->format() != content->format ||
+                                 published->content_size() != content->text.size() ||
+                                 content_unless_secret(*published->unpack()) != content->text;
+    ++edit_count_;
+  }
+
+  Task<Result<>> run() {
+    if (std::ranges::none_of(sources_, &Source::is_changed)) co_return Result<>{};
+    const bool has_all = add_others(scope_.application);
+    for (std::size_t i = 0; i < edit_count_; ++i)
+      if (sources_[i].is_changed) CO_TRYV(co_await compare_edit(i));
+    const auto has_removed = [](const ComparedConfig& config) { return !config.removed_keys.empty(); };
+    const auto has_changed = [](const ComparedConfig& config) { return !config.changed_keys.empty(); };
+    const bool removes_keys = std::ranges::any_of(configs_, has_removed);
+    if (!has_all || !(removes_keys || (configs_.size() > 1 && std::ranges::any_of(configs_, has_changed))))
+      co_return Result<>{};
+    const std::string shared(readable_shared_application(services_, ctx_, scope_.environment));
+    if (removes_keys && !shared.empty() && shared != scope_.application) add_others(shared);
+    for (std::size_t i = 0; i < configs_.size(); ++i)
+      if (!sources_[i].is_changed) CO_TRYV(co_await load_published(i));
+    constexpr std::size_t kMaxInlineBytes = 16u << 10, kMaxInlineConfigs = 16;
+    const bool is_cheap =
+        !has_costly_content_ && loaded_bytes_ <= kMaxInlineBytes && configs_.size() <= kMaxInlineConfigs;
+    co_return co_await run_job(is_cheap, loaded_bytes_ <= 16 * kMaxInlineBytes ? WorkKind::validate : WorkKind::parse,
+                               [&] {
+                                 warn_of_hidden_keys(configs_);
+                                 warn_of_lost_placeholders(configs_, scope_.application);
+                               });
+  }
+
+  // Parsing a config costs as much as the rest of its publish. Its changed part is enough to show that there is
+  // nothing to warn of, but not to word a warning.
+  bool needs_whole_contents() const {
+    const auto has_warnings = [](const ComparedConfig& config) { return !config.warnings.empty(); };
+    return has_used_excerpts_ && (may_lose_placeholder_ || std::ranges::any_of(configs_, has_warnings));
+  }
+
+  void move_warnings_to(WarningsByAddress& warnings) {
+    for (ComparedConfig& config : std::span(configs_).first(edit_count_))
+      if (!config.warnings.empty()) warnings[config.address.to_string()] = std::move(config.warnings);
+  }
+
+ private:
+  // Owns what the ComparedConfig with the same index points to.
+  struct Source {
+    view::PackedReleasePtr published{};
+    const ProposedContent* edit = nullptr;
+    bool is_changed = false;
+    FlatConfigPtr parsed_before{};
+    std::unique_ptr<FlatDocuments> parsed_after{};
+  };
+
+  static bool is_known(const Source& source) { return source.published && !source.published->is_secret(); }
+
+  void add_config(ConfigAddress address, Source source) {
+    ComparedConfig::State state;
+    if (source.published)
+      state = {.has_keys = can_flatten(source.published->format()), .format = source.published->format()};
+    configs_.push_back({.address = std::move(address), .before = state, .after = state});
+    sources_.push_back(std::move(source));
+  }
+
+  // Adds the configs with keys that are not edited. Returns false if they are too many.
+  bool add_others(const std::string& application) {
+    auto listed = services_.view.list_by_prefix(scope_.environment + '/' + application + '/', "", kMaxComparedConfigs);
+    if (listed.size() == kMaxComparedConfigs || edit_count_ >= kMaxComparedConfigs) return false;
+    if (!ctx_.caller->has_permission(Permission::read, scope_.environment, application)) return true;
+    for (view::PackedReleasePtr& release : listed) {
+      if (!can_flatten(release->format())) continue;
+      ConfigAddress address = ConfigAddress::from_parts(split_config_address(release->address()));
+      if (std::ranges::count(std::span(configs_).first(edit_count_), address, &ComparedConfig::address) == 0)
+        add_config(std::move(address), {.published = std::move(release)});
+    }
+    return true;
+  }
+
+  bool try_charge(std::size_t bytes) {
+    if (bytes > remaining_bytes_) return false;
+    remaining_bytes_ -= bytes;
+    return true;
+  }
+
+  Task<Result<>> run_job(bool is_cheap, WorkKind kind, std::function<void()> job) {
+    if (is_cheap) return run_with_cpu_budget(services_, ctx_, std::move(job));
+    return run_worker_job(services_, ctx_, kind, [job = std::move(job)](const Deadline&) { job(); });
+  }
+
+  // A release that cannot be parsed stays unknown.
+  Task<Result<>> load_published(std::size_t index) {
+    Source& source = sources_[index];
+    if (!configs_[index].before.has_keys || !is_known(source) || source.parsed_before ||
+        !try_charge(source.published->content_size()))
+      co_return Result<>{};
+    ReleasePtr release = source.published->unpack();
+    const WorkKind kind = select_parse_work_kind(content_unless_secret(*release));
+    auto parsed = co_await services_.flat_config_cache.get_or_parse(services_, ctx_, std::move(release), kind);
+    if (!parsed) co_return parsed.error().code == Code::timeout ? Result<>(fail(parsed.error())) : Result<>{};
+    source.parsed_before = *std::move(parsed);
+    loaded_bytes_ += source.parsed_before->memory_bytes;
+    configs_[index].before.documents = &source.parsed_before->documents;
+    if (!source.is_changed) configs_[index].after = configs_[index].before;
+    co_return Result<>{};
+  }
+
+  // A new config of a cluster replaces the one in `default`.
+  std::size_t find_replaced(std::size_t index) const {
+    if (sources_[index].published) return index;
+    const auto found = std::ranges::find_if(configs_, [&](const ComparedConfig& other) {
+      return other.address.cluster == "default" && other.address.name == configs_[index].address.name;
+    });
+    return found == configs_.end() ? index : static_cast<std::size_t>(found - configs_.begin());
+  }
+
+  // Sets `has_used_excerpts_` if that has worked. Blocks.
+  void compare_excerpts(std::size_t index, std::string_view before, std::string_view after) {
+    ComparedConfig& config = configs_[index];
+    const auto excerpts = excerpt_changed_entries(config.after.format, before, after);
+    if (!excerpts || (*excerpts)[1].size() > after.size() / 2) return;
+    auto old_part = flatten_config(config.after.format, (*excerpts)[0]),
+         new_part = flatten_config(config.after.format, (*excerpts)[1]);
+    if (!old_part || !new_part) return;
+    Source& source = sources_[index];
+    source.parsed_before =
+        std::make_shared<const FlatConfig>(FlatConfig{.release = {}, .documents = *std::move(old_part)});
+    source.parsed_after = std::make_unique<FlatDocuments>(*std::move(new_part));
+    config.before.documents = &source.parsed_before->documents;
+    config.after.documents = source.parsed_after.get();
+    compare_keys(config.before, config);
+    loaded_bytes_ += (*excerpts)[0].size() + (*excerpts)[1].size();
+    has_used_excerpts_ = true;
+    may_lose_placeholder_ = !config.removed_keys.empty() && after.contains("${");
+  }
+
+  Task<Result<>> compare_edit(std::size_t index) {
+    const std::size_t replaced = find_replaced(index);
+    ComparedConfig& config = configs_[index];
+    const ProposedContent& content = *sources_[index].edit;
+    // Who keeps a template as text needs to hear that only once.
+    const bool stays_text = sources_[index].published && !config.before.has_keys && !config.after.has_keys &&
+                            format_from_extension(config.address.name) != ConfigFormat::env;
+    if (content && !stays_text) {
+      const auto compared = edit_count_ < kMaxComparedConfigs ? std::span(configs_) : std::span(&config, 1);
+      warn_if_not_merged(compared, config);
+    }
+    const bool is_alone = configs_.size() == 1;
+    const std::string_view text = content ? std::string_view(content->text) : "";
+    if (!configs_[replaced].before.has_keys && (is_alone || !config.after.has_keys)) co_return Result<>{};
+    if ((content && content->is_secret) || !try_charge(text.size())) co_return Result<>{};
+    if (may_use_excerpts_ && config.after.has_keys && is_known(sources_[index]) &&
+        config.before.format == config.after.format && std::ranges::count_if(sources_, &Source::is_changed) == 1) {
+      const ReleasePtr published = sources_[index].published->unpack();
+      const std::string& published_text = content_unless_secret(*published);
+      const bool is_small = !should_parse_on_worker(text) && !should_parse_on_worker(published_text);
+      CO_TRYV(co_await run_job(is_small, select_parse_work_kind(text),
+                               [&] { compare_excerpts(index, published_text, text); }));
+      if (has_used_excerpts_) co_return Result<>{};
+    }
+    CO_TRYV(co_await load_published(replaced));
+    const FlatConfigPtr& before = sources_[replaced].parsed_before;
+    const bool is_cheap = !should_parse_on_worker(text) && (!before || before->memory_bytes <= 16u << 10);
+    has_costly_content_ = has_costly_content_ || !is_cheap;
+    loaded_bytes_ += text.size();
+    co_return co_await run_job(is_cheap, select_parse_work_kind(text), [&] {
+      if (config.after.has_keys) {
+        auto documents = flatten_config_with_lines(config.after.format, text);
+        if (!documents) return;
+        sources_[index].parsed_after = std::make_unique<FlatDocuments>(*std::move(documents));
+        config.after.documents = sources_[index].parsed_after.get();
+      }
+      compare_keys(configs_[replaced].before, config);
+    });
+  }
+
+  ServiceContext& services_;
+  const RequestContext& ctx_;
+  const ConfigAddress& scope_;
+  std::size_t& remaining_bytes_;
+  const bool may_use_excerpts_;
+  std::vector<ComparedConfig> configs_;  // the edited ones come first
+  std::vector<Source> sources_;
+  std::size_t edit_count_ = 0, loaded_bytes_ = 0;
+  bool has_used_excerpts_ = false, has_costly_content_ = false, may_lose_placeholder_ = false;
+};
+
+}  // namespace
+
+Task<void> WarningCollector::compare_with_published(ServiceContext& services, const RequestContext& ctx) {
+  effects_.clear();
+  if (ctx.is_urgent) co_return;  // A rollback must not wait for advice.
+  std::size_t remaining_bytes = kMaxComparedBytes;
+  for (auto begin = edits_.begin(), end = begin; begin != edits_.end(); begin = end) {
+    const ConfigAddress& scope = begin->first;
+    end = std::find_if(begin, edits_.end(), [&](const auto& edit) {
+      return edit.first.environment != scope.environment || edit.first.application != scope.application;
+    });
+    for (const bool may_use_excerpts : {true, false}) {
+      EditComparison comparison(services, ctx, scope, remaining_bytes, may_use_excerpts);
+      for (auto edit = begin; edit != end; ++edit)
+        comparison.add_edit(edit->first, edit->second);
+      if (!co_await comparison.run()) co_return;
+      if (comparison.needs_whole_contents()) continue;
+      comparison.move_warnings_to(effects_);
+      break;
+    }
+  }
+}
+
+WarningsByAddress WarningCollector::take_warnings() {
+  WarningsByAddress warnings = std::move(effects_);
+  for (auto& [address, content] : edits_) {
+    if (content && !content->warnings.empty())
+      std::ranges::move(content->warnings, std::back_inserter(warnings[address.to_string()]));
+  }
+  return warnings;
+}
+
+}  // namespace cc::service

@@ -1,0 +1,43 @@
+// Collects the warnings of one publish: those about each content alone, and those of edit_effects.h.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/async/task.h"
+#include "documents/lint/problem.h"
+#include "model/types.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+
+using WarningsByAddress = std::map<std::string, std::vector<lint::Problem>>;
+
+class WarningCollector {
+ public:
+  struct Content {
+    ConfigFormat format = ConfigFormat::text;
+    std::string text;  // valid in `format`
+    bool is_secret = false;
+    std::vector<lint::Problem> warnings{};  // those that its check has found
+  };
+
+  // A later call for an address replaces the earlier one. Do not add a content that the caller may not see.
+  void add_content(const ConfigAddress& address, Content content) { edits_[address] = std::move(content); }
+  void add_deletion(const ConfigAddress& address) { edits_[address].reset(); }
+
+  // Compares the edits with the published configs, so call it before they are proposed. It looks only into configs that
+  // are not secret and that the caller may read. Warnings must not fail a publish: if the workers are busy or the
+  // configs are very large, some are missing.
+  Task<void> compare_with_published(ServiceContext& services, const RequestContext& ctx);
+
+  WarningsByAddress take_warnings();
+
+ private:
+  std::map<ConfigAddress, std::optional<Content>> edits_;
+  WarningsByAddress effects_;
+};
+
+}  // namespace cc::service
