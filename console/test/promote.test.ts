@@ -11,7 +11,7 @@ const { node } = console;
 const settings = (environment: string, pool: number, ttl: number) =>
   `nodes: r1.${environment}:6379\ndocs: https://${environment}.example.com\npool: ${pool}\nttl: ${ttl}\n`;
 
-test("after a publish the config is promoted; addresses stay, and a later change in the target is marked", async () => {
+test("after a publish the config is promoted; addresses stay, and each row says why", async () => {
   await node.publish("dev/shop/default/a.yaml", settings("dev", 1, 1));
   await node.publish("staging/shop/default/a.yaml", settings("staging", 1, 1));
   await node.publish("staging/shop/default/a.yaml", settings("staging", 50, 1));
@@ -25,7 +25,7 @@ test("after a publish the config is promoted; addresses stay, and a later change
 
   const row = (key: string) => page.getByRole("dialog").getByRole("group", { name: key, exact: true });
   await row("nodes").getByText("Keeps its value in staging").waitFor();
-  await row("pool").getByText("admin changed this in staging more recently than the source").waitFor();
+  await row("pool").getByText("Differs, and this is the first promotion").waitFor();
   assert.deepEqual(await findViolations(page), []);
   await row("pool").getByRole("button", { name: "Always keep this key" }).click();
   await row("pool").getByText("Keeps its value in staging").waitFor();
@@ -44,6 +44,26 @@ test("after a publish the config is promoted; addresses stay, and a later change
   );
   const { applications } = await node.request<{ applications: unknown }>("GET", "environment-keys");
   assert.deepEqual(applications, [{ application: "shop", patterns: ["pool", "*.size"] }]);
+});
+
+test("a key that both environments have changed needs a decision", async () => {
+  for (const [environment, content] of [
+    ["staging", "pool: 1\nttl: 1\n"],
+    ["prod", "pool: 1\nttl: 1\n"],
+    ["staging", "pool: 2\nttl: 1\n"],
+    ["prod", "pool: 3\nttl: 3\n"],
+  ] as const)
+    await node.publish(`${environment}/mail/default/a.yaml`, content);
+  const page = await console.open("/compare?from=staging/mail&to=prod/mail");
+  await page.getByRole("button", { name: "Promote to prod" }).click();
+  await page.getByText("pool: prod has 3, staging has 2").waitFor();
+  await page.getByText("Not changed in staging since release 1").waitFor();
+  assert.ok(await page.getByRole("button", { name: "Save as drafts" }).isDisabled());
+  assert.deepEqual(await findViolations(page), []);
+  await page.getByRole("button", { name: "Take from staging" }).click();
+  await page.getByRole("button", { name: "Save as drafts" }).click();
+  await page.getByText("1 draft saved in prod").waitFor();
+  assert.equal(await node.request("GET", "drafts/prod/mail/default/a.yaml"), "pool: 2\nttl: 3\n");
 });
 
 test("a config that differs only in its addresses is not marked as different", async () => {

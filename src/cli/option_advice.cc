@@ -32,6 +32,7 @@ std::vector<OptionAdvice> option_advice_table() {
       {errors::AddEmptyOption{}, {"empty_content_replaces_version", "empty_content_replaces_draft"}},
       {errors::AddWithConfigsOption{}, {"delete_with_configs_advice"}},
       {errors::AddValueOptions{}, {"promotion_values_missing"}},
+      {errors::AddConflictOptions{}, {"promotion_has_conflicts"}},
   };
 }
 

@@ -59,9 +59,9 @@ def test_application_becomes_drafts_with_the_addresses_of_the_target(admin, cli,
     }
     changed = by_name(planned)["application.yaml"]
     assert changed["keys"] == [
-        {"key": "cache", "after": "on-disk"},
-        {"key": "old", "before": "1"},
-        {"key": "server.port", "before": "8080", "after": "8090"},
+        {"key": "cache", "after": "on-disk", "reason": "differs"},
+        {"key": "old", "before": "1", "reason": "differs"},
+        {"key": "server.port", "before": "8080", "after": "8090", "reason": "differs"},
     ]
     assert changed["kept"] == ["spring.datasource.url", "spring.datasource.password"]
     assert (changed["from_release"], changed["release"]) == (1, 1)
@@ -452,10 +452,12 @@ def test_rows_lead_to_the_result_and_kept_values_from_there_to_the_source(admin,
     path = publish_both(admin, app, "a.yaml", source, "routes:\n- {id: a, host: p, n: 1}\n")
     [planned] = promote(admin, app, dry_run=True)["configs"]
     assert planned["keys"] == [
-        {"key": "routes[0]", "after": "{id: new, n: 1}", "item": "new"},
-        {"key": "routes[1].n", "before": "1", "after": "2", "item": "a"},
+        {"key": "routes[0]", "after": "{id: new, n: 1}", "item": "new", "reason": "differs"},
+        {"key": "routes[1].n", "before": "1", "after": "2", "item": "a", "reason": "differs"},
     ]
-    assert planned["kept_values"] == [{"key": "routes[1].host", "before": "p", "after": "s", "item": "a"}]
+    assert planned["kept_values"] == [
+        {"key": "routes[1].host", "before": "p", "after": "s", "item": "a", "reason": "environment_specific"}
+    ]
     promote(admin, app)
     assert admin.get(path, expect=200).text == source.replace("host: s", "host: p")
     [planned] = promote(admin, app, dry_run=True, keep=["routes"])["configs"]
@@ -475,7 +477,9 @@ def test_kept_values_are_paired_as_the_promotion_pairs_them(admin, app):
     def rows(name, which):
         return [(item["key"], item.get("before"), item.get("after")) for item in planned[name][which]]
 
-    assert rows("a.yaml", "keys") == [("e", "prod > 1", "prod > 2")]
+    assert [(conflict["key"], conflict["reason"]) for conflict in planned["a.yaml"]["conflicts"]] == [
+        ("e", "names_source")
+    ]
     assert rows("a.yaml", "kept_values") == [
         ("l[0].name", "a-prod", "a-staging"),
         ("metadata.name", "web-prod", "web-staging"),
@@ -539,16 +543,86 @@ def test_outdated_preview_is_rejected(admin, app, keys, changed):
     assert promote(admin, app, fingerprint=promote(admin, app, dry_run=True)["fingerprint"])["saved"]
 
 
-def test_names_keys_that_were_changed_in_the_target_after_the_source(admin, cli, app):
-    publish_both(admin, app, "a.yaml", "pool: 1\nttl: 1\n", "pool: 1\nttl: 1\n")
-    admin.publish(f"prod/{app}/default/a.yaml", b"pool: 50\nttl: 50\n")
-    admin.publish(f"staging/{app}/default/a.yaml", b"pool: 1\nttl: 2\n")
-    [changed] = promote(admin, app, dry_run=True)["configs"]
-    assert {key["key"]: key.get("changed_in_target", {}).get("release") for key in changed["keys"]} == {
-        "pool": 2,
-        "ttl": None,
-    }
-    assert "To keep it: --keep pool" in cli("promote", f"staging/{app}", "prod", "--dry-run").stderr
+# --- the base ---
+
+
+class Pair:
+    """A config whose first promotion, with the choices in `options`, has been published."""
+
+    def __init__(self, admin, cli, app, *options):
+        self.admin, self.cli, self.app = admin, cli, app
+        self.source, self.target = (f"{environment}/{app}/default/a.yaml" for environment in ("staging", "prod"))
+        publish_both(admin, app, "a.yaml", "host: s\na: 1\nb: 1\n", "host: p\na: 0\nb: 0\n")
+        self.promote_and_publish(*options)
+
+    def set(self, address, **values):
+        for key, value in values.items():
+            self.cli("set", address, f"{key}={value}")
+
+    def promote(self, *options, expect=0):
+        return self.cli("promote", f"staging/{self.app}", "prod", *options, expect=expect)
+
+    def promote_and_publish(self, *options):
+        self.promote(*options)
+        self.cli("draft", "publish", self.target)
+
+    def reasons(self):
+        [config] = promote(self.admin, self.app, dry_run=True)["configs"]
+        rows = config["keys"] + config.get("kept_values", []) + config.get("conflicts", [])
+        return {row["key"]: row["reason"] for row in rows if row["key"] != "host"}
+
+
+def test_kept_key_stays_until_the_source_changes_it_again(admin, cli, app):
+    pair = Pair(admin, cli, app, "--keep", "a")
+    pair.set(pair.source, b=2)
+    assert pair.reasons() == {"a": "unchanged_in_source", "b": "changed_in_source"}
+    pair.promote_and_publish()
+    assert admin.read(pair.target).text == "host: p\na: 0\nb: 2\n"
+
+    pair.set(pair.source, a=2)
+    assert has_reason(pair.promote(expect=1).stderr, "promotion_has_conflicts", key="a")
+    preview = pair.promote("--dry-run", expect=1).stdout
+    assert "a: changed in both environments (--take a, or --keep a)" in preview
+    assert "a: prod has 0, staging has 2" in preview
+    pair.promote("--keep", "a")
+    assert pair.reasons() == {"a": "unchanged_in_source"}, "the decision counts although it needs no draft"
+    pair.promote_and_publish("--take", "a")
+    assert pair.reasons() == {}
+
+
+def test_base_moves_with_a_published_change_and_back_with_a_rollback(admin, cli, app):
+    pair = Pair(admin, cli, app)
+    pair.set(pair.source, a=2)
+
+    def open_change():
+        return str(cli.json("promote", f"staging/{app}", "prod", "--change-request", "Release")["number"])
+
+    cli("change", "close", open_change(), "--yes")
+    cli("draft", "discard", pair.target, "--yes")
+    assert pair.reasons() == {"a": "changed_in_source"}
+    cli("change", "publish", open_change(), "--yes")
+    pair.set(pair.target, a=5)
+    assert pair.reasons() == {"a": "unchanged_in_source"}
+    cli("rollback", pair.target, "2", "--yes")
+    assert pair.reasons() == {"a": "changed_in_source"}
+
+
+def test_selected_keys_move_only_their_base(admin, cli, app):
+    pair = Pair(admin, cli, app)
+    pair.set(pair.source, a=2, b=2)
+    pair.promote_and_publish("--key", "a")
+    pair.set(pair.source, a=3)
+    assert pair.reasons() == {"a": "changed_in_source", "b": "changed_in_source"}
+
+
+def test_secret_that_was_left_out_is_not_asked_for_again(admin, cli, app):
+    encrypted = cli("secret", "encrypt", f"staging/{app}", input="correct-horse\n").stdout.strip()
+    draft = publish_both(admin, app, "a.yaml", f"pin: {encrypted}\na: 1\n", "a: 0\n")
+    promote(admin, app, values={"pin": None})
+    cli("draft", "publish", f"prod/{app}/default/a.yaml")
+    admin.publish(f"staging/{app}/default/a.yaml", f"pin: {encrypted}\na: 2\n".encode())
+    promote(admin, app)
+    assert admin.get(draft, expect=200).text == "a: 2\n"
 
 
 def test_comparison_leaves_out_what_a_promotion_keeps(admin, cli, app):

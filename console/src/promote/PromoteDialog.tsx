@@ -75,7 +75,11 @@ export default function PromoteDialog({ app, cluster, configs, from: initialFrom
   const missing = plan.data?.missing ?? [];
   const hasOthers = changed.some(({ draft }) => draft && draft.author !== user);
   // Only what has been shown is saved.
-  const isReady = !plan.isPlaceholderData && !plan.error && (changed.length > 0 || missing.length > 0);
+  const hasConflicts = all.some(({ conflicts }) => conflicts);
+  const isCurrent = !plan.isPlaceholderData && !plan.error && !hasConflicts;
+  const isReady = isCurrent && (changed.length > 0 || missing.length > 0);
+  // Even without a draft, the next promotion knows what was kept.
+  const canSave = isReady || (isCurrent && choices.keep.length > 0);
 
   const followChanges = useFollowChanges();
   const promote = async (more: Pick<Schemas["PromotionRequest"], "changes">) => {
@@ -239,7 +243,7 @@ export default function PromoteDialog({ app, cluster, configs, from: initialFrom
               >
                 {t("request")}
               </Button>
-              <Button onClick={() => save.mutate()} loading={save.isPending} disabled={!isReady}>
+              <Button onClick={() => save.mutate()} loading={save.isPending} disabled={!canSave}>
                 {t("save")}
               </Button>
             </>

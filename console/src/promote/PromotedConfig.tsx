@@ -1,10 +1,9 @@
-import { Anchor, Badge, Checkbox, Code, Group, Text } from "@mantine/core";
+import { Alert, Anchor, Badge, Button, Checkbox, Code, Group, Text } from "@mantine/core";
 
 import type { Schemas } from "../api/client";
 import { formatError } from "../api/errors";
 import { parseAddress } from "../api/address";
 import { useUser } from "../api/session";
-import { RelativeTime } from "../components/RelativeTime";
 import { useMessages } from "../i18n";
 import { hasPattern } from "./choices";
 import classes from "./PromoteDialog.module.css";
@@ -21,16 +20,6 @@ const colors = {
   target_only: "gray",
 };
 
-function ChangedInTarget({ onChange, to }: { onChange: NonNullable<PromotionItem["changed_in_target"]>; to: string }) {
-  const t = useMessages(messages);
-  return (
-    <Text size="xs" c="caution">
-      {t(onChange.emergency ? "changed_in_emergency" : "changed_later", { author: onChange.author, to })} ·{" "}
-      <RelativeTime at={onChange.time} />
-    </Text>
-  );
-}
-
 interface Props {
   config: PromotionItem;
   showApplication: boolean;
@@ -45,6 +34,8 @@ export function PromotedConfig({ config, showApplication, from, to, onToggleKey,
   const t = useMessages(messages);
   const { name: user } = useUser();
   const { app, cluster, name } = parseAddress(config.address);
+  const explain = (reason: Schemas["PromotedConfig"]["keys"][number]["reason"]) =>
+    t(`reason_${reason}`, { from, release: config.base_release ?? 0 });
   const rows = [
     ...config.keys.map((row) => ({ ...row, isPromoted: true })),
     ...(config.kept_values ?? []).map((row) => ({ ...row, isPromoted: false })),
@@ -58,8 +49,27 @@ export function PromotedConfig({ config, showApplication, from, to, onToggleKey,
           {name}
         </Text>
         <Badge color={colors[config.result]}>{t(config.result)}</Badge>
-        {config.changed_in_target && <ChangedInTarget onChange={config.changed_in_target} to={to} />}
       </Group>
+      {config.conflicts?.map(({ key, reason, values }) => (
+        <Alert key={key} color="caution" role="group" title={t("conflict", { key })} mt={6}>
+          <Text size="sm">
+            {key === name && reason !== "names_source" ? t("conflict_of_lines", { from, to }) : explain(reason)}
+          </Text>
+          {values.map((row, index) => (
+            <Text key={index} size="sm" className="mono" style={{ overflowWrap: "anywhere" }}>
+              {t("conflict_values", { key: row.key, from, to, before: row.before ?? "–", after: row.after ?? "–" })}
+            </Text>
+          ))}
+          <Group gap="xs" mt="xs">
+            <Button size="xs" variant="default" onClick={() => onToggleKey(key, true)}>
+              {t("take_source", { from })}
+            </Button>
+            <Button size="xs" variant="default" onClick={() => onToggleKey(key, false)}>
+              {t("keep_target", { to })}
+            </Button>
+          </Group>
+        </Alert>
+      ))}
       {config.result === "new" && !config.diff && (
         <Text size="sm" c="dimmed">
           {t("copied", { from })}
@@ -73,7 +83,7 @@ export function PromotedConfig({ config, showApplication, from, to, onToggleKey,
           <span>{t("value_in", { environment: from })}</span>
         </Text>
       )}
-      {rows.map(({ key, before, after, item, moved, isPromoted, changed_in_target: change }, index) => (
+      {rows.map(({ key, before, after, item, moved, isPromoted, reason }, index) => (
         // A removed and a new item can have the same key.
         <div key={rows[index - 1]?.key === key ? index : key} role="group" aria-label={key} className={classes.row}>
           <Checkbox
@@ -109,11 +119,9 @@ export function PromotedConfig({ config, showApplication, from, to, onToggleKey,
             {before ?? "–"}
           </span>
           <span className={`mono ${!isPromoted && after ? classes.unused : ""}`}>{after ?? "–"}</span>
-          {change && (
-            <div className={classes.notes}>
-              <ChangedInTarget onChange={change} to={to} />
-            </div>
-          )}
+          <Text size="xs" c="dimmed" className={classes.notes}>
+            {explain(reason)}
+          </Text>
         </div>
       ))}
       {config.diff && (

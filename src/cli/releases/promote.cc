@@ -107,6 +107,32 @@ std::string format_promoted_key(const contract::PromotedKey& row) {
   return format_diff_key({.key = row.key, .left = {}, .right = {}, .item_name = row.item_name, .moved = row.moved});
 }
 
+std::string describe_reason(contract::PromotionReason reason, const PromotedConfig& config) {
+  using enum contract::PromotionReason;
+  const std::string& source = config.source_address.environment;
+  switch (reason) {
+    case changed_in_source:
+      return tr("changed in {}", source);
+    case differs:
+      return tr("differs; first promotion");
+    case chosen:
+      return tr("as requested");
+    case unchanged_in_source:
+      return tr("not changed in {} since release {}", source, to_cell(config.base_release));
+    case environment_specific:
+      return tr("environment-specific");
+    case names_source:
+      return tr("the value names {}", source);
+    case changed_in_both:
+      return tr("changed in both environments");
+    case base_lost:
+      return tr("release {} of {}, which was last promoted, cannot be read", to_cell(config.base_release), source);
+    case undecided:
+      break;
+  }
+  return tr("depends on the conflicts");
+}
+
 struct PromotionCounts {
   std::size_t changed = 0, unchanged = 0, deleted = 0;
 };
@@ -122,20 +148,20 @@ PromotionCounts add_promotion_rows(TextTable& table, const std::vector<PromotedC
     if (result == PromotionOutcome::unchanged) {
       ++counts.unchanged;
     } else if (result == PromotionOutcome::hidden) {
-      table.add_row({name, tr("(secret, not promoted: requires the reveal permission)"), current, "-"});
+      table.add_row({name, tr("(secret, not promoted: requires the reveal permission)"), current, "-", ""});
     } else if (result == PromotionOutcome::target_only) {
       if (prune) ++counts.deleted;
       table.add_row({name, prune ? tr("(only in the target, will be deleted)") : tr("(only in the target, unchanged)"),
-                     current, prune ? "-" : current});
+                     current, prune ? "-" : current, ""});
     } else {
       ++counts.changed;
       for (const contract::PromotedKey& key : config.keys) {
         const auto [before, after] = format_diff_values(key.before, key.after);
-        table.add_row({name, format_promoted_key(key), before, after});
+        table.add_row({name, format_promoted_key(key), before, after, describe_reason(key.reason, config)});
       }
       if (result != PromotionOutcome::keys_changed) {
         table.add_row({name, result == PromotionOutcome::created ? tr("(new)") : tr("(different text)"), current,
-                       tr("release {} of {}", to_cell(config.source_release), config.source_address.environment)});
+                       tr("release {} of {}", to_cell(config.source_release), config.source_address.environment), ""});
       }
     }
   }
@@ -147,23 +173,31 @@ std::string format_retained_values(const PromoteOptions& options, const std::vec
   for (const PromotedConfig& config : configs) {
     for (const contract::PromotedKey& retained : config.retained_values) {
       const auto [in_target, in_source] = format_diff_values(retained.before, retained.after);
-      out += tr("unchanged in {}: {}: {} = {} ({} has {})\n", options.to, relative_config_name(options, config),
+      out += tr("unchanged in {}: {}: {} = {} ({} has {}): {}\n", options.to, relative_config_name(options, config),
                 escape_for_terminal(format_promoted_key(retained)), escape_for_terminal(in_target),
-                config.source_address.environment, escape_for_terminal(in_source));
+                config.source_address.environment, escape_for_terminal(in_source),
+                describe_reason(retained.reason, config));
     }
   }
   return out;
 }
 
-void warn_about_later_changes(Session& session, const PromotedConfig& config) {
-  const auto warn = [&](const std::string& key, const std::optional<contract::PromotionTargetChange>& change) {
-    if (!change) return;
-    session.add_notice(tr("warning: {0} changed {1} in release {2} of {3}, after the source. To keep it: --keep {1}",
-                          change->author, shell_quote_key(key), change->release_number, config.address.to_string()));
-  };
-  warn(config.address.name, config.changed_in_target);
-  for (const contract::PromotedKey& key : config.keys)
-    warn(key.key, key.changed_in_target);
+std::string format_conflicts(const PromoteOptions& options, const std::vector<PromotedConfig>& configs) {
+  std::string out;
+  for (const PromotedConfig& config : configs) {
+    const std::string name = relative_config_name(options, config);
+    for (const contract::PromotionConflict& conflict : config.conflicts) {
+      out += tr("conflict: {0}: {1}: {2} (--take {3}, or --keep {3})\n", name, escape_for_terminal(conflict.key),
+                describe_reason(conflict.reason, config),
+                shell_quote_key(configs.size() == 1 ? conflict.key : name + ":" + conflict.key));
+      for (const contract::PromotedKey& row : conflict.values) {
+        const auto [in_target, in_source] = format_diff_values(row.before, row.after);
+        out += tr("  {}: {} has {}, {} has {}\n", escape_for_terminal(format_promoted_key(row)), options.to,
+                  escape_for_terminal(in_target), config.source_address.environment, escape_for_terminal(in_source));
+      }
+    }
+  }
+  return out;
 }
 
 // Only published releases are promoted, although instances of the source may run something else.
@@ -273,7 +307,6 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
   const std::vector<PromotedConfig>& configs = promotion.configs;
   for (const PromotedConfig& config : configs) {
     report_warnings(session, config.address.to_string(), config.warnings);
-    warn_about_later_changes(session, config);
     if (config.problem) {
       session.add_notice(tr("warning: {} cannot be published as is: {}", config.address.to_string(),
                             localize_error(config.problem->error)));
@@ -284,13 +317,13 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
   const bool is_reviewed = saved && !proposes && needs_review(session, options.to, configs).value_or(false);
   const bool has_others = !session.dry_run && report_other_drafts(session, options, promotion);
   return session.print(promotion.json, [&] {
-    TextTable table({tr("CONFIG"), tr("KEY"), options.to, tr("PROMOTED")});
+    TextTable table({tr("CONFIG"), tr("KEY"), options.to, tr("PROMOTED"), tr("REASON")});
     const PromotionCounts counts = add_promotion_rows(table, configs, options);
     // Not fitted to the terminal, which could cut off the difference.
     std::string out = table.row_count() == 0 ? "" : table.render();
     for (const PromotedConfig& config : configs)
       out += render_diff_for_terminal(config.diff);
-    out += format_retained_values(options, configs);
+    out += format_retained_values(options, configs) + format_conflicts(options, configs);
     for (const contract::MissingPromotionValue& missing : promotion.missing) {
       const std::string key = shell_quote_key(missing.key);
       out += tr("missing value in {}: {}: {} (--set {}=VALUE, or --take {})\n", options.to, missing.config,
@@ -344,6 +377,8 @@ Result<> promote_for_review(Session& session, const PromoteOptions& options, con
   }
   if (emptied.size() == plans.size() && std::ranges::none_of(planned.configs, &PromotedConfig::has_changes)) {
     if (session.dry_run) return dry_run_changes(session, emptied);
+    body.changes.clear();
+    TRYV(session.call(contract::kPromoteConfigs, body));  // for the base of the next promotion
     report_other_drafts(session, options, planned);
     return submit_changes(session, emptied, tr("{} is already up to date; no change is needed\n", options.to));
   }
@@ -370,7 +405,9 @@ Result<> run_promote(Session& session, PromoteOptions options) {
   if (session.dry_run || proposes || interactive) {
     body.dry_run = true;
     TRY(planned, session.call(contract::kPromoteConfigs, body));
-    if (session.dry_run) {
+    const bool has_conflicts =
+        std::ranges::any_of(planned.configs, [](const PromotedConfig& config) { return !config.conflicts.empty(); });
+    if (session.dry_run || (interactive && has_conflicts)) {
       TRYV(print_promotion(session, options, planned));
       if (planned.rejection) return fail(*planned.rejection);
     }
@@ -399,7 +436,9 @@ void add_promote_command(CLI::App& root, Session& session) {
       ->type_name("NAME");
   command->add_option("--key", options->keys, "Only these keys: server.port, or 'pool.*' for all keys under it")
       ->type_name("KEY...");
-  command->add_option("--take", options->take, "Promote this key even if it is environment-specific; may be repeated")
+  command
+      ->add_option("--take", options->take,
+                   "Promote this key even if it is environment-specific, unchanged or in conflict; may be repeated")
       ->allow_extra_args(false)
       ->type_name("KEY");
   command->add_option("--keep", options->keep, "Leave this key as it is in the target; may be repeated")

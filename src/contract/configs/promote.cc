@@ -1,5 +1,7 @@
 #include "contract/configs/promote.h"
 
+#include <array>
+
 #include <boost/json.hpp>
 
 #include "contract/configs/errors.h"
@@ -52,10 +54,9 @@ RecordDescriptor describe(TypeTag<PromotionRequest> tag) {
       member<&T::to>("to", "The target environment"),
       member<&T::configs>("configs", "Only configs with these names").omit_empty(),
       member<&T::keys>("keys", "Only these keys, as patterns: server.port, pool.*").omit_empty(),
-      member<&T::overwrite_keys>(
-          "take",
-          "Environment-specific keys that get the value of the source, as patterns. Here, in `keep` and "
-          "in `values`, [[APPLICATION/]CLUSTER/]NAME:KEY means the key of one config")
+      member<&T::overwrite_keys>("take",
+                                 "Keys that get the value of the source in any case, as patterns. Here, in `keep` and "
+                                 "in `values`, [[APPLICATION/]CLUSTER/]NAME:KEY means the key of one config")
           .omit_empty(),
       member<&T::keep_keys>("keep", "Further keys that stay as they are in the target, as patterns").omit_empty(),
       member<&T::values>(
@@ -98,10 +99,15 @@ const Codec& get_codec(TypeTag<PromotionOutcome>) {
   return lenient_enum_codec<PromotionOutcome::target_only, PromotionOutcome::text_changed>();
 }
 
-RecordDescriptor describe(TypeTag<PromotionTargetChange> tag) {
-  using T = PromotionTargetChange;
-  return make_descriptor(tag, {}, member<&T::release_number>("release").with_schema(kPositiveIntegerSchema),
-                         member<&T::author>("author"), member<&T::time>("time"), member<&T::emergency>("emergency"));
+std::string_view to_string(PromotionReason reason) noexcept {
+  constexpr std::array<std::string_view, 9> kNames{
+      "changed_in_source", "differs",   "chosen",   "unchanged_in_source", "environment_specific", "names_source",
+      "changed_in_both",   "base_lost", "undecided"};
+  return kNames[static_cast<std::size_t>(reason)];
+}
+
+const Codec& get_codec(TypeTag<PromotionReason>) {
+  return lenient_enum_codec<PromotionReason::undecided, PromotionReason::differs>();
 }
 
 RecordDescriptor describe(TypeTag<PromotedKey> tag) {
@@ -110,8 +116,18 @@ RecordDescriptor describe(TypeTag<PromotedKey> tag) {
       tag, {}, member<&T::key>("key"), member<&T::before>("before"), member<&T::after>("after"),
       member<&T::item_name>("item", "The name of the list item or document around the key").omit_empty(),
       member<&T::moved>("moved", "`before` and `after` are the places of a list item or document").omit_empty(),
-      member<&T::changed_in_target>("changed_in_target",
-                                    "The key was changed in the target after its last change in the source"));
+      member<&T::reason>("reason",
+                         "Why the key is taken, kept or in conflict. differs: there is no base. chosen: by `take`, "
+                         "`keep` or `values`. names_source: the value names the source environment. base_lost: the "
+                         "base cannot be read. undecided: it depends on the conflicts"));
+}
+
+RecordDescriptor describe(TypeTag<PromotionConflict> tag) {
+  using T = PromotionConflict;
+  return make_descriptor(
+      tag, {},
+      member<&T::key>("key", "What to name in `take` or `keep`: a key, or the config if its lines cannot be merged"),
+      member<&T::reason>("reason"), member<&T::values>("values", "The differences, as in `kept_values`"));
 }
 
 RecordDescriptor describe(TypeTag<PromotionTargetDraft> tag) {
@@ -133,6 +149,10 @@ RecordDescriptor describe(TypeTag<PromotedConfig> tag) {
       member<&T::secret>("secret"), member<&T::source_release>("from_release").with_schema(kPositiveIntegerSchema),
       member<&T::target_release>("release", "The published release in the target; absent: none")
           .with_schema(kPositiveIntegerSchema),
+      member<&T::base_release>("base_release",
+                               "The release of the source at the last promotion, or else one that both configs had; "
+                               "absent: all differences are promoted")
+          .with_schema(kPositiveIntegerSchema),
       member<&T::keys>("keys", "The keys whose values differ from those published in the target; secrets are masked"),
       member<&T::retained_keys>("kept", "Environment-specific keys, which keep their values"),
       ignored_member<&T::missing>(),
@@ -140,8 +160,7 @@ RecordDescriptor describe(TypeTag<PromotedConfig> tag) {
           "kept_values",
           "Where the result differs from the source. before: in the target. after: in the source. Secrets are masked")
           .omit_empty(),
-      member<&T::changed_in_target>("changed_in_target",
-                                    "Only for XML and text: the target was changed after the source"),
+      member<&T::conflicts>("conflicts", "Nothing is saved until all are decided").omit_empty(),
       member<&T::draft>("draft", "The draft that existed in the target before the promotion"),
       member<&T::diff>("diff", "In unified format; absent for secret configs").omit_empty(),
       member<&T::problem>("problem"), warnings_field<&T::warnings>());
@@ -160,7 +179,9 @@ RecordDescriptor describe(TypeTag<PromotionResponse> tag) {
       tag, {.name = "Promotion", .example = R"({"saved": true, "revision": 57, "missing": [], "configs": [
          {"address": "prod/order-service/default/application.yaml",
           "from": "staging/order-service/default/application.yaml", "result": "keys", "secret": false,
-          "from_release": 7, "release": 3, "keys": [{"key": "server.port", "before": "80", "after": "8080"}],
+          "from_release": 7, "release": 3, "base_release": 5,
+          "keys": [{"key": "server.port", "before": "80", "after": "8080",
+          "reason": "changed_in_source"}],
           "kept": ["spring.datasource.url"]}]})"},
       member<&T::saved>("saved", "Whether drafts were saved"),
       member<&T::revision>("revision", "The revision of the commit; the latest one if nothing was saved"),
@@ -170,7 +191,7 @@ RecordDescriptor describe(TypeTag<PromotionResponse> tag) {
           .omit_empty(),
       member<&T::rejection>("refused",
                             "Only in a dry run: the error that the promotion itself would get, because values are "
-                            "missing or another user has a draft"),
+                            "missing, there are conflicts or another user has a draft"),
       member<&T::changes>("changes", "The changes that were opened or updated").omit_empty());
 }
 

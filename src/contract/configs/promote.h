@@ -50,23 +50,36 @@ enum class PromotionOutcome {
 std::string_view to_string(PromotionOutcome outcome) noexcept;
 const Codec& get_codec(TypeTag<PromotionOutcome>);
 
-// A release of the target that is later than the last change of the same thing in the source.
-struct PromotionTargetChange {
-  ReleaseNumber release_number = 0;
-  std::string author;
-  Timestamp time{};
-  bool emergency = false;
+// Why a key gets the value of the source, or does not.
+enum class PromotionReason {
+  changed_in_source,
+  differs,  // taken, because there is no base
+  chosen,   // taken, set or kept at the user's request
+  unchanged_in_source,
+  environment_specific,
+  names_source,  // the value in the source has the name of its environment
+  changed_in_both,
+  base_lost,  // a conflict, because the base cannot be read
+  undecided,  // depends on how the conflicts are decided
 };
-RecordDescriptor describe(TypeTag<PromotionTargetChange>);
+std::string_view to_string(PromotionReason reason) noexcept;
+const Codec& get_codec(TypeTag<PromotionReason>);
 
 struct PromotedKey {
   std::string key;
   std::optional<std::string> before, after;  // absent: there is no such key
   std::string item_name{};                   // this and the next member are as in KeyDiff
   bool moved = false;
-  std::optional<PromotionTargetChange> changed_in_target{};
+  PromotionReason reason = PromotionReason::differs;
 };
 RecordDescriptor describe(TypeTag<PromotedKey>);
+
+struct PromotionConflict {
+  std::string key;
+  PromotionReason reason = PromotionReason::changed_in_both;
+  std::vector<PromotedKey> values{};
+};
+RecordDescriptor describe(TypeTag<PromotionConflict>);
 
 struct PromotionTargetDraft {
   std::string author;
@@ -79,12 +92,13 @@ struct PromotedConfig {
   ConfigAddress source_address, address;
   PromotionOutcome result = PromotionOutcome::unchanged;
   std::optional<ReleaseNumber> source_release{}, target_release{};  // the published releases
+  std::optional<ReleaseNumber> base_release{};
   bool secret = false;
   std::vector<PromotedKey> keys{};
   // See TextPromotionResult; clients get `missing` in the PromotionResponse.
   std::vector<std::string> retained_keys{}, missing{};
   std::vector<PromotedKey> retained_values{};
-  std::optional<PromotionTargetChange> changed_in_target{};
+  std::vector<PromotionConflict> conflicts{};
   std::optional<PromotionTargetDraft> draft{};
   std::string diff{};
   std::optional<ValidationFailure> problem{};
@@ -121,11 +135,13 @@ inline constexpr Operation<PromotionRequest, PromotionResponse> kPromoteConfigs{
      .id = "promote",
      .tag = "Drafts",
      .summary = "Copy configs or keys from one environment to another, as drafts",
-     .description = "Nothing is published. Environment-specific keys (addresses, credentials, secrets, and "
-                    "`/v1/environment-keys`) keep the values of the "
-                    "target. If the target has no value for one, it must be given: 400 with `details.missing`, as in "
-                    "the response of a dry run. All drafts are saved in one commit, or none. 412 if another user has a "
-                    "draft there, unless `force` is set, and if `fingerprint` is outdated.",
+     .description = "Nothing is published. The target gets what has changed in the source since the last published "
+                    "promotion. Environment-specific keys (addresses, credentials, secrets, and "
+                    "`/v1/environment-keys`) keep the values of the target. If the target has no value for one, it "
+                    "must be given: 400 with `details.missing`, as in the response of a dry run. Conflicts must be "
+                    "decided with `take`, `keep` or `values`: 400 with `details.conflicts`. All drafts are saved in "
+                    "one commit, or none. 412 if another user has a draft there, unless `force` is set, and if "
+                    "`fingerprint` is outdated.",
      .features = kAcceptsIdempotencyKey,
      .responses = {{{200, "The changes that were made, or would be made"}}},
      .extra_statuses = {404, 412}}};

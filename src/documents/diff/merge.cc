@@ -36,7 +36,8 @@ void add_replacements(std::string_view base, std::string_view side, std::vector<
 
 }  // namespace
 
-std::optional<std::string> merge_lines(std::string_view base, std::string_view left, std::string_view right) {
+std::optional<std::string> merge_lines(std::string_view base, std::string_view left, std::string_view right,
+                                       CompetingInsertions insertions) {
   std::vector<Replacement> replacements;
   add_replacements(base, left, replacements);
   add_replacements(base, right, replacements);
@@ -46,7 +47,8 @@ std::optional<std::string> merge_lines(std::string_view base, std::string_view l
   std::size_t offset = 0;
   for (const Replacement& next : replacements) {
     if (previous != nullptr && next == *previous) continue;
-    if (next.begin < offset || (previous != nullptr && previous->begin == next.end)) return std::nullopt;
+    const bool competes = previous != nullptr && previous->begin == next.end;
+    if (next.begin < offset || (competes && insertions == CompetingInsertions::conflict)) return std::nullopt;
     merged.append(base.substr(offset, next.begin - offset));
     if (!merged.empty() && !merged.ends_with('\n') && !next.text.empty()) merged += '\n';
     merged.append(next.text);

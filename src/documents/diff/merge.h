@@ -7,8 +7,12 @@
 
 namespace cc {
 
-// Applies the edits of both sides to `base`. Returns nullopt if they replace the same line, or insert at the same
-// place, in different ways. Unlike in Git, edits of adjacent lines do not conflict, since each line is usually a key.
-std::optional<std::string> merge_lines(std::string_view base, std::string_view left, std::string_view right);
+enum class CompetingInsertions : unsigned char { conflict, keep_both };
+
+// Applies the edits of both sides to `base`. Returns nullopt if they replace the same line in different ways, or by
+// default insert different lines at the same place. Unlike in Git, edits of adjacent lines do not conflict, since each
+// line is usually a key.
+std::optional<std::string> merge_lines(std::string_view base, std::string_view left, std::string_view right,
+                                       CompetingInsertions insertions = CompetingInsertions::conflict);
 
 }  // namespace cc

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <initializer_list>
-#include <set>
 #include <utility>
 
 #include "base/text/text.h"
@@ -400,15 +399,16 @@ bool is_link_to_document(std::string_view key, std::string_view value) {
          !key.ends_with(".url");
 }
 
-std::set<std::string_view> extract_addresses(std::string_view text) {
-  std::set<std::string_view> addresses;
-  any_part(text, kPartSeparators, [&](std::string_view part) {
-    part.remove_prefix(part.find('=') + 1);
-    if (part.ends_with('.')) part.remove_suffix(1);
-    if (classify_part(part) != ValueKind::ordinary) addresses.insert(part);
-    return false;
-  });
-  return addresses;
+// Returns "--host" for the key of db in the list [--host, db], or "" if no option precedes the value.
+std::string_view find_preceding_cli_option(const ValuesByKey& values, std::string_view key) {
+  const std::size_t at = key.rfind('[');
+  if (at == std::string_view::npos || !key.ends_with(']')) return {};
+  const std::string digits(key.substr(at + 1, key.size() - at - 2));
+  if (!is_all_digits(digits) || digits.size() > 9 || digits.starts_with('0')) return {};
+  const auto it = values.find(key);
+  const auto before = values.find(std::string(key.substr(0, at + 1)) + std::to_string(std::stoul(digits) - 1) + "]");
+  if (it == values.end() || before == values.end() || it->second.starts_with('-')) return {};
+  return before->second.starts_with('-') && !before->second.contains('=') ? before->second : std::string_view();
 }
 
 }  // namespace
@@ -470,17 +470,6 @@ std::string effective_key_name(const ValuesByKey& values, const std::string& key
   return is_data && lookup("kind") == "Secret" && !trim(lookup(key)).contains('\n') ? key + "_secret" : key;
 }
 
-std::string_view find_preceding_cli_option(const ValuesByKey& values, std::string_view key) {
-  const std::size_t at = key.rfind('[');
-  if (at == std::string_view::npos || !key.ends_with(']')) return {};
-  const std::string digits(key.substr(at + 1, key.size() - at - 2));
-  if (!is_all_digits(digits) || digits.size() > 9 || digits.starts_with('0')) return {};
-  const auto it = values.find(key);
-  const auto before = values.find(std::string(key.substr(0, at + 1)) + std::to_string(std::stoul(digits) - 1) + "]");
-  if (it == values.end() || before == values.end() || it->second.starts_with('-')) return {};
-  return before->second.starts_with('-') && !before->second.contains('=') ? before->second : std::string_view();
-}
-
 std::string_view directive_text_before_value(std::string_view line) {
   constexpr std::size_t kMaxWords = 4;
   bool name_follows = false;
@@ -507,12 +496,6 @@ std::string_view directive_text_before_value(std::string_view line) {
         (i == 0 || word.contains('-')) && !words.empty() && is_in_word_list(words.back(), kDirectiveSuffixes);
   }
   return {};
-}
-
-bool have_different_network_addresses(std::string_view a, std::string_view b) {
-  if (a == b || !is_free_text(a) || !is_free_text(b)) return false;
-  const auto first = extract_addresses(a), second = extract_addresses(b);
-  return !std::ranges::includes(first, second) && !std::ranges::includes(second, first);
 }
 
 std::string_view enclosing_targeting_rule_key(std::string_view key) {

@@ -30,15 +30,9 @@ ValuesByKey index_by_key(const FlatKeyValues& keys);  // the result points into 
 // Returns the key to pass to classify_value() when neighboring values determine the meaning: "env[0].DB_HOST" for the
 // value in {name: DB_HOST, value: db}. Also handles x in [--password, x], and the data of a Kubernetes Secret.
 std::string effective_key_name(const ValuesByKey& values, const std::string& key);
-// Returns "--host" for the key of db in the list [--host, db], or "" if no option precedes the value.
-std::string_view find_preceding_cli_option(const ValuesByKey& values, std::string_view key);
 
 // Returns the words before the value in a directive: "SetEnv DB_HOST" for `SetEnv DB_HOST db`, or "" for other lines.
 std::string_view directive_text_before_value(std::string_view line);
-
-// Returns true if both strings contain network addresses and these differ. Unless this holds, a sentence, expression or
-// embedded file counts as an ordinary value.
-bool have_different_network_addresses(std::string_view a, std::string_view b);
 
 // Returns the key of the enclosing rule, or "" if there is none: "flags.a.targeting" for "flags.a.targeting.if[1]". The
 // parts of a rule are only meaningful together.

@@ -2,7 +2,6 @@
 // All functions take near-linear time.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -15,12 +14,5 @@ bool refers_to_environment(std::string_view key, std::string_view value, std::st
 // Returns "orders" for "orders-staging", "stg-orders" and "orders-prod", and "(environment)" for "prod".
 std::string strip_environment_names(std::string_view name, std::string_view source_environment,
                                     std::string_view target_environment);
-
-// Replaces the source environment's names in an expression, sentence or embedded file with the names that
-// `target_value` uses: `up{job="a-staging"} > 2` and `up{job="a-prod"} > 1` yield `up{job="a-prod"} > 2`. Other values
-// are returned unchanged. Returns nullopt if the value names `source_environment` and no replacement can be inferred.
-std::optional<std::string> translate_environment_names(std::string_view source_value, std::string_view target_value,
-                                                       std::string_view source_environment,
-                                                       std::string_view target_environment);
 
 }  // namespace cc

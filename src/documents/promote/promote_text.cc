@@ -15,6 +15,17 @@
 namespace cc {
 namespace {
 
+// The words of an expression, a sentence or an embedded file, with its signs of comparison.
+std::multiset<std::string_view> split_value_words(std::string_view value) {
+  std::multiset<std::string_view> words;
+  while (!value.empty()) {
+    const std::size_t end = value.find_first_of(" \t\r\n,;=\"'`()[]{}<>|");
+    if (end != 0 || value.front() == '<' || value.front() == '>') words.insert(value.substr(0, std::max(end, 1UZ)));
+    value.remove_prefix(std::clamp(end, 1UZ, value.size()));
+  }
+  return words;
+}
+
 // The selected keys, as they are copied. A list is one key if all of it is selected, or if its items are plain values.
 std::vector<std::string> keys_to_copy(const FlatKeyValues& keys, const KeyMatching::KeyPredicate& is_selected) {
   std::set<std::string_view> mixed_lists, seen;
@@ -103,45 +114,19 @@ class EnvironmentKeyClassifier {
     });
   }
 
-  // For two lists of arguments, such as [--db=a.example.com, --threads=4]: the keys of the specific items in the source
-  // and in the target. Empty if these are other lists, or if the items do not correspond to each other.
-  std::vector<std::pair<std::string, std::string>> specific_arguments(const std::string& source_key,
-                                                                      const std::string& target_key) const {
-    const auto source_parts = parse_arguments(source_values_, source_key),
-               target_parts = parse_arguments(target_values_, target_key);
-    std::vector<std::pair<std::string, std::string>> pairs;
-    std::set<std::string> names;
-    for (const Arguments* side : {&source_parts, &target_parts})
-      for (const auto& [name, unused] : *side)
-        names.insert(name);
-    for (const std::string& name : names) {
-      const auto source_it = source_parts.find(name), other = target_parts.find(name);
-      const std::string key = source_it == source_parts.end() ? "" : source_it->second,
-                        from = other == target_parts.end() ? "" : other->second;
-      if (!is_specific(key, from)) continue;
-      if (key.empty() || from.empty()) return {};
-      pairs.emplace_back(key, from);
-    }
-    return pairs;
+  // Whether both values or lists have parts that are not specific, and these differ: [--db=HOST, --threads=4].
+  bool has_portable_difference(const std::string& source_key, const std::string& target_key) const {
+    const auto find_words = [&](const ValuesByKey& values, const std::string& name) {
+      std::multiset<std::string_view> words;
+      for (const auto& [key, value] : find_key_or_items(values, name))
+        if (!is_specific_value(values, key, value, key)) words.merge(rules_.find_portable_words(key, value));
+      return words;
+    };
+    const auto source = find_words(source_values_, source_key), target = find_words(target_values_, target_key);
+    return !source.empty() && !target.empty() && source != target;
   }
 
  private:
-  using Arguments = std::map<std::string, std::string>;  // the key for each name
-
-  // Empty unless each item has the form NAME=VALUE or -NAME, with a name of its own, or is the value after -NAME.
-  static Arguments parse_arguments(const ValuesByKey& values, const std::string& list) {
-    Arguments arguments;
-    for (const auto& [key, value] : find_key_or_items(values, list)) {
-      const std::string_view option = value.contains('=') ? std::string_view() : find_preceding_cli_option(values, key);
-      const bool is_argument = key.size() > list.size() && key.find(']', list.size()) == key.size() - 1 &&
-                               (value.starts_with('-') || value.contains('=') || !option.empty());
-      const std::string name =
-          option.empty() ? std::string(value.substr(0, value.find('='))) : std::string(option) + " ";
-      if (!is_argument || !arguments.emplace(name, key).second) return {};
-    }
-    return arguments;
-  }
-
   // The same for all items of a list, and for all parts of a rule.
   static std::string group_name(const ValuesByKey& values, std::string_view key) {
     const std::string_view rule = enclosing_targeting_rule_key(key);
@@ -204,12 +189,6 @@ KeyMatching pair_documents(const FlatDocuments& target, const FlatDocuments& sou
     return entry.key != "metadata.name" && rules.mentions_source_or_target_environment(entry.key, entry.value);
   };
   return {target, source, is_ignored, deadline, rules.name_normalizer()};
-}
-
-// Whether the document is only for the profile of the source environment, so that nothing in the target reads it.
-bool is_only_for_source(const FlatDocument& document, const PromotionRules& rules) {
-  return matches_profiles(document, {&rules.source_environment, 1}) &&
-         !matches_profiles(document, {&rules.target_environment, 1}) && !matches_profiles(document, {});
 }
 
 // A flag of flagd that has only some of its variants is invalid.
@@ -301,11 +280,8 @@ class TextPromoter {
           if (!key.empty() && rules_.keep_keys.matches_key_or_parent_list(key))
             out_.matched_keep_keys.emplace_back(key);
     }
-    const bool is_unused =
-        is_only_for_source(target.empty() ? source_documents.front() : target_documents.front(), rules_);
     std::set<std::string, std::less<>> handled;  // keys of the target
     std::set<std::string> decided;               // keys of the source about which the user decides
-    std::set<std::string> unchanged;             // keys of the source that get the value of the target
     for (const std::string& key : keys_to_copy(source, is_candidate)) {
       std::optional<std::string> target_key = matching.counterpart_key(KeyMatching::after, 0, key);
       if (target_key && !find_joined_value(target_values, *target_key)) target_key.reset();
@@ -319,28 +295,19 @@ class TextPromoter {
         continue;
       }
       if (!specific.is_specific(key, target_key.value_or(""))) continue;
-      const auto keep = [&](const std::string& name, const std::optional<std::string>& from) {
-        copied_.push_back({.target_document_index = document,
-                           .target_key = name,
-                           .source_document_index = from ? counterpart : 0,
-                           .source_key = from});
-        out_.kept_keys.push_back(name + format_document_number_suffix(document));
-        unchanged.insert(name);
-      };
       const bool is_named = rules_.keep_keys.matches_key_or_parent_list(key) ||
                             (!rule.empty() && rules_.keep_keys.matches_key_or_parent_list(rule));
-      const auto arguments = specific.specific_arguments(key, target_key.value_or(""));
       const auto anchor = aliased_keys_.find({document, key});
-      if (!arguments.empty() && !is_named && rule.empty() && !rules_.is_secret &&
-          !rules_.environment_specific_keys.matches_key_or_parent_list(key)) {
-        for (const auto& [argument, from] : arguments)
-          if (!rules_.is_force_promoted(argument, source_values.at(argument))) keep(argument, from);
+      if (target_key && !is_named && rule.empty() && specific.has_portable_difference(key, *target_key)) {
+        out_.conflicts.insert(key + format_document_number_suffix(document));
       } else if (target_key || is_named || (!rule.empty() && target_rules.contains(rule))) {
-        keep(key, target_key);
+        copied_.push_back({.target_document_index = document,
+                           .target_key = key,
+                           .source_document_index = target_key ? counterpart : 0,
+                           .source_key = target_key});
+        out_.kept_keys.push_back(key + format_document_number_suffix(document));
       } else if (!is_placeholder_value(value) && (anchor == aliased_keys_.end() || !decided.contains(anchor->second))) {
         const bool is_secret = classify_value(effective_key_name(source_values, key), value) == ValueKind::secret;
-        if (is_unused && !is_secret && !rules_.is_secret && !(rules_.is_value_hidden && rules_.is_value_hidden(value)))
-          continue;
         out_.add_missing_key(key + format_document_number_suffix(document),
                              is_secret ? std::string(kHiddenValuePlaceholder) : value);
         decided.insert(key);
@@ -366,14 +333,6 @@ class TextPromoter {
       if (!apply_override(document, key, source_values, target_values))
         out_.kept_keys.push_back(key + format_document_number_suffix(document));
     }
-    for (const FlatKeyValue& entry : source) {
-      const auto is_done = [&](std::size_t end) {
-        return decided.contains(entry.key.substr(0, end)) || unchanged.contains(entry.key.substr(0, end));
-      };
-      if (!is_unused && is_chosen(entry.key) && !is_done(entry.key.size()) &&
-          std::ranges::none_of(find_list_index_offsets(entry.key), is_done))
-        translate_names(document, entry, counterpart, matching.counterpart_value(KeyMatching::after, 0, entry.key));
-    }
     // The user may also give values for other keys.
     for (const auto& [name, unused] : rules_.overrides) {
       const std::string suffix = format_document_number_suffix(document);
@@ -381,27 +340,6 @@ class TextPromoter {
       const std::string key = name.substr(0, name.size() - suffix.size());
       if (is_chosen(key) && find_joined_value(source_values, key))
         apply_override(document, key, source_values, target_values);
-    }
-  }
-
-  // For a value that is promoted. `other`: its counterpart in the document `counterpart` of the target, or null.
-  void translate_names(std::size_t document, const FlatKeyValue& entry, std::size_t counterpart,
-                       const FlatKeyValue* other) {
-    auto value =
-        rules_.rewrite_value_for_target(entry.key, entry.value, other == nullptr ? std::string_view() : other->value);
-    if (value == entry.value) return;
-    std::string name = entry.key + format_document_number_suffix(document);
-    if (rules_.overrides.contains(name) || aliased_keys_.contains({document, entry.key})) return;
-    if (!value) {
-      out_.add_missing_key(std::move(name), entry.value);
-    } else if (other != nullptr && value == other->value) {
-      copied_.push_back({.target_document_index = document,
-                         .target_key = entry.key,
-                         .source_document_index = counterpart,
-                         .source_key = other->key});
-      out_.kept_keys.push_back(std::move(name));
-    } else {
-      values_.push_back({.document = document, .key = entry.key, .value = *std::move(value)});
     }
   }
 
@@ -428,7 +366,7 @@ class TextPromoter {
 
   // Refuses to lose environment-specific keys: they would be lost if the source does not have their document.
   Result<> check_lost_document(const FlatDocument& document) const {
-    if (!rules_.selected_keys.empty()) return {};
+    if (!rules_.selected_keys.empty() || rules_.may_remove_documents) return {};
     for (const auto& [key, value, type] : document.keys) {
       if (!rules_.is_environment_specific(key, value) || rules_.is_force_promoted(key, "")) continue;
       return fail(errors::EnvironmentKeyInMissingDocument{
@@ -496,14 +434,20 @@ bool PromotionRules::differs_by_environment(std::string_view key, std::string_vi
   if (environment_specific_keys.try_match(key) || is_legacy_spring_profile_key(key) || source_value == target_value)
     return false;
   if (!target_value && key.starts_with("spring.config.activate.")) return false;  // it says where a document applies
-  if (target_value && have_different_network_addresses(source_value, *target_value)) {
-    // If the addresses only name the environment, the rest of the text is promoted.
-    const auto renamed =
-        translate_environment_names(source_value, *target_value, source_environment, target_environment);
-    return !renamed || have_different_network_addresses(*renamed, *target_value);
-  }
-  return refers_to_environment(key, source_value, source_environment) &&
-         (!target_value || refers_to_environment(key, *target_value, target_environment));
+  if (refers_to_environment(key, source_value, source_environment)) return true;
+  // A text is promoted with the names and addresses that it has in the target already.
+  const auto known = split_value_words(target_value.value_or(""));
+  const bool checks_addresses = target_value && source_value.find_first_of(" \n") != std::string_view::npos;
+  return std::ranges::any_of(split_value_words(source_value), [&](std::string_view word) {
+    return !known.contains(word) && (refers_to_environment("", word, source_environment) ||
+                                     (checks_addresses && classify_value("", word) != ValueKind::ordinary));
+  });
+}
+
+bool PromotionRules::names_source(std::string_view value) const {
+  return std::ranges::any_of(split_value_words(value), [&](std::string_view word) {
+    return refers_to_environment("", word, source_environment);
+  });
 }
 
 bool PromotionRules::mentions_source_or_target_environment(std::string_view key, std::string_view value) const {
@@ -514,14 +458,13 @@ bool PromotionRules::is_force_promoted(std::string_view key, std::string_view va
   return overwrite_keys.matches_key_or_parent_list(key) && !(is_value_hidden && is_value_hidden(value));
 }
 
-std::optional<std::string> PromotionRules::rewrite_value_for_target(std::string_view key, std::string_view source_value,
-                                                                    std::string_view target_value) const {
-  // The expression of a profile says where a document applies.
-  if (is_legacy_spring_profile_key(key) || key.starts_with("spring.config.activate.") ||
-      environment_specific_keys.try_match(key) || is_force_promoted(key, source_value) ||
-      !enclosing_targeting_rule_key(key).empty())
-    return std::string(source_value);
-  return translate_environment_names(source_value, target_value, source_environment, target_environment);
+std::multiset<std::string_view> PromotionRules::find_portable_words(std::string_view key,
+                                                                    std::string_view value) const {
+  auto words = split_value_words(mentions_source_or_target_environment(key, value) ? "" : value);
+  std::erase_if(words, [&](std::string_view word) {
+    return classify_value("", word) != ValueKind::ordinary || mentions_source_or_target_environment("", word);
+  });
+  return words;
 }
 
 KeyMatching::NameNormalizer PromotionRules::name_normalizer() const {

@@ -36,6 +36,7 @@ struct PromotionRules {
   std::string source_environment{}, target_environment{};
   // Per-document replacements for `keep_keys` and `overwrite_keys`, indexed by format_document_number_suffix().
   std::map<std::string, KeyPatterns> keep_keys_by_document{}, overwrite_keys_by_document{};
+  bool may_remove_documents = false;  // even if they have environment-specific keys
 
   // Returns true if the value is environment-specific, judging by one side alone.
   bool is_environment_specific(std::string_view key, std::string_view value) const;
@@ -43,11 +44,13 @@ struct PromotionRules {
   // key is missing in the target.
   bool differs_by_environment(std::string_view key, std::string_view source_value,
                               std::optional<std::string_view> target_value) const;
+  // Returns true if the value has the source's name, also as a word of an expression or a sentence.
+  bool names_source(std::string_view value) const;
   bool mentions_source_or_target_environment(std::string_view key, std::string_view value) const;
   bool is_force_promoted(std::string_view key, std::string_view value) const;
-  // Returns the value to write to the target; see translate_environment_names(). `target_value` is "" if missing.
-  std::optional<std::string> rewrite_value_for_target(std::string_view key, std::string_view source_value,
-                                                      std::string_view target_value) const;
+  // Returns the words of a value that are no addresses or names of environments. If those of two values differ, as in
+  // `up{job="a-staging"} > 2` and `up{job="a-prod"} > 1`, neither is right for the target.
+  std::multiset<std::string_view> find_portable_words(std::string_view key, std::string_view value) const;
   // Returns a normalizer that pairs "orders-staging" with "orders-prod". It must not outlive this object.
   KeyMatching::NameNormalizer name_normalizer() const;
 };
@@ -62,6 +65,8 @@ struct TextPromotionResult {
   std::set<std::string> overridden_keys{};        // the keys of `overrides` that were used
   std::vector<std::string> matched_keep_keys{};   // the keys that `keep_keys` selects
   bool is_config_omitted = false;                 // the config is one value, and the user has omitted it
+  std::set<std::string> conflicts{};              // keys that the user has to take, keep or set
+  bool is_unmerged = false;                       // because of conflicts, `content` lacks the other changes too
 
   void add_missing_key(std::string key, std::string source_value);
 };

@@ -141,19 +141,17 @@ TEST(PromoteText, JudgesEachItemByItself) {
   EXPECT_EQ(to_prod("l:\n- id: a\n  to: s.example.com\n- id: b\n  to: new\n",
                     "l:\n- id: a\n  to: p.example.com\n- id: b\n  to: old\n"),
             "l:\n- id: a\n  to: p.example.com\n- id: b\n  to: new\n");
-  EXPECT_EQ(to_prod("args:\n- --threads=8\n- --db=s.example.com\n", "args:\n- --db=p.example.com\n- --threads=4\n"),
-            "args:\n- --threads=8\n- --db=p.example.com\n");
 }
 
 TEST(PromoteText, KeepsATextOnlyIfItsAddressesDiffer) {
   EXPECT_EQ(to_prod("e: up of a.example.com > 2\n", "e: up of a.example.com > 1\n"), "e: up of a.example.com > 2\n");
-  EXPECT_EQ(to_prod("e: up of s.example.com > 2\n", "e: up of p.example.com > 1\n"), "e: up of p.example.com > 1\n");
+  EXPECT_EQ(to_prod("e: up of s.example.com > 1\n", "e: up of p.example.com > 1\n"), "e: up of p.example.com > 1\n");
 }
 
-TEST(PromoteText, KeepsWhatNamesTheEnvironment) {
+TEST(PromoteText, KeepsWhatNamesTheSourceWhateverTheTargetHas) {
   EXPECT_EQ(to_prod("topic: orders-staging\nproduction: false\narea: staging\n",
                     "topic: orders-prod\nproduction: true\narea: loading\n"),
-            "topic: orders-prod\nproduction: true\narea: staging\n");
+            "topic: orders-prod\nproduction: true\narea: loading\n");
 }
 
 TEST(PromoteText, KnowsShortFormsOfEnvironments) {
@@ -161,33 +159,29 @@ TEST(PromoteText, KnowsShortFormsOfEnvironments) {
             "a: orders-prd\nb: production_jobs\n");
 }
 
-TEST(PromoteText, PromotesAnExpressionWithTheNamesOfTheTarget) {
+TEST(PromoteText, AsksAboutAValueThatDiffersInMoreThanItsEnvironment) {
+  const PromotionRules by{.source_environment = "staging", .target_environment = "prod"};
   const std::pair<ConfigFormat, const char*> notations[] = {
-      {ConfigFormat::yaml, "expr: up{{namespace=\"orders-{}\"}} > {}\n"},
-      {ConfigFormat::yaml, "expr: up{{namespace=\"orders-{}\"}}>{}\n"},
-      {ConfigFormat::yaml, "expr: up of shop.{}.example.com > {}\n"},
-      {ConfigFormat::yaml, "file: |\n  topic orders-{}\n  size {}\n"},
-      {ConfigFormat::text, "QUERY=up{{env=\"{}\"}} > {}\n"}};
+      {ConfigFormat::yaml, "e: up{{namespace=\"orders-{}\"}}>{}\n"},
+      {ConfigFormat::yaml, "e: up of shop.{}.example.com > {}\n"},
+      {ConfigFormat::yaml, "e: |\n  topic orders-{}\n  size {}\n"},
+      {ConfigFormat::yaml, "e:\n- --db={}.example.com\n- --threads={}\n"},
+      {ConfigFormat::text, "e=up{{env=\"{}\"}} > {}\n"}};
   for (const auto& [format, notation] : notations) {
     const auto text = [&](const char* name, int n) { return fmt::format(fmt::runtime(notation), name, n); };
-    for (const int n : {1, 2})
-      EXPECT_EQ(promoted(format, text("stg", n), text("prod", 1),
-                         {.source_environment = "staging", .target_environment = "prod"})
-                    .content,
-                text("prod", n));
+    EXPECT_EQ(promoted(format, text("stg", 1), text("prod", 1), by).content, text("prod", 1));
+    EXPECT_THAT(promoted(format, text("stg", 2), text("prod", 1), by).conflicts, ElementsAre("e"));
+    EXPECT_THAT(promoted(format, text("stg", 2), "", by).missing_keys, ElementsAre("e"));
   }
   EXPECT_EQ(to_prod("e: env in (staging, prod) > 2\n", "e: env in (staging, prod) > 1\n"),
             "e: env in (staging, prod) > 2\n");
 }
 
-TEST(PromoteText, AsksForAnExpressionWhoseNamesTheTargetDoesNotShow) {
-  PromotionRules by{.source_environment = "staging", .target_environment = "prod"};
-  constexpr auto kSource = "e: up of carts-staging > 2\nnote: Try it in staging first\n";
-  for (const char* target : {"e: up of orders-prod > 1\n", "a: 1\n"})
-    EXPECT_THAT(promoted(ConfigFormat::yaml, kSource, target, by).missing_keys, ElementsAre("e"));
-  EXPECT_THAT(promoted(ConfigFormat::text, kSource, "e: up of orders-prod > 1\n", by).missing_keys, ElementsAre("e"));
-  by.overwrite_keys = KeyPatterns(std::vector<std::string>{"e"});
-  EXPECT_THAT(promoted(ConfigFormat::yaml, kSource, "e: up of orders-prod > 1\n", by).missing_keys, IsEmpty());
+TEST(PromoteText, AsksAboutAnElementThatIsNamedAfterTheSource) {
+  EXPECT_THAT(
+      promoted(ConfigFormat::xml, "<q name='orders-staging'/>", "<q name='orders'/>", {.source_environment = "staging"})
+          .conflicts,
+      ElementsAre("application.yaml"));
 }
 
 TEST(PromoteText, JudgesTheValueOfADirectiveByItsName) {
@@ -213,8 +207,7 @@ TEST(PromoteText, PairsItemsByNameAlsoIfOneNamesTheEnvironment) {
 }
 
 TEST(PromoteText, KeepsPasswordsThatOtherValuesName) {
-  EXPECT_EQ(to_prod("args:\n- --password\n- s\n- --n=2\n", "args:\n- --n=1\n- --password\n- p\n"),
-            "args:\n- --password\n- p\n- --n=2\n");
+  EXPECT_EQ(to_prod("args: [--password, s]\n", "args: [--password, p]\n"), "args: [--password, p]\n");
   for (const char* text : {"kind: Secret\nstringData:\n  admin: {}\n", "file: \"pool: 1\\npassword: {}\"\n"}) {
     const std::string target = fmt::format(fmt::runtime(text), "p");
     EXPECT_EQ(to_prod(fmt::format(fmt::runtime(text), "s"), target), target);
@@ -239,18 +232,6 @@ TEST(PromoteText, MatchesDocumentsWhoseNamesContainTheEnvironment) {
   constexpr auto kTarget = "kind: A\nmetadata.name: a-prod\nhost: p\n---\nkind: B\nmetadata.name: b-prod\n";
   EXPECT_EQ(to_prod("kind: A\nmetadata.name: a-staging\nhost: s\n---\nkind: B\nmetadata.name: b-staging\n", kTarget),
             kTarget);
-}
-
-TEST(PromoteText, AsksOnlyForSecretsInADocumentForTheSource) {
-  const std::string source = "a: 1\n---\nspring.config.activate.on-profile: staging\ndb.host: s\n";
-  const PromotionRules by{.source_environment = "staging", .target_environment = "prod"};
-  EXPECT_THAT(promoted(ConfigFormat::yaml, source, "a: 1\n", by).missing_keys, IsEmpty());
-  EXPECT_THAT(promoted(ConfigFormat::yaml, source + "password: s\n", "a: 1\n", by).missing_keys,
-              ElementsAre("password (document 2)"));
-  EXPECT_THAT(promoted(ConfigFormat::yaml, "a: 1\n---\nspring.config.activate.on-profile: '!staging'\ndb.host: s\n",
-                       "a: 1\n", by)
-                  .missing_keys,
-              ElementsAre("db.host (document 2)"));
 }
 
 TEST(PromoteText, PairsElementsAndBlocksLikeListItems) {

@@ -37,8 +37,8 @@ ValueRuns find_value_runs(ConfigFormat format, std::string_view content, const P
   ValueRuns runs;
   for (TextAssignment& value : extract_text_assignments(format, content)) {
     std::string key = value.parent_path + value.name;
-    const bool is_specific =
-        rules.is_environment_specific(key, value.value) || rules.keep_keys.matches_key_or_parent_list(key);
+    const bool is_specific = rules.is_environment_specific(key, value.value) ||
+                             rules.keep_keys.matches_key_or_parent_list(key) || rules.overrides.contains(key);
     if (!runs.empty() && is_specific && runs.back().is_specific && runs.back().key == key &&
         runs.back().combined.indexed_parent_path == value.indexed_parent_path &&
         runs.back().combined.entry_text.data() + runs.back().combined.entry_text.size() == value.entry_text.data()) {
@@ -72,7 +72,8 @@ class UnstructuredPromoter {
       if (const FlatKeyValue* const other = matching.counterpart_value(KeyMatching::after, 0, entry.key))
         link(*run_by_key_.at(&entry), *run_by_key_.at(other));
     for (ValueRun& run : source_runs_)
-      if (!run.is_specific) translate_names(run);
+      if (!run.is_specific && run.partner == nullptr)
+        run.is_specific = rules_.differs_by_environment(run.key, run.combined.value, std::nullopt);
     number_repeated_keys();
     for (const ValueRun& run : source_runs_)
       if (run.is_specific) resolve_specific_value(run);
@@ -137,25 +138,17 @@ class UnstructuredPromoter {
   // Of several lines with one name, an address is never the counterpart of an ordinary value.
   void link(ValueRun& source_run, ValueRun& other) {
     if (source_run.is_specific != other.is_specific && repeated_.contains(source_run.key)) return;
-    source_run.is_specific = other.is_specific =
-        source_run.is_specific || other.is_specific ||
-        rules_.differs_by_environment(source_run.key, source_run.combined.value, other.combined.value);
+    if (!source_run.is_specific && !other.is_specific &&
+        rules_.differs_by_environment(source_run.key, source_run.combined.value, other.combined.value)) {
+      const auto words = rules_.find_portable_words(source_run.key, source_run.combined.value),
+                 other_words = rules_.find_portable_words(other.key, other.combined.value);
+      source_run.is_specific = words.empty() || other_words.empty() || words == other_words;
+      if (!source_run.is_specific && !rules_.is_force_promoted(source_run.key, source_run.combined.value))
+        out_.conflicts.insert(source_run.key);
+    }
+    source_run.is_specific = other.is_specific = source_run.is_specific || other.is_specific;
     source_run.partner = &other;
     other.partner = &source_run;
-  }
-
-  // For a value that is promoted. If the target does not show its names, the user has to decide.
-  void translate_names(ValueRun& run) {
-    const std::string_view target_value = run.partner == nullptr ? std::string_view() : run.partner->combined.value;
-    auto value = rules_.rewrite_value_for_target(run.key, run.combined.value, target_value);
-    if (value == run.combined.value) return;
-    if (!value || rules_.overrides.contains(run.key)) {
-      run.is_specific = true;
-      run.partner = nullptr;
-      return;
-    }
-    if (value == target_value) out_.kept_keys.push_back(run.key);
-    edits_.push_back({run.combined.value, *std::move(value)});
   }
 
   // So that the user can name each. If the target has more addresses of a key, and nothing else in their elements says
@@ -236,6 +229,17 @@ class UnstructuredPromoter {
   TextPromotionResult out_{};
 };
 
+// The attributes that name an element are part of its keys, so that they cannot be kept as values are.
+bool has_element_named_after_source(std::string_view xml, std::string_view target, const PromotionRules& rules) {
+  for (const std::string_view attribute : {" name=", " id=", " key="}) {
+    for (std::size_t at = 0; (at = xml.find(attribute, at)) < xml.size() && (at += attribute.size()) < xml.size();) {
+      const std::string_view quoted = xml.substr(at, std::min<std::size_t>(xml.find(xml[at], at + 1) - at + 1, 200));
+      if (rules.differs_by_environment("", quoted, std::nullopt) && !target.contains(quoted)) return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 TextPromotionResult promote_unstructured_text(ConfigFormat format, std::string_view config_name,
@@ -254,8 +258,13 @@ TextPromotionResult promote_unstructured_text(ConfigFormat format, std::string_v
   const bool is_credential = rules.is_secret || is_credential_file(config_name, source_content) ||
                              (target_content && is_credential_file(config_name, *target_content));
   if (result.matched_keep_keys.empty() &&
-      !rules.environment_specific_keys.try_match(config_name).value_or(is_credential))
-    return UnstructuredPromoter(format, source_content, target_content.value_or(""), rules).merge(deadline);
+      !rules.environment_specific_keys.try_match(config_name).value_or(is_credential)) {
+    result = UnstructuredPromoter(format, source_content, target_content.value_or(""), rules).merge(deadline);
+    if (format == ConfigFormat::xml && result.missing_keys.empty() && !rules.overwrite_keys.matches(config_name) &&
+        has_element_named_after_source(result.content, target_content.value_or(""), rules))
+      result.conflicts.insert(key);
+    return result;
+  }
   if (rules.is_force_promoted(config_name, source_content)) return result;
   if (target_content) {
     result.content = *target_content;

@@ -16,7 +16,6 @@
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
 #include "server/service/promotion/environment_keys.h"
-#include "server/service/promotion/newer_changes.h"
 #include "server/service/promotion/promotion_planner.h"
 #include "server/service/promotion/promotion_selection.h"
 #include "server/service/propose.h"
@@ -42,10 +41,10 @@ Result<> validate_promotion(const PromotionScope& from, const PromotionRequest& 
 }
 
 log::Command make_promote_command(const ServiceContext& services, const PromotionRequest& request,
-                                  const std::vector<PlannedPromotionWrite>& contents) {
+                                  const PromotionResult& promotion) {
   log::Command command;
   log::PromoteConfigs& payload = *command.mutable_promote_configs();
-  for (const PlannedPromotionWrite& planned : contents) {
+  for (const PlannedPromotionWrite& planned : promotion.planned_writes) {
     log::PromoteConfigs::Item& item = *payload.add_configs();
     log::SaveDraft& draft = *item.mutable_draft();
     to_proto(planned.target_address, *draft.mutable_address());
@@ -57,7 +56,16 @@ log::Command make_promote_command(const ServiceContext& services, const Promotio
     item.set_source_address(planned.source_address.to_string());
     item.set_source_release(planned.source_release);
     item.set_secret(planned.is_secret);
+    item.set_extends_draft(planned.extends_draft);
   }
+  for (const PlannedPromotionWrite& planned : promotion.unchanged) {
+    log::PromoteConfigs::Unchanged& item = *payload.add_unchanged();
+    item.set_address(planned.target_address.to_string());
+    item.set_release(planned.base_release);
+    item.set_source_address(planned.source_address.to_string());
+    item.set_source_release(planned.source_release);
+  }
+  payload.mutable_selected_keys()->Add(request.keys.begin(), request.keys.end());
   return command;
 }
 
@@ -66,8 +74,9 @@ std::string promotion_fingerprint(const PromotionResult& promotion,
                                   const std::vector<EnvironmentSpecificKeyPatterns>& keys) {
   std::string inputs;
   for (const PromotedConfig& config : promotion.configs) {
-    inputs += fmt::format("{} {} {} {}\n{}\n", config.address.to_string(), config.source_release.value_or(0),
-                          config.target_release.value_or(0), config.result == PromotionOutcome::hidden,
+    inputs += fmt::format("{} {} {} {} {}\n{}\n", config.address.to_string(), config.source_release.value_or(0),
+                          config.target_release.value_or(0), config.base_release.value_or(0),
+                          config.result == PromotionOutcome::hidden,
                           fmt::join(environment_specific_key_patterns(keys, config.address.application), "\n"));
   }
   return md5_hex(inputs);
@@ -80,6 +89,20 @@ Result<> check_complete(const PromotionResult& promotion, const PromotionRequest
       errors::PromotionValuesMissing{
           .count = promotion.missing.size(), .environment = request.to, .key = first.key, .config = first.config},
       boost::json::serialize(boost::json::object{{"missing", contract::to_json(promotion.missing)}}));
+}
+
+Result<> check_no_conflicts(const PromotionResult& promotion) {
+  boost::json::array conflicts;
+  for (const PromotedConfig& config : promotion.configs)
+    for (const contract::PromotionConflict& conflict : config.conflicts)
+      conflicts.push_back({{"config", config.address.to_string()}, {"key", conflict.key}});
+  if (conflicts.empty()) return {};
+  const PromotedConfig& first =
+      *std::ranges::find_if(promotion.configs, [](const PromotedConfig& config) { return !config.conflicts.empty(); });
+  return fail(
+      errors::PromotionHasConflicts{
+          .count = conflicts.size(), .key = first.conflicts.front().key, .config = first.address.to_string()},
+      boost::json::serialize(boost::json::object{{"conflicts", conflicts}}));
 }
 
 Result<> check_foreign_drafts(const RequestContext& ctx, const PromotionResult& promotion) {
@@ -100,19 +123,20 @@ Result<> check_foreign_drafts(const RequestContext& ctx, const PromotionResult& 
 // Errors that the caller can correct. A dry run returns them together with the promotion.
 Result<> check_ready(const RequestContext& ctx, const PromotionResult& promotion, const PromotionRequest& request) {
   TRYV(check_complete(promotion, request));
+  TRYV(check_no_conflicts(promotion));
   return request.force ? Result<>() : check_foreign_drafts(ctx, promotion);
 }
 
 Task<Result<>> save_drafts(ServiceContext& services, const RequestContext& ctx, const PromotionRequest& request,
                            PromotionResult& promotion) {
-  if (promotion.planned_writes.empty()) co_return Result<>{};
+  if (promotion.planned_writes.empty() && promotion.unchanged.empty()) co_return Result<>{};
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
   do {
-    outcome = co_await propose(services, ctx, make_promote_command(services, request, promotion.planned_writes));
+    outcome = co_await propose(services, ctx, make_promote_command(services, request, promotion));
   } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
-  if (ctx.dry_run) co_return Result<>{};
+  if (ctx.dry_run || promotion.planned_writes.empty()) co_return Result<>{};
   promotion.saved = true;
   promotion.replayed = outcome->is_duplicate();
   promotion.revision = outcome->revision();
@@ -228,6 +252,7 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
   CO_TRYV(co_await run_on_worker(
       services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
         const state::Queries queries = services.queries.with_deadline(deadline);
+        const HistorySource history(*ctx.caller, queries, nullptr, keyring.get(), deadline);
         PromotionPlanner planner(ctx, request, keyring.get(), services.limits, deadline);
         for (auto& [key, job] : jobs) {
           if (const auto draft = target_state.drafts.find(key); draft != target_state.drafts.end()) {
@@ -237,17 +262,14 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
           if (job.is_own_draft && job.source) TRYV(load_caller_draft(ctx, queries, keyring.get(), job));
           planner.set_environment_specific_key_patterns(
               environment_specific_key_patterns(target_state.environment_key_patterns, job.target_address.application));
+          TRYV(load_promotion_bases(history, job));
           TRYV(planner.plan(job, promotion));
+          job.bases.clear();
         }
         promotion.fingerprint = promotion_fingerprint(promotion, target_state.environment_key_patterns);
         if (!request.fingerprint.empty() && request.fingerprint != promotion.fingerprint)
           return fail(errors::PromotionPreviewOutdated{});
-        TRYV(planner.check_all_keys_matched());
-        const HistorySource history(*ctx.caller, queries, nullptr, keyring.get(), deadline);
-        DiffBudget budget(2 * services.limits.max_transfer_bytes);  // most releases are in two pairs
-        for (PromotedConfig& config : promotion.configs)
-          mark_newer_target_changes(ctx, history, jobs.at(config.address.to_string()), config, budget);
-        return {};
+        return planner.check_all_keys_matched();
       }));
   co_return promotion;
 }

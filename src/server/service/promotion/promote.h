@@ -30,10 +30,12 @@ struct PlannedPromotionWrite {
   ReleaseNumber base_release = 0;  // the target release that the content is based on, or 0
   bool is_secret = false;
   Revision draft_revision = 0;  // the revision of the existing draft, or 0
+  bool extends_draft = false;
 };
 
 struct PromotionResult : contract::PromotionResponse {
-  std::vector<PlannedPromotionWrite> planned_writes{};  // the changed contents that have no missing values
+  std::vector<PlannedPromotionWrite> planned_writes{};  // the changed contents that have no missing values or conflicts
+  std::vector<PlannedPromotionWrite> unchanged{};       // the configs that only get a new base; without contents
   bool replayed = false;
 };
 
@@ -42,8 +44,8 @@ struct PromotionResult : contract::PromotionResponse {
 Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const RequestContext& ctx,
                                              const PromotionRequest& request);
 // Plans a promotion and atomically saves all changes as drafts. Fails with invalid_argument and the details
-// {"missing":[{"config","key"}]} if the target is missing values, and with conflict if another user has a draft. A dry
-// run saves nothing, and returns these two errors in `rejection`.
+// {"missing":[{"config","key"}]} if the target is missing values, likewise with "conflicts", and with conflict if
+// another user has a draft. A dry run saves nothing, and returns these errors in `rejection`.
 //
 // PromotionRequest::changes are checked before any draft is saved, and then opened in a commit for each application.
 Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const RequestContext& ctx,

@@ -12,6 +12,7 @@
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/value_kind.h"
+#include "documents/promote/promote_changes.h"
 #include "model/errors.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/errors.h"
@@ -99,7 +100,79 @@ Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& c
   return rows;
 }
 
+// Gives each row its reason, and moves the rows in conflict to config.conflicts.
+void explain_rows(const TextPromotionResult& promoted, const PromotionRules& rules, bool is_base_lost,
+                  PromotedConfig& config) {
+  using enum contract::PromotionReason;
+  const auto is_named = [](const KeyPatterns& patterns, const auto& by_document, const std::string& key) {
+    const std::string path = strip_document_suffix(key);
+    const auto own = by_document.find(key.substr(path.size()));
+    return (own == by_document.end() ? patterns : own->second).matches_key_or_parent_list(path);
+  };
+  const auto has_source_name = [&](const contract::PromotedKey& row) {
+    return row.after && rules.names_source(*row.after);
+  };
+  const std::set<std::string> kept(config.retained_keys.begin(), config.retained_keys.end());
+  for (contract::PromotedKey& row : config.keys) {
+    const bool is_chosen = contains_key_or_parent(promoted.overridden_keys, row.key) ||
+                           is_named(rules.overwrite_keys, rules.overwrite_keys_by_document, row.key);
+    row.reason = is_chosen ? chosen : config.base_release ? changed_in_source : differs;
+  }
+  for (contract::PromotedKey& row : config.retained_values) {
+    if (is_named(rules.keep_keys, rules.keep_keys_by_document, row.key) ||
+        rules.keep_keys.matches(config.address.name)) {
+      row.reason = chosen;
+    } else if (contains_key_or_parent(kept, row.key) || !config.base_release) {
+      row.reason = has_source_name(row) ? names_source : environment_specific;
+    } else {
+      row.reason = promoted.is_unmerged ? undecided : unchanged_in_source;
+    }
+  }
+  std::map<std::string, contract::PromotionConflict> conflicts;
+  for (const std::string& key : promoted.conflicts) {
+    auto reason = is_base_lost ? base_lost : config.base_release ? changed_in_both : environment_specific;
+    if (key == config.address.name && !promoted.is_unmerged) reason = names_source;
+    conflicts.emplace(key, contract::PromotionConflict{.key = key, .reason = reason});
+  }
+  // A conflict is about a key, a list or a rule.
+  const auto move_to_conflict = [&](contract::PromotedKey row) {
+    const std::string path = strip_document_suffix(row.key), document = row.key.substr(path.size());
+    std::vector<std::size_t> ends = find_list_index_offsets(path);
+    ends.insert(ends.end(), {path.size(), enclosing_targeting_rule_key(path).size()});
+    for (const std::size_t end : ends) {
+      const auto found = conflicts.find(path.substr(0, end) + document);
+      if (found == conflicts.end()) continue;
+      if (row.after && classify_value("", *row.after) != ValueKind::ordinary && found->second.reason != names_source)
+        found->second.reason = environment_specific;
+      if (has_source_name(row)) found->second.reason = names_source;
+      row.reason = found->second.reason;
+      found->second.values.push_back(std::move(row));
+      return true;
+    }
+    return false;
+  };
+  std::erase_if(config.keys, move_to_conflict);
+  std::erase_if(config.retained_values, move_to_conflict);
+  for (auto& [key, conflict] : conflicts)
+    config.conflicts.push_back(std::move(conflict));
+  if (!config.conflicts.empty() && config.target_release) config.result = PromotionOutcome::keys_changed;
+}
+
 }  // namespace
+
+Result<> load_promotion_bases(const HistorySource& history, PromotionJob& job) {
+  if (!job.source || !job.target) return {};
+  const ReleasePtr source = job.source->unpack(), target = job.target->unpack();
+  TRY(auto bases,
+      history.local_queries().list_promotion_bases(source->address_text, target->address_text, target->number));
+  for (state::PromotionBase& base : bases) {
+    auto loaded = history.load_release(source->address, base.source_release);
+    if (!loaded && loaded.error().code != Code::not_found && !loaded.error().is<errors::ImportedReleaseNeedsRole>())
+      return fail(std::move(loaded).error());
+    job.bases.push_back({std::move(base), loaded ? loaded->value : nullptr});
+  }
+  return {};
+}
 
 Result<> load_caller_draft(const RequestContext& ctx, const state::Queries& queries, const encryption::Keyring* keyring,
                            PromotionJob& job) {
@@ -147,11 +220,17 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, PromotionResult& result
   if (!selected_keys_.empty() && !has_selected_key(*source, target)) return {};
   auto planned = plan_text(job, *source, target, hide_values, config, result);
   if (!planned) return fail(std::move(planned).error().with_context(job.target_address.to_string()));
-  if (*planned) TRYV(compare_with_target(target, **planned, config));
   if (config.result != PromotionOutcome::unchanged && !source->encrypted_data_key.empty())
     return fail(errors::DataKeyWouldBeLost{.key = source->address_text});
-  if (config.result != PromotionOutcome::unchanged && config.missing.empty())
-    result.planned_writes.push_back(**std::move(planned));
+  if (config.result != PromotionOutcome::unchanged) {
+    if (config.missing.empty() && config.conflicts.empty()) result.planned_writes.push_back(**std::move(planned));
+  } else if (*planned && target && !(*planned)->extends_draft &&
+             (selected_keys_.empty() || !request_.keep_keys.empty()) &&
+             (job.bases.empty() || job.bases.front().source_release != source->number ||
+              !job.bases.front().is_recorded)) {
+    (*planned)->content.clear();
+    result.unchanged.push_back(**std::move(planned));
+  }
   result.configs.push_back(std::move(config));
   return {};
 }
@@ -214,8 +293,32 @@ Result<PromotionPlanner::TargetText> PromotionPlanner::load_target_text(const Pr
   // compares the two before publishing.
   const bool is_outdated = job.draft->base_release != text.base_release;
   if (is_outdated && (selected_keys_.empty() || request_.force)) return text;
-  return TargetText{
-      .content = job.draft->content, .format = job.draft->format, .base_release = job.draft->base_release};
+  return TargetText{.content = job.draft->content,
+                    .format = job.draft->format,
+                    .base_release = job.draft->base_release,
+                    .is_draft = true};
+}
+
+std::optional<std::string> PromotionPlanner::load_base_text(const PromotionJob& job, ConfigFormat format,
+                                                            const std::string* source_content) const {
+  std::optional<std::string> text;
+  for (const PromotionJob::Base& base : job.bases) {
+    if (!base.release || base.release->format != format || is_hidden_from_caller(ctx_, *base.release) ||
+        !validate_syntax(format, reveal_content(ctx_, *base.release)))
+      return std::nullopt;
+    const std::string& content = reveal_content(ctx_, *base.release);
+    const std::vector<std::string> all{"*"};
+    const PromotionRules rules{.overwrite_keys = KeyPatterns(all), .selected_keys = KeyPatterns(base.selected_keys)};
+    if (!text) {
+      text = content;
+    } else if (auto merged = promote_config_text(format, "", content, *text, rules, deadline_)) {
+      text = std::move(merged->content);
+    }
+  }
+  if (source_content == nullptr || !encryption::has_encrypted_values(*text)) return text;
+  authorize_secret_reveal(ctx_, job.source_address.to_string(), job.bases.front().source_release);
+  return encryption::reencrypt_values_for_target(*keyring_, job.source_address, *text, job.target_address,
+                                                 *source_content);
 }
 
 PromotionRules PromotionPlanner::make_rules(const PromotionJob& job, bool is_secret, bool hide_values) const {
@@ -259,8 +362,9 @@ Result<std::optional<PlannedPromotionWrite>> PromotionPlanner::plan_text(const P
                                                                          PromotionResult& promotion) {
   TRY(TargetText target_text, load_target_text(job, target));
   std::string content = reveal_content(ctx_, source);
-  if (keyring_ != nullptr && !hide_values && encryption::has_encrypted_values(content) &&
-      authorize_secret_reveal(ctx_, source.address_text, source.number)) {
+  const bool reencrypts = keyring_ != nullptr && !hide_values && encryption::has_encrypted_values(content) &&
+                          authorize_secret_reveal(ctx_, source.address_text, source.number);
+  if (reencrypts) {
     // The response shows whether the target's values are equal, so it reveals them too.
     if (target && target->revealed_copy) authorize_secret_reveal(ctx_, target->address_text, target->number);
     content = encryption::reencrypt_values_for_target(*keyring_, job.source_address, content, job.target_address,
@@ -269,10 +373,20 @@ Result<std::optional<PlannedPromotionWrite>> PromotionPlanner::plan_text(const P
   const PromotionRules rules = make_rules(job, config.secret, hide_values);
   if (target_text.content && target_text.format != source.format) TRYV(check_format_change(source, target_text, rules));
   const bool same_format = target_text.content && target_text.format == source.format;
-  TRY(TextPromotionResult promoted,
-      promote_config_text(source.format, job.target_address.name, content,
-                          same_format ? std::optional<std::string_view>(*target_text.content) : std::nullopt, rules,
-                          deadline_));
+  TextPromotionResult promoted;
+  bool is_base_lost = false;
+  if (same_format && !job.bases.empty()) {
+    config.base_release = job.bases.front().source_release;
+    const std::optional<std::string> base = load_base_text(job, source.format, reencrypts ? &content : nullptr);
+    is_base_lost = !base;
+    TRY(promoted, promote_config_changes(source.format, job.target_address.name, base, content, *target_text.content,
+                                         rules, deadline_));
+  } else {
+    TRY(promoted,
+        promote_config_text(source.format, job.target_address.name, content,
+                            same_format ? std::optional<std::string_view>(*target_text.content) : std::nullopt, rules,
+                            deadline_));
+  }
   mark_rules_used(job.target_address, promoted);
   if (promoted.is_config_omitted) return std::nullopt;
   for (std::size_t i = 0; i < promoted.missing_keys.size(); ++i) {
@@ -294,7 +408,7 @@ Result<std::optional<PlannedPromotionWrite>> PromotionPlanner::plan_text(const P
   config.retained_keys = std::move(promoted.kept_keys);
   config.missing = std::move(promoted.missing_keys);
   TRYV(validate_content_size(limits_, promoted.content, job.target_address.name));
-  if (config.missing.empty()) {
+  if (config.missing.empty() && promoted.conflicts.empty()) {
     if (!can_flatten(source.format)) TRYV(validate_syntax(source.format, promoted.content));
     if (keyring_ != nullptr && encryption::has_encrypted_values(promoted.content))
       TRYV(encryption::validate_encrypted_values(*keyring_, job.target_address, source.format, promoted.content));
@@ -308,14 +422,19 @@ Result<std::optional<PlannedPromotionWrite>> PromotionPlanner::plan_text(const P
       config.problem = contract::ValidationFailure{std::move(warnings).error()};
     }
   }
-  return PlannedPromotionWrite{.target_address = job.target_address,
-                               .source_address = job.source_address,
-                               .source_release = source.number,
-                               .format = source.format,
-                               .content = std::move(promoted.content),
-                               .base_release = target_text.base_release,
-                               .is_secret = config.secret,
-                               .draft_revision = job.draft ? job.draft->revision : 0};
+  PlannedPromotionWrite planned{.target_address = job.target_address,
+                                .source_address = job.source_address,
+                                .source_release = source.number,
+                                .format = source.format,
+                                .content = std::move(promoted.content),
+                                .base_release = target_text.base_release,
+                                .is_secret = config.secret,
+                                .draft_revision = job.draft ? job.draft->revision : 0,
+                                .extends_draft = target_text.is_draft && !selected_keys_.empty()};
+  TRYV(compare_with_target(target, planned, config));
+  explain_rows(promoted, rules, is_base_lost, config);
+  if (!config.conflicts.empty()) config.diff.clear();
+  return planned;
 }
 
 Result<> PromotionPlanner::check_format_change(const Release& source, const TargetText& target_text,
@@ -361,13 +480,6 @@ Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const P
     const std::set<std::string> missing(config.missing.begin(), config.missing.end());
     std::erase_if(config.keys,
                   [&](const contract::PromotedKey& row) { return contains_key_or_parent(missing, row.key); });
-    // A value that is promoted with the names of the target differs from the source, but is not kept.
-    std::set<std::pair<std::string_view, std::string_view>> promoted;
-    for (const contract::PromotedKey& row : config.keys)
-      if (row.after && *row.after != kSecretMask) promoted.emplace(row.key, *row.after);
-    std::erase_if(config.retained_values, [&](const contract::PromotedKey& row) {
-      return row.before && promoted.contains({row.key, *row.before});
-    });
   }
   if (!request_.with_diff || planned.is_secret || !config.missing.empty()) return {};
   config.diff = format_unified_diff(before, planned.content,

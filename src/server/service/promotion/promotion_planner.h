@@ -12,6 +12,7 @@
 #include "base/result.h"
 #include "documents/keys/key_patterns.h"
 #include "documents/promote/promote_text.h"
+#include "server/service/history/history_source.h"
 #include "server/service/promotion/promote.h"
 #include "server/service/promotion/promotion_selection.h"
 #include "store/encryption/keyring.h"
@@ -22,6 +23,9 @@ namespace cc::service {
 // Loads the caller's own draft into job.draft, or clears that if it was discarded since it was listed. Blocks.
 Result<> load_caller_draft(const RequestContext& ctx, const state::Queries& queries, const encryption::Keyring* keyring,
                            PromotionJob& job);
+
+// Loads job.bases. Blocks.
+Result<> load_promotion_bases(const HistorySource& history, PromotionJob& job);
 
 // Plans one promotion. It blocks, so use it on a worker. Not thread-safe. The constructor's arguments must outlive it.
 class PromotionPlanner {
@@ -50,6 +54,7 @@ class PromotionPlanner {
     std::optional<std::string> content;
     ConfigFormat format = ConfigFormat::text;
     ReleaseNumber base_release = 0;
+    bool is_draft = false;
   };
 
   // Whether the config has one of the selected keys, in the source or in the target.
@@ -59,6 +64,10 @@ class PromotionPlanner {
   Result<std::optional<PlannedPromotionWrite>> plan_text(const PromotionJob& job, const Release& source,
                                                          const ReleasePtr& target, bool hide_values,
                                                          PromotedConfig& config, PromotionResult& promotion);
+  // Returns the source as the target has last taken it into account, or nullopt if that cannot be read. Encrypted
+  // values that `source_content` also has get the same text, unless that is null.
+  std::optional<std::string> load_base_text(const PromotionJob& job, ConfigFormat format,
+                                            const std::string* source_content) const;
   PromotionRules make_rules(const PromotionJob& job, bool is_secret, bool hide_values) const;
   void mark_rules_used(const ConfigAddress& address, const TextPromotionResult& promoted);
   // With different formats, no content of the target can be kept.

@@ -24,6 +24,10 @@ struct PromotionJob {
   ContentPolicy policy{};
   std::optional<Draft> draft{};  // the draft in the target; if it belongs to the caller, with decrypted content
   bool is_own_draft = false;
+  struct Base : state::PromotionBase {
+    ReleasePtr release{};  // null if it was purged, or the caller may not read it
+  };
+  std::vector<Base> bases{};  // as in Queries::list_promotion_bases()
 
   bool is_secret_in_target() const { return policy.is_secret || (draft && draft->secret); }
 };

@@ -5,6 +5,7 @@
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/conflicts.h"
 #include "store/state/apply/errors.h"
+#include "store/state/apply/promotion_rows.h"
 #include "store/state/errors.h"
 #include "store/state/tables/draft_rows.h"
 #include "store/state/tables/release_rows.h"
@@ -46,6 +47,7 @@ std::optional<Draft> find_draft(Database& database, const std::string& address) 
 
 void discard_draft(ApplyContext& context, const Draft& draft) {
   context.db.execute("DELETE FROM draft WHERE key = ?", draft.address);
+  delete_abandoned_promotions(context.db, draft.address);
   const auto current = find_latest_release(context, draft.address);
   context.audit_change(AuditAction::draft_discard, draft.address,
                        describe(context, draft, draft.secret || (current && current->is_secret)), "");
@@ -85,7 +87,11 @@ void store_draft(ApplyContext& context, PlannedDraft& planned_draft) {
   // Do not create the cluster yet: a client with a list of labels reads from the first cluster that exists.
   ensure_application(context, planned_draft.address.application);
   put_row<kDraftTable, "content">(context.db, draft, Blob{draft.content});
-  if (!planned_draft.previous_draft) context.outcome.set_created(true);
+  if (!planned_draft.previous_draft) {
+    context.outcome.set_created(true);
+  } else if (planned_draft.continues_promotions) {
+    continue_promotions(context.db, draft.address, planned_draft.previous_draft->revision, draft.revision);
+  }
   fill_publish_result(*context.outcome.add_published(), draft);
 }
 

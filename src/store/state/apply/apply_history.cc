@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "store/state/apply/apply_context.h"
+#include "store/state/apply/promotion_rows.h"
 #include "store/state/changes/change_rows.h"
 #include "store/state/cluster_clock.h"
 #include "store/state/purge_watermark.h"
@@ -21,6 +22,7 @@ void purge_ended_change(ApplyContext& context, ChangeNumber number) {
   // A config that only stopped changes have created has no tombstone, with which its overlay would go.
   for (const Edit& edit : edits) {
     std::string address = edit.address.to_string();
+    if (edit.draft_revision != 0) delete_abandoned_promotions(db, address);
     if (db.execute("DELETE FROM overlay WHERE key = ?1 AND NOT EXISTS (SELECT 1 FROM config WHERE key = ?1) "
                    "AND NOT EXISTS (SELECT 1 FROM change_edit WHERE key = ?1)",
                    address) == 0)
@@ -54,6 +56,7 @@ void purge_config(ApplyContext& context, std::uint64_t tombstone) {
   db.execute("DELETE FROM config WHERE key = ?", address);
   db.execute("DELETE FROM imported WHERE key = ?", address);
   db.execute("DELETE FROM pipeline_mark WHERE key = ?", address);
+  db.execute("DELETE FROM promotion WHERE key = ?1 OR source = ?1", address);  // its release numbers are used again
   db.execute("DELETE FROM overlay WHERE key = ?", address);
   advance_purge_watermark(db, deletion);
   context.apply_state.latest_releases.erase(address);

@@ -9,6 +9,7 @@
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/apply/promotion_rows.h"
 #include "store/state/errors.h"
 #include "store/state/tables/draft_rows.h"
 
@@ -26,6 +27,19 @@ std::string describe_promoted(const ApplyContext& context, const PlannedDraft& p
   text.pop_back();
   return text + fmt::format(R"(,"from":{},"from_version":{}}})",
                             boost::json::serialize(boost::json::string(item.source_address())), item.source_release());
+}
+
+// Pass the revision of the promoted draft, or else the release that needed no change.
+void add_promotion(Database& db, const log::PromoteConfigs& op, const std::string& address, const auto& item,
+                   Revision draft, ReleaseNumber release) {
+  db.execute("INSERT INTO promotion VALUES (NULL, ?1, ?2, ?3, ?4, ?5, ?5, ?6)", address, item.source_address(),
+             item.source_release(), fmt::format("{}", fmt::join(op.selected_keys(), "\n")), draft, release);
+  delete_abandoned_promotions(db, address);
+  // A rollback needs the older ones. The latest whole one stays, however many promotions of selected keys follow it.
+  db.execute(
+      "DELETE FROM promotion WHERE id IN (SELECT id FROM promotion INDEXED BY promotion_of_config WHERE key = ? AND "
+      "source = ? AND version <> 0 AND (selected_keys = '') = ? ORDER BY id DESC LIMIT -1 OFFSET 50)",
+      address, item.source_address(), op.selected_keys().empty());
 }
 
 }  // namespace
@@ -64,13 +78,21 @@ Result<> apply(ApplyContext& context, const log::PromoteConfigs& op) {
     context.set_audit_action(kAction, address);
     if (!addresses.insert(address).second) return fail(errors::ConfigGivenTwice{.key = address});
     TRY(PlannedDraft planned, plan_draft(context, item.draft(), item.secret()));
+    planned.continues_promotions = item.extends_draft();
     plans.push_back(std::move(planned));
   }
   for (std::size_t i = 0; i < plans.size(); ++i) {
+    const log::PromoteConfigs::Item& item = op.configs(static_cast<int>(i));
     store_draft(context, plans[i]);
+    add_promotion(context.db, op, plans[i].draft.address, item, plans[i].draft.revision, 0);
     context.audit_change(kAction, plans[i].draft.address, old_draft_to_audit_json(context, plans[i]),
-                         describe_promoted(context, plans[i], op.configs(static_cast<int>(i))));
+                         describe_promoted(context, plans[i], item));
   }
+  for (const log::PromoteConfigs::Unchanged& item : op.unchanged()) {
+    add_promotion(context.db, op, item.address(), item, 0, item.release());
+    context.set_audit_action(kAction, item.address());
+  }
+  if (plans.empty() && !op.unchanged().empty()) context.audit_no_op();
   return {};
 }
 

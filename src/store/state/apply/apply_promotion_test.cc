@@ -43,6 +43,88 @@ TEST_F(PromotedDrafts, AreSavedInOneRevisionWithTheirSource) {
   EXPECT_THAT(records[1].after_json, HasSubstr(R"("from":"staging/shop/default/application.yaml","from_version":7)"));
 }
 
+class PromotionBases : public PromotedDrafts {
+ protected:
+  static constexpr auto kSource = "staging/shop/default/application.yaml";
+
+  PromotionBases() { run_ok(commands.publish(kTestConfigAddress, "a: 0\n")); }
+
+  static std::string content_of(ReleaseNumber source_release) { return fmt::format("a: {}\n", source_release); }
+  void save(ReleaseNumber source_release, const std::string& selected_key = "") {
+    log::Command command = promote({kTestConfigAddress}, content_of(source_release));
+    log::PromoteConfigs& op = *command.mutable_promote_configs();
+    op.mutable_configs(0)->set_source_release(source_release);
+    op.mutable_configs(0)->mutable_draft()->set_base_release(latest());
+    op.mutable_configs(0)->set_extends_draft(!selected_key.empty());
+    if (!selected_key.empty()) op.add_selected_keys(selected_key);
+    run_ok(command);
+  }
+  void publish(ReleaseNumber source_release) {
+    run_ok(commands.publish_draft(kTestConfigAddress, content_of(source_release)));
+  }
+  ReleaseNumber latest() {
+    return queries.list_releases(make_address(kTestConfigAddress), {.limit = 1, .cursor = {}})->items.front().number;
+  }
+  std::vector<ReleaseNumber> bases(const std::string& source = kSource) {
+    std::vector<ReleaseNumber> releases;
+    for (const PromotionBase& base : queries.list_promotion_bases(source, kTestConfigAddress, latest()).value())
+      releases.push_back(base.source_release);
+    return releases;
+  }
+};
+
+TEST_F(PromotionBases, MoveWhenTheDraftIsPublishedAlsoAfterAnEdit) {
+  save(7);
+  EXPECT_THAT(bases(), IsEmpty());
+  run_ok(commands.save_draft(kTestConfigAddress, content_of(70)));
+  publish(70);
+  EXPECT_THAT(bases(), ElementsAre(7));
+  EXPECT_THAT(bases("dev/shop/default/application.yaml"), IsEmpty());
+}
+
+TEST_F(PromotionBases, StayWhenTheDraftIsDiscarded) {
+  save(7);
+  run_ok(commands.discard_draft(kTestConfigAddress));
+  run_ok(commands.save_draft(kTestConfigAddress, content_of(7)));
+  publish(7);
+  EXPECT_THAT(bases(), IsEmpty());
+}
+
+TEST_F(PromotionBases, FollowRollbacksAndEndWithADeletion) {
+  for (const ReleaseNumber release : {7, 8}) {
+    save(release);
+    publish(release);
+  }
+  run_ok(commands.roll_back(kTestConfigAddress, 2));
+  run_ok(commands.publish(kTestConfigAddress, "by: hand\n"));
+  EXPECT_THAT(bases(), ElementsAre(7));
+  run_ok(commands.roll_back(kTestConfigAddress, 3));
+  EXPECT_THAT(bases(), ElementsAre(8));
+  run_ok(commands.delete_config(kTestConfigAddress));
+  run_ok(commands.publish(kTestConfigAddress, "new: 1\n"));
+  EXPECT_THAT(bases(), IsEmpty());
+  run_ok(commands.roll_back(kTestConfigAddress, 2));
+  EXPECT_THAT(bases(), ElementsAre(7));
+}
+
+TEST_F(PromotionBases, ListSelectedKeysAfterTheWholeConfig) {
+  save(6);
+  save(7);
+  save(8, "a");
+  publish(8);
+  EXPECT_THAT(bases(), ElementsAre(7, 8));
+  save(9);
+  publish(9);
+  EXPECT_THAT(bases(), ElementsAre(9));
+}
+
+TEST_F(PromotionBases, AreAtFirstAReleaseThatBothConfigsHad) {
+  for (const char* content : {"a: -1\n", "a: 0\n", "a: 1\n"})
+    run_ok(commands.publish(kSource, content));
+  run_ok(commands.publish(kTestConfigAddress, "by: hand\n"));
+  EXPECT_THAT(bases(), ElementsAre(2));
+}
+
 TEST_F(PromotedDrafts, AreSavedCompletelyOrNotAtAll) {
   log::Command other_draft = commands.save_draft(kOtherTestConfigAddress, "b: 1\n");
   other_draft.set_actor("lin");

@@ -164,7 +164,8 @@ TEST_F(ThreeStates, StayEqualAfterAFailureAtEachWriteOfEachCommandType) {
   survive("save_draft { $CONFIG " + content("a: 3") + " }");
   survive("discard_draft { $CONFIG }");
   survive("promote_configs { configs { draft { $CONFIG " + content("a: 3") +
-          R"( } source_address: "dev/shop/default/a.yaml" source_release: 1 } })");
+          R"( } source_address: "dev/shop/default/a.yaml" source_release: 1 } unchanged {
+            address: "prod/shop/default/a.yaml" release: 1 source_address: "qa/shop/default/a.yaml" source_release: 1 } })");
   survive(R"(put_environment_keys { application: "shop" patterns: "db.*" })");
   survive(R"(put_import_marks { marks { name: "m" value: "v" } })");
   survive(R"(put_mapping { kind: "nacos-group" name: "G" target: "shop" })");

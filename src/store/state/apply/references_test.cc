@@ -214,7 +214,7 @@ TEST_F(References, AreListedForEachTableThatIsNotHistory) {
        rows.next();)
     unlisted.insert(rows.get_string(0));
   EXPECT_THAT(unlisted, testing::IsSubsetOf({"attempt", "audit", "change_edit", "change_event", "delivery", "imported",
-                                             "overlay", "pipeline_mark"}));
+                                             "overlay", "pipeline_mark", "promotion"}));
 }
 
 }  // namespace

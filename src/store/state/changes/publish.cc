@@ -14,6 +14,7 @@
 #include "store/state/apply/imported_history.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/apply/pipeline_marks.h"
+#include "store/state/apply/promotion_rows.h"
 #include "store/state/changes/approvals.h"
 #include "store/state/changes/change_facts.h"
 #include "store/state/changes/change_rows.h"
@@ -416,7 +417,10 @@ void keep_unchanged(ApplyContext& context, const PlannedRelease& plan) {
     result.set_unchanged(true);
   }
   record_ci_sync(context, plan.release.address_text);
-  if (plan.draft) discard_draft(context, *plan.draft);
+  if (!plan.draft) return;
+  if (is_published(plan.before))
+    complete_promotions(context.db, plan.release.address_text, plan.draft->revision, plan.before->number);
+  discard_draft(context, *plan.draft);
 }
 
 void write_release(ApplyContext& context, AuditAction action, PlannedRelease& plan) {
@@ -433,6 +437,8 @@ void write_release(ApplyContext& context, AuditAction action, PlannedRelease& pl
   result.set_is_first_release(!plan.before);
   if (!plan.immediate_reason.empty()) result.set_immediate_reason(std::string(plan.immediate_reason));
   const Release& release = *context.apply_state.pending_changes.events.back().release;
+  if (plan.draft && !release.deleted)
+    complete_promotions(context.db, release.address_text, plan.draft->revision, release.number);
   context.audit_change(release.deleted ? AuditAction::config_delete : action, release.address_text,
                        state::to_audit_json(plan.before), state::to_audit_json(release));
 }
@@ -473,6 +479,8 @@ void publish_stored_change(ApplyContext& context, PlannedChange& planned) {
     edit.release_number = current ? current->number : 0;
     update_edit(context.db, change.number, edit);
     context.db.execute("DELETE FROM draft WHERE key = ? AND revision = ?", address, edit.draft_revision);
+    if (edit.draft_revision != 0 && !edit.remove)
+      complete_promotions(context.db, address, edit.draft_revision, edit.release_number);
     if (is_in_progress(change.state)) context.touched_configs[address] = edit.content_id;
     approvers.insert(edit.approvals.begin(), edit.approvals.end());
   }

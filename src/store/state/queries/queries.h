@@ -90,6 +90,13 @@ struct ImportedRelease {
   std::string source;
 };
 
+// A release of a promotion's source that the target has taken into account.
+struct PromotionBase {
+  ReleaseNumber source_release = 0;
+  std::vector<std::string> selected_keys{};  // patterns; empty for the whole config
+  bool is_recorded = true;                   // false for a release that both configs had
+};
+
 // A change with what follows from the rest of the state. Its approvals are counted (changes/change_facts.h).
 struct ChangeDetails : Change {
   std::vector<std::string> ignored_approvals{};  // By users who can no longer approve.
@@ -171,6 +178,11 @@ class Queries {
   Result<Revision> get_last_ci_sync_revision(const std::string& address) const;
   // Returns the pipeline that last published the config or found it equal to its file, since it was created, or "".
   Result<std::string> get_owning_pipeline(const std::string& address) const;
+  // Returns the last promotion of the whole config from the address `source` that `target_release` includes, and then
+  // the later ones of selected keys. Those that a rollback or a deletion has undone do not count. Without one of the
+  // whole config, a recent release that both configs had takes its place. Without that too, the result is empty.
+  Result<std::vector<PromotionBase>> list_promotion_bases(const std::string& source, const std::string& target,
+                                                          ReleaseNumber target_release) const;
   // Returns all config changes in one revision.
   Result<std::vector<ConfigChange>> list_changes_in_revision(Revision revision) const;
   // Counts the revision's releases, including purged ones, in the environment and application of `address_prefix`.

@@ -27,6 +27,7 @@ struct PlannedDraft {
   ConfigAddress address;
   std::optional<Draft> previous_draft;
   Draft draft;
+  bool continues_promotions = true;  // whether it is an edit of `previous_draft`; see apply/promotion_rows.h
 };
 // Validates a draft without changing anything. With `is_secret`, publishing the draft makes its config secret.
 Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& op, bool is_secret);

@@ -1,0 +1,21 @@
+// Promotes what has changed in the source since an earlier promotion, as a three-way merge.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "documents/promote/promote_text.h"
+
+namespace cc {
+
+// Like promote_config_text(), but the target keeps all that the source has not changed since `base`, its text at the
+// last promotion. What both have changed differently is a conflict, unless `rules` decide it. So is every difference
+// if `base` is nullopt. A conflict that no key describes, as between two edits of a list of maps, has the key
+// `config_name`: to take that drops the target's own items, documents and lines.
+// requires: all texts pass validate_syntax()
+Result<TextPromotionResult> promote_config_changes(ConfigFormat format, std::string_view config_name,
+                                                   std::optional<std::string_view> base, std::string_view source,
+                                                   std::string_view target, PromotionRules rules,
+                                                   const Deadline& deadline = {});
+
+}  // namespace cc

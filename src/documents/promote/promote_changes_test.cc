@@ -1,0 +1,100 @@
+#include "documents/promote/promote_changes.h"
+
+#include <gmock/gmock.h>
+
+namespace cc {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+struct ThreeTexts {
+  std::optional<std::string_view> base;
+  std::string_view source, target;
+  ConfigFormat format = ConfigFormat::yaml;
+
+  TextPromotionResult promote(const std::vector<std::string>& take = {},
+                              const std::vector<std::string>& keep = {}) const {
+    const PromotionRules rules{.keep_keys = KeyPatterns(keep),
+                               .overwrite_keys = KeyPatterns(take),
+                               .source_environment = "staging",
+                               .target_environment = "prod"};
+    return promote_config_changes(format, "config", base, source, target, rules).value();
+  }
+  // The content, if it needs no decision.
+  std::string merged(const std::vector<std::string>& take = {}, const std::vector<std::string>& keep = {}) const {
+    const TextPromotionResult result = promote(take, keep);
+    EXPECT_THAT(result.conflicts, IsEmpty());
+    EXPECT_THAT(result.missing_keys, IsEmpty());
+    return result.content;
+  }
+};
+
+TEST(PromoteChanges, TakesOnlyWhatTheSourceHasChanged) {
+  const ThreeTexts texts{"replicas: 2\ndebug.url: http://d\nttl: 1\nold: 1\nhost: s\n",
+                         "replicas: 2\ndebug.url: http://d\nttl: 2\nhost: s2\n# why\nnew: 1\n",
+                         "replicas: 10  # load\nttl: 1\nold: 1\nhost: p\nown: 1\n"};
+  EXPECT_EQ(texts.merged(), "replicas: 10  # load\nttl: 2\nhost: p\nown: 1\n# why\nnew: 1\n");
+  EXPECT_THAT(texts.merged({"replicas"}), testing::StartsWith("replicas: 2"));
+}
+
+TEST(PromoteChanges, MergesValuesOnOneLine) {
+  EXPECT_EQ((ThreeTexts{R"({"a": 1, "b": 1, "l": [{"id": "x"}]})", R"({"a": 1, "b": 2, "l": [{"id": "x"}]})",
+                        R"({"a": 9, "b": 1, "l": [{"id": "y"}]})", ConfigFormat::json}
+                 .merged()),
+            R"({"a": 9, "b": 2, "l": [{"id": "y"}]})");
+  EXPECT_EQ((ThreeTexts{"<c a='1' b='1'/>", "<c a='1' b='2'/>", "<c a='9' b='1'/>", ConfigFormat::xml}.merged()),
+            "<c a='9' b='2'/>");
+}
+
+TEST(PromoteChanges, NeedsADecisionIfBothSidesHaveChangedAKey) {
+  for (const ConfigFormat format : {ConfigFormat::properties, ConfigFormat::env, ConfigFormat::text}) {
+    const ThreeTexts texts{"A=1\nB=1\nC=1\nD=1\n", "A=2\nB=2\nC=2\nD=1\n", "A=3\nB=2\nC=1\nD=3\n", format};
+    EXPECT_THAT(texts.promote().conflicts, ElementsAre("A"));
+    EXPECT_EQ(texts.merged({"A"}), "A=2\nB=2\nC=2\nD=3\n");
+    EXPECT_EQ(texts.merged({}, {"A"}), "A=3\nB=2\nC=2\nD=3\n");
+  }
+  EXPECT_THAT(
+      (ThreeTexts{"a: 1\nb: 1\nl: [1]\n", "a: 2\nc: 1\nl: [1, 2]\n", "b: 2\nc: 2\nl: [1, 3]\n"}.promote().conflicts),
+      ElementsAre("a", "b", "c", "l"));
+  EXPECT_THAT(
+      (ThreeTexts{"targeting:\n  a: 1\n  b: 1\n", "targeting:\n  a: 2\n  b: 1\n", "targeting:\n  a: 1\n  b: 2\n"}
+           .promote()
+           .conflicts),
+      ElementsAre("targeting"));
+}
+
+TEST(PromoteChanges, KeepsTheTargetsOwnItemsAndDocuments) {
+  EXPECT_EQ((ThreeTexts{"l:\n- id: a\n  host: s\n  n: 1\n- id: debug\n  host: s\n",
+                        "l:\n- id: a\n  host: s\n  n: 2\n- id: debug\n  host: s\n",
+                        "l:\n- id: own\n- id: a\n  host: p\n  n: 1\n---\nkind: B\nhost: p\n"}
+                 .merged()),
+            "l:\n- id: own\n- id: a\n  host: p\n  n: 2\n---\nkind: B\nhost: p\n");
+  EXPECT_EQ((ThreeTexts{"l:\n- id: a\n", "l:\n- id: a\n- id: new\n", "l:\n- id: a\n- id: own\n"}.merged()),
+            "l:\n- id: a\n- id: new\n- id: own\n");
+}
+
+TEST(PromoteChanges, NamesTheConfigIfItemsCannotBeMerged) {
+  const ThreeTexts texts{"l: [{id: a, host: s}]\n", "l: [{id: a, host: s}, {id: b}]\n",
+                         "l: [{id: a, host: p}, {id: c}]\n"};
+  EXPECT_THAT(texts.promote().conflicts, ElementsAre("config"));
+  EXPECT_EQ(texts.merged({"config"}), "l: [{id: a, host: p}, {id: b}]\n");
+  EXPECT_EQ(texts.merged({}, {"config"}), texts.target);
+}
+
+TEST(PromoteChanges, NeverTakesANewAddressOrNameOfTheSource) {
+  EXPECT_EQ((ThreeTexts{"queue: q\n", "queue: q-staging\n", "queue: q\n"}.merged()), "queue: q\n");
+  EXPECT_THAT((ThreeTexts{"a: 1\n", "a: 1\nhost: s\n", "a: 2\n"}.promote().missing_keys), ElementsAre("host"));
+  const ThreeTexts rule{"e: a-staging > 1\nn: 1\n", "e: a-staging > 1\nn: 2\n", "e: a-prod > 5\nn: 1\n"};
+  EXPECT_EQ(rule.merged(), "e: a-prod > 5\nn: 2\n");
+  EXPECT_THAT((ThreeTexts{rule.base, "e: a-staging > 2\nn: 1\n", "e: a-prod > 1\nn: 1\n"}.promote().conflicts),
+              ElementsAre("e"));
+}
+
+TEST(PromoteChanges, AsksAboutEachDifferenceIfTheBaseIsLost) {
+  EXPECT_THAT((ThreeTexts{std::nullopt, "a: 1\nb: 1\nhost: s\n", "a: 2\nb: 1\nhost: p\n"}.promote().conflicts),
+              ElementsAre("a"));
+}
+
+}  // namespace
+}  // namespace cc
