@@ -20,6 +20,7 @@
 #include "store/state/commands/freeze_codec.h"
 #include "store/state/errors.h"
 #include "store/state/outcome_error.h"
+#include "store/state/queries/application_contents.h"
 #include "store/state/sqlite/table_statements.h"
 #include "store/state/tables/draft_rows.h"
 #include "store/state/tables/environment_rows.h"
@@ -245,27 +246,12 @@ bool application_exists(Database& db, const std::string& name) {
   return db.query("SELECT 1 FROM application WHERE name = ?", name).next();
 }
 
-// Returns true if the state has a release or tombstone of the application.
-bool has_releases(Database& db, const std::string& application) {
-  // Deleted configs keep their row. Their environment may be gone too, so enumerate environments from the addresses.
-  const auto first_address_from = [&](const std::string& text) {
-    RowCursor rows = db.query("SELECT min(key) FROM config WHERE key >= ?", text);
-    return rows.next() ? rows.get_string(0) : std::string();
-  };
-  for (std::string address = first_address_from(""); !address.empty();) {
-    const std::string environment(split_config_address(address).environment),
-        prefix = fmt::format("{}/{}/", environment, application);
-    if (first_address_from(prefix).starts_with(prefix)) return true;
-    address = first_address_from(environment + static_cast<char>('/' + 1));
-  }
-  return false;
-}
-
 // Succeeds if a new application with this name would take over neither the clients nor the history of another one.
 Result<> check_application_name_is_free(ApplyContext& context, const std::string& name) {
   if (application_exists(context.db, name)) return fail(errors::ApplicationExists{.name = name});
   TRYV(check_application_name(context, name));
-  if (has_releases(context.db, name)) return fail(errors::ApplicationNameHasHistory{.name = name});
+  if (!find_applications_with_configs(context.db, {{"", name}}).empty())
+    return fail(errors::ApplicationNameHasHistory{.name = name});
   // A label creates no application, because anyone who may start a gray release can write one.
   const std::string label = fmt::format(R"("{}{}")", kApplicationLabelPrefix, name);
   if (context.db.query("SELECT 1 FROM change WHERE active AND instr(audience || pinned_audience, ?)", label).next())

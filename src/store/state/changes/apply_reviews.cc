@@ -67,13 +67,6 @@ Result<Edit> plan_edit(ApplyContext& context, const Change& change, const log::P
   return edit;
 }
 
-// Returns true if both have the same content, as far as the user of the command may know.
-bool has_same_content(const ApplyContext& context, const Edit& a, const Edit& b) {
-  return a.address == b.address && a.remove == b.remove && a.format == b.format && a.md5 == b.md5 &&
-         a.secret == b.secret &&
-         (!(a.masked || b.masked) || can_compare_secrets(context, a.address, a.author, b.author));
-}
-
 // Gives a corrected content to the draft that `old` was made from, unless that draft was saved again since, or is
 // another person's secret, which the author of the correction may never have seen. Returns the revision of the draft
 // that has the content of `edit`, or 0.
@@ -113,7 +106,7 @@ Result<std::set<ConfigAddress>> plan_edits(ApplyContext& context, const log::Put
     TRY(Edit edit, plan_edit(context, before, item));
     const Edit* const old = before.find_edit(edit.address);
     if (old != nullptr &&
-        (item.keep() || (edit.base_revision == old->base_revision && has_same_content(context, edit, *old)))) {
+        (item.keep() || (edit.base_revision == old->base_revision && is_same_edit(context, edit, *old)))) {
       // The same content can come from a newer draft, which publishing then deletes.
       const Revision draft = edit.draft_revision != 0 ? edit.draft_revision : old->draft_revision;
       change.edits.emplace_back(*old).draft_revision = draft;
@@ -353,7 +346,7 @@ Result<> apply(ApplyContext& context, const log::PutChange& op) {
   // An update asks for another review, unless it brings what was sent back, as each run of a pipeline does.
   change.sent_back = before.sent_back && !op.edits().empty() &&
                      std::ranges::equal(change.edits, before.edits, [&](const Edit& a, const Edit& b) {
-                       return !replaced.contains(a.address) ? a.address == b.address : has_same_content(context, a, b);
+                       return !replaced.contains(a.address) ? a.address == b.address : is_same_edit(context, a, b);
                      });
   if (!op.edits().empty()) write_edits(context, op, before, change, replaced);
   if (!replaced.empty()) {

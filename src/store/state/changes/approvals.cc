@@ -144,11 +144,14 @@ bool is_waiting_for_user(Database& db, const Change& change, const std::string& 
   return false;
 }
 
-bool can_compare_secrets(const ApplyContext& context, const ConfigAddress& address, const std::string& author,
-                         const std::string& other_author) {
-  if (!author.empty() && author == other_author) return true;
+bool is_same_edit(const ApplyContext& context, const Edit& a, const Edit& b) {
+  // An edit gets its SHA-256 only when someone asks to publish it.
+  if (a.address != b.address || a.remove != b.remove || a.format != b.format || a.secret != b.secret ||
+      a.md5 != b.md5 || (!a.sha256.empty() && !b.sha256.empty() && a.sha256 != b.sha256))
+    return false;
+  if (!(a.masked || b.masked) || (!a.author.empty() && a.author == b.author)) return true;
   const auto& revealed = context.command.revealed_configs();
-  return std::binary_search(revealed.begin(), revealed.end(), address.to_string());
+  return std::binary_search(revealed.begin(), revealed.end(), a.address.to_string());
 }
 
 }  // namespace cc::state

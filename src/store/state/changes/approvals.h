@@ -33,10 +33,9 @@ EligibleApprovers collect_eligible_approvers(Database& db, const Change& change,
 // REQUIRES: count_approvals() has been called.
 bool is_waiting_for_user(Database& db, const Change& change, const std::string& user);
 
-// Returns true if the command may depend on whether two secret contents of the config are equal: they have the same
-// author, or its request has revealed them, which is audited. Otherwise the user could confirm a guess. An empty author
-// is unknown.
-bool can_compare_secrets(const ApplyContext& context, const ConfigAddress& address, const std::string& author,
-                         const std::string& other_author);
+// Returns true if both edits are equal, as far as the user of the command may know. Secret contents are compared only
+// if they have the same author, or the request has revealed them, which is audited. Otherwise the user could confirm a
+// guess.
+bool is_same_edit(const ApplyContext& context, const Edit& a, const Edit& b);
 
 }  // namespace cc::state

@@ -148,13 +148,6 @@ Change merge_stored_change(ApplyContext& context, PlannedChange& planned, Change
   return change;
 }
 
-// Returns true if both edits are equal, as far as the user of the command may know.
-bool is_same_edit(const ApplyContext& context, const Edit& edit, const Edit& other) {
-  return edit.address == other.address && edit.remove == other.remove && edit.sha256 == other.sha256 &&
-         edit.format == other.format &&
-         (!(edit.masked || other.masked) || can_compare_secrets(context, edit.address, edit.author, other.author));
-}
-
 // Returns the edit's content ID. Equal contents share one, so that instances are not notified of what they have.
 Revision resolve_content_id(ApplyContext& context, const Edit& edit, std::span<const Change> others) {
   for (const Change& other : others) {

@@ -8,11 +8,9 @@
 #include "store/state/queries/queries_impl.h"
 
 namespace cc::state {
-namespace {
 
 // The addresses in the directory D are those between "D/" and "D0", because '0' is the character after '/'.
 
-// Returns the applications in `scopes` that have a config, a tombstone or an overlay. Each costs a seek or two.
 ScopeSet find_applications_with_configs(Database& db, const ScopeSet& scopes) {
   ScopeSet found;
   for (const auto& [environment, application] : scopes) {
@@ -40,8 +38,6 @@ ScopeSet find_applications_with_configs(Database& db, const ScopeSet& scopes) {
   }
   return found;
 }
-
-}  // namespace
 
 Result<std::vector<ApplicationContents>> Queries::list_application_contents(const ScopeSet& scopes) const {
   return query([&](Database& db) -> Result<std::vector<ApplicationContents>> {

@@ -3,7 +3,11 @@
 
 #include <string>
 
+#include "model/scopes.h"
+
 namespace cc::state {
+
+class Database;
 
 // Describes one application in one environment. A flag is also set if the history was too long to search.
 struct ApplicationContents {
@@ -12,5 +16,8 @@ struct ApplicationContents {
   bool has_unpublished_contents = false;  // a change is in progress, or was stopped
   bool operator==(const ApplicationContents&) const = default;
 };
+
+// Returns the applications in `scopes` that have a config, a tombstone or an overlay. Each costs a seek or two.
+ScopeSet find_applications_with_configs(Database& db, const ScopeSet& scopes);
 
 }  // namespace cc::state
