@@ -2,13 +2,13 @@
 #
 # Its files are compiled once more: each function gets a section of its own, so that the linker drops what is not used
 # with the libraries that it would need. fmt and spdlog are header-only here, since Debian has them as shared libraries only.
-set(names_base asio_impl async/deadline clock compression crypto/certificate crypto/crypto error log system/file
+set(names_base asio_impl async/deadline check clock compression crypto/certificate crypto/crypto error log system/file
   system/host_port system/local_addresses text/table text/text)
 set(names_model encrypted_content noun quote types)
-set(names_documents edit/key_editor_env formats/format formats/format_check formats/format_env formats/format_yaml
-  formats/yaml_cpp_workarounds keys/document_tree keys/env_keys keys/flat_keys keys/json_tree keys/nested_keys
-  keys/properties_parser keys/properties_text keys/scalars keys/toml_tree keys/yaml_tree merge/merged_document
-  merge/source_selection settings/yaml_field_reader)
+set(names_documents formats/document formats/format formats/format_check formats/format_env formats/format_json
+  formats/format_properties formats/format_toml formats/format_yaml formats/scalars keys/env_keys keys/flat_keys
+  keys/key_positions keys/nested_keys keys/properties_text merge/merge_order merge/merged_document merge/source_selection
+  settings/yaml_field_reader)
 set(names_contract cluster/instances codec common configs/configs configs/publish_response configs/watch operation
   record)
 set(names_api_client call delta_read failover token_source watch)
@@ -34,7 +34,7 @@ block(PROPAGATE sources)
 endblock()
 
 set(libraries "")
-foreach(name boost_json yaml-cpp sodium ssl crypto z zstd)  # the OpenSSL of Debian 13 needs the last two
+foreach(name boost_json yaml yaml-cpp sodium ssl crypto z zstd)  # the OpenSSL of Debian 13 needs the last two
   find_library(CC_STATIC_${name} lib${name}.a)
   if(NOT CC_STATIC_${name})
     message(STATUS "config-center-agent is not built: lib${name}.a is missing")

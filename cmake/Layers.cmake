@@ -53,7 +53,7 @@ set(CC_LAYER_cli base model documents lint schema http monitoring identity backu
 
 set(CC_EXTERNAL_base spdlog/ sodium openssl/ boost/asio/ssl archive.h archive_entry.h boost/process zlib zstd unicode/)
 set(CC_EXTERNAL_model absl/)
-set(CC_EXTERNAL_documents yaml-cpp/ toml++/ expat.h)
+set(CC_EXTERNAL_documents yaml.h yaml-cpp/ toml++/ expat.h)
 set(CC_EXTERNAL_schema re2/)
 set(CC_EXTERNAL_http boost/beast openssl/ boost/asio/ssl zlib)
 set(CC_EXTERNAL_curl curl/ openssl/)

@@ -74,6 +74,11 @@ std::string to_env_variable_name(std::string_view key, EnvNameStyle style) {
   return name;
 }
 
+std::optional<std::string> find_process_variable(const std::string& name) {
+  const char* const value = name.starts_with("CONFIG_CENTER_") ? nullptr : std::getenv(name.c_str());
+  return value == nullptr ? std::nullopt : std::optional<std::string>(value);
+}
+
 Result<FlatKeyValues> resolve_placeholders_with_env(const FlatKeyValues& key_values,
                                                     const PlaceholderOptions& options) {
   std::map<std::string_view, const FlatKeyValue*> by_name;
@@ -81,9 +86,9 @@ Result<FlatKeyValues> resolve_placeholders_with_env(const FlatKeyValues& key_val
     by_name.emplace(entry.key, &entry);
   std::map<std::string, FlatKeyValue> used;
   const auto find_variable = [&](const std::string& name) -> const FlatKeyValue* {
-    const char* const value = name.starts_with("CONFIG_CENTER_") ? nullptr : std::getenv(name.c_str());
+    const std::optional<std::string> value = find_process_variable(name);
     // With "$", it is not taken for a key that refers to itself.
-    return value == nullptr ? nullptr : &used.try_emplace(name, FlatKeyValue{"$" + name, value}).first->second;
+    return !value ? nullptr : &used.try_emplace(name, FlatKeyValue{"$" + name, *value}).first->second;
   };
   return resolve_placeholders(key_values, [&](std::string_view name) -> const FlatKeyValue* {
     if (const auto key = by_name.find(name); key != by_name.end()) {

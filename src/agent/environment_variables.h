@@ -55,4 +55,7 @@ RenderedEnvVariables to_env_file_variables(const FlatKeyValues& key_values, cons
 // single quotes, so that Node.js and dotenv read it, too.
 std::string render_env_file(const RenderedEnvVariables& variables);
 
+// Returns a variable of this process. Hides the settings of config-center, which include its credential.
+std::optional<std::string> find_process_variable(const std::string& name);
+
 }  // namespace cc::agent

@@ -104,7 +104,7 @@ class DocumentSelector {
 }  // namespace
 
 Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const std::string> selectors,
-                                    std::span<const std::string> profiles) {
+                                    std::span<const std::string> profiles, EnvExpander::Lookup environment) {
   DocumentSelector selector(configs, profiles);
   SelectedDocuments selected;
   while (!selectors.empty()) {
@@ -125,7 +125,7 @@ Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const st
     documents.push_back(entry.document);
     with_formats.push_back({config.format, entry.document});
   }
-  merged.key_values = merge_documents(documents);
+  merged.key_values = merge_documents(documents, KeyReader(Spelling::written, std::move(environment)));
   merged.env_format_keys = collect_env_file_keys(with_formats);
   return merged;
 }

@@ -30,7 +30,8 @@ Result<FlatKeyValues> resolve_merged_placeholders(const MergedConfigs& merged, c
 // request, whose configs are merged in the order of documents/merge/merge_order.h.
 //
 // A config whose format has no keys is an error if selected by address, and is skipped if matched by a prefix.
+// `environment` has the names that env configs refer to and do not define.
 Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const std::string> selectors,
-                                    std::span<const std::string> profiles);
+                                    std::span<const std::string> profiles, EnvExpander::Lookup environment = {});
 
 }  // namespace cc::agent

@@ -274,7 +274,7 @@ Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const Confi
     if (is_prefix_selector(selector)) return fail(errors::AgentPrefixEmpty{.prefix = selector});
     return fail(errors::AgentConfigNotFound{.name = selector});
   }
-  TRY(const MergedConfigs merged, merge_configs(configs, settings.selectors, settings.profiles));
+  TRY(const MergedConfigs merged, merge_configs(configs, settings.selectors, settings.profiles, find_process_variable));
   for (const std::string& warning : merged.warnings)
     log.warn(warning);
   // A placeholder has the value that the program gets for that key.

@@ -10,15 +10,6 @@ import yaml
 from harness.node import BINARY, environment
 from harness.public_clients import run
 
-# Valid, and accepted by both, but not by yaml-cpp, which reads the values here.
-NOT_READ = {
-    "652Z-0": "{?a: b}",
-    "HM87-1": "[?a]",
-    "8KB6-0": "a key of two lines without a value, between braces",
-    "9BXH-0": "the same in quotation marks",
-    "XLQ9-0": "a line of an unquoted text that begins with %",
-}
-
 
 def count_accepting_parsers(text):
     """How many of the two accept the syntax."""
@@ -56,4 +47,4 @@ def test_rejects_what_the_specification_and_both_parsers_reject(cases):
 
 
 def test_accepts_what_the_specification_and_both_parsers_accept(cases):
-    assert names(cases, valid=True, readers=2, refused=True) == NOT_READ.keys()
+    assert names(cases, valid=True, readers=2, refused=True) == set()

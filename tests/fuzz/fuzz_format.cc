@@ -9,6 +9,8 @@
 
 #include "base/text/text.h"
 #include "cost_limit.h"
+#include "documents/edit/entries.h"
+#include "documents/edit/set_value.h"
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/key_positions.h"
@@ -59,11 +61,23 @@ void check_flattening(cc::ConfigFormat format, std::string_view content) {
 // The positions of keys and warnings must exist in the document: search results and editors use them.
 void check_positions(cc::ConfigFormat format, std::string_view content) {
   const std::size_t lines = count_columns(content).size();
-  cc::for_each_key(format, content, [&](const cc::KeyPosition& key) {
-    require(key.line >= 1 && key.line <= lines, "a key stands on a line of the content");
+  const cc::Document document = cc::parse_document(format, content).value();
+  cc::for_each_key(document, cc::KeyWalk::written, [&](const cc::KeyPosition& key) {
+    const cc::TextRange range = key.value->range;
+    require(key.offset() <= content.size() && range.begin <= range.end && range.end <= content.size(),
+            "a key and its value are in the content");
     require(key.segment_offset <= key.path.size(), "a key's own part is in its path");
     require(cc::find_invalid_utf8(key.path) == std::string_view::npos, "a key is valid UTF-8");
   });
+  const std::vector<cc::Entry> entries = cc::list_entries(format, content).value_or(std::vector<cc::Entry>());
+  if (!entries.empty() && content.size() < 4096) {
+    const std::string& key = entries[content.size() % entries.size()].key;
+    for (const cc::KeyEdit& edit :
+         {cc::KeyEdit{key, "a: b\n"}, cc::KeyEdit{key, std::nullopt}, cc::KeyEdit{key + "x.y", "1", {}, true}}) {
+      const auto changed = cc::edit_key(format, content, edit);
+      require(!changed || cc::validate_syntax(format, *changed), "an edit leaves the content valid");
+    }
+  }
   const std::vector<cc::lint::Problem> problems = cc::lint::lint_content(format, content);
   for (const cc::lint::Problem& problem : problems)
     require(problem.line >= 1 && problem.line <= lines, "a problem stands on a line of the content");

@@ -27,7 +27,6 @@
 #include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "contract/identity/login.h"
-#include "documents/formats/env.h"
 #include "model/formats.h"
 
 namespace cc::cli {
@@ -123,8 +122,7 @@ Result<> preview_opening(Session& session, const std::vector<ChangePlan>& plans)
   TRY(const bool was_secret, before ? before->is_secret : is_secret_config(session, edit.address));
   const bool is_hidden =
       was_secret || edit.secret.value_or(false) || (before && diff_could_expose_secret(*before, *edit.content));
-  const ConfigFormat format =
-      edit.format.value_or(before ? before->format : detect_format(edit.address.name, *edit.content));
+  const ConfigFormat format = edit.format.value_or(before ? before->format : format_from_extension(edit.address.name));
   TRYV(validate_content_on_server(session, edit.address, format, *edit.content, is_hidden));
   return print_release_preview(session, action, edit.address, before, *edit.content, is_hidden);
 }

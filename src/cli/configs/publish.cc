@@ -15,7 +15,6 @@
 #include "cli/session.h"
 #include "contract/configs/configs.h"
 #include "contract/configs/drafts.h"
-#include "documents/formats/env.h"
 #include "model/formats.h"
 
 namespace cc::cli {
@@ -45,7 +44,7 @@ Result<> preview_publish(Session& session, const PublishOptions& options,
     content = std::move(draft.body);
   }
   TRY(const auto before, fetch_published_config(session, address));
-  const ConfigFormat format = requested_format.value_or(before ? before->format : detect_format(address.name, content));
+  const ConfigFormat format = requested_format.value_or(before ? before->format : format_from_extension(address.name));
   TRY(const bool was_secret, before ? before->is_secret : is_secret_config(session, address));
   const bool secret = config.secret.value_or(was_secret || secret_draft);
   const bool hidden = secret || secret_draft || (before && diff_could_expose_secret(*before, content));

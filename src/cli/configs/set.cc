@@ -54,17 +54,16 @@ std::string missing_key_hint(ConfigFormat format, std::string_view content, cons
   for (const FlatDocument& document : flatten_config(format, content).value_or(FlatDocuments()))
     for (const FlatKeyValue& entry : document.keys)
       names.push_back(entry.key);
-  const std::string to_add =
-      is_key_value_format(format) ? tr(" (use --add to add it)") : tr("; use config-center edit to add it");
-  return (assignment.value ? to_add : "") + format_suggestion(suggest_name(assignment.key, names));
+  return (assignment.value ? tr(" (use --add to add it)") : "") +
+         format_suggestion(suggest_name(assignment.key, names));
 }
 
 // `with_hint`: whether an error for a missing key says what to do.
 Result<std::string> apply_assignments(ConfigFormat format, std::string content,
                                       const std::vector<Assignment>& assignments, bool add_missing, bool with_hint) {
   for (const Assignment& assignment : assignments) {
-    auto changed = assignment.value ? set_config_value(format, content, assignment.key, *assignment.value, add_missing)
-                                    : remove_key(format, content, assignment.key);
+    auto changed =
+        edit_key(format, content, {.key = assignment.key, .value = assignment.value, .add_if_missing = add_missing});
     if (!changed && with_hint && changed.error().code == Code::not_found)
       return fail(std::move(changed).error().with_advice(missing_key_hint(format, content, assignment)));
     TRY(content, std::move(changed));

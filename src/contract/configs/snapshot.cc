@@ -28,12 +28,19 @@ RecordDescriptor describe(TypeTag<ConfigSnapshotResponse> tag) {
   return make_descriptor(
       tag, {.name = "Snapshot", .example = R"({"cursor": "42.9c1f5e0b7d2a4c66.01jb5rmaxnwxmzvtg22f4m300m",
                    "revision": 42, "secret": false, "sources": ["prod/shop/default/order.yaml"],
-                   "values": {"greeting": "hello", "pool": {"size": 8}}})"},
+                   "values": {"greeting": "hello", "pool": {"size": 8}, "version": 1.10},
+                   "literals": {"/version": "1.10"}, "formats": {"": "yaml"}})"},
       member<&T::cursor>("cursor", "Identifies the snapshot. Do not parse it"),
       member<&T::revision>("revision", "The revision of the last change of the application's configs"),
       member<&T::secret>("secret", "Whether the values contain secrets"),
       member<&T::sources>("sources", "The configs and their documents, the one with the highest priority first"),
-      member<&T::values>("values", "The merged configs, with the types of their values"));
+      member<&T::values>("values", "The merged configs, with the types of their values"),
+      member<&T::literals>("literals",
+                           "By JSON Pointer into `values`, the text as written of each number and boolean, "
+                           "unless it is true, false or a decimal integer of up to 15 digits"),
+      member<&T::formats>("formats",
+                          "By JSON Pointer into `values`, the format of the config that a value comes from. "
+                          "A value without an entry has that of its parent"));
 }
 
 }  // namespace cc::contract

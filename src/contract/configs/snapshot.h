@@ -21,7 +21,7 @@ struct ConfigSnapshotResponse {
   Revision revision = 0;
   bool secret = false;
   std::vector<std::string> sources{};
-  json::object values{};  // the last member in JSON
+  json::object values{}, literals{}, formats{};  // the last members in JSON
 };
 RecordDescriptor describe(TypeTag<ConfigSnapshotResponse>);
 

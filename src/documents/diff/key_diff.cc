@@ -453,6 +453,9 @@ std::optional<VerbatimFlatConfig> flatten_for_diff(ConfigFormat format, std::str
     auto parsed = flatten_config(format, content);
     if (!parsed) return std::nullopt;
     keys.documents = *std::move(parsed);
+    for (FlatDocument& document : keys.documents) {
+      if (document.spring_keys) document.keys = *std::move(document.spring_keys);
+    }
   }
   if (keys.documents.empty()) keys.documents.emplace_back();
   keys.quoted_paths.resize(keys.documents.size());

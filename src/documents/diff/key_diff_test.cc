@@ -59,7 +59,7 @@ TEST(ChangedKeysTest, ShowAnotherTag) {
 
 TEST(ChangedKeysTest, ShowAnotherPathWithTheSameFlatKey) {
   EXPECT_EQ(row_texts("{a.b: 1, c: [x], d: {1.10: x}}", "{a: {b: 1}, c: {0: x}, d: {1.1: x}}"),
-            (RowTexts{R"(a.b: "a.b" > a.b)", "c[0]: c[0] > c.0", "d[1.1]: d.1.10 > d.1.1"}));
+            (RowTexts{R"(a.b: "a.b" > a.b)", "c[0]: c[0] > c.0", "d[1.1]: - > x", "d[1.10]: x > -"}));
   EXPECT_EQ(row_texts("l: [{a.b: 1}]", "l: [x, {a.b: 1}]"), RowTexts{"l[0]: - > x"});
 }
 

@@ -11,6 +11,7 @@
 #include "base/text/text.h"
 #include "documents/diff/diff.h"
 #include "documents/diff/key_matching.h"
+#include "documents/formats/line_index.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/key_positions.h"
 #include "documents/keys/text_values.h"
@@ -31,18 +32,12 @@ struct KeyedLines {
       add_text_values(format, content);
       return;
     }
-    if (documents.empty()) return;
-    std::map<std::size_t, std::size_t> by_last_line;
-    for (std::size_t i = 0; i < documents.size(); ++i)
-      if (!documents[i].line_numbers.empty()) by_last_line.emplace(std::ranges::max(documents[i].line_numbers), i);
-    for_each_key(format, content, [&](const KeyPosition& position) {
-      const auto document = by_last_line.lower_bound(position.line);
-      if (document == by_last_line.end() || position.line >= keys.size() || position.path.size() > kMaxKeyLength)
-        return;
-      // flatten_config() gives a name to a document that is a list.
-      const bool is_list =
-          position.path.starts_with('[') && documents[document->second].keys[0].key.starts_with("document[");
-      keys[position.line] = {document->second, (is_list ? "document" : "") + std::string(position.path)};
+    const Result<Document> document = parse_document(format, content);
+    if (documents.empty() || !document) return;
+    const LineIndex index(content, false);
+    for_each_key(*document, KeyWalk::written, [&](const KeyPosition& position) {
+      if (position.depth != 0 && position.path.size() <= kMaxKeyLength)
+        keys[index.line_at(position.offset())] = {position.document_index, std::string(position.path)};
     });
   }
 

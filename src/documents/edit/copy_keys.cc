@@ -5,20 +5,13 @@
 #include <utility>
 #include <vector>
 
-#include <boost/json.hpp>
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include "base/text/text.h"
 #include "documents/edit/key_editor.h"
-#include "documents/edit/set_value.h"
-#include "documents/formats/env.h"
 #include "documents/formats/format.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/key_patterns.h"
-#include "documents/keys/properties_text.h"
-#include "documents/keys/tree_node.h"
+#include "documents/keys/key_positions.h"
 
 namespace cc {
 namespace {
@@ -71,9 +64,9 @@ std::unexpected<Error> key_not_copyable_error(std::string_view key) {
 
 // Rejects changes that would also change another key, because of an anchor or a merge key.
 Result<> verify_keys(ConfigFormat format, const std::string& text, DocumentKeyMaps expected) {
-  if (auto valid = validate_syntax(format, text); !valid)
-    return fail(std::move(valid).error().with_context(errors::InvalidWithCopiedKeys{}));
-  TRY(DocumentKeyMaps current, flatten_to_maps(format, text));
+  auto parsed = flatten_to_maps(format, text);
+  if (!parsed) return fail(std::move(parsed).error().with_context(errors::InvalidWithCopiedKeys{}));
+  DocumentKeyMaps& current = *parsed;
   std::erase_if(current, [](const auto& keys) { return keys.empty(); });
   std::erase_if(expected, [](const auto& keys) { return keys.empty(); });
   if (current == expected) return {};
@@ -89,100 +82,63 @@ Result<> verify_keys(ConfigFormat format, const std::string& text, DocumentKeyMa
   return key_not_copyable_error(first);
 }
 
-std::string apply_edits(std::string_view content, const std::vector<TextEdit>& edits) {
-  // Sorted by position; at the same position, insertions come first.
-  std::multimap<std::pair<std::size_t, bool>, const TextEdit*> sorted;
-  for (const TextEdit& edit : edits)
-    sorted.emplace(std::pair(edit.offset, edit.size != 0), &edit);
-  const bool ends_lines_with_cr = content.contains("\r\n");
-  std::string out;
-  std::size_t pos = 0;
-  for (const auto& [unused, edit] : sorted) {
-    if (edit->offset < pos) continue;  // the caller parses and checks the result
-    out += content.substr(pos, edit->offset - pos);
-    pos = edit->offset + edit->size;
-    if (!edit->replacement.contains('\n')) {
-      out += edit->replacement;
-      continue;
-    }
-    for (const char c : edit->replacement) {
-      if (c == '\r') continue;
-      if (c == '\n' && ends_lines_with_cr) out += '\r';
-      out += c;
-    }
+// Puts `key` after the key that precedes `source_key` in its map, and creates the maps that the target lacks.
+std::optional<InsertionPoint> mirror_position(const IndexedDocument& target, std::size_t document_index,
+                                              std::string_view key, const Document& source,
+                                              const KeyLocation& source_key) {
+  InsertionPoint point;
+  const KeyLocation* child = &source_key;
+  for (;; child = child->parent) {
+    if (child->name == nullptr) return std::nullopt;
+    point.names.emplace(point.names.begin(), source.slice({child->name->offset, child->name->range.end}));
+    const std::string_view rest = std::string_view(source_key.key).substr(child->parent->key.size());
+    if (!key.ends_with(rest)) return std::nullopt;
+    point.parent = target.find(document_index, key.substr(0, key.size() - rest.size()));
+    if (point.parent != nullptr) break;
+    if (child->parent->parent == nullptr) return target.document.roots.empty() ? std::optional(point) : std::nullopt;
   }
-  return out.append(content.substr(pos));
-}
-
-// Numbers and booleans are written without quotes, everything else with quotes.
-std::string format_literal(std::string_view value) {
-  const TreeNodePtr plain = resolve_plain_scalar(value);
-  return plain->kind == TreeNodeKind::number_or_bool && plain->text == value
-             ? std::string(value)
-             : boost::json::serialize(boost::json::string(value));
-}
-
-// Replaces aliases by their values, because the target text does not have their anchors.
-IndexedDocument expand_aliases(const KeyEditor& editor, ConfigFormat format, std::string_view content,
-                               std::span<const KeyCopySpec> copies) {
-  IndexedDocument text{std::string(content), editor.locate_keys(content)};
-  if (format != ConfigFormat::yaml) return text;
-  std::vector<TextEdit> edits;
-  const auto values = flatten_to_maps(format, content);
-  for (const KeyCopySpec& copy : copies) {
-    const std::size_t index =
-        copy.source_key ? text.find_key_index(copy.source_document_index, *copy.source_key) : KeyLocation::kNoIndex;
-    if (index == KeyLocation::kNoIndex || !text.keys[index].value_span ||
-        !text.slice(*text.keys[index].value_span).starts_with('*'))
-      continue;
-    const TextSpan span = *text.keys[index].value_span;
-    const auto value = (*values)[copy.source_document_index].find(*copy.source_key);
-    if (value != (*values)[copy.source_document_index].end())
-      edits.push_back({span.offset, span.size, format_literal(value->second)});
+  if (!point.parent->children.empty()) point.previous = point.parent->children.back();
+  for (const KeyLocation* before : child->parent->children) {
+    if (before == child) break;
+    const KeyLocation* const same =
+        target.find(document_index, point.parent->key + before->key.substr(child->parent->key.size()));
+    if (same != nullptr && same->parent == point.parent) point.previous = same;
   }
-  if (edits.empty()) return text;
-  std::string changed = apply_edits(content, edits);
-  std::vector<KeyLocation> keys = editor.locate_keys(changed);
-  return {std::move(changed), std::move(keys)};
+  return point;
 }
 
-Result<std::string> copy_in_tree(const KeyEditor& editor, ConfigFormat format, std::string_view target,
-                                 std::string_view source_text, std::span<const KeyCopySpec> copies,
-                                 const Deadline& deadline) {
-  const IndexedDocument source = expand_aliases(editor, format, source_text, copies);
-  const auto find_source = [&](const KeyCopySpec& copy) -> const KeyLocation* {
-    const std::size_t index = source.find_key_index(copy.source_document_index, *copy.source_key);
-    return index == KeyLocation::kNoIndex ? nullptr : &source.keys[index];
-  };
-
+Result<std::string> copy_in_tree(const IndexedDocument& target, const IndexedDocument& source,
+                                 std::span<const KeyCopySpec> copies, const Deadline& deadline) {
   // First replaces all values at once. Then adds and removes keys one by one, because each such change moves the
   // other keys.
   std::vector<TextEdit> edits;
   std::vector<const KeyCopySpec*> others;
-  const IndexedDocument text{std::string(target), editor.locate_keys(target)};
   for (const KeyCopySpec& copy : copies) {
-    const std::size_t index = text.find_key_index(copy.target_document_index, copy.target_key);
-    if (index == KeyLocation::kNoIndex || !copy.source_key) {
+    const KeyLocation* const old = target.find(copy.target_document_index, copy.target_key);
+    if (old == nullptr || !copy.source_key) {
       others.push_back(&copy);
       continue;
     }
-    const KeyLocation* const source_key = find_source(copy);
+    const KeyLocation* const from = source.find(copy.source_document_index, *copy.source_key);
     auto edit =
-        source_key == nullptr ? std::nullopt : editor.replace_value(text, text.keys[index], source, *source_key);
+        from == nullptr ? std::nullopt : replace_value(target.document, *old, extract_literal(source.document, *from));
     if (!edit) return key_not_copyable_error(copy.target_key);
     edits.push_back(*std::move(edit));
   }
-  std::string content = apply_edits(target, edits);
+  std::string content = apply_edits(target.document.content, std::move(edits));
   for (const KeyCopySpec* copy : others) {
     if (deadline.is_expired()) return fail(errors::CopyingKeysTimedOut{});
-    const IndexedDocument current{content, editor.locate_keys(content)};
-    const std::size_t index = current.find_key_index(copy->target_document_index, copy->target_key);
+    const auto current = IndexedDocument::parse(target.document.format, content);
+    if (!current) break;  // the caller reports it
     std::optional<TextEdit> edit;
     if (!copy->source_key) {
-      if (index == KeyLocation::kNoIndex) continue;
-      edit = editor.remove_key(current, current.keys[index]);
-    } else if (const KeyLocation* const source_key = find_source(*copy)) {
-      edit = editor.add_key(current, copy->target_document_index, copy->target_key, source, *source_key);
+      const KeyLocation* const old = current->find(copy->target_document_index, copy->target_key);
+      if (old == nullptr) continue;
+      edit = erase_key(current->document, *old);
+    } else if (const KeyLocation* const from = source.find(copy->source_document_index, *copy->source_key)) {
+      if (const auto point =
+              mirror_position(*current, copy->target_document_index, copy->target_key, source.document, *from))
+        edit = insert_key(current->document, *point, extract_literal(source.document, *from));
     } else {
       continue;  // an alias repeats it; the caller checks that it does so in the result too
     }
@@ -190,57 +146,6 @@ Result<std::string> copy_in_tree(const KeyEditor& editor, ConfigFormat format, s
     content = apply_edits(content, {*std::move(edit)});
   }
   return content;
-}
-
-// A document in which the key "v" has this value.
-std::string make_single_key_document(ConfigFormat format, const std::string& literal) {
-  if (format == ConfigFormat::json) return fmt::format("{{\"v\": {}}}", literal);
-  return fmt::format("v{} {}\n", format == ConfigFormat::toml ? " =" : ":", literal);
-}
-
-// The notation of a new value for a key that had the value `old`.
-Result<std::string> choose_literal(ConfigFormat format, const std::string& key, std::string_view old,
-                                   std::string_view value) {
-  const TreeNodePtr expected = resolve_plain_scalar(value);
-  const bool is_number =
-      resolve_plain_scalar(old)->kind == TreeNodeKind::number_or_bool && expected->kind == TreeNodeKind::number_or_bool;
-  for (std::string& literal : make_literal_candidates(format, old, value)) {
-    const std::string document = make_single_key_document(format, literal);
-    if (!validate_syntax(format, document)) continue;
-    const auto parsed = flatten_to_maps(format, document);
-    if (!parsed || parsed->size() != 1 || parsed->front().size() != 1 || parsed->front().begin()->first != "v")
-      continue;
-    const std::string& actual = parsed->front().begin()->second;
-    if (actual == value || (is_number && actual == expected->text)) return std::move(literal);
-  }
-  return key_not_copyable_error(key);
-}
-
-Result<std::string> format_list_literal(const IndexedDocument& text, std::size_t list, std::string_view value) {
-  bool has_numbers = true;
-  for (const KeyLocation& item : text.keys) {
-    if (item.parent_index != list) continue;
-    if (item.kind != KeyLocation::Kind::scalar) {
-      return fail(errors::KeyIsListOfMaps{.key = text.keys[list].key});
-    }
-    has_numbers = has_numbers && item.value_span &&
-                  resolve_plain_scalar(text.slice(*item.value_span))->kind == TreeNodeKind::number_or_bool;
-  }
-  std::vector<std::string> items;
-  for (const std::string_view item : split(value, ','))
-    items.push_back(has_numbers ? format_literal(trim(item)) : boost::json::serialize(boost::json::string(trim(item))));
-  return fmt::format("[{}]", fmt::join(items, ", "));
-}
-
-std::string make_property_lines(const DocumentKeyMaps& documents, std::size_t document, const std::string& key,
-                                std::string_view value) {
-  const bool is_list = document < documents.size() && !documents[document].contains(key);
-  if (!is_list) return format_property_line(key, value);
-  std::string lines;
-  std::size_t index = 0;
-  for (const std::string_view item : split(value, ','))
-    lines += format_property_line(fmt::format("{}[{}]", key, index++), trim(item));
-  return lines;
 }
 
 }  // namespace
@@ -252,108 +157,30 @@ Result<std::string> copy_keys(ConfigFormat format, std::string_view target, std:
   target.remove_prefix(bom.size());
   if (source.starts_with(kByteOrderMark)) source.remove_prefix(kByteOrderMark.size());
   TRY(DocumentKeyMaps expected, compute_expected_keys(format, target, source, keys));
+  TRY(const IndexedDocument into, IndexedDocument::parse(format, target));
+  TRY(const IndexedDocument from, IndexedDocument::parse(format, source));
   std::string changed;
-  if (format == ConfigFormat::properties) {
-    changed = apply_edits(target, copy_property_lines(target, source, keys));
-  } else if (format == ConfigFormat::env) {
-    changed = apply_edits(target, copy_env_lines(target, source, keys));
+  if (is_key_value_format(format)) {
+    changed = apply_edits(target, copy_lines(into.document, from.document, keys));
   } else {
-    TRY(changed, copy_in_tree(get_key_editor(format), format, target, source, keys, deadline));
+    TRY(changed, copy_in_tree(into, from, keys, deadline));
   }
   TRYV(verify_keys(format, changed, std::move(expected)));
   return std::string(bom) + changed;
 }
 
-Result<std::string> remove_key(ConfigFormat format, std::string_view content, const std::string& key) {
-  if (!can_flatten(format)) return fail(errors::FormatHasNoKeysToSet{.format = to_string(format)});
-  TRY(const DocumentKeyMaps documents, flatten_to_maps(format, content));
-  std::vector<KeyCopySpec> removed;
-  for (std::size_t document = 0; document < documents.size(); ++document) {
-    bool has_key = false;
-    for_each_key_or_item(documents[document], key, [&](const auto&) { has_key = true; });
-    if (has_key)
-      removed.push_back({.target_document_index = document,
-                         .target_key = key,
-                         .source_document_index = 0,
-                         .source_key = std::nullopt});
-  }
-  if (removed.empty()) return fail(errors::KeyNotInDocument{.key = key});
-  auto changed = removed.size() == 1 ? copy_keys(format, content, content, removed) : key_not_copyable_error(key);
-  if (!changed) return fail(errors::KeyNotChangeableAlone{.key = key});
-  return changed;
-}
-
 AliasTargetMap find_aliased_keys(ConfigFormat format, std::string_view content) {
-  if (format != ConfigFormat::yaml || !content.contains('&') || !content.contains('*')) return {};
-  if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
-  const FlatDocuments documents = flatten_config_with_lines(format, content).value_or(FlatDocuments());
-  const IndexedDocument text{std::string(content), get_key_editor(format).locate_keys(content)};
   AliasTargetMap repeated;
-  for (std::size_t document = 0; document < documents.size(); ++document) {
-    std::map<std::pair<std::size_t, std::string_view>, std::string_view> written;  // keys, by line and value
-    for (std::size_t i = 0; i < documents[document].keys.size(); ++i) {
-      const FlatKeyValue& entry = documents[document].keys[i];
-      const auto [first, is_new] = written.try_emplace({documents[document].line_numbers[i], entry.value}, entry.key);
-      if (is_new) continue;
-      const std::size_t index = text.find_key_index(document, entry.key);
-      if (index == KeyLocation::kNoIndex ||
-          (text.keys[index].value_span && text.slice(*text.keys[index].value_span).starts_with('*')))
-        repeated.emplace(std::pair(document, entry.key), first->second);
-    }
-  }
+  if (format != ConfigFormat::yaml || !might_have_yaml_aliases(content)) return repeated;
+  const Result<Document> document = parse_document(format, content);
+  if (!document) return repeated;
+  std::map<const DocumentNode*, std::string> first_keys;
+  for_each_key(*document, KeyWalk::expanded, [&](const KeyPosition& position) {
+    if (!position.value->children.empty()) return;
+    const auto [first, is_new] = first_keys.try_emplace(&position.value->definition(), position.path);
+    if (!is_new) repeated.emplace(std::pair(position.document_index, std::string(position.path)), first->second);
+  });
   return repeated;
-}
-
-Result<std::string> set_document_value(ConfigFormat format, std::string_view content, std::size_t document_index,
-                                       const std::string& key, std::string_view value) {
-  const std::string_view text = content.starts_with(kByteOrderMark) ? content.substr(kByteOrderMark.size()) : content;
-  if (format == ConfigFormat::properties) {
-    TRY(const DocumentKeyMaps documents, flatten_to_maps(format, text));
-    const KeyCopySpec copies{.target_document_index = document_index, .target_key = key, .source_key = key};
-    return copy_keys(format, content, make_property_lines(documents, document_index, key, value), {&copies, 1});
-  }
-  if (format == ConfigFormat::env) {
-    if (!is_valid_env_name(key)) return key_not_copyable_error(key);
-    const KeyCopySpec copies{.target_document_index = document_index, .target_key = key, .source_key = key};
-    return copy_keys(format, content, key + "=" + format_env_value(value), {&copies, 1});
-  }
-  const IndexedDocument outlined{std::string(text), get_key_editor(format).locate_keys(text)};
-  const std::size_t index = outlined.find_key_index(document_index, key);
-  if (index == KeyLocation::kNoIndex) return key_not_copyable_error(key);
-  const KeyLocation& old = outlined.keys[index];
-  std::string literal;
-  if (old.kind == KeyLocation::Kind::list) {
-    TRY(literal, format_list_literal(outlined, index, value));
-  } else {
-    TRY(literal, choose_literal(format, key, old.value_span ? outlined.slice(*old.value_span) : "", value));
-  }
-  const std::string source = make_single_key_document(format, old.tag + literal);
-  std::vector<KeyCopySpec> copies{{.target_document_index = document_index, .target_key = key, .source_key = "v"}};
-  TRY(const std::string changed, copy_in_tree(get_key_editor(format), format, text, source, copies, {}));
-  for (const auto& [repeat, original] : find_aliased_keys(format, text))
-    if (repeat.first == document_index && original == key)
-      copies.push_back({.target_document_index = document_index, .target_key = repeat.second, .source_key = "v"});
-  TRY(DocumentKeyMaps expected, compute_expected_keys(format, text, source, copies));
-  TRYV(verify_keys(format, changed, std::move(expected)));
-  return std::string(content.substr(0, content.size() - text.size())) + changed;
-}
-
-Result<std::string> set_document_value_multiline(ConfigFormat format, std::string_view content,
-                                                 std::size_t document_index, const std::string& key,
-                                                 const std::string& value) {
-  if (std::string_view lines = value; format == ConfigFormat::yaml && lines.ends_with('\n')) {
-    lines.remove_suffix(1);
-    std::string block = "v: |\n";
-    for (const std::string_view line : split(lines, '\n'))
-      block.append("  ").append(line).push_back('\n');
-    // A block scalar cannot hold every string, such as one that starts with a space.
-    const auto parsed = validate_syntax(format, block) ? flatten_config(format, block) : Result<FlatDocuments>();
-    const KeyCopySpec copies{.target_document_index = document_index, .target_key = key, .source_key = "v"};
-    if (parsed && !parsed->empty() && parsed->front().keys == FlatKeyValues{{"v", value}}) {
-      if (auto changed = copy_keys(format, content, block, {&copies, 1})) return changed;
-    }
-  }
-  return set_document_value(format, content, document_index, key, value);
 }
 
 }  // namespace cc

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "base/test_errors.h"
+#include "documents/edit/set_value.h"
 
 namespace cc {
 namespace {
@@ -22,16 +23,6 @@ std::string copy(ConfigFormat format, std::string_view target, std::string_view 
   }
   const auto changed = copy_keys(format, target, from, copied);
   return changed ? *changed : "error: " + changed.error().message;
-}
-
-TEST(RemoveKey, RemovesAValueOrAListAndKeepsTheRest) {
-  EXPECT_EQ(remove_key(ConfigFormat::yaml, "a: 1 # one\nb:\n  c: [1, 2]\n", "b.c").value(), "a: 1 # one\n");
-  EXPECT_EQ(remove_key(ConfigFormat::properties, "a=1\nb=2\n", "a").value(), "b=2\n");
-}
-
-TEST(RemoveKey, RefusesMissingKeysAndThoseOfSeveralDocuments) {
-  EXPECT_EQ(remove_key(ConfigFormat::yaml, "a: 1\n", "b").error().code, Code::not_found);
-  EXPECT_EQ(remove_key(ConfigFormat::yaml, "a: 1\n---\na: 2\n", "a").error().code, Code::invalid_argument);
 }
 
 TEST(CopyKeys, ReplacesOnlyTheValuesOfYaml) {
@@ -104,13 +95,13 @@ TEST(CopyKeys, AddsAndRemovesKeysOfMapsOnOneLine) {
 }
 
 TEST(CopyKeys, ExpandsAnAliasWithoutItsAnchor) {
-  EXPECT_EQ(copy(ConfigFormat::yaml, "url: x\n", "db: &db jdbc:y\nurl: *db\n", {"url"}), "url: \"jdbc:y\"\n");
+  EXPECT_EQ(copy(ConfigFormat::yaml, "url: x\n", "db: &db jdbc:y\nurl: *db\n", {"url"}), "url: jdbc:y\n");
 }
 
 TEST(CopyKeys, RejectsChangesThatWouldAffectOtherKeys) {
   EXPECT_THAT(copy(ConfigFormat::yaml, "a: &x 1\nb: *x\n", "a: 2\n", {"a"}),
               HasReason("key_not_copyable", {{"key", "b"}}));
-  EXPECT_THAT(copy(ConfigFormat::yaml, "a: {b: 1}\n", "a:\n  b: 1\n  c: |\n    x\n", {"a.c"}),
+  EXPECT_THAT(copy(ConfigFormat::yaml, "a: {b: 1}\n", "a:\n  b: 1\n  c:\n  - x\n", {"a.c"}),
               HasReason("key_not_copyable", {{"key", "a.c"}}));
   EXPECT_THAT(copy(ConfigFormat::yaml, "a: &x {b: 1}\nc: *x\n", "c:\n  b: 2\n", {"c.b"}),
               HasReason("key_not_copyable"));

@@ -2,97 +2,340 @@
 
 #include <algorithm>
 
+#include <boost/json/serialize.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/text/text.h"
+#include "documents/keys/key_positions.h"
+
 namespace cc {
+namespace {
 
-IndexedDocument::IndexedDocument(std::string text, std::vector<KeyLocation> locations)
-    : content(std::move(text)), keys(std::move(locations)) {
-  for (std::size_t i = 0; i < keys.size(); ++i)
-    index_by_key_.insert_or_assign({keys[i].document_index, keys[i].key}, i);
+constexpr std::string_view kEditWhitespace = " \t\r\n";
+
+std::size_t line_end(std::string_view content, std::size_t pos) {
+  return std::min(content.find_first_of("\r\n", pos), content.size());
 }
 
-std::size_t IndexedDocument::find_key_index(std::size_t document_index, std::string_view key) const {
-  const auto found = index_by_key_.find(std::pair(document_index, std::string(key)));
-  return found == index_by_key_.end() ? KeyLocation::kNoIndex : found->second;
+std::size_t column_of(std::string_view content, std::size_t pos) {
+  return pos - line_start(content, pos);
 }
 
-std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& target, std::size_t document_index,
-                                                   std::string_view key, const IndexedDocument& source,
-                                                   const KeyLocation& source_key) {
-  InsertionPoint point;
-  const KeyLocation* child = &source_key;
-  std::string_view target_parent_key;
-  for (;; child = &source.keys[child->parent_index]) {
-    const KeyLocation* const parent =
-        child->parent_index == KeyLocation::kNoIndex ? nullptr : &source.keys[child->parent_index];
-    const std::string_view rest = std::string_view(source_key.key).substr(parent == nullptr ? 0 : parent->key.size());
-    if (!key.ends_with(rest)) return std::nullopt;
-    target_parent_key = key.substr(0, key.size() - rest.size());
-    if (parent == nullptr) {
-      if (!target_parent_key.empty() || child->is_list_item) return std::nullopt;
-      break;
+// The whitespace at the start of the line that contains `pos`.
+std::string_view line_indentation(std::string_view content, std::size_t pos) {
+  const std::string_view line = content.substr(line_start(content, pos));
+  return line.substr(0, line.find_first_not_of(" \t"));
+}
+
+// Replaces the indentation `from` by `to` in all lines except the first.
+std::string reindent(std::string_view text, std::string_view from, std::string_view to) {
+  std::string out;
+  for (std::size_t pos = 0; pos < text.size();) {
+    std::string_view line = text.substr(pos, next_line_start(text, pos) - pos);
+    const bool is_first = std::exchange(pos, pos + line.size()) == 0;
+    if (!is_first && line.find_first_not_of("\r\n") != std::string_view::npos) {
+      line.remove_prefix(static_cast<std::size_t>(std::ranges::mismatch(line, from).in1 - line.begin()));
+      out += to;
     }
-    point.parent_index = target.find_key_index(document_index, target_parent_key);
-    if (point.parent_index != KeyLocation::kNoIndex) {
-      if (target.keys[point.parent_index].kind != KeyLocation::Kind::map) return std::nullopt;
-      break;
+    out += line;
+  }
+  return out;
+}
+
+std::string spaces(std::size_t count) {
+  return std::string(count, ' ');
+}
+
+// The position after the colon of a YAML key.
+std::size_t after_colon(std::string_view content, const KeyLocation& key) {
+  return std::min(content.find(':', key.name->range.end), key.value->range.end - 1) + 1;
+}
+
+// A position on the last line of a YAML key or item. Comments after it belong to it if they are indented further.
+std::size_t last_line_of(std::string_view content, const KeyLocation& key) {
+  std::size_t last = key.value->range.end;
+  for (std::size_t pos = next_line_start(content, last); pos < content.size(); pos = next_line_start(content, pos)) {
+    const std::string_view line = trim(content.substr(pos, next_line_start(content, pos) - pos));
+    if (line.empty()) continue;
+    if (!line.starts_with('#') || line_indentation(content, pos).size() <= column_of(content, key.begin())) break;
+    last = pos;
+  }
+  return last;
+}
+
+// The text of a value that is written between brackets, or after a key on the same line.
+std::optional<std::string> inline_text(const Document& target, const Literal& literal, bool is_in_flow,
+                                       std::string_view indentation) {
+  if (!literal.text) return std::nullopt;
+  const std::string& text = *literal.text;
+  if (target.format == ConfigFormat::json) return reindent(text, "", indentation);
+  const bool needs_quotes = target.format == ConfigFormat::yaml && is_in_flow && text.find_first_of("\"'[{!") != 0 &&
+                            text.find_first_of(",[]{}") != std::string::npos;
+  return needs_quotes ? quote_string(text) : text;
+}
+
+// The new key gets the layout of its neighbor.
+std::optional<TextEdit> insert_flow_entry(const Document& target, const InsertionPoint& point, const Literal& literal) {
+  const std::string_view content = target.content;
+  const TextRange brackets = point.parent->value->range;
+  const std::string outer(line_indentation(content, brackets.begin));
+  std::string separator = target.format == ConfigFormat::toml ? " = " : ": ";
+  std::string whitespace = target.format == ConfigFormat::json && !point.names.empty() ? "\n" + outer + "  " : "";
+  if (const KeyLocation* const previous = point.previous) {
+    const bool has_name = target.format == ConfigFormat::json && previous->name != nullptr;
+    if (has_name) separator = target.slice({previous->name->range.end, previous->value->offset});
+    const std::size_t before = content.find_last_not_of(kEditWhitespace, previous->begin() - 1) + 1;
+    whitespace = target.slice({before, previous->begin()});
+    if (whitespace.contains('\n')) whitespace.erase(0, whitespace.rfind('\n'));
+    if (whitespace.empty() && separator.size() > 1) whitespace = " ";
+  }
+  const bool has_lines = whitespace.starts_with('\n');
+  const std::string step =
+      has_lines && whitespace.size() > outer.size() + 1 ? whitespace.substr(outer.size() + 1) : "  ";
+  std::string text = whitespace, closing, inner = has_lines ? whitespace : "";
+  for (const std::string& name : point.names) {
+    text += name;
+    if (&name == &point.names.back()) {
+      text += separator;
+    } else if (target.format == ConfigFormat::toml) {
+      text += '.';
+    } else {
+      closing.insert(0, inner + "}");
+      if (has_lines) inner += step;
+      text.append(separator).append("{").append(inner);
     }
-    if (parent->is_list_item) return std::nullopt;
-    point.missing_parents.insert(point.missing_parents.begin(), parent);
   }
-
-  for (std::size_t i = 0; i < target.keys.size(); ++i) {
-    if (target.keys[i].document_index != document_index || target.keys[i].parent_index != point.parent_index) continue;
-    if (target.keys[i].is_list_item) return std::nullopt;
-    point.sibling_indexes.push_back(i);
+  const auto value = inline_text(target, literal, true, has_lines ? inner.substr(1) : "");
+  if (!value) return std::nullopt;
+  text += *value + closing;
+  if (point.previous != nullptr) {
+    const std::size_t end = point.previous->value->range.end;
+    return TextEdit{{end, end}, "," + text};
   }
-  if (point.sibling_indexes.empty()) return point;
-  point.previous_sibling_index = point.sibling_indexes.back();
-  const std::size_t prefix =
-      child->parent_index == KeyLocation::kNoIndex ? 0 : source.keys[child->parent_index].key.size();
-  for (auto pos = static_cast<std::size_t>(child - source.keys.data()); pos-- > 0;) {
-    const KeyLocation& before = source.keys[pos];
-    if (before.document_index != source_key.document_index || before.parent_index != child->parent_index) continue;
-    const std::size_t same =
-        target.find_key_index(document_index, std::string(target_parent_key) + before.key.substr(prefix));
-    if (same == KeyLocation::kNoIndex || target.keys[same].parent_index != point.parent_index) continue;
-    point.previous_sibling_index = same;
-    break;
+  const bool is_closed_on_line = has_lines && !target.slice(brackets).contains('\n');
+  return TextEdit{{brackets.begin + 1, brackets.begin + 1}, is_closed_on_line ? text + "\n" + outer : text};
+}
+
+std::optional<TextEdit> insert_yaml_lines(const Document& target, const InsertionPoint& point, const Literal& literal) {
+  const std::string_view content = target.content;
+  std::size_t pos = content.size(), column = 0, step = 2;
+  if (point.previous != nullptr) {
+    pos = last_line_of(content, *point.previous);
+    column = column_of(content,
+                       point.names.empty() ? content.rfind('-', point.previous->begin() - 1) : point.previous->begin());
+    if (point.parent->name != nullptr && column > column_of(content, point.parent->begin()))
+      step = column - column_of(content, point.parent->begin());
+  } else if (point.parent != nullptr) {
+    if (point.parent->name == nullptr || point.parent->value->range.size() != 0) return std::nullopt;
+    pos = last_line_of(content, *point.parent);
+    column = column_of(content, point.parent->begin()) + step;
   }
-  return point;
+  std::string text = point.names.empty() ? spaces(column) + "-" : "";
+  for (const std::string& name : point.names) {
+    text += spaces(column) + name + (&name == &point.names.back() ? ":" : ":\n");
+    if (&name != &point.names.back()) column += step;
+  }
+  if (!literal.yaml_lines.empty()) {
+    text += reindent(literal.yaml_lines, "", spaces(column));
+  } else if (!literal.text->empty()) {
+    text += " " + *literal.text;
+  }
+  return insert_lines_after(target, pos, text + "\n");
 }
 
-const KeyLocation& find_outermost_removable_key(const IndexedDocument& document, const KeyLocation& key) {
-  const KeyLocation* found = &key;
-  while (found->parent_index != KeyLocation::kNoIndex && !document.keys[found->parent_index].is_list_item &&
-         std::ranges::count(document.keys, found->parent_index, &KeyLocation::parent_index) == 1)
-    found = &document.keys[found->parent_index];
-  return *found;
+std::optional<TextEdit> insert_toml_line(const Document& target, const InsertionPoint& point, const Literal& literal) {
+  if (!literal.text || point.names.empty()) return std::nullopt;
+  const std::string_view content = target.content;
+  const KeyLocation& table = *point.parent;
+  const std::string value = " = " + *literal.text + "\n",
+                    line = fmt::format("{}{}", fmt::join(point.names, "."), value);
+  if (table.parent != nullptr || point.names.size() == 1) {
+    // It goes next to another key with a value, because a line after a header would belong to that table.
+    const KeyLocation* neighbor = nullptr;
+    for (const KeyLocation* child : table.children) {
+      if (child->value->style != NodeStyle::block && (neighbor == nullptr || child->begin() <= point.previous->begin()))
+        neighbor = child;
+    }
+    if (neighbor != nullptr) {
+      const std::string prefix(target.slice({line_start(content, neighbor->begin()), neighbor->begin()}));
+      return insert_lines_after(target, neighbor->value->range.end, prefix + line);
+    }
+    if (table.parent == nullptr) return TextEdit{{0, 0}, line};
+    if (table.name == nullptr || trim(content.substr(table.name->range.end)).starts_with(']'))
+      return insert_lines_after(target, table.begin(), line);
+  }
+  std::vector<std::string_view> path(point.names.begin(), point.names.end() - 1);
+  for (const KeyLocation* map = &table; map != nullptr; map = map->parent) {
+    if (map->name != nullptr) path.insert(path.begin(), target.slice(map->name->range));
+  }
+  return insert_lines_after(
+      target, content.size(),
+      fmt::format("{}[{}]\n{}{}", content.empty() ? "" : "\n", fmt::join(path, "."), point.names.back(), value));
 }
 
-std::optional<TextEdit> remove_flow_entry(const IndexedDocument& document, const KeyLocation& key) {
-  if (!key.value_span) return std::nullopt;
-  const auto is_sibling = [&](const KeyLocation& other) {
-    return other.document_index == key.document_index && other.parent_index == key.parent_index && &other != &key;
-  };
-  const auto number = &key - document.keys.data();
-  const auto next = std::find_if(document.keys.begin() + number, document.keys.end(), is_sibling);
-  if (next != document.keys.end()) return TextEdit{key.name_begin, next->name_begin - key.name_begin, ""};
-  const std::size_t end = key.value_span->offset + key.value_span->size;
-  const auto previous = std::find_if(document.keys.rend() - number, document.keys.rend(), is_sibling);
-  if (previous == document.keys.rend()) return TextEdit{key.name_begin, end - key.name_begin, ""};
-  if (!previous->value_span) return std::nullopt;
-  const std::size_t begin = previous->value_span->offset + previous->value_span->size;
-  return TextEdit{begin, end - begin, ""};
+}  // namespace
+
+Result<IndexedDocument> IndexedDocument::parse(ConfigFormat format, std::string_view content) {
+  TRY(Document parsed, parse_document(format, content));
+  IndexedDocument indexed(std::move(parsed));
+  std::vector<KeyLocation*> open;  // by depth
+  for_each_key(indexed.document, KeyWalk::written, [&](const KeyPosition& position) {
+    open.resize(position.depth);
+    KeyLocation* const parent = open.empty() ? nullptr : open.back();
+    KeyLocation& key = indexed.keys_.emplace_back(KeyLocation{
+        .document_index = position.document_index,
+        .key = std::string(position.path),
+        .name = position.key,
+        .value = position.value,
+        .parent = parent,
+        .is_in_flow = parent != nullptr && (parent->is_in_flow || parent->value->style == NodeStyle::flow)});
+    if (parent != nullptr) parent->children.push_back(&key);
+    open.push_back(&key);
+    indexed.by_key_.insert_or_assign({key.document_index, key.key}, &key);
+  });
+  return indexed;
 }
 
-std::string join_key_path(const std::string& path, const std::string& name) {
-  return path.empty() || name.starts_with('[') ? path + name : path + "." + name;
+const KeyLocation* IndexedDocument::find(std::size_t document_index, std::string_view key) const {
+  const auto found = by_key_.find({document_index, key});
+  return found == by_key_.end() ? nullptr : found->second;
 }
 
-const KeyEditor& get_key_editor(ConfigFormat format) {
-  return format == ConfigFormat::json   ? json_key_editor()
-         : format == ConfigFormat::toml ? toml_key_editor()
-                                        : yaml_key_editor();
+std::string apply_edits(std::string_view content, std::vector<TextEdit> edits) {
+  // At the same position, insertions come first.
+  std::ranges::stable_sort(edits, {}, [](const TextEdit& edit) { return std::pair(edit.range.begin, edit.range.end); });
+  const bool ends_lines_with_cr = content.contains("\r\n");
+  std::string out;
+  std::size_t pos = 0;
+  for (const auto& [range, replacement] : edits) {
+    if (range.begin < pos) continue;  // the caller parses and checks the result
+    out += content.substr(pos, range.begin - pos);
+    pos = range.end;
+    for (const char c : replacement) {
+      if (c == '\n' && ends_lines_with_cr) out += '\r';
+      if (c != '\r' || !replacement.contains('\n')) out += c;
+    }
+  }
+  return out.append(content.substr(pos));
+}
+
+std::string_view tag_before(const Document& document, const DocumentNode& value) {
+  const std::string_view properties = document.slice({value.offset, value.range.begin});
+  const std::string_view last = properties.substr(trim(properties).find_last_of(kEditWhitespace) + 1);
+  return last.starts_with('!') ? last : std::string_view();
+}
+
+std::string quote_string(std::string_view text) {
+  const std::string quoted = boost::json::serialize(boost::json::string_view(text));
+  // YAML parsers reject these characters, or disagree about whether they end a line.
+  constexpr std::pair<std::string_view, std::string_view> kEscapes[] = {{"\u2028", "\\u2028"}, {"\u2029", "\\u2029"},
+                                                                        {"\ufeff", "\\ufeff"}, {"\ufffe", "\\ufffe"},
+                                                                        {"\uffff", "\\uffff"}, {"\x7f", "\\u007f"}};
+  std::string out;
+  for (std::string_view rest = quoted; !rest.empty();) {
+    const auto escape = std::ranges::find_if(kEscapes, [&](const auto& pair) { return rest.starts_with(pair.first); });
+    if (escape != std::end(kEscapes)) {
+      out += escape->second;
+      rest.remove_prefix(escape->first.size());
+    } else if (rest[0] == '\xC2' && static_cast<unsigned char>(rest[1]) < 0xA0) {
+      out += fmt::format("\\u{:04x}", static_cast<unsigned char>(rest[1]));
+      rest.remove_prefix(2);
+    } else {
+      out += rest[0];
+      rest.remove_prefix(1);
+    }
+  }
+  return out;
+}
+
+Literal extract_literal(const Document& source, const KeyLocation& key) {
+  // The target does not have the anchors of the source.
+  const DocumentNode& value = key.value->is_collection() ? *key.value : key.value->definition();
+  const std::string_view text = source.slice(value.range);
+  const std::string tag(tag_before(source, value));
+  const bool is_alias = value.alias_target != nullptr;
+  if (source.format == ConfigFormat::json) return {reindent(text, line_indentation(source.content, key.begin()), "")};
+  if (is_alias || value.style == NodeStyle::flow) return {tag + std::string(text)};
+  if (value.style != NodeStyle::block && (source.format != ConfigFormat::yaml || !text.contains('\n')))
+    return {tag + std::string(text)};
+  Literal literal;
+  if (!value.is_collection()) literal.text = tag + quote_string(value.text);
+  if (source.format == ConfigFormat::yaml && key.name != nullptr && !key.is_in_flow && &value == key.value) {
+    const TextRange lines{after_colon(source.content, key),
+                          line_end(source.content, last_line_of(source.content, key))};
+    literal.yaml_lines = reindent(source.slice(lines), spaces(column_of(source.content, key.begin())), "");
+  }
+  return literal;
+}
+
+std::optional<TextEdit> replace_value(const Document& target, const KeyLocation& key, const Literal& literal) {
+  const std::string_view content = target.content;
+  const DocumentNode& old = *key.value;
+  const bool is_yaml = target.format == ConfigFormat::yaml,
+             has_lines = is_yaml && key.name != nullptr && !key.is_in_flow;
+  if (has_lines && !literal.yaml_lines.empty()) {
+    return TextEdit{{after_colon(content, key), line_end(content, old.range.end)},
+                    reindent(literal.yaml_lines, "", spaces(column_of(content, key.begin())))};
+  }
+  auto text = inline_text(target, literal, key.is_in_flow, line_indentation(content, key.begin()));
+  if (!text) return std::nullopt;
+  if (old.is_collection() && old.style == NodeStyle::block && old.alias_target == nullptr) {
+    if (!has_lines) return std::nullopt;
+    return TextEdit{{after_colon(content, key), line_end(content, old.range.end)}, " " + *text};
+  }
+  const TextRange range{old.range.begin - tag_before(target, old).size(), old.range.end};
+  const char before = range.begin == 0 ? ' ' : content[range.begin - 1];
+  if (target.format == ConfigFormat::properties && range.begin == key.name->range.end) text->insert(0, "=");
+  if (range.size() == 0 && (is_yaml ? before != ' ' : target.format == ConfigFormat::env && before == ':'))
+    text->insert(0, " ");
+  if (target.format == ConfigFormat::env && content.substr(range.end).starts_with('#')) *text += ' ';
+  return TextEdit{range, *std::move(text)};
+}
+
+std::optional<TextEdit> insert_key(const Document& target, const InsertionPoint& point, const Literal& literal) {
+  if (point.parent != nullptr) {
+    const DocumentNode& parent = *point.parent->value;
+    const bool fits = parent.kind == (point.names.empty() ? NodeKind::list : NodeKind::map);
+    if (parent.alias_target != nullptr || (!fits && parent.range.size() != 0)) return std::nullopt;
+    if (parent.style == NodeStyle::flow) return insert_flow_entry(target, point, literal);
+    if (point.parent->is_in_flow) return std::nullopt;
+  }
+  if (target.format == ConfigFormat::toml) return insert_toml_line(target, point, literal);
+  if (!literal.text && literal.yaml_lines.empty()) return std::nullopt;
+  return insert_yaml_lines(target, point, literal);
+}
+
+std::optional<TextEdit> erase_key(const Document& target, const KeyLocation& key) {
+  const std::string_view content = target.content;
+  const KeyLocation* outer = &key;
+  while (outer->parent != nullptr && outer->parent->name != nullptr && outer->parent->children.size() == 1 &&
+         (outer->is_in_flow || target.format == ConfigFormat::yaml))
+    outer = outer->parent;
+  if (outer->parent == nullptr) return std::nullopt;
+  const std::vector<const KeyLocation*>& siblings = outer->parent->children;
+  const auto self = std::ranges::find(siblings, outer);
+  const std::size_t begin = outer->begin(), end = outer->value->range.end, line = line_start(content, begin);
+  const bool follows_dash = target.format == ConfigFormat::yaml && outer->name != nullptr &&
+                            line_indentation(content, begin).size() != begin - line;
+  if (!outer->is_in_flow && !follows_dash) {
+    const std::size_t last = target.format == ConfigFormat::yaml ? last_line_of(content, *outer) : end;
+    return TextEdit{{line, next_line_start(content, last)}, ""};
+  }
+  if (self + 1 != siblings.end()) return TextEdit{{begin, self[1]->begin()}, ""};
+  return TextEdit{{self == siblings.begin() ? begin : self[-1]->value->range.end, end}, ""};
+}
+
+TextEdit insert_lines_after(const Document& target, std::size_t pos, const std::string& lines) {
+  const std::string_view before = target.content.substr(0, next_line_start(target.content, pos));
+  std::string separator = before.empty() || before.ends_with('\n') ? "" : "\n";
+  if (target.format == ConfigFormat::properties) {
+    // A backslash at the end would join the new line to the last one.
+    std::string_view last = before;
+    if (last.ends_with('\n')) last.remove_suffix(last.ends_with("\r\n") ? 2 : 1);
+    if ((last.size() - (last.find_last_not_of('\\') + 1)) % 2 == 1) separator += '\n';  // npos + 1 is 0
+  }
+  return {{before.size(), before.size()}, separator + lines};
 }
 
 std::size_t line_start(std::string_view content, std::size_t pos) noexcept {
@@ -102,23 +345,6 @@ std::size_t line_start(std::string_view content, std::size_t pos) noexcept {
 std::size_t next_line_start(std::string_view content, std::size_t pos) noexcept {
   const std::size_t newline = content.find('\n', pos);
   return newline == std::string_view::npos ? content.size() : newline + 1;
-}
-
-std::string shift_indentation(std::string_view text, std::ptrdiff_t columns) {
-  std::string out;
-  for (std::size_t pos = 0; pos < text.size();) {
-    const std::size_t next = next_line_start(text, pos);
-    std::string_view line = text.substr(pos, next - pos);
-    if (pos > 0 && columns < 0) {
-      const std::size_t indent = std::min(line.find_first_not_of(' '), line.size());
-      line.remove_prefix(std::min(indent, static_cast<std::size_t>(-columns)));
-    } else if (pos > 0 && columns > 0 && line.find_first_not_of("\r\n") != std::string_view::npos) {
-      out.append(static_cast<std::size_t>(columns), ' ');
-    }
-    out += line;
-    pos = next;
-  }
-  return out;
 }
 
 }  // namespace cc

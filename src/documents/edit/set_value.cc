@@ -2,299 +2,354 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
 #include <utility>
 #include <vector>
 
-#include <boost/json.hpp>
-#include <yaml-cpp/yaml.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/text/text.h"
 #include "documents/edit/copy_keys.h"
 #include "documents/edit/key_editor.h"
 #include "documents/formats/env.h"
-#include "documents/formats/format.h"
-#include "documents/formats/text_scan.h"
-#include "documents/formats/toml.h"
-#include "documents/formats/yaml_cpp_workarounds.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
+#include "documents/keys/key_patterns.h"
+#include "documents/keys/key_positions.h"
+#include "documents/keys/nested_keys.h"
 #include "documents/keys/properties_text.h"
-#include "documents/keys/tree_node.h"
 
 namespace cc {
 namespace {
 
-// --- properties ---
+// The scalars and empty collections that a program gets, by document and key.
+using Leaves = std::map<std::pair<std::size_t, std::string>, const DocumentNode*>;
 
-template <class Visit>  // called with (key, value, position)
-void for_each_property_value(std::string_view content, const Visit& visit) {
-  for (std::size_t at = 0; at < content.size();) {
-    if (is_property_line_end(content[at]) || content[at] == ' ' || content[at] == '\t' || content[at] == '\f') {
-      ++at;
-      continue;
-    }
-    const bool is_comment = content[at] == '#' || content[at] == '!';
-    const std::size_t end =
-        is_comment ? std::min(content.find_first_of("\r\n", at), content.size()) : find_property_end(content, at);
-    const std::string_view line = content.substr(at, end - at);
-    if (!is_comment) {
-      const auto read = parse_properties(line);
-      if (read.size() == 1 && read.front().size() == 1) {
-        const std::size_t value = find_property_value_start(line);
-        visit(read.front().front().key, read.front().front().value, TextSpan{at + value, line.size() - value});
-      }
-    }
-    at = end;
-  }
-}
-
-// Of duplicate keys, the last value is used.
-std::optional<TextSpan> find_in_properties(std::string_view content, std::string_view key) {
-  std::optional<TextSpan> found;
-  for_each_property_value(content, [&](std::string_view name, std::string_view, TextSpan value) {
-    if (name == key) found = value;
+Leaves collect_leaves(const Document& document) {
+  Leaves leaves;
+  for_each_key(document, KeyWalk::expanded, [&](const KeyPosition& position) {
+    if (position.value->children.empty() && !position.path.empty())
+      leaves.insert_or_assign({position.document_index, std::string(position.path)}, position.value);
   });
-  return found;
+  return leaves;
 }
 
-// --- texts; JSON is read as YAML ---
+// A way to write a value, with what it must be read as.
+struct Candidate {
+  Literal literal;
+  std::string text;
+  bool is_string = true;
+};
 
-std::optional<TextSpan> scalar_span(std::string_view content, const YAML::Node& node) {
-  std::size_t at = static_cast<std::size_t>(std::max(node.Mark().pos, 0));
-  while (at < content.size() && (content[at] == '&' || content[at] == '!'))
-    at = std::min(content.find_first_not_of(' ', std::min(content.find(' ', at), content.size())), content.size());
-  const std::string_view rest = content.substr(at);
-  if (is_quote_at(content, at)) return TextSpan{at, skip_quoted(content, at) - at};
-  if (!rest.starts_with(postprocess_yaml_scalar(node.Scalar()))) return std::nullopt;  // several lines
-  return TextSpan{at, node.Scalar().size()};
+// Returns the literal of a number or a boolean, or nullopt if the value is to be a string.
+std::optional<std::string> choose_typed_literal(const Document& document, const DocumentNode* old,
+                                                std::string_view value) {
+  const bool is_plain = old != nullptr && old->style == NodeStyle::plain && old->tag().empty();
+  if (is_plain && resolve_spring_scalar(old->text).kind == NodeKind::boolean) {
+    // A file that says `on` keeps its words; one that says `true` may be for a parser that has no others.
+    if (const Scalar word = resolve_spring_scalar(value); word.kind == NodeKind::boolean)
+      return old->kind == NodeKind::boolean ? word.value : std::string(value);
+  }
+  if (old != nullptr && old->kind == NodeKind::number) {
+    const bool has_notation = !is_json_number(old->text) && resolve_yaml_scalar(value).kind == NodeKind::number;
+    if (is_json_number(value) || has_notation) return std::string(value);
+  }
+  const bool has_type = old != nullptr && old->kind == NodeKind::string &&
+                        !(is_plain && (document.format == ConfigFormat::toml || old->text.contains("${")));
+  if (!has_type && resolve_untyped_scalar(value).kind != NodeKind::string) return std::string(value);
+  return std::nullopt;
 }
 
-// Calls `visit(text, get_span)` for each string; `get_span()` returns its position, or nullopt if it has several lines.
-template <class Visit>
-void for_each_string(std::string_view content, const YAML::Node& node, const Visit& visit) {
-  if (node.IsScalar()) {
-    visit(postprocess_yaml_scalar(node.Scalar()), [&] { return scalar_span(content, node); });
-  } else if (node.IsSequence()) {
-    for (const auto& item : node)
-      for_each_string(content, item, visit);
-  } else if (node.IsMap()) {
-    for (const auto& item : node)
-      for_each_string(content, item.second, visit);
+void add_yaml_string_literals(std::vector<Literal>& literals, char quote, bool was_block, std::string_view value) {
+  const bool is_printable = std::ranges::none_of(value, [](char c) { return c == '\t' || c == '\r'; }) &&
+                            quote_string(value).find("\\u") == std::string::npos;
+  if (!is_printable || quote == '"') return;
+  if (value.ends_with('\n') || (was_block && value.contains('\n'))) {
+    std::string block = value.ends_with('\n') ? " |" : " |-";
+    for (const std::string_view line : split(value.substr(0, value.size() - (value.ends_with('\n') ? 1 : 0)), '\n'))
+      block.append(line.empty() ? "\n" : "\n  ").append(line);
+    literals.push_back({quote_string(value), std::move(block)});
+  } else if (quote == '\'') {
+    std::string single = "'";
+    for (const char c : value)
+      single.append(c == '\'' ? 2 : 1, c);
+    literals.push_back({single + "'"});
+  } else if (is_safe_unquoted_string(value) && value != "=" && value != "<<" && !value.starts_with('&')) {
+    literals.push_back({std::string(value)});
   }
 }
 
-template <class Visit>
-void for_each_string(const TomlOffsetIndex& offsets, const toml::node& node, const Visit& visit) {
-  if (const auto* const text = node.as_string()) {
-    visit(text->get(), [&] {
-      const std::size_t begin = offsets.to_offset(node.source().begin);
-      return std::optional(TextSpan{begin, offsets.to_offset(node.source().end) - begin});
-    });
-  } else if (const toml::array* const array = node.as_array()) {
-    for (const toml::node& item : *array)
-      for_each_string(offsets, item, visit);
-  } else if (const toml::table* const table = node.as_table()) {
-    for (const auto& [name, value] : *table)
-      for_each_string(offsets, value, visit);
-  }
-}
-
-template <class Visit>
-void for_each_string(ConfigFormat format, std::string_view content, const Visit& visit) {
-  if (format == ConfigFormat::properties) {
-    for_each_property_value(content, [&](std::string_view, std::string_view text, TextSpan at) {
-      visit(text, [&] { return std::optional(at); });
-    });
-  } else if (format == ConfigFormat::env) {
-    for (const EnvVariable& variable : parse_env_variables(content))
-      visit(variable.value,
-            [&] { return std::optional(TextSpan{variable.value_begin, variable.value_end - variable.value_begin}); });
-  } else if (format == ConfigFormat::toml) {
-    if (const toml::parse_result parsed = toml::parse(content))
-      for_each_string(TomlOffsetIndex(content), parsed.table(), visit);
+// Returns the ways to write the value in place of `old`, which may be null, best first.
+std::vector<Candidate> make_candidates(const Document& document, const DocumentNode* old, const KeyEdit& edit) {
+  const std::string& value = *edit.value;
+  const char quote =
+      old != nullptr && old->style == NodeStyle::quoted ? document.content[old->definition().range.begin] : '\0';
+  std::vector<Candidate> candidates;
+  std::vector<Literal> strings;
+  if (document.format == ConfigFormat::properties) {
+    const std::string line = format_property_line("k", value);
+    std::string escaped;  // for a key without "=", or an item of `list[]=a,b`
+    for (const char c : escape_string_value(document.format, value))
+      escaped.append(c == ',' ? "\\" : "") += c;
+    strings = {{line.substr(2, line.size() - 3)}, {std::move(escaped)}};
+  } else if (document.format == ConfigFormat::env) {
+    const bool needs_quotes = edit.is_string && resolve_untyped_scalar(value).kind != NodeKind::string;
+    if (quote == '\'' && !value.contains('\\')) strings.push_back({"'" + value + "'"});
+    if (quote == '\0' && !needs_quotes) strings.push_back({format_env_value(value)});
+    strings.push_back({'"' + escape_env_value(value) + '"'});
   } else {
-    try {
-      for (const YAML::Node& document : YAML::LoadAll(preprocess_yaml(content)))
-        for_each_string(content, document, visit);
-    } catch (const YAML::Exception&) {
-      return;  // yaml-cpp rejects some valid JSON
+    if (auto typed = edit.is_string ? std::nullopt : choose_typed_literal(document, old, value))
+      candidates.push_back({{*typed}, *typed, false});
+    if (document.format == ConfigFormat::yaml)
+      add_yaml_string_literals(strings, quote, old != nullptr && old->style == NodeStyle::block, value);
+    // A date has no quotes.
+    if (document.format == ConfigFormat::toml && old != nullptr && old->kind == NodeKind::string && quote == '\0')
+      strings.push_back({value});
+    strings.push_back({quote_string(value)});
+  }
+  for (Literal& literal : strings)
+    candidates.push_back({std::move(literal), value});
+  return candidates;
+}
+
+std::string format_key_name(ConfigFormat format, std::string_view name) {
+  constexpr std::string_view kBare = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-";
+  if (format == ConfigFormat::yaml) {
+    const std::string_view inside = name.substr(1, name.size() - 2);
+    if (name.starts_with('[') && resolve_yaml_scalar(inside).kind == NodeKind::number) return std::string(inside);
+    if (format_yaml_string(name) == name) return std::string(name);
+  }
+  const bool is_bare = format == ConfigFormat::toml && name.find_first_not_of(kBare) == std::string_view::npos;
+  return is_bare ? std::string(name) : quote_string(name);
+}
+
+// Puts the key at the end of the innermost collection that exists.
+std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& indexed, std::size_t document,
+                                                   std::string_view key) {
+  InsertionPoint point;
+  std::string_view rest = key;
+  for (std::size_t end = key.size(); point.parent == nullptr && end != 0;) {
+    end = key.find_last_of(".[", end - 1);
+    if (end == std::string_view::npos) end = 0;
+    point.parent = indexed.find(document, key.substr(0, end));
+    rest = key.substr(end + (end != 0 && key[end] == '.' ? 1 : 0));
+  }
+  if (point.parent == nullptr && !indexed.document.roots.empty()) return std::nullopt;
+  if (point.parent != nullptr && !point.parent->children.empty()) point.previous = point.parent->children.back();
+  const bool is_map = point.parent != nullptr && point.parent->value->kind == NodeKind::map;
+  if (find_list_index_offset(rest) == 0 && point.parent != nullptr && !is_map) return point;
+  // A file that writes `server.port: 80` gets `server.host` in the same way.
+  const std::string_view first = rest.substr(0, rest.find('.') + 1);
+  const auto is_dotted = [&](const KeyLocation* key) {
+    return key->name != nullptr && key->name->text.starts_with(first);
+  };
+  if (!first.empty() && is_map && std::ranges::any_of(point.parent->children, is_dotted)) {
+    point.names = {format_key_name(indexed.document.format, rest)};
+    return point;
+  }
+  for (const std::string_view name : split(rest, '.')) {
+    if (name.empty() || point.names.size() == kMaxNestingDepth) return std::nullopt;
+    point.names.push_back(format_key_name(indexed.document.format, name));
+  }
+  return point;
+}
+
+std::optional<TextEdit> make_insertion(const IndexedDocument& indexed, std::size_t index, const std::string& key,
+                                       Literal literal) {
+  const Document& document = indexed.document;
+  if (is_key_value_format(document.format)) {
+    std::string line = document.format == ConfigFormat::env ? key + "=\n" : format_property_line(key, "");
+    line.insert(line.size() - 1, *literal.text);
+    const bool is_last = index + 1 >= document.roots.size();
+    return insert_lines_after(document, is_last ? document.content.size() : document.roots[index]->range.end, line);
+  }
+  auto point = find_insertion_point(indexed, index, key);
+  if (!point) return std::nullopt;
+  // `hosts[0]` starts a list.
+  if (key.ends_with("[0]") && key.size() > 3 && indexed.find(index, key.substr(0, key.size() - 3)) == nullptr)
+    return make_insertion(indexed, index, key.substr(0, key.size() - 3), {"[" + *literal.text + "]"});
+  return insert_key(document, *point, literal);
+}
+
+// Whether `changed` differs from `before` only in `key`, and in the aliases of `old`.
+bool changes_only(const Leaves& before, const Document& changed, const Leaves::key_type& key, const DocumentNode* old,
+                  const Candidate& candidate) {
+  Leaves after = collect_leaves(changed);
+  const auto written = after.extract(key);
+  if (written.empty() || written.mapped()->is_collection() || written.mapped()->text != candidate.text ||
+      (candidate.is_string && written.mapped()->kind != NodeKind::string))
+    return false;
+  for (const auto& [name, node] : before) {
+    if (name == key) continue;
+    const auto same = after.extract(name);
+    if (same.empty()) {
+      // An empty value or collection can become the parent of the key.
+      if (name.first != key.first || !key.second.starts_with(name.second) || !node->text.empty()) return false;
+    } else if (&node->definition() != old && (same.mapped()->text != node->text || same.mapped()->kind != node->kind)) {
+      return false;
     }
   }
+  return after.empty();
 }
 
-std::string format_string_literal(ConfigFormat format, std::string_view text) {
-  if (format == ConfigFormat::properties) {
-    const std::string line = format_properties({{.key = "k", .value = std::string(text)}});
-    return line.substr(2, line.size() - 3);
+Result<std::string> write_value(const IndexedDocument& indexed, std::size_t index, const KeyEdit& edit) {
+  const Document& document = indexed.document;
+  const Leaves leaves = collect_leaves(document);
+  const Leaves::key_type key{index, edit.key};
+  const KeyLocation* const location = indexed.find(index, edit.key);
+  const auto leaf = leaves.find(key);
+  const DocumentNode* const old = leaf != leaves.end() ? leaf->second : nullptr;
+  if (location != nullptr ? location->value->is_collection() : old != nullptr && old->is_collection())
+    return fail(errors::KeyNotChangeableAlone{.key = edit.key});
+  if (old != nullptr && old->text == *edit.value && old->kind != NodeKind::null &&
+      (!edit.is_string || old->kind == NodeKind::string) &&
+      !(document.format == ConfigFormat::env && old->text.contains('$')))
+    return std::string(document.content);
+  for (Candidate& candidate : make_candidates(document, old, edit)) {
+    if (location != nullptr && old != nullptr && old->range.size() != 0) {
+      const std::string_view tag = tag_before(document, *old);
+      candidate.literal.text->insert(0, tag);
+      if (old->properties != nullptr) candidate.literal.yaml_lines.clear();
+    }
+    // A key that a merge key brings is overridden by a new one.
+    const auto text_edit = location != nullptr ? replace_value(document, *location, candidate.literal)
+                                               : make_insertion(indexed, index, edit.key, candidate.literal);
+    if (!text_edit) continue;
+    // A block scalar would take the place of the comment.
+    if (!candidate.literal.yaml_lines.empty() && location != nullptr && old->style != NodeStyle::block &&
+        text_edit->range.end != old->range.end)
+      continue;
+    std::string text = apply_edits(document.content, {*text_edit});
+    const Result<Document> changed = parse_document(document.format, text);
+    if (changed && changes_only(leaves, *changed, key, location != nullptr ? old : nullptr, candidate)) return text;
   }
-  if (format == ConfigFormat::env) return format_env_value(text);
-  std::string quoted = boost::json::serialize(boost::json::string(text));
-  // Parsers disagree about which characters end a line, or reject them.
-  constexpr std::pair<std::string_view, std::string_view> kEscapes[] = {
-      {"\x7f", "\\u007f"}, {"\u0085", "\\u0085"}, {"\u2028", "\\u2028"}, {"\u2029", "\\u2029"}, {"\ufeff", "\\ufeff"}};
-  for (const auto& [character, escape] : kEscapes) {
-    for (std::size_t at = 0; (at = quoted.find(character, at)) != std::string::npos;)
-      quoted.replace(at, character.size(), escape);
+  if (old == nullptr) return fail(errors::KeyNotAddable{.key = edit.key});
+  return fail(errors::KeyNotChangeableAlone{.key = edit.key});
+}
+
+// Returns the document to edit.
+Result<std::size_t> select_document(const IndexedDocument& indexed, const KeyEdit& edit) {
+  TRY(const FlatDocuments documents, flatten_document(indexed.document));
+  std::vector<std::size_t> matches;
+  for (std::size_t i = 0; i < documents.size(); ++i) {
+    const auto has_key = [&](const FlatKeyValue& entry) {
+      return entry.key == edit.key || (!edit.value && entry.key.starts_with(edit.key) &&
+                                       find_list_index_offset(entry.key, edit.key.size()) == edit.key.size());
+    };
+    if (edit.document_index.value_or(i) == i &&
+        (std::ranges::any_of(documents[i].keys, has_key) || std::ranges::any_of(documents[i].empty_maps, has_key) ||
+         (edit.value && !edit.key.empty() && indexed.find(i, edit.key) != nullptr)))
+      matches.push_back(i);
   }
-  return quoted;
+  if (matches.size() > 1) return fail(errors::KeyInSeveralDocuments{.key = edit.key});
+  if (!matches.empty()) return matches.front();
+  if (!edit.value || !edit.add_if_missing) return fail(errors::KeyNotInDocument{.key = edit.key});
+  if (edit.key.empty()) return fail(errors::KeyNotAddable{.key = edit.key});
+  if (edit.document_index) return *edit.document_index;
+  const auto main = std::ranges::find_if(
+      documents, [](const FlatDocument& document) { return document.profile_expressions.empty(); });
+  return main == documents.end() ? 0 : static_cast<std::size_t>(main - documents.begin());
 }
 
-// --- all formats ---
-
-std::optional<TextSpan> find_value(ConfigFormat format, std::string_view content, std::string_view key) {
-  if (format == ConfigFormat::properties) return find_in_properties(content, key);
-  const std::vector<KeyLocation> keys = get_key_editor(format).locate_keys(content);
-  const auto found = std::ranges::find(keys.rbegin(), keys.rend(), key, &KeyLocation::key);
-  if (found == keys.rend() || found->kind != KeyLocation::Kind::scalar) return std::nullopt;
-  if (found->value_span) {
-    const bool is_alias = content.substr(found->value_span->offset).starts_with('*');
-    return is_alias || found->value_span->size == 0 ? std::nullopt : found->value_span;
+// Returns the notation of a list like `old`.
+Result<std::string> format_list(const KeyLocation& old, std::string_view value) {
+  bool has_numbers = true;
+  for (const ChildNode& item : old.value->children) {
+    if (item.value->is_collection()) return fail(errors::KeyIsListOfMaps{.key = old.key});
+    has_numbers = has_numbers && item.value->is_number_or_boolean();
   }
-  // KeyLocation has no span for a quoted string of several lines, since it cannot be moved. But it can be replaced.
-  const std::size_t at = skip_anchor_and_tag(content, content.find_first_not_of(" \t\r\n", found->name_end));
-  if (!is_quote_at(content, at)) return std::nullopt;
-  return TextSpan{at, skip_quoted(content, at) - at};
+  std::vector<std::string> items;
+  for (const std::string_view item : split(value, ','))
+    items.push_back(has_numbers && is_number_or_boolean(trim(item)) ? std::string(trim(item))
+                                                                    : quote_string(trim(item)));
+  return fmt::format("[{}]", fmt::join(items, ", "));
 }
 
-bool is_number(std::string_view text) {
-  boost::system::error_code error;
-  const boost::json::value value = boost::json::parse(text, error);
-  return !error && value.is_number();
-}
-
-// A number must stay a number, and a boolean a boolean, in any notation, such as 0.50 or on.
-bool preserves_type(std::string_view old_literal, std::string_view literal) {
-  constexpr std::string_view kBooleans[] = {"true", "false"};
-  const auto is_boolean = [&](std::string_view text) {
-    return std::ranges::find(kBooleans, text) != std::end(kBooleans);
-  };
-  return (is_number(old_literal) && is_number(literal)) || (is_boolean(old_literal) && is_boolean(literal));
-}
-
-std::string_view normalize_boolean(std::string_view value) {
-  for (const std::string_view yes : {"yes", "on", "true"})
-    if (equals_ignore_case(value, yes)) return "true";
-  for (const std::string_view no : {"no", "off", "false"})
-    if (equals_ignore_case(value, no)) return "false";
-  return value;
-}
-
-Result<std::vector<FlatKeyValues>> parse_document_keys(ConfigFormat format, std::string_view content) {
-  TRYV(validate_syntax(format, content));
-  TRY(FlatDocuments documents, flatten_config(format, content));
-  std::vector<FlatKeyValues> out;
-  for (FlatDocument& document : documents)
-    out.push_back(std::move(document.keys));
-  return out;
-}
-
-std::string lookup_value(const std::vector<FlatKeyValues>& documents, std::string_view key) {
-  for (const FlatKeyValues& document : documents) {
-    const auto found = std::ranges::find(document, key, &FlatKeyValue::key);
-    if (found != document.end()) return found->value;
+// Returns nullopt if no part changes.
+std::optional<std::string> transform_env_value(std::string_view literal, const StringTransform& transform) {
+  std::vector<EnvValuePart> parts = split_env_value(literal);
+  bool is_changed = false;
+  std::string quoted = "\"";
+  for (EnvValuePart& part : parts) {
+    if (auto replacement = part.is_reference ? std::nullopt : transform(part.text)) {
+      part.text = *std::move(replacement);
+      is_changed = true;
+    }
+    quoted += part.is_reference ? part.text : escape_env_value(part.text);
   }
-  return "";
-}
-
-// Whether a backslash at the end joins the next line to the last one.
-bool continues_last_line(std::string_view content) {
-  if (content.ends_with('\n')) content.remove_suffix(1);
-  if (content.ends_with('\r')) content.remove_suffix(1);
-  return (content.size() - (content.find_last_not_of('\\') + 1)) % 2 == 1;  // npos + 1 is 0
-}
-
-std::string append_property(std::string_view content, std::string_view key, std::string_view value) {
-  std::string out(content);
-  if (!out.empty() && !is_property_line_end(out.back())) out += '\n';
-  if (continues_last_line(content)) out += '\n';
-  return out + format_properties({{.key = std::string(key), .value = std::string(value)}});
+  if (!is_changed) return std::nullopt;
+  return parts.size() == 1 ? format_env_value(parts.front().text) : quoted + '"';
 }
 
 }  // namespace
 
-std::vector<std::string> make_literal_candidates(ConfigFormat format, std::string_view old_literal,
-                                                 std::string_view value) {
-  if (format == ConfigFormat::env && old_literal.starts_with('"')) return {quote_env_value(value)};
-  if (is_key_value_format(format)) return {format_string_literal(format, value)};
-  const std::string quoted = boost::json::serialize(boost::json::string(value));
-  if (format == ConfigFormat::yaml && old_literal.starts_with('\'')) {
-    std::string single = "'";
-    for (const char c : value)
-      single += c == '\'' ? "''" : std::string(1, c);
-    return {single + "'", quoted};
+Result<std::string> edit_key(ConfigFormat format, std::string_view content, const KeyEdit& edit) {
+  if (!can_flatten(format)) return fail(errors::FormatHasNoKeysToSet{.format = to_string(format)});
+  const std::string bom(content.starts_with(kByteOrderMark) ? kByteOrderMark : "");
+  content.remove_prefix(bom.size());
+  if (format == ConfigFormat::json && content.empty()) content = "{}\n";
+  TRY(const IndexedDocument indexed, IndexedDocument::parse(format, content));
+  TRY(const std::size_t index, select_document(indexed, edit));
+  if (edit.value) {
+    TRY(const std::string changed, write_value(indexed, index, edit));
+    return bom + changed;
   }
-  if (value.empty() || old_literal.starts_with('"') || old_literal.starts_with('\'')) return {quoted};
-  return {std::string(old_literal == "true" || old_literal == "false" ? normalize_boolean(value) : value), quoted};
+  const KeyCopySpec removed{.target_document_index = index, .target_key = edit.key, .source_key = std::nullopt};
+  const auto changed = copy_keys(format, content, content, {&removed, 1});
+  if (!changed) return fail(errors::KeyNotChangeableAlone{.key = edit.key});
+  return bom + *changed;
 }
 
-Result<std::string> set_config_value(ConfigFormat format, std::string_view content, std::string_view key,
-                                     std::string_view value, bool add_if_missing) {
-  if (content.starts_with(kByteOrderMark)) {
-    TRY(const std::string changed,
-        set_config_value(format, content.substr(kByteOrderMark.size()), key, value, add_if_missing));
-    return std::string(kByteOrderMark) + changed;
+Result<std::string> set_document_value(ConfigFormat format, std::string_view content, std::size_t document_index,
+                                       const std::string& key, std::string_view value) {
+  TRY(const IndexedDocument indexed, IndexedDocument::parse(format, content));
+  const KeyLocation* const old = indexed.find(document_index, key);
+  std::string source;
+  if (old != nullptr && old->value->kind == NodeKind::list) {
+    TRY(const std::string list, format_list(*old, value));
+    source = format == ConfigFormat::toml ? "v = " + list : "{\"v\": " + list + "}";
+  } else if (old == nullptr && format == ConfigFormat::properties) {
+    std::size_t index = 0;
+    for (const std::string_view item : split(value, ','))
+      source += format_property_line(fmt::format("v[{}]", index++), trim(item));
+  } else {
+    return edit_key(format, content, {.key = key, .value = std::string(value), .document_index = document_index});
   }
-  if (!can_flatten(format)) return fail(errors::FormatHasNoKeysToSet{.format = to_string(format)});
-  TRY(std::vector<FlatKeyValues> expected, parse_document_keys(format, content));
-  std::vector<FlatKeyValue*> matches;
-  for (FlatKeyValues& document : expected) {
-    for (FlatKeyValue& entry : document)
-      if (entry.key == key) matches.push_back(&entry);
-  }
-  if (format == ConfigFormat::env && (matches.empty() ? add_if_missing : matches.front()->value != value))
-    return set_document_value(format, content, 0, std::string(key), value);
-  if (matches.empty()) {
-    if (add_if_missing && format == ConfigFormat::properties) return append_property(content, key, value);
-    return fail(errors::KeyNotInDocument{.key = key});
-  }
-  const auto not_changeable_error = [&] { return fail(errors::KeyNotChangeableAlone{.key = key}); };
-  if (matches.size() > 1) return not_changeable_error();  // in several documents
-  if (matches.front()->value == value) return std::string(content);
-  matches.front()->value = value;
-
-  const auto at = find_value(format, content, key);
-  if (!at) return not_changeable_error();
-  const std::string_view old_literal = content.substr(at->offset, at->size);
-  for (const std::string& literal : make_literal_candidates(format, old_literal, value)) {
-    std::string changed(content);
-    changed.replace(at->offset, at->size, literal);
-    const auto actual = parse_document_keys(format, changed);
-    if (!actual) continue;
-    if (preserves_type(old_literal, literal)) matches.front()->value = lookup_value(*actual, key);
-    if (*actual == expected) return changed;
-    matches.front()->value = value;
-  }
-  return not_changeable_error();
+  const KeyCopySpec copy{.target_document_index = document_index, .target_key = key, .source_key = "v"};
+  return copy_keys(format, content, source, {&copy, 1});
 }
 
 Result<std::string> transform_string_values(ConfigFormat format, std::string_view content,
                                             const StringTransform& transform) {
-  if (content.starts_with(kByteOrderMark)) {
-    TRY(const std::string rest, transform_string_values(format, content.substr(kByteOrderMark.size()), transform));
-    return std::string(kByteOrderMark) + rest;
-  }
-  std::map<std::size_t, std::pair<std::size_t, std::string>> changes;  // aliases repeat positions
-  std::string multiline_start;
-  for_each_string(format, content, [&](std::string_view text, const auto& get_span) {
-    auto replacement = transform(text);
-    if (!replacement) return;
-    if (const std::optional<TextSpan> at = get_span()) {
-      changes[at->offset] = {at->size, format_string_literal(format, *replacement)};
-    } else if (multiline_start.empty()) {
-      multiline_start = text.substr(0, text.find_first_of("\r\n"));
+  TRY(const Document document, parse_document(format, content));
+  std::vector<TextEdit> edits;
+  std::optional<Error> error;
+  for_each_key(document, KeyWalk::written, [&](const KeyPosition& position) {
+    const DocumentNode& node = *position.value;
+    if (node.kind != NodeKind::string || node.alias_target != nullptr) return;
+    const std::string_view literal = document.slice(node.range);
+    if (format == ConfigFormat::env) {
+      if (auto changed = transform_env_value(literal, transform))
+        edits.push_back({node.range, *changed + (content.substr(node.range.end).starts_with('#') ? " " : "")});
+    } else if (const auto changed = transform(node.text)) {
+      if (format == ConfigFormat::yaml && node.style != NodeStyle::quoted && literal != node.text && !error)
+        error = errors::TextOnSeparateLines{.start = node.text.substr(0, node.text.find_first_of("\r\n"))};
+      edits.push_back({node.range, format == ConfigFormat::properties ? escape_string_value(format, *changed)
+                                                                      : quote_string(*changed)});
     }
   });
-  if (!multiline_start.empty()) {
-    return fail(errors::TextOnSeparateLines{.start = multiline_start});
+  if (error) return fail(*std::move(error));
+  return apply_edits(content, std::move(edits));
+}
+
+std::string escape_string_value(ConfigFormat format, std::string_view text) {
+  if (format == ConfigFormat::env) return escape_env_value(text);
+  if (format != ConfigFormat::properties) {
+    const std::string quoted = quote_string(text);
+    return quoted.substr(1, quoted.size() - 2);
   }
-  std::string out;
-  std::size_t from = 0;
-  for (const auto& [offset, change] : changes) {
-    out.append(content.substr(from, offset - from)).append(change.second);
-    from = offset + change.first;
-  }
-  return out.append(content.substr(from));
+  const std::string line = format_properties({{.key = "k", .value = std::string(text)}});
+  return line.substr(2, line.size() - 3);
 }
 
 }  // namespace cc

@@ -1,39 +1,49 @@
-// Replaces one value in the text of a config. Everything else, including comments and order, is unchanged.
+// Changes single values in the text of a config. Everything else, including comments and order, is unchanged.
 #pragma once
 
+#include <cstddef>
 #include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "base/result.h"
 #include "model/types.h"
 
 namespace cc {
 
-// `key` is named as by flatten_config(), such as "server.hosts[0]". The result has the same flat keys as `content`,
-// except that this key has the value `value`: a string stays quoted, and a value that would be read differently gets
-// quotes. With `add_if_missing`, a missing key is added at the end of properties and env.
-//
-// requires: `content` passes validate_syntax(). Returns not_found when the key does not exist; invalid_argument for a
-// value that cannot be replaced alone, such as a list, a string of several lines, or a value repeated by an anchor or a
-// merge key.
-Result<std::string> set_config_value(ConfigFormat format, std::string_view content, std::string_view key,
-                                     std::string_view value, bool add_if_missing = false);
+struct KeyEdit {
+  std::string key;                   // as named by flatten_config(), such as "server.hosts[0]"
+  std::optional<std::string> value;  // nullopt removes the key or the list, and the maps that are empty afterwards
+  // By default, the one document that has the key, or the first one without profiles for a new key.
+  std::optional<std::size_t> document_index{};
+  bool add_if_missing = false;
+  bool is_string = false;  // write it as a string even if it looks like a number or a boolean
+};
 
-// Returns ways to write `value` in place of the document's `old_literal`, best first. Some may parse as another value.
-std::vector<std::string> make_literal_candidates(ConfigFormat format, std::string_view old_literal,
-                                                 std::string_view value);
+// The result has the same flat keys as `content`, except for this key and the aliases of its value. A string stays a
+// string, and gets quotes if some parser would read it differently. A number stays a number, and a boolean a boolean.
+// A new key is a number or a boolean only if resolve_untyped_scalar() says so.
+//
+// Fails like validate_syntax(); with not_found if the key does not exist; and with invalid_argument if it is a list or
+// a map, is in several documents, or is inside an alias.
+Result<std::string> edit_key(ConfigFormat format, std::string_view content, const KeyEdit& edit);
+
+// Like edit_key() for an existing key. For a list of strings or numbers, `value` has the new items, separated by
+// commas.
+Result<std::string> set_document_value(ConfigFormat format, std::string_view content, std::size_t document_index,
+                                       const std::string& key, std::string_view value);
 
 // Changes the strings that are values of a document, and nothing else in it. `transform` is called for each string with
 // its unescaped text, and returns the new text, or nullopt to keep it. A changed string gets quotes if the
-// format needs them, so whether it can be written does not depend on the new text.
+// format needs them, so whether it can be written does not depend on the new text. In env, references divide a value
+// into several strings.
 //
-// requires: `content` passes validate_syntax(), and the format has flat keys. Returns invalid_argument for a string
-// that has several lines in the document.
+// Fails like validate_syntax(), or with invalid_argument for an unquoted string that has several lines in YAML.
 using StringTransform = std::function<std::optional<std::string>(std::string_view text)>;
 Result<std::string> transform_string_values(ConfigFormat format, std::string_view content,
                                             const StringTransform& transform);
+// Returns `text` as transform_string_values() writes it between double quotes, or in properties.
+std::string escape_string_value(ConfigFormat format, std::string_view text);
 
 }  // namespace cc

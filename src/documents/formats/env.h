@@ -1,41 +1,67 @@
-// Files of environment variables, in the syntax that Docker Compose and the dotenv libraries have in common:
+// Files of environment variables, as Docker Compose and the dotenv libraries read them:
 //
 //   export NAME=value # a comment
-//   SINGLE='as it is, also on several lines'
+//   OTHER: value
+//   SINGLE='as it is, also on several lines; only \' is an escape'
 //   DOUBLE="with \n, \r, \t, \", \\, \$ and \`; any other backslash stays"
+//   URL=postgres://${HOST}:${PORT:-5432}/$NAME
 //
-// A value has no placeholders: `${NAME}` is text.
+// DocumentNode::text has the references as they are written. EnvExpander replaces them.
 #pragma once
 
 #include <cstddef>
+#include <functional>
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
-
-#include "model/types.h"
 
 namespace cc {
 
-// Positions are offsets in the content.
-struct EnvVariable {
-  std::string_view name;  // points into the content
-  std::string value{};
-  std::size_t begin_offset = 0;                // where `export` starts, or else the name
-  std::size_t value_begin = 0, value_end = 0;  // with its quotes
+// A piece of a value: a text without its escapes, or a reference as it is written.
+struct EnvValuePart {
+  std::string text;
+  bool is_reference = false;
 };
+// `literal`: a value as it is in a valid file, with its quotes.
+std::vector<EnvValuePart> split_env_value(std::string_view literal);
 
-// Returns the variables in file order, including duplicates.
-// requires: `content` passes validate_syntax(), and has no byte order mark
-std::vector<EnvVariable> parse_env_variables(std::string_view content);
+// Replaces references, for the variables of one or more files in the order in which they are defined.
+//
+// `${NAME}` is the latest value of NAME, or else empty. `${NAME:-default}`, `${NAME-default}`, `${NAME:+other}` and
+// `${NAME+other}` work as in a shell. The libraries disagree about `$NAME`, so it stays text if NAME is not defined:
+// `pa$word` is a password.
+class EnvExpander {
+ public:
+  // Returns the value of a name that no file has defined.
+  using Lookup = std::function<std::optional<std::string>(const std::string& name)>;
+  explicit EnvExpander(Lookup lookup = {}) : lookup_(std::move(lookup)) {}
 
-// Returns the default format of a new config. This is format_from_extension(), except that an env file with another
-// syntax, such as a shell script, is treated as text.
-ConfigFormat detect_format(std::string_view name, std::string_view content);
+  // Defines a variable, and returns its value. `literal`: see split_env_value().
+  const std::string& define(std::string_view name, std::string_view literal);
+
+  // Returns the names that were replaced by nothing since the last call, because they are not defined.
+  std::vector<std::string> take_undefined_names() { return std::exchange(undefined_, {}); }
+  // Returns true once references have produced more than kMaxExpandedBytes. Later ones stay as they are written.
+  bool is_exhausted() const { return expanded_bytes_ > kMaxExpandedBytes; }
+  static constexpr std::size_t kMaxExpandedBytes = 1u << 20;
+
+ private:
+  std::string expand(const std::vector<EnvValuePart>& parts, std::size_t depth);
+  std::string expand_reference(std::string_view reference, std::size_t depth);
+
+  Lookup lookup_;
+  std::map<std::string, std::string, std::less<>> values_;
+  std::vector<std::string> undefined_;
+  std::size_t expanded_bytes_ = 0;
+};
 
 // Valid names consist of ASCII letters, digits, `_`, `.` and `-`.
 bool is_valid_env_name(std::string_view name);
-// Returns `value` as a double-quoted literal.
-std::string quote_env_value(std::string_view value);
+// Returns `value` with the escapes of a double-quoted literal, but without the quotes.
+std::string escape_env_value(std::string_view value);
 // Returns the most portable literal for `value`. Prefers no quotes, then single quotes.
 std::string format_env_value(std::string_view value);
 

@@ -3,14 +3,14 @@
 //
 //   all         valid UTF-8 (text included); CRLF, and a final newline or none, are kept; a byte order mark at
 //               the start is kept, and skipped while parsing; at most 100 levels of nesting; empty is valid except
-//               in json and xml; the flat size (flattened_size.h) is at most 16 MiB, or 16 times the size of the text
+//               in json and xml; the flat size (document.h) is at most 16 MiB, or 16 times the size of the text
 //   yaml        several documents, anchors, aliases and merge keys are valid. Rejected: a duplicate key in one
-//               mapping, tabs as indentation, an alias inside its own node, aliases that would expand to more than
-//               10 MiB (they are never expanded)
+//               mapping, tabs as indentation, an alias inside its own node
 //   json        RFC 8259; a duplicate key in one object, a trailing comma and a comment are rejected
 //   toml        1.0; the format itself forbids duplicates; at most 20,000 tables and dotted keys
 //   xml         well-formed; a DOCTYPE is valid without declarations of its own; only the five entities of XML
 //   properties  java.util.Properties; a malformed \uXXXX is rejected; of duplicate keys the last wins, as in Java
+//   env         see env.h
 #pragma once
 
 #include <cstdint>
@@ -37,6 +37,10 @@ struct DocumentCost {
 };
 // Parses the content.
 DocumentCost measure_document(ConfigFormat format, std::string_view content);
+// False if the text has no alias of YAML.
+constexpr bool might_have_yaml_aliases(std::string_view content) noexcept {
+  return content.contains('&') && content.contains('*');
+}
 // Returns true if `content` is safe to parse on an I/O thread in any format, because it is short and has no aliases.
 bool is_cheap_to_parse(std::string_view content) noexcept;
 

@@ -2,8 +2,11 @@
 
 #include <algorithm>
 
+#include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
+#include "base/text/text.h"
 #include "documents/formats/errors.h"
 
 namespace cc {
@@ -11,7 +14,7 @@ namespace cc {
 TextPosition offset_to_position(std::string_view content, std::size_t offset) {
   offset = std::min(offset, content.size());
   TextPosition position;
-  for (std::size_t i = 0; i < offset; ++i) {
+  for (std::size_t i = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0; i < offset; ++i) {
     const char c = content[i];
     if (c == '\n' || (c == '\r' && (i + 1 == content.size() || content[i + 1] != '\n'))) {
       ++position.line;
@@ -30,8 +33,13 @@ std::string_view character_at(std::string_view content, std::size_t offset) {
   return content.substr(offset, end - offset);
 }
 
-LocalizedMessage duplicate_key_error(std::string_view content, std::string_view key, std::size_t first_offset) {
-  return errors::SyntaxDuplicateKey{.key = key, .first_line = offset_to_position(content, first_offset).line};
+Error make_syntax_error(std::string_view content, const SyntaxError& error) {
+  const TextPosition position = offset_to_position(content, error.offset);
+  const std::string reason = format_message(error.message, MessageLanguage::english);
+  return fail(errors::SyntaxError{.line = position.line, .column = position.column, .problem = error.message},
+              boost::json::serialize(
+                  boost::json::object{{"line", position.line}, {"column", position.column}, {"reason", reason}}))
+      .error();
 }
 
 LocalizedMessage nesting_too_deep_error() {

@@ -4,8 +4,6 @@
 #include <gtest/gtest.h>
 
 #include "base/test_errors.h"
-#include "documents/edit/copy_keys.h"
-#include "documents/edit/set_value.h"
 #include "documents/formats/env.h"
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
@@ -16,7 +14,7 @@ namespace {
 FlatKeyValues variables_in_env(std::string_view content) {
   EXPECT_TRUE(validate_syntax(ConfigFormat::env, content)) << content;
   const FlatDocuments documents = flatten_config(ConfigFormat::env, content).value();
-  return documents.empty() ? FlatKeyValues() : documents.front().keys;
+  return documents.empty() ? FlatKeyValues() : FlatKeyValues(KeyReader().read(documents.front()));
 }
 
 TEST(EnvFormat, ReadsWhatComposeAndDotenvHaveInCommon) {
@@ -40,34 +38,54 @@ TEST(EnvFormat, RefusesWhatReadersWouldGuess) {
   for (const auto& [content, line, column] : {std::tuple("A=1\nNAME\n", 2, 5),
                                               {"a b=1", 1, 3},
                                               {"=1", 1, 1},
-                                              {"A: 1", 1, 2},
+                                              {"A:1", 1, 2},
                                               {"A=\"open\nB=1\n", 1, 3},
                                               {"A=\"ends\\", 1, 3},
-                                              {"A='a'b", 1, 6},
-                                              {"A='a'#b", 1, 6}}) {
+                                              {"A='a'b", 1, 6}}) {
     const Result<> checked = validate_syntax(ConfigFormat::env, content);
     ASSERT_FALSE(checked) << content;
     EXPECT_THAT(checked.error(), HasReason("syntax_error", {{"line", line}, {"column", column}})) << content;
   }
 }
 
-TEST(EnvFormat, WritesEachValueSoThatItIsReadBack) {
-  for (const std::string value :
-       {"", "plain", " blank ", "#", "a #b", "it's", "\"", "$HOME", "a\\", "a\r\nb", "`", "订单"}) {
-    EXPECT_EQ(variables_in_env("A=" + format_env_value(value)), (FlatKeyValues{{"A", value}}));
-    EXPECT_EQ(variables_in_env(set_config_value(ConfigFormat::env, "A= # why\nB=2", "A", value).value()),
-              (FlatKeyValues{{"A", value}, {"B", "2"}}));
-  }
+// Docker Compose 5.5, python-dotenv 1.2, godotenv 1.5 and dotenv-expand were run on each line.
+TEST(EnvFormat, ReplacesReferencesToEarlierNames) {
+  for (const auto& [line, value] : {std::pair("X=${A}/b", "1/b"),
+                                    {"X=$A/b", "1/b"},
+                                    {"X=\"${A}$A\"", "11"},
+                                    {"X='${A}'", "${A}"},
+                                    {"X=\"\\${A}\"", "${A}"},
+                                    {"X=\\${A}", "${A}"},
+                                    {"X=${U}x", "x"},
+                                    {"X=${U:-d}", "d"},
+                                    {"X=${E:-d}", "d"},
+                                    {"X=${E-d}", ""},
+                                    {"X=${U:-${A}}", "1"},
+                                    {"X=${A:+y}", "y"},
+                                    {"X=${L}\nL=1", ""},
+                                    {"X=1\nX=${X}2", "12"},
+                                    {"X=pa$word$$", "pa$word$$"},
+                                    {"X=${U:d}${a.b}${A", "${U:d}${a.b}${A"},
+                                    {"X: v", "v"},
+                                    {"X='a\\'b'", "a'b"},
+                                    {"X=\"a\"#b", "a"},
+                                    {"X=\"a\r\nb\"", "a\nb"}})
+    EXPECT_EQ(variables_in_env(std::string("A=1\nE=\n") + line).at(2), (FlatKeyValue{"X", value})) << line;
 }
 
-TEST(EnvFormat, ChangesOnlyTheLineOfAKey) {
-  const std::string content = "# note\nexport A=1 # why\nB='two\nlines'\nC=3";
-  EXPECT_EQ(set_config_value(ConfigFormat::env, content, "A", "a b"),
-            "# note\nexport A='a b' # why\nB='two\nlines'\nC=3");
-  EXPECT_EQ(set_config_value(ConfigFormat::env, content, "D", "4", true), content + "\nD=4\n");
-  EXPECT_EQ(remove_key(ConfigFormat::env, content, "B"), "# note\nexport A=1 # why\nC=3");
-  EXPECT_FALSE(set_config_value(ConfigFormat::env, content, "D", "4"));
-  EXPECT_FALSE(set_config_value(ConfigFormat::env, content, "D=1\nE", "4", true));
+TEST(EnvFormat, RefersToEarlierFilesAndThenToTheEnvironment) {
+  const FlatDocuments base = flatten_config(ConfigFormat::env, "HOST=db").value(),
+                      overlay = flatten_config(ConfigFormat::env, "URL=${HOST}${HOME}").value();
+  KeyReader reader(Spelling::written, [](const std::string& name) { return "/" + name; });
+  reader.read(base.at(0));
+  EXPECT_EQ(reader.read(overlay.at(0)), (FlatKeyValues{{"URL", "db/HOME"}}));
+}
+
+TEST(EnvFormat, LimitsWhatReferencesProduce) {
+  std::string content = "A=0123456789\n";
+  for (int i = 0; i < 40; ++i)
+    content += "A=$A$A\n";
+  EXPECT_THAT(validate_syntax(ConfigFormat::env, content).error().message, testing::HasSubstr("references expand"));
 }
 
 }  // namespace

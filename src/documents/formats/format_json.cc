@@ -1,119 +1,99 @@
-// RFC 8259 by Boost.JSON, with an additional check for duplicate keys.
+// RFC 8259, by Boost.JSON.
 #include <algorithm>
 #include <cstdint>
-#include <map>
-#include <vector>
+#include <string>
 
 #include <boost/json/basic_parser_impl.hpp>
 
 #include "documents/formats/errors.h"
 #include "documents/formats/format_check.h"
-#include "documents/formats/text_scan.h"
 
 namespace cc {
 namespace {
 
 namespace json = boost::json;
 
-// The parser reports keys without their positions: this counts the keys, and finds a rejected one by its number.
-class JsonCheckHandler {
+class JsonHandler {
  public:
   static constexpr std::size_t max_object_size = SIZE_MAX;
   static constexpr std::size_t max_array_size = SIZE_MAX;
   static constexpr std::size_t max_key_size = SIZE_MAX;
   static constexpr std::size_t max_string_size = SIZE_MAX;
+  using Text = json::string_view;
+  using Code = json::error_code;
 
-  struct Duplicate {
-    std::string key;
-    std::size_t first, second;
-  };
-  std::optional<Duplicate> duplicate;
+  explicit JsonHandler(DocumentBuilder& builder) : builder_(builder), pos_(builder.start()) {}
 
-  FlattenedSize flat_size;  // of the document, when it is complete
-
-  bool on_object_begin(json::error_code&) {
-    open_objects_.emplace_back();
-    collections_.emplace_back();
+  bool on_document_begin(Code&) { return true; }
+  bool on_document_end(Code&) { return true; }
+  bool on_object_begin(Code& code) { return open(NodeKind::map, code); }
+  bool on_object_end(std::size_t, Code& code) { return close(code); }
+  bool on_array_begin(Code& code) { return open(NodeKind::list, code); }
+  bool on_array_end(std::size_t, Code& code) { return close(code); }
+  bool on_key_part(Text part, std::size_t size, Code& code) { return on_string_part(part, size, code); }
+  bool on_key(Text part, std::size_t size, Code& code) { return on_string(part, size, code); }
+  bool on_string_part(Text part, std::size_t, Code&) {
+    text_.append(part.data(), part.size());
     return true;
   }
-  bool on_object_end(std::size_t, json::error_code&) {
-    open_objects_.pop_back();
-    return end_collection();
+  bool on_string(Text part, std::size_t, Code& code) {
+    text_.append(part.data(), part.size());
+    builder_.add_scalar(builder_.make_scalar(next_token(), NodeStyle::quoted, text_));
+    text_.clear();
+    return check(code);
   }
-  bool on_key_part(json::string_view part, std::size_t, json::error_code&) {
-    key_.append(part.data(), part.size());
-    return true;
-  }
-  bool on_key(json::string_view part, std::size_t, json::error_code& error) {
-    key_.append(part.data(), part.size());
-    collections_.back().key_size = key_.size();
-    const auto [seen, is_new] = open_objects_.back().try_emplace(std::move(key_), count_);
-    key_.clear();
-    if (!is_new) {
-      duplicate = Duplicate{seen->first, seen->second, count_};
-      error = json::error::syntax;
-    }
-    ++count_;
-    return is_new;
-  }
-
-  bool on_document_begin(json::error_code&) { return true; }
-  bool on_document_end(json::error_code&) { return true; }
-  bool on_array_begin(json::error_code&) {
-    collections_.emplace_back();
-    return true;
-  }
-  bool on_array_end(std::size_t, json::error_code&) { return end_collection(); }
-  bool on_string_part(json::string_view, std::size_t, json::error_code&) { return true; }
-  bool on_string(json::string_view, std::size_t, json::error_code&) { return add_value({}); }
-  bool on_number_part(json::string_view, json::error_code&) { return true; }
-  bool on_int64(std::int64_t, json::string_view, json::error_code&) { return add_value({}); }
-  bool on_uint64(std::uint64_t, json::string_view, json::error_code&) { return add_value({}); }
-  bool on_double(double, json::string_view, json::error_code&) { return add_value({}); }
-  bool on_bool(bool, json::error_code&) { return add_value({}); }
-  bool on_null(json::error_code&) { return add_value({}); }
-  bool on_comment_part(json::string_view, json::error_code&) { return true; }
-  bool on_comment(json::string_view, json::error_code&) { return true; }
+  bool on_number_part(Text, Code&) { return true; }
+  bool on_int64(std::int64_t, Text, Code& code) { return add_literal(NodeKind::number, code); }
+  bool on_uint64(std::uint64_t, Text, Code& code) { return add_literal(NodeKind::number, code); }
+  bool on_double(double, Text, Code& code) { return add_literal(NodeKind::number, code); }
+  bool on_bool(bool, Code& code) { return add_literal(NodeKind::boolean, code); }
+  bool on_null(Code& code) { return add_literal(NodeKind::null, code); }
+  bool on_comment_part(Text, Code&) { return true; }
+  bool on_comment(Text, Code&) { return true; }
 
  private:
-  struct Collection {
-    FlattenedSize flat_size;
-    std::size_t key_size = FlattenedSize::kTypicalListIndexLength;  // of the next value
-  };
-
-  bool add_value(const FlattenedSize& value) {
-    if (collections_.empty()) {
-      flat_size = value;
-    } else {
-      collections_.back().flat_size.add(collections_.back().key_size, value);
+  // The parser reports valid tokens in the order of the text, but without positions.
+  TextRange next_token() {
+    const std::string_view content = builder_.content();
+    const std::size_t begin = content.find_first_not_of(" \t\r\n,:", pos_);
+    pos_ = begin + 1;
+    if (content[begin] == '"') {
+      while (content[pos_] != '"')
+        pos_ += content[pos_] == '\\' ? 2 : 1;
+      ++pos_;
+    } else if (!std::string_view("{}[]").contains(content[begin])) {
+      pos_ = std::min(content.find_first_of(" \t\r\n,]}", pos_), content.size());
     }
-    return true;
-  }
-  bool end_collection() {
-    const FlattenedSize closed = collections_.back().flat_size;
-    collections_.pop_back();
-    return add_value(closed);
+    return {begin, pos_};
   }
 
-  std::vector<Collection> collections_;                                        // the open ones
-  std::vector<std::map<std::string, std::size_t, std::less<>>> open_objects_;  // per object: key → its number
-  std::string key_;
-  std::size_t count_ = 0;
+  bool add_literal(NodeKind kind, Code& code) {
+    const TextRange range = next_token();
+    DocumentNode node = builder_.make_scalar(range, NodeStyle::plain, builder_.document().slice(range));
+    node.kind = kind;
+    if (kind == NodeKind::null) node.value = {};
+    builder_.add_scalar(node);
+    return check(code);
+  }
+  bool open(NodeKind kind, Code& code) {
+    const TextRange range = next_token();
+    builder_.open(
+        {.kind = kind, .style = NodeStyle::flow, .offset = static_cast<std::uint32_t>(range.begin), .range = range});
+    return check(code);
+  }
+  bool close(Code& code) {
+    builder_.close(next_token().end);
+    return check(code);
+  }
+  bool check(Code& code) const {
+    if (builder_.error()) code = json::error::syntax;
+    return !builder_.error();
+  }
+
+  DocumentBuilder& builder_;
+  std::size_t pos_;
+  std::string text_;
 };
-
-// requires: the content is well-formed up to the end of that key.
-std::size_t find_key_offset(std::string_view content, std::size_t number) {
-  for (std::size_t pos = content.find('"'); pos != std::string_view::npos; pos = content.find('"', pos)) {
-    const std::size_t start = pos;
-    pos = find_quoted_string_end(content, pos);
-    if (pos == std::string_view::npos) return start;
-    const std::size_t after = content.find_first_not_of(" \t\r\n", pos);
-    // The last key reported by the parser may be followed by something other than a colon.
-    if (number == 0 && (after == std::string_view::npos || content[after] == ':')) return start;
-    if (after != std::string_view::npos && content[after] == ':') --number;
-  }
-  return content.size();
-}
 
 LocalizedMessage describe_json_error(std::string_view content, std::size_t pos, const json::error_code& error) {
   const char found = pos < content.size() ? content[pos] : '\0';
@@ -134,27 +114,18 @@ LocalizedMessage describe_json_error(std::string_view content, std::size_t pos, 
 
 }  // namespace
 
-SyntaxCheckResult check_json_syntax(std::string_view content, FlattenedSize& flat_size, bool allow_comments) {
-  if (content.find_first_not_of(" \t\r\n") == std::string_view::npos) {
-    return SyntaxError{content.size(), errors::JsonEmpty{}};
-  }
+void parse_json(DocumentBuilder& builder) {
+  const std::string_view content = builder.content(), body = content.substr(builder.start());
+  if (body.find_first_not_of(" \t\r\n") == std::string_view::npos)
+    return builder.fail(content.size(), errors::JsonEmpty{});
   json::parse_options options;
   options.max_depth = kMaxNestingDepth;
-  options.allow_comments = allow_comments;
-  options.allow_trailing_commas = allow_comments;
-  json::basic_parser<JsonCheckHandler> parser(options);
+  json::basic_parser<JsonHandler> parser(options, builder);
   json::error_code error;
-  std::size_t pos = parser.write_some(false, content.data(), content.size(), error);
-  if (const auto& duplicate = parser.handler().duplicate) {
-    const std::size_t first = find_key_offset(content, duplicate->first);
-    return SyntaxError{find_key_offset(content, duplicate->second),
-                       duplicate_key_error(content, duplicate->key, first)};
-  }
+  std::size_t pos = builder.start() + parser.write_some(false, body.data(), body.size(), error);
   if (!error && pos < content.size()) error = json::error::extra_data;
   if (error == json::error::extra_data) pos = content.find_first_not_of(" \t\r\n", pos);
-  if (error) return SyntaxError{pos, describe_json_error(content, pos, error)};
-  flat_size = parser.handler().flat_size;
-  return std::nullopt;
+  if (error) builder.fail(pos, describe_json_error(content, pos, error));
 }
 
 }  // namespace cc

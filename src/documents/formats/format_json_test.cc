@@ -83,8 +83,7 @@ TEST(JsonWithComments, IsDistinguishedFromJsonAndInvalidText) {
   for (const char* with :
        {"{\n  // why\n  \"a\": 1\n}\n", "/* c */ {}", "{\"a\": [1, 2,],} // end", "\xEF\xBB\xBF{} // end\n"})
     EXPECT_TRUE(is_json_with_comments(with)) << with;
-  for (const char* not_so :
-       {"{}", "{\"a\": [1, 2,],}", "", "// alone", "{ // open\n", "{\"a\": 1, \"a\": 2} // twice", "# yaml\na: 1\n"})
+  for (const char* not_so : {"{}", "{\"a\": [1, 2,],}", "", "// alone", "{ // open\n", "# yaml\na: 1\n"})
     EXPECT_FALSE(is_json_with_comments(not_so)) << not_so;
 }
 

@@ -1,95 +1,166 @@
-// The syntax of java.util.Properties accepts almost any text: only a malformed \uXXXX is rejected.
+// java.util.Properties with the extensions of Spring Boot: several documents, and lists as `key[]=a,b`.
 #include <algorithm>
 #include <cctype>
 #include <cstdint>
+#include <string>
+#include <utility>
 
+#include "base/text/append_utf8.h"
 #include "documents/formats/errors.h"
 #include "documents/formats/format_check.h"
 
 namespace cc {
 namespace {
 
-bool is_line_terminator(char c) {
+bool is_line_end(char c) {
   return c == '\n' || c == '\r';
 }
-bool is_blank(char c) {
+bool is_space(char c) {
   return c == ' ' || c == '\t' || c == '\f';
 }
 
-// The characters of one logical line: a backslash at the end of a line joins it to the next one, without that line's
-// leading whitespace.
-class LogicalLine {
+class PropertiesParser {
  public:
-  LogicalLine(std::string_view content, std::size_t pos) : content_(content), pos_(pos) { skip_continuations(); }
-  bool done() const { return pos_ >= content_.size() || is_line_terminator(content_[pos_]); }
-  char peek() const { return content_[pos_]; }
-  std::size_t pos() const { return pos_; }
+  explicit PropertiesParser(DocumentBuilder& builder)
+      : builder_(builder), content_(builder.content()), pos_(builder.start()) {}
 
-  // Skips a backslash together with the character that it escapes, so that the second of two backslashes does not join
-  // lines.
-  void next() {
-    const bool escapes = peek() == '\\';
-    ++pos_;
-    if (escapes && !done()) ++pos_;
-    skip_continuations();
+  void read() {
+    while (pos_ < content_.size() && !builder_.error()) {
+      if (is_space(content_[pos_]) || is_line_end(content_[pos_])) {
+        ++pos_;
+      } else if (content_[pos_] == '#' || content_[pos_] == '!') {
+        read_comment();
+      } else {
+        last_comment_ = '\0';
+        read_entry();
+      }
+    }
+    if (is_open_) builder_.close();
   }
 
  private:
-  void skip_continuations() {
-    while (pos_ + 1 < content_.size() && content_[pos_] == '\\' && is_line_terminator(content_[pos_ + 1])) {
+  // `#---` separates documents if it is alone on its line, without a comment before or after it.
+  void read_comment() {
+    const char mark = content_[pos_];
+    const std::size_t end = std::min(content_.find_first_of("\r\n", pos_), content_.size());
+    const std::string_view line = content_.substr(pos_ + 1, end - pos_ - 1);
+    after_separator_ = (pos_ == builder_.start() || is_line_end(content_[pos_ - 1])) && last_comment_ != mark &&
+                       line.starts_with("---") && std::ranges::all_of(line.substr(3), is_space);
+    if (!after_separator_) last_comment_ = mark;
+    pos_ = end;
+  }
+
+  void read_entry() {
+    TextRange range{pos_, pos_};
+    std::string key;
+    for (; !at_end() && !is_space(content_[pos_]) && content_[pos_] != '=' && content_[pos_] != ':'; range.end = pos_)
+      append_character(key);
+    skip_spaces();
+    if (!at_end() && (content_[pos_] == '=' || content_[pos_] == ':')) ++pos_;
+    if (!key.ends_with("[]")) return read_value(key, range, false);
+    key.pop_back();
+    std::size_t index = 0;
+    do {
+      read_value(key + std::to_string(index++) + "]", range, true);
+      if (!at_end()) ++pos_;  // the comma
+    } while (!at_end() && !builder_.error());
+  }
+
+  void read_value(std::string_view key, TextRange key_range, bool is_list_item) {
+    skip_spaces();
+    const std::size_t begin = pos_;
+    value_.clear();
+    while (!at_end() && !(is_list_item && content_[pos_] == ','))
+      append_character(value_);
+    if (key.empty()) return;
+    if (std::exchange(after_separator_, false) && std::exchange(is_open_, false)) builder_.close();
+    if (!std::exchange(is_open_, true)) {
+      builder_.open({.kind = NodeKind::map,
+                     .style = NodeStyle::block,
+                     .offset = static_cast<std::uint32_t>(key_range.begin),
+                     .range = key_range});
+    }
+    builder_.add_scalar(builder_.make_scalar(key_range, NodeStyle::plain, key));
+    builder_.add_scalar(builder_.make_scalar({begin, pos_}, NodeStyle::plain, value_));
+  }
+
+  // Whether the logical line ends here. Skips a backslash at the end of a line, and the leading whitespace of the next
+  // line.
+  bool at_end() {
+    while (pos_ + 1 < content_.size() && content_[pos_] == '\\' && is_line_end(content_[pos_ + 1])) {
       pos_ += content_.substr(pos_ + 1).starts_with("\r\n") ? 3 : 2;
-      while (pos_ < content_.size() && is_blank(content_[pos_]))
+      while (pos_ < content_.size() && is_space(content_[pos_]))
         ++pos_;
+    }
+    return pos_ >= content_.size() || is_line_end(content_[pos_]);
+  }
+  void skip_spaces() {
+    while (!at_end() && is_space(content_[pos_]))
+      ++pos_;
+  }
+
+  // requires: !at_end()
+  void append_character(std::string& out) {
+    char c = content_[pos_++];
+    if (c != '\\') {
+      out.push_back(c);
+      return;
+    }
+    if (pos_ >= content_.size()) return;
+    c = content_[pos_++];
+    constexpr std::string_view kEscapes = "tnrf", kMeanings = "\t\n\r\f";
+    if (c == 'u') {
+      append_utf16(out);
+    } else if (const std::size_t known = kEscapes.find(c); known != std::string_view::npos) {
+      out.push_back(kMeanings[known]);
+    } else {
+      out.push_back(c);
     }
   }
 
-  std::string_view content_;
-  std::size_t pos_;
-};
+  // Reads the digits after \u; also a second \u escape if both form a surrogate pair.
+  void append_utf16(std::string& out) {
+    constexpr std::uint32_t kReplacement = 0xFFFD;
+    std::uint32_t c = read_hex();
+    const bool is_first = c >= 0xD800 && c < 0xDC00;
+    if (is_first && content_.substr(pos_).starts_with("\\u")) {
+      const std::size_t before = pos_;
+      pos_ += 2;
+      if (const std::uint32_t second = read_hex(); second >= 0xDC00 && second < 0xE000) {
+        append_utf8(out, 0x10000 + ((c - 0xD800) << 10) + (second - 0xDC00));
+        return;
+      }
+      pos_ = before;
+    }
+    append_utf8(out, c >= 0xD800 && c < 0xE000 ? kReplacement : c);
+  }
 
-// `key[]=a,b` is a list, and each item repeats the key. An escape can stand for the bracket.
-void add_property(FlattenedSize& flat_size, std::string_view key, std::size_t commas) {
-  const std::uint64_t items = key.ends_with(']') || key.contains('\\') ? commas + 1 : 1;
-  flat_size.add(key.size() + (items > 1 ? FlattenedSize::kTypicalListIndexLength : 0),
-                {.key_count = items, .bytes = items * FlattenedSize::kKeyOverheadBytes});
-}
+  std::uint32_t read_hex() {
+    const std::size_t escape = pos_ - 2;
+    std::uint32_t value = 0;
+    for (int digit = 0; digit < 4; ++digit, ++pos_) {
+      if (at_end() || std::isxdigit(static_cast<unsigned char>(content_[pos_])) == 0) {
+        builder_.fail(escape, errors::PropertiesMalformedEscape{});
+        return 0;
+      }
+      const char c = content_[pos_];
+      value = value * 16 + static_cast<std::uint32_t>(c <= '9' ? c - '0' : (c | 0x20) - 'a' + 10);
+    }
+    return value;
+  }
+
+  DocumentBuilder& builder_;
+  const std::string_view content_;
+  std::size_t pos_;
+  std::string value_;
+  char last_comment_ = '\0';  // first character of the last line, if it was a comment
+  bool is_open_ = false, after_separator_ = false;
+};
 
 }  // namespace
 
-SyntaxCheckResult check_properties_syntax(std::string_view content, FlattenedSize& flat_size) {
-  std::size_t pos = 0;
-  while (pos < content.size()) {
-    while (pos < content.size() && (is_blank(content[pos]) || is_line_terminator(content[pos])))
-      ++pos;
-    if (pos == content.size()) break;
-    if (content[pos] == '#' || content[pos] == '!') {
-      while (pos < content.size() && !is_line_terminator(content[pos]))
-        ++pos;
-      continue;
-    }
-    LogicalLine line(content, pos);
-    std::size_t end_of_key = std::string_view::npos, commas = 0;
-    while (!line.done()) {
-      const std::size_t start = line.pos();
-      const char c = line.peek();
-      if (c == '=' || c == ':' || is_blank(c)) end_of_key = std::min(end_of_key, start);
-      if (c == ',') ++commas;
-      if (c != '\\' || content.substr(start, 2) != "\\u") {
-        line.next();
-        continue;
-      }
-      line.next();
-      for (int digit = 0; digit < 4; ++digit) {
-        if (line.done() || std::isxdigit(static_cast<unsigned char>(line.peek())) == 0) {
-          return SyntaxError{start, errors::PropertiesMalformedEscape{}};
-        }
-        line.next();
-      }
-    }
-    add_property(flat_size, content.substr(pos, std::min(end_of_key, line.pos()) - pos), commas);
-    pos = line.pos();
-  }
-  return std::nullopt;
+void parse_properties(DocumentBuilder& builder) {
+  PropertiesParser(builder).read();
 }
 
 }  // namespace cc

@@ -11,7 +11,6 @@
 #include <yaml-cpp/yaml.h>
 
 #include "base/text/text.h"
-#include "documents/formats/env.h"
 #include "documents/formats/format.h"
 #include "documents/import/apollo_items.h"
 #include "documents/import/errors.h"
@@ -235,7 +234,7 @@ Result<std::string> convert_third_party_export(std::vector<ZipEntry>& files, Exp
   TRY(const bool is_apollo, convert_apollo_files(files, target));
   if (!is_apollo) return "";
   for (const ZipEntry& file : files) {
-    const ConfigFormat format = detect_format(file.name, file.content);
+    const ConfigFormat format = format_from_extension(file.name);
     manifest.configs[file.name] = {
         .format = format == ConfigFormat::json && is_json_with_comments(file.content) ? ConfigFormat::text : format,
         .declared_type = std::string(kApolloNamespaceConfigType)};

@@ -1,4 +1,5 @@
-// Handles keys from env files when configs are merged. They are variable names, and their values have no placeholders.
+// Handles keys from env files when configs are merged. They are variable names, and their references are not
+// placeholders.
 #pragma once
 
 #include <functional>

@@ -1,15 +1,15 @@
 #include "documents/keys/flat_keys.h"
 
 #include <algorithm>
-#include <numeric>
 #include <optional>
 #include <utility>
 
-#include <fmt/format.h>
+#include <boost/unordered/unordered_flat_map.hpp>
 
 #include "base/text/text.h"
+#include "documents/formats/line_index.h"
 #include "documents/keys/errors.h"
-#include "documents/keys/tree_node.h"
+#include "documents/keys/key_positions.h"
 #include "documents/keys/verbatim_keys.h"
 
 namespace cc {
@@ -17,146 +17,134 @@ namespace {
 
 constexpr std::string_view kActivatePrefix = "spring.config.activate.";
 
-std::string to_java_string(const TreeNode& node);
+enum class FlatForm { written, spring, verbatim };
 
-// The result of Java's toString() for a list or a map that is used as a key.
-std::string items_to_java_string(const TreeNode& node) {
-  std::string out;
-  for (const auto& [key, value] : node.children) {
-    if (!out.empty()) out += ", ";
-    if (key) out += to_java_string(*key) + "=";
-    out += to_java_string(*value);
-  }
-  return out;
-}
-
-std::string to_java_string(const TreeNode& node) {
-  if (node.kind == TreeNodeKind::map) return "{" + items_to_java_string(node) + "}";
-  if (node.kind == TreeNodeKind::list) return "[" + items_to_java_string(node) + "]";
-  return node.text;
-}
-
-Error flattened_too_large_error() {
-  return errors::FlatKeysTooLarge{.mebibytes = kMaxFlattenedBytes >> 20};
-}
-
-FlatValueType node_value_type(const TreeNode& node) {
-  if (node.kind == TreeNodeKind::null) return FlatValueType::null;
-  if (node.kind == TreeNodeKind::list) return FlatValueType::empty_list;
-  if (node.kind == TreeNodeKind::map) return FlatValueType::empty_map;
-  if (node.kind == TreeNodeKind::string) return FlatValueType::text;
-  if (node.text == "true" || node.text == "false") return FlatValueType::boolean;
-  // Infinity, NaN, and numbers in other bases that are too long to be converted.
-  const bool is_text =
-      node.text.find_first_not_of("0123456789-.E") != std::string::npos ||
-      (node.text.size() > 1 && !node.text.contains('.') && (node.text.starts_with('0') || node.text.starts_with("-0")));
-  return is_text ? FlatValueType::text : FlatValueType::number;
-}
+// The keys of a document, with repeated ones.
+struct RawFlatDocument {
+  FlatKeyValues keys, empty_maps;
+  std::vector<std::size_t> lines;
+  QuotedPathsByKey quoted_paths;
+  bool differs_for_spring = false;
+};
 
 // Flattens the documents of one config. The limit is for all of them together.
 class Flattener {
  public:
-  // With `paths`, it works for flatten_verbatim(), and adds those of each document.
-  explicit Flattener(std::vector<QuotedPathsByKey>* paths) : paths_(paths) {}
-
-  // `positions`, if not null, receives the TreeNode::position of each value.
-  Result<FlatKeyValues> flatten_config(const TreeNode& root, std::vector<std::size_t>* positions) {
-    positions_ = positions;
-    path_.clear();
-    verbatim_path_.clear();
-    if (paths_ != nullptr) paths_->emplace_back();
-    if (root.kind == TreeNodeKind::map) {
-      if (paths_ != nullptr && !root.source_text.empty())
-        empty_maps_.push_back({"(tag)", root.source_text, FlatValueType::number});
-      add_items(root);
-    } else {
-      verbatim_path_ = path_ = "document";
-      add(root, nullptr, false);
-    }
-    if (size_ > kMaxFlattenedBytes) return fail(flattened_too_large_error());
-    return std::exchange(keys_, {});
+  // `lines`: null if they are not needed.
+  static Result<std::vector<RawFlatDocument>> flatten(const Document& document, FlatForm form, const LineIndex* lines) {
+    Flattener flattener(document, form, lines);
+    for_each_key(document, form == FlatForm::spring ? KeyWalk::spring : KeyWalk::expanded,
+                 [&](const KeyPosition& position) { flattener.add(position); });
+    if (flattener.size_ > kMaxFlattenedBytes)
+      return fail(errors::FlatKeysTooLarge{.mebibytes = kMaxFlattenedBytes >> 20});
+    return std::move(flattener.documents_);
   }
-  FlatKeyValues take_empty_maps() { return std::exchange(empty_maps_, {}); }
 
  private:
-  void add_items(const TreeNode& node) {
-    const std::size_t length = path_.size(), written_length = verbatim_path_.size();
-    const bool is_top = path_.find_first_not_of(' ') == std::string::npos;
-    std::size_t index = 0;
-    for (const auto& [key, value] : node.children) {
-      if (size_ > kMaxFlattenedBytes) return;
-      if (is_top) path_.clear();
-      if (node.kind == TreeNodeKind::list) {
-        path_ += fmt::format("[{}]", index++);
-      } else {
-        const std::string text = format_key_segment(*key);
-        if (!is_top && !text.starts_with('[')) path_ += '.';
-        path_ += text;
-      }
-      if (paths_ != nullptr) verbatim_path_ += key ? verbatim_name(*key) : fmt::format("[{}]", index - 1);
-      add(*value, key.get(), node.kind == TreeNodeKind::list);
-      path_.resize(length);
-      verbatim_path_.resize(written_length);
+  Flattener(const Document& document, FlatForm form, const LineIndex* lines)
+      : format_(document.format), form_(form), lines_(lines) {}
+
+  void add(const KeyPosition& position) {
+    const DocumentNode& node = *position.value;
+    size_ += position.path.size() + node.text.size() + 1;
+    if (size_ > kMaxFlattenedBytes || (position.depth == 0 && node.kind == NodeKind::null)) return;
+    if (position.depth == 0) documents_.emplace_back();
+    RawFlatDocument& out = documents_.back();
+    out.differs_for_spring =
+        out.differs_for_spring || differs_for_spring(node) || (position.key && differs_for_spring(*position.key));
+    if (form_ == FlatForm::verbatim) extend_quoted_path(position);
+    const bool is_root_map = position.depth == 0 && node.kind == NodeKind::map;
+    if (is_root_map || !node.children.empty()) {
+      if (form_ != FlatForm::verbatim || explicit_tag(node).empty()) return;
+      out.empty_maps.push_back(is_root_map ? FlatKeyValue{"(tag)", std::string(node.tag()), FlatValueType::number}
+                                           : make_entry(position));
+    } else if (node.kind == NodeKind::map && position.key != nullptr) {
+      out.empty_maps.push_back(make_entry(position));
+    } else {
+      out.keys.push_back(make_entry(position));
+      if (lines_ != nullptr) out.lines.push_back(line_of(position));
     }
   }
 
-  std::string verbatim_name(const TreeNode& key) const {
-    const bool needs_quotes = key.kind == TreeNodeKind::string && key.text.find_first_of(".[") != std::string::npos;
-    const std::string& name = key.source_text.empty() ? key.text : key.source_text;
-    return (verbatim_path_.empty() ? "" : ".") + (needs_quotes ? '"' + name + '"' : name);
+  std::size_t line_of(const KeyPosition& position) const {
+    return lines_->line_at(is_key_value_format(format_) ? position.offset() : position.value->definition().offset);
   }
 
-  FlatKeyValue make_entry(const TreeNode& node, bool is_collection) {
-    FlatKeyValue flat{path_, node.text, node_value_type(node)};
-    if (paths_ == nullptr) return flat;
-    size_ += verbatim_path_.size() + node.source_text.size();
-    if (verbatim_path_ != path_) paths_->back().insert_or_assign(path_, verbatim_path_);
-    if (node.source_text.empty()) return flat;
-    flat.value = node.source_text;
-    if (is_collection && node.children.empty()) flat.value += node.kind == TreeNodeKind::list ? " []" : " {}";
-    if (flat.type != FlatValueType::boolean) flat.type = FlatValueType::number;
+  bool differs_for_spring(const DocumentNode& node) const {
+    constexpr std::size_t kMaxKeywordSize = 5;
+    const bool is_plain_word = node.kind == NodeKind::string && node.text.size() > kMaxKeywordSize &&
+                               node.text[0] >= 'A' && format_ == ConfigFormat::yaml;
+    if (is_plain_word || node.is_collection() || node.kind == NodeKind::null || is_key_value_format(format_))
+      return false;
+    const Scalar spring = to_spring_scalar(format_, node);
+    return spring.kind != node.kind || spring.value != node.text;
+  }
+
+  // Not those that only confirm what a node is.
+  static std::string_view explicit_tag(const DocumentNode& node) {
+    const std::string_view tag = node.tag();
+    return tag == "!" || tag == "!!str" || tag == "!!seq" || tag == "!!map" || tag == "!!bool" || tag == "!!null" ? ""
+                                                                                                                  : tag;
+  }
+
+  FlatKeyValue make_entry(const KeyPosition& position) {
+    const DocumentNode& node = *position.value;
+    FlatKeyValue flat{std::string(position.path), std::string(node.kind == NodeKind::null ? "" : node.text),
+                      to_flat_type(node.kind)};
+    if (form_ == FlatForm::spring) {
+      Scalar spring = to_spring_scalar(format_, node);
+      const bool is_text = spring.kind == NodeKind::number && spring.value.find_first_of("IN") != std::string::npos;
+      flat.type = is_text ? FlatValueType::text : to_flat_type(spring.kind);
+      flat.value = std::move(spring.value);
+    }
+    if (form_ != FlatForm::verbatim || is_key_value_format(format_)) return flat;
+    size_ += quoted_path_.size();
+    if (quoted_path_ != flat.key) documents_.back().quoted_paths.insert_or_assign(flat.key, quoted_path_);
+    if (const std::string_view tag = explicit_tag(node); !tag.empty()) {
+      const std::string_view empty = node.kind == NodeKind::list ? " []" : " {}";
+      flat.value = std::string(tag).append(!node.is_collection()   ? " " + flat.value
+                                           : node.children.empty() ? empty
+                                                                   : "");
+      flat.type = FlatValueType::number;
+    } else if (node.kind == NodeKind::string && node.style == NodeStyle::plain && node.tag().empty() &&
+               (format_ == ConfigFormat::toml || !is_safe_unquoted_string(node.text))) {
+      const bool is_boolean = resolve_spring_scalar(node.text).kind == NodeKind::boolean;
+      flat.type = is_boolean ? FlatValueType::boolean : FlatValueType::number;
+    }
     return flat;
   }
 
-  void add(const TreeNode& node, const TreeNode* key, bool in_list) {
-    // Also counts nodes without a key, so that repeated aliases reach the limit.
-    size_ += path_.size() + node.text.size() + 1;
-    const bool is_collection = node.kind == TreeNodeKind::map || node.kind == TreeNodeKind::list;
-    if (is_collection && !node.children.empty()) {
-      if (paths_ != nullptr && !node.source_text.empty()) empty_maps_.push_back(make_entry(node, true));
-      add_items(node);
-    } else if (node.kind != TreeNodeKind::map || in_list) {
-      keys_.push_back(make_entry(node, is_collection));
-      // The parser puts a missing value at the next token.
-      if (positions_ != nullptr)
-        positions_->push_back(node.kind == TreeNodeKind::null && key != nullptr ? key->source_position
-                                                                                : node.source_position);
+  void extend_quoted_path(const KeyPosition& position) {
+    quoted_lengths_.resize(position.depth);
+    quoted_path_.resize(position.depth == 0 ? 0 : quoted_lengths_.back());
+    if (const DocumentNode* const key = position.key) {
+      const std::string_view quote =
+          key->kind == NodeKind::string && key->text.find_first_of(".[") != key->text.npos ? "\"" : "";
+      quoted_path_.append(quoted_path_.empty() ? "" : ".").append(quote).append(key->text).append(quote);
     } else {
-      empty_maps_.push_back(make_entry(node, true));
+      quoted_path_ += position.path.substr(position.segment_offset);
     }
+    quoted_lengths_.push_back(quoted_path_.size());
   }
 
-  std::vector<QuotedPathsByKey>* const paths_;
-  std::string path_, verbatim_path_;
+  const ConfigFormat format_;
+  const FlatForm form_;
+  const LineIndex* const lines_;
   std::size_t size_ = 0;
-  FlatKeyValues keys_, empty_maps_;
-  std::vector<std::size_t>* positions_ = nullptr;
+  std::string quoted_path_;
+  std::vector<std::size_t> quoted_lengths_;  // by depth
+  std::vector<RawFlatDocument> documents_;
 };
 
 // Of equal keys the last value is kept, at the position of the first. `lines`: empty, or one for each key.
 // `join_values`: all values are kept, as one text.
 void deduplicate_keys(FlatKeyValues& keys, std::vector<std::size_t>& lines, bool join_values = false) {
-  std::vector<std::size_t> order(keys.size());
-  std::iota(order.begin(), order.end(), 0);
-  std::ranges::sort(order, {}, [&](std::size_t i) { return std::pair(std::string_view(keys[i].key), i); });
   std::vector<bool> repeated(keys.size());
-  bool any = false;
-  for (std::size_t i = 0, first = 0; i < order.size(); ++i) {
-    if (i == 0 || keys[order[i]].key != keys[order[first]].key) {
-      first = i;
-      continue;
-    }
-    FlatKeyValue &earlier = keys[order[first]], &later = keys[order[i]];
+  boost::unordered_flat_map<std::string_view, std::size_t> first_indexes(keys.size());
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    const auto [first, is_new] = first_indexes.try_emplace(keys[i].key, i);
+    if (is_new) continue;
+    FlatKeyValue &earlier = keys[first->second], &later = keys[i];
     if (join_values && earlier.value != later.value) {
       earlier.value += ", then " + later.value;
       earlier.type = FlatValueType::text;
@@ -164,10 +152,10 @@ void deduplicate_keys(FlatKeyValues& keys, std::vector<std::size_t>& lines, bool
       earlier.value = std::move(later.value);
       earlier.type = later.type;
     }
-    if (!lines.empty()) lines[order[first]] = lines[order[i]];
-    repeated[order[i]] = any = true;
+    if (!lines.empty()) lines[first->second] = lines[i];
+    repeated[i] = true;
   }
-  if (!any) return;
+  if (first_indexes.size() == keys.size()) return;
   std::size_t count = 0;
   for (std::size_t i = 0; i < keys.size(); ++i) {
     if (repeated[i]) continue;
@@ -194,16 +182,15 @@ bool is_directive(std::string_view key) {
          name.starts_with("spring.profiles.group.");
 }
 
-FlatDocument make_flat_document(FlatKeyValues keys, std::vector<std::size_t> lines, bool verbatim) {
-  deduplicate_keys(keys, lines, verbatim);
-  FlatDocument document{.keys = std::move(keys), .line_numbers = std::move(lines)};
+void find_spring_directives(FlatDocument& document) {
   std::vector<std::string> by_old_key;
   const auto add_expressions = [](std::vector<std::string>& expressions, std::string_view list) {
     if (trim(list).empty()) return;
     for (const std::string_view expression : split(list, ','))
       expressions.emplace_back(trim(expression));
   };
-  for (const FlatKeyValue& entry : document.keys) {
+  for (const FlatKeyValue& entry : document.spring_keys ? *document.spring_keys : document.keys) {
+    if (!entry.key.starts_with("spring.")) continue;
     if (is_directive(entry.key)) document.import_directives.push_back(entry);
     if (is_legacy_spring_profile_key(entry.key)) add_expressions(by_old_key, entry.value);
     if (!entry.key.starts_with(kActivatePrefix)) continue;
@@ -213,7 +200,6 @@ FlatDocument make_flat_document(FlatKeyValues keys, std::vector<std::size_t> lin
   }
   document.has_legacy_profile_key = document.profile_expressions.empty() && !by_old_key.empty();
   if (document.has_legacy_profile_key) document.profile_expressions = std::move(by_old_key);
-  return document;
 }
 
 // Evaluates: profile | !expression | (expression) | a & b | a | b. Expressions that mix both operators need
@@ -277,77 +263,70 @@ class ProfileExpression {
   bool invalid_ = false;
 };
 
-// `with_positions`: FlatDocument::line_numbers gets the TreeNode::position of each value. `paths`: see Flattener.
-Result<FlatDocuments> flatten_documents(ConfigFormat format, std::string_view content, bool with_positions,
-                                        std::vector<QuotedPathsByKey>* paths) {
-  if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
-  FlatDocuments documents;
-  std::vector<std::size_t> positions;
-  std::vector<std::size_t>* const positions_out = with_positions ? &positions : nullptr;
-  if (is_key_value_format(format)) {
-    std::size_t size = 0, first = 0;
-    for (FlatKeyValues& keys : parse_key_value_documents(format, content, positions_out)) {
-      for (const FlatKeyValue& entry : keys)
-        size += entry.key.size() + entry.value.size();
-      if (size > kMaxFlattenedBytes) return fail(flattened_too_large_error());
-      const auto key_positions = std::span(positions).subspan(first, with_positions ? keys.size() : 0);
-      first += key_positions.size();
-      documents.push_back(
-          make_flat_document(std::move(keys), {key_positions.begin(), key_positions.end()}, paths != nullptr));
+Result<VerbatimFlatConfig> flatten_as(const Document& document, FlatForm form, bool with_lines) {
+  const auto lines = with_lines ? std::optional(LineIndex(document.content, false)) : std::nullopt;
+  TRY(std::vector<RawFlatDocument> raw, Flattener::flatten(document, form, lines ? &*lines : nullptr));
+  std::vector<RawFlatDocument> spring;
+  if (form == FlatForm::written && std::ranges::any_of(raw, &RawFlatDocument::differs_for_spring)) {
+    TRY(spring, Flattener::flatten(document, FlatForm::spring, nullptr));
+  }
+  VerbatimFlatConfig out;
+  for (std::size_t i = 0; i < raw.size(); ++i) {
+    deduplicate_keys(raw[i].keys, raw[i].lines, form == FlatForm::verbatim);
+    FlatDocument& flat = out.documents.emplace_back(FlatDocument{.keys = std::move(raw[i].keys),
+                                                                 .line_numbers = std::move(raw[i].lines),
+                                                                 .empty_maps = std::move(raw[i].empty_maps)});
+    if (!spring.empty() && raw[i].differs_for_spring)
+      deduplicate_keys(flat.spring_keys.emplace(std::move(spring[i].keys)), spring[i].lines);
+    if (document.format == ConfigFormat::env) {
+      for (const auto& [name, value] : document.roots[i]->children)
+        flat.env_literals.push_back({std::string(name->text), std::string(document.slice(value->range))});
     }
-    return documents;
+    find_spring_directives(flat);
+    out.quoted_paths.push_back(std::move(raw[i].quoted_paths));
   }
-  std::vector<TreeNodePtr> trees;
-  if (format == ConfigFormat::yaml) trees = parse_yaml_trees(content);
-  if (format == ConfigFormat::json) trees.push_back(parse_json_tree(content, with_positions));
-  if (format == ConfigFormat::toml) trees.push_back(parse_toml_tree(content));
-  Flattener flattener(paths);
-  for (const TreeNodePtr& tree : trees) {
-    if (!tree || tree->kind == TreeNodeKind::null) continue;
-    TRY(FlatKeyValues keys, flattener.flatten_config(*tree, positions_out));
-    documents.push_back(make_flat_document(std::move(keys), std::exchange(positions, {}), paths != nullptr));
-    documents.back().empty_maps = flattener.take_empty_maps();
-  }
-  return documents;
-}
-
-Result<FlatDocuments> flatten_and_number_lines(ConfigFormat format, std::string_view content,
-                                               std::vector<QuotedPathsByKey>* paths) {
-  TRY(FlatDocuments documents, flatten_documents(format, content, true, paths));
-  if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
-  std::vector<std::size_t> starts{0};
-  for (std::size_t at = content.find('\n'); at != std::string_view::npos; at = content.find('\n', at + 1))
-    starts.push_back(at + 1);
-  for (FlatDocument& document : documents) {
-    for (std::size_t& position : document.line_numbers) {
-      position = format == ConfigFormat::toml
-                     ? std::max<std::size_t>(position >> 32, 1)
-                     : static_cast<std::size_t>(std::ranges::upper_bound(starts, position) - starts.begin());
-    }
-  }
-  return documents;
+  return out;
 }
 
 }  // namespace
 
-std::string format_key_segment(const TreeNode& key) {
-  if (key.kind == TreeNodeKind::string) return key.text;
-  return "[" + (key.kind == TreeNodeKind::null ? std::string("null") : to_java_string(key)) + "]";
+FlatValueType to_flat_type(NodeKind kind) {
+  constexpr FlatValueType kTypes[] = {FlatValueType::null, FlatValueType::boolean,    FlatValueType::number,
+                                      FlatValueType::text, FlatValueType::empty_list, FlatValueType::empty_map};
+  return kTypes[std::to_underlying(kind)];
+}
+
+Result<FlatDocuments> flatten_document(const Document& document) {
+  TRY(VerbatimFlatConfig flat, flatten_as(document, FlatForm::written, false));
+  return std::move(flat.documents);
 }
 
 Result<FlatDocuments> flatten_config(ConfigFormat format, std::string_view content) {
-  return flatten_documents(format, content, false, nullptr);
+  if (!can_flatten(format)) return FlatDocuments();
+  TRY(const Document document, parse_document(format, content));
+  return flatten_document(document);
 }
 
 Result<FlatDocuments> flatten_config_with_lines(ConfigFormat format, std::string_view content) {
-  return flatten_and_number_lines(format, content, nullptr);
+  TRY(const Document document, parse_document(format, content));
+  TRY(VerbatimFlatConfig flat, flatten_as(document, FlatForm::written, true));
+  return std::move(flat.documents);
 }
 
 Result<VerbatimFlatConfig> flatten_verbatim(ConfigFormat format, std::string_view content) {
-  VerbatimFlatConfig written;
-  TRY(written.documents, flatten_and_number_lines(format, content, &written.quoted_paths));
-  written.quoted_paths.resize(written.documents.size());
-  return written;
+  TRY(const Document document, parse_document(format, content));
+  return flatten_as(document, FlatForm::verbatim, true);
+}
+
+const FlatKeyValues& KeyReader::read(const FlatDocument& document) {
+  if (document.env_literals.empty())
+    return spelling_ == Spelling::spring && document.spring_keys ? *document.spring_keys : document.keys;
+  FlatKeyValues& keys = expanded_.emplace_back();
+  for (const FlatKeyValue& variable : document.env_literals)
+    keys.push_back({variable.key, expander_.define(variable.key, variable.value)});
+  std::vector<std::size_t> no_lines;
+  deduplicate_keys(keys, no_lines);
+  return keys;
 }
 
 bool is_legacy_spring_profile_key(std::string_view key) {
@@ -377,12 +356,13 @@ bool should_merge_document(const FlatDocument& document, std::span<const std::st
 }
 
 void merge_documents_into(FlatKeyValues& keys, std::span<const FlatDocument> documents,
-                          std::span<const std::string> profiles) {
+                          std::span<const std::string> profiles, Spelling spelling) {
+  KeyReader reader(spelling);
   const bool is_first = keys.empty();
   std::size_t merged = 0;
   for (const FlatDocument& document : documents) {
     if (!should_merge_document(document, profiles)) continue;
-    keys.insert(keys.end(), document.keys.begin(), document.keys.end());
+    std::ranges::copy(reader.read(document), std::back_inserter(keys));
     ++merged;
   }
   std::vector<std::size_t> no_lines;

@@ -16,9 +16,10 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
+// As Spring Boot reads them.
 FlatKeyValues flattened_keys(ConfigFormat format, std::string_view content) {
   const auto documents = flatten_config(format, content).value();
-  return documents.empty() ? FlatKeyValues{} : documents.front().keys;
+  return documents.empty() ? FlatKeyValues{} : KeyReader(Spelling::spring).read(documents.front());
 }
 
 std::string flattened_value(std::string_view yaml_value) {
@@ -66,7 +67,7 @@ TEST(FlatKeysTest, MatchThoseOfSpringBoot) {
     boost::json::array documents;
     for (const FlatDocument& document : flatten_config(format, content).value()) {
       boost::json::object keys;
-      for (const auto& [key, value, type] : document.keys)
+      for (const auto& [key, value, type] : document.spring_keys.value_or(document.keys))
         keys.emplace(key, value);
       documents.emplace_back(std::move(keys));
     }
@@ -83,7 +84,12 @@ TEST(FlatKeysTest, KeepTheOrderOfTheDocument) {
   EXPECT_EQ(flattened_keys(ConfigFormat::properties, "z=1\nb.y=2\nb.a[0]=x\nb.a[1].c=3\na=\n"), expected);
 }
 
-TEST(FlatKeysTest, FormatNumbersLikeJava) {
+TEST(FlatKeysTest, HaveValuesAndKeysAsWritten) {
+  EXPECT_EQ(flatten_config(ConfigFormat::yaml, "a: [1.10, off, 012345]\nNO: 12:30\n404: ~\n").value().at(0).keys,
+            (FlatKeyValues{{"a[0]", "1.10"}, {"a[1]", "off"}, {"a[2]", "012345"}, {"NO", "12:30"}, {"[404]", ""}}));
+}
+
+TEST(FlatKeysTest, FormatNumbersLikeJavaForSpring) {
   EXPECT_EQ(flattened_value("1e3"), "1000.0");
   EXPECT_EQ(flattened_value("1.50"), "1.5");
   EXPECT_EQ(flattened_value("12345678.5"), "1.23456785E7");
@@ -126,14 +132,14 @@ TEST(FlatKeysTest, RejectDocumentsThatWouldExhaustTheMemory) {
   json += "}}";
   const auto flat = flatten_config(ConfigFormat::json, json);
   ASSERT_FALSE(flat);
-  EXPECT_EQ(flat.error().code, Code::exhausted);
+  EXPECT_THAT(flat.error().message, testing::HasSubstr("as flat keys"));
 }
 
 TEST(FlatKeysTest, HaveOneLimitForAllDocuments) {
-  // Each document has keys of 20 MB.
+  // Each document has keys of 11 MB.
   const std::string key(1000, 'k');
   std::string items = "1";
-  for (int i = 1; i < 20'000; ++i)
+  for (int i = 1; i < 10'000; ++i)
     items += ",1";
   const std::string yaml = key + ": [" + items + "]\n", properties = key + "[]=" + items + "\n";
   EXPECT_TRUE(flatten_config(ConfigFormat::yaml, yaml));
@@ -141,7 +147,7 @@ TEST(FlatKeysTest, HaveOneLimitForAllDocuments) {
   for (const auto& flat : {flatten_config(ConfigFormat::yaml, yaml + "---\n" + yaml),
                            flatten_config(ConfigFormat::properties, properties + "#---\n" + properties)}) {
     ASSERT_FALSE(flat);
-    EXPECT_EQ(flat.error().code, Code::exhausted);
+    EXPECT_THAT(flat.error().message, testing::HasSubstr("as flat keys"));
   }
 }
 
@@ -150,7 +156,7 @@ TEST(FlatKeysTest, StopExpandingAListOfPropertiesAtTheLimit) {
   const auto flat =
       flatten_config(ConfigFormat::properties, std::string(500'000, 'k') + "[]=" + std::string(500'000, ','));
   ASSERT_FALSE(flat);
-  EXPECT_EQ(flat.error().code, Code::exhausted);
+  EXPECT_THAT(flat.error().message, testing::HasSubstr("as flat keys"));
 }
 
 TEST(FlatKeysTest, SelectDocumentsByProfile) {

@@ -5,7 +5,6 @@
 #include <memory>
 #include <optional>
 #include <string_view>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -13,7 +12,6 @@
 
 #include "base/text/text.h"
 #include "documents/keys/errors.h"
-#include "documents/keys/tree_node.h"
 
 namespace cc {
 namespace {
@@ -117,16 +115,14 @@ KeyLookup make_key_lookup(const FlatKeyValues& keys) {
 }
 
 struct NestedNode {
-  std::optional<std::string_view> value;  // nullopt for a list or a map
-  bool is_text = true;                    // of a value
-  bool is_list = false;
-  std::uint64_t position = 0;
-  std::vector<std::pair<std::string, std::unique_ptr<NestedNode>>> items;
-  std::map<std::string, NestedNode*, std::less<>> by_name;
+  std::size_t entry = 0;  // the index of its key, or of the first key below it
+  bool is_value = false, is_list = false;
+  std::vector<std::pair<std::string_view, std::unique_ptr<NestedNode>>> items{};
+  std::map<std::string_view, NestedNode*> by_name{};
 };
 
 struct KeyPart {
-  std::string name;
+  std::string_view name;
   bool is_index = false;
 };
 
@@ -140,12 +136,12 @@ std::vector<KeyPart> split_key_parts(std::string_view key) {
       const std::string_view inside = key.substr(1, end - 1);
       const bool is_index =
           !inside.empty() && inside.size() < 8 && inside.find_first_not_of("0123456789") == std::string_view::npos;
-      parts.push_back({std::string(is_index ? inside : key.substr(0, end + 1)), is_index});
+      parts.push_back({is_index ? inside : key.substr(0, end + 1), is_index});
       key.remove_prefix(end + 1);
       if (key.starts_with('.')) key.remove_prefix(1);
     } else {
       const std::size_t end = std::min(key.find_first_of(".[", 1), key.size());
-      parts.push_back({std::string(key.substr(0, end))});
+      parts.push_back({key.substr(0, end)});
       key.remove_prefix(end);
       if (key.starts_with('.')) key.remove_prefix(1);
     }
@@ -154,14 +150,13 @@ std::vector<KeyPart> split_key_parts(std::string_view key) {
 }
 
 // Returns false, and changes nothing, if the key conflicts with an existing one.
-bool try_insert_nested(NestedNode& root, const FlatKeyValue& entry, std::uint64_t position) {
-  const std::vector<KeyPart> parts = split_key_parts(entry.key);
+bool try_insert_nested(NestedNode& root, const std::vector<KeyPart>& parts, std::size_t entry) {
   if (parts.empty() || parts.size() > kMaxLevels) return false;
   NestedNode* node = &root;
   std::size_t known = 0;
   for (; known < parts.size(); ++known) {
     const auto next = node->by_name.find(parts[known].name);
-    if (node->value || (node != &root && node->is_list != parts[known].is_index)) return false;
+    if (node->is_value || (node != &root && node->is_list != parts[known].is_index)) return false;
     if (next == node->by_name.end()) break;
     node = next->second;
   }
@@ -172,67 +167,97 @@ bool try_insert_nested(NestedNode& root, const FlatKeyValue& entry, std::uint64_
   }
   for (; known < parts.size(); ++known) {
     node->is_list = parts[known].is_index;
-    auto& [name, child] = node->items.emplace_back(parts[known].name, std::make_unique<NestedNode>());
-    node->by_name.emplace(name, child.get());
-    node = child.get();
-    node->position = position;
+    NestedNode* const child = node->items.emplace_back(parts[known].name, std::make_unique<NestedNode>()).second.get();
+    node->by_name.emplace(parts[known].name, child);
+    node = child;
+    node->entry = entry;
   }
-  node->value = entry.value;
-  node->is_text = entry.type == FlatValueType::text;
+  node->is_value = true;
   return true;
 }
 
-void add_nested(NestedNode& root, const FlatKeyValue& entry, std::uint64_t position = 0) {
-  if (try_insert_nested(root, entry, position)) return;
-  NestedNode& child = *root.items.emplace_back(entry.key, std::make_unique<NestedNode>()).second;
-  child.value = entry.value;
-  child.is_text = entry.type == FlatValueType::text;
-  child.position = position;
-}
-
-NestedNode nest_keys(const FlatKeyValues& keys) {
+// The result points into `keys`. Of equal keys, the last one is used.
+NestedNode nest(const std::vector<std::string_view>& keys) {
+  std::map<std::string_view, std::size_t> last;
+  for (std::size_t i = 0; i < keys.size(); ++i)
+    last[keys[i]] = i;
+  // Where a part of the key has a value of its own, the rest stays with it.
+  const auto split_key = [&](std::string_view key) {
+    std::vector<KeyPart> parts = split_key_parts(key);
+    for (std::size_t i = 0; i + 1 < parts.size(); ++i) {
+      if (parts[i].is_index || !last.contains({key.begin(), parts[i].name.end()})) continue;
+      parts[i].name = {parts[i].name.begin(), key.end()};
+      parts.resize(i + 1);
+    }
+    return parts;
+  };
   NestedNode root;
-  for (const FlatKeyValue& entry : keys)
-    add_nested(root, entry);
+  std::vector<std::size_t> postponed;
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    if (last[keys[i]] == i && !try_insert_nested(root, split_key(keys[i]), i)) postponed.push_back(i);
+  }
+  // The items of a list can be written in any order.
+  std::ranges::sort(postponed, {}, [&](std::size_t i) { return std::pair(keys[i].size(), keys[i]); });
+  for (const std::size_t i : postponed) {
+    if (!try_insert_nested(root, split_key(keys[i]), i))
+      root.items.emplace_back(keys[i], std::make_unique<NestedNode>(NestedNode{.entry = i, .is_value = true}));
+  }
   return root;
 }
 
-TreeNodePtr nested_to_tree(const NestedNode& node) {
-  if (node.value) return make_string_node(std::string(*node.value), node.position);
-  TreeNode out{.kind = node.is_list ? TreeNodeKind::list : TreeNodeKind::map, .source_position = node.position};
-  for (const auto& [name, item] : node.items)
-    out.children.emplace_back(node.is_list ? nullptr : make_string_node(name, item->position), nested_to_tree(*item));
-  return std::make_shared<const TreeNode>(std::move(out));
+NestedNode nest(const FlatKeyValues& keys) {
+  std::vector<std::string_view> names;
+  for (const FlatKeyValue& entry : keys)
+    names.emplace_back(entry.key);
+  return nest(names);
 }
 
-bool is_unquoted(const NestedNode& node) {
-  return !node.is_text && is_number_or_boolean(*node.value);
+const DocumentNode* to_document_node(const NestedNode& node, std::span<const ChildNode> entries, NodeArena& arena) {
+  if (node.is_value) return entries[node.entry].value;
+  std::vector<ChildNode> children;
+  for (const auto& [name, item] : node.items) {
+    DocumentNode key = *entries[item->entry].key;
+    key.text = key.value = name;
+    children.push_back({node.is_list ? nullptr : arena.make(key), to_document_node(*item, entries, arena)});
+  }
+  const DocumentNode& first = *entries[node.entry].key;
+  return arena.make(DocumentNode{.kind = node.is_list ? NodeKind::list : NodeKind::map,
+                                 .style = NodeStyle::block,
+                                 .offset = first.offset,
+                                 .range = first.range,
+                                 .children = arena.copy(children)});
 }
 
-void append_json(std::string& out, const NestedNode& node) {
-  if (node.value) {
-    out += is_unquoted(node) ? std::string(*node.value) : boost::json::serialize(boost::json::value(*node.value));
+bool is_unquoted(const FlatKeyValue& entry) {
+  return entry.type != FlatValueType::text && is_number_or_boolean(entry.value);
+}
+
+void append_json(std::string& out, const NestedNode& node, const FlatKeyValues& keys) {
+  if (node.is_value) {
+    const FlatKeyValue& entry = keys[node.entry];
+    out += is_unquoted(entry) ? entry.value : boost::json::serialize(boost::json::string_view(entry.value));
     return;
   }
   out += node.is_list ? '[' : '{';
   bool first = true;
   for (const auto& [name, item] : node.items) {
     if (!std::exchange(first, false)) out += ',';
-    if (!node.is_list) out += boost::json::serialize(boost::json::value(name)) + ":";
-    append_json(out, *item);
+    if (!node.is_list) out += boost::json::serialize(boost::json::string_view(name)) + ":";
+    append_json(out, *item, keys);
   }
   out += node.is_list ? ']' : '}';
 }
 
-void append_yaml(std::string& out, const NestedNode& node, std::size_t depth) {
+void append_yaml(std::string& out, const NestedNode& node, const FlatKeyValues& keys, std::size_t depth) {
   for (const auto& [name, item] : node.items) {
     out.append(2 * depth, ' ');
     out += node.is_list ? "-" : format_yaml_string(name) + ":";
-    if (item->value) {
-      out += " " + (is_unquoted(*item) ? std::string(*item->value) : format_yaml_string(*item->value)) + "\n";
+    if (item->is_value) {
+      const FlatKeyValue& entry = keys[item->entry];
+      out += " " + (is_unquoted(entry) ? entry.value : format_yaml_string(entry.value)) + "\n";
     } else {
       out += '\n';
-      append_yaml(out, *item, depth + 1);
+      append_yaml(out, *item, keys, depth + 1);
     }
   }
 }
@@ -267,31 +292,26 @@ Result<std::string> resolve_text_placeholders(std::string_view text, const FlatK
   return resolve_text_placeholders(text, make_key_lookup(keys));
 }
 
-TreeNodePtr build_nested_tree(const FlatKeyValues& keys, std::span<const std::size_t> key_offsets) {
-  std::unordered_map<std::string_view, std::size_t> last;
-  for (std::size_t i = 0; i < keys.size(); ++i)
-    last[keys[i].key] = i;
-  NestedNode root;
-  for (std::size_t i = 0; i < keys.size(); ++i) {
-    if (last[keys[i].key] == i) add_nested(root, keys[i], key_offsets[i]);
+void nest_keys(Document& document) {
+  if (!is_key_value_format(document.format)) return;
+  for (const DocumentNode*& root : document.roots) {
+    std::vector<std::string_view> names;
+    for (const ChildNode& child : root->children)
+      names.push_back(child.key->text);
+    root = to_document_node(nest(names), root->children, document.arena);
   }
-  return nested_to_tree(root);
 }
 
 bool is_number_or_boolean(std::string_view text) {
-  const TreeNodePtr node = resolve_plain_scalar(text);
-  // Infinity, NaN, and numbers in other bases that are too long to be converted.
-  const std::string_view digits = text.substr(text.starts_with('-') ? 1 : 0);
-  const bool is_other = text.ends_with('y') || text == "NaN" || text.starts_with('+') ||
-                        (digits.size() > 1 && digits[0] == '0' && digits[1] != '.');
-  return node->kind == TreeNodeKind::number_or_bool && node->text == text && !is_other;
+  const Scalar scalar = resolve_spring_scalar(text);
+  return scalar.value == text && (scalar.kind == NodeKind::number || scalar.kind == NodeKind::boolean);
 }
 
 std::string format_yaml_string(std::string_view text) {
   constexpr std::string_view kSafe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./";
   const bool is_plain = !text.empty() && text.find_first_not_of(kSafe) == std::string_view::npos &&
                         ((text[0] | 0x20) >= 'a' && (text[0] | 0x20) <= 'z') && !equals_ignore_case(text, "y") &&
-                        !equals_ignore_case(text, "n") && resolve_plain_scalar(text)->kind == TreeNodeKind::string;
+                        !equals_ignore_case(text, "n") && resolve_spring_scalar(text).kind == NodeKind::string;
   return is_plain ? std::string(text) : boost::json::serialize(boost::json::value(text));
 }
 
@@ -307,15 +327,15 @@ std::string to_flat_json(const FlatKeyValues& keys) {
 
 std::string to_nested_json(const FlatKeyValues& keys) {
   std::string out;
-  append_json(out, nest_keys(keys));
+  append_json(out, nest(keys), keys);
   return out;
 }
 
 std::string to_nested_yaml(const FlatKeyValues& keys) {
-  const NestedNode root = nest_keys(keys);
+  const NestedNode root = nest(keys);
   if (root.items.empty()) return "{}\n";
   std::string out;
-  append_yaml(out, root, 0);
+  append_yaml(out, root, keys, 0);
   return out;
 }
 

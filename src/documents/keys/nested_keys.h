@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "documents/formats/document.h"
 #include "documents/keys/flat_keys.h"
 
 namespace cc {
@@ -25,10 +26,14 @@ Result<std::string> resolve_text_placeholders(std::string_view text, const FlatK
 
 // {"server.hosts[0]":"a"}
 std::string to_flat_json(const FlatKeyValues& keys);
-// Converts server.hosts[0]=a to {"server":{"hosts":["a"]}}. Keys that conflict with each other stay flat.
-// Numbers and booleans keep their types; all other values are texts.
+// Converts server.hosts[0]=a to {"server":{"hosts":["a"]}}. Keys that conflict with each other stay flat:
+// `cache` and `cache.ttl` are two members. Numbers and booleans keep their types; all other values are texts.
 std::string to_nested_json(const FlatKeyValues& keys);
 std::string to_nested_yaml(const FlatKeyValues& keys);
+
+// Nests the keys of a properties or env document in the same way; the last of equal keys is used. Leaves the other
+// formats alone.
+void nest_keys(Document& document);
 
 // Whether the text is a number of JSON, true or false that is parsed back to the same text.
 bool is_number_or_boolean(std::string_view text);

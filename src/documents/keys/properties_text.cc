@@ -1,6 +1,5 @@
 #include "documents/keys/properties_text.h"
 
-#include <algorithm>
 #include <string_view>
 
 namespace cc {
@@ -50,27 +49,6 @@ std::string format_properties(const FlatKeyValues& keys) {
     out += '\n';
   }
   return out;
-}
-
-std::size_t find_property_end(std::string_view content, std::size_t pos) noexcept {
-  while (pos < content.size() && !is_property_line_end(content[pos])) {
-    if (content[pos] != '\\') {
-      ++pos;
-    } else {
-      pos += content.substr(pos + 1).starts_with("\r\n") ? 3 : 2;
-    }
-  }
-  return std::min(pos, content.size());
-}
-
-std::size_t find_property_value_start(std::string_view line) noexcept {
-  constexpr std::string_view kSpaces = " \t\f";
-  std::size_t pos = 0;
-  while (pos < line.size() && !kSpaces.contains(line[pos]) && line[pos] != '=' && line[pos] != ':')
-    pos += line[pos] == '\\' ? 2 : 1;
-  pos = std::min(line.find_first_not_of(kSpaces, pos), line.size());
-  if (pos < line.size() && (line[pos] == '=' || line[pos] == ':')) ++pos;
-  return std::min(line.find_first_not_of(kSpaces, pos), line.size());
 }
 
 }  // namespace cc

@@ -550,7 +550,7 @@ std::vector<std::string> split_key_words(std::string_view key) {
 bool is_in_word_list(std::string_view word, std::string_view space_separated_words) {
   if (word.empty() || word.size() > space_separated_words.size() || word.contains(' ')) return false;
   std::string lowercase(word);
-  std::ranges::transform(lowercase, lowercase.begin(), to_ascii_lower);
+  std::ranges::transform(lowercase, lowercase.begin(), [](char c) { return to_ascii_lower(c); });
   for (std::size_t at = space_separated_words.find(lowercase); at != std::string_view::npos;
        at = space_separated_words.find(lowercase, at + 1)) {
     const std::size_t end = at + lowercase.size();

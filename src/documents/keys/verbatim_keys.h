@@ -1,5 +1,5 @@
-// Flattens a config for diffs, keeping values as they are written. flatten_config() follows Spring Boot, which loses
-// distinctions that matter to other parsers: 1.10 can be a version, `no` a country, and a tag a function.
+// Flattens a config for diffs, keeping what flatten_config() loses and some parser does not: tags, the quotes of
+// `"no"`, and repeated keys.
 #pragma once
 
 #include <functional>
@@ -17,7 +17,7 @@ namespace cc {
 using QuotedPathsByKey = std::map<std::string, std::string, std::less<>>;  // by flat key
 
 struct VerbatimFlatConfig {
-  // The keys and lines are those of flatten_config_with_lines(), but values keep their spelling and tag: "1.10", "!Ref
+  // The keys and lines are those of flatten_config_with_lines(), but values keep their tag: "!Ref
   // x". Values that some parser does not read as a string have the type `number`, unless they are booleans. A duplicate
   // key lists all its values: "1, then 2". Tags of lists and maps are stored in FlatDocument::empty_maps.
   FlatDocuments documents;
@@ -25,13 +25,7 @@ struct VerbatimFlatConfig {
   std::vector<QuotedPathsByKey> quoted_paths{};
 };
 
-// Fails with exhausted if the keys exceed kMaxFlattenedBytes.
-// requires: `content` passes validate_syntax()
+// Fails like flatten_config().
 Result<VerbatimFlatConfig> flatten_verbatim(ConfigFormat format, std::string_view content);
-
-// Returns true if all YAML parsers read the unquoted `text` as a string.
-bool is_safe_unquoted_string(std::string_view text);
-// Returns the value that flatten_config() produces for `literal`, such as "true" for "yes".
-std::string normalize_scalar_literal(std::string_view literal);
 
 }  // namespace cc

@@ -84,32 +84,34 @@ std::optional<Problem> find_git_artifact(std::string_view content) {
 }
 
 Result<> lint_format(ConfigFormat format, ProblemCollector& problems) {
-  if (format == ConfigFormat::yaml) {
-    TRYV(lint_yaml(problems));
-    lint_key_case(format, problems);
-    lint_spring_profiles(format, problems);
-    lint_flagd(format, problems);
-    return {};
-  }
-  TRYV(validate_syntax(format, problems.content()));
+  if (format == ConfigFormat::xml) TRYV(validate_syntax(format, problems.content()));
+  TRY(const Document document, parse_document(format, problems.content()));
   switch (format) {
+    case ConfigFormat::yaml:
+      lint_yaml(document, problems);
+      lint_key_case(document, problems);
+      lint_spring_profiles(document, problems);
+      lint_flagd(document, problems);
+      break;
     case ConfigFormat::properties:
       lint_properties(problems);
-      lint_spring_profiles(format, problems);
+      lint_spring_profiles(document, problems);
       break;
     case ConfigFormat::json:
-      lint_json(problems);
-      lint_flagd(format, problems);
+      lint_json(document, problems);
+      lint_key_case(document, problems);
+      lint_flagd(document, problems);
       break;
     case ConfigFormat::toml:
       lint_toml(problems);
-      lint_key_case(format, problems);
+      lint_key_case(document, problems);
       break;
     case ConfigFormat::xml:
       lint_xml(problems);
       break;
-    case ConfigFormat::yaml:
     case ConfigFormat::env:
+      lint_env(document, problems);
+      break;
     case ConfigFormat::text:
       break;
   }

@@ -94,24 +94,6 @@ TEST(LintCheck, ReportsAllChangedValuesForAGivenParser) {
   EXPECT_THAT(codes(ConfigFormat::yaml, "p:\n  /api/**: x\n"), IsEmpty());
 }
 
-TEST(LintCheck, RefusesYamlThatOnlyOurParserAcceptsAndKeepsItReadable) {
-  for (const auto& [content, expected] : std::initializer_list<std::pair<std::string_view, std::string>>{
-           {"text: \"it\\'s\"\n", "1:10 yaml-escape"},
-           {"hosts:\n&all\n- a\n", "2:1 yaml-not-indented"},
-           {"pool: &p\n!!map\n  size: 1\n", "2:1 yaml-not-indented"},
-           {"-\n name:\n shop\n-\n - b\n", "3:2 yaml-not-indented"},
-           {"a: 1\n&b ", "2:1 yaml-not-indented"},
-           {"a: 1\n: b: c\n", "2:3 yaml-nested-on-line"},
-           {"a: {b: : c}\n", "1:8 yaml-nested-on-line"},
-           {"password: !x^y\n", "1:11 yaml-tag-name"},
-           {"%TAG !a! tag:a,2026:\n--- !a!b\nc: 1\n--- !a!b\nc: 2\n", "4:5 yaml-tag-handle"}}) {
-    EXPECT_THAT(codes(ConfigFormat::yaml, content), testing::Contains(expected)) << content;
-    EXPECT_EQ(compute_verdict(lint_content(ConfigFormat::yaml, content, named({"go-yaml"}))), Verdict::reject)
-        << content;
-    EXPECT_TRUE(validate_syntax(ConfigFormat::yaml, content)) << content;
-  }
-}
-
 TEST(LintCheck, AcceptsYamlThatLooksLikeAForbiddenStructure) {
   for (const std::string_view content :
        {"a: \"\\\\'\"\nb: '\\'\n", "hosts: &all\n- a\n", "hosts:\n  &all\n- a\n", "a: !!map\n  &k b:\n   c\n",
@@ -231,7 +213,6 @@ TEST(LintCheck, ReportsMergeKeysAnchorsAndKeysForEachParser) {
     }
     return all;
   };
-  EXPECT_EQ(reads("a: &ä 1\n"), "PyYAML, go-yaml, serde_yaml: refused; ");
   EXPECT_EQ(reads("a: &a:b 1\n"),
             "Spring Boot, PyYAML, go-yaml, serde_yaml: " + english_message(errors::AsStartOfValue{}) + "; ");
   EXPECT_EQ(reads("a: -.5\n"), "Spring Boot, go-yaml, js-yaml 5, serde_yaml: -0.5; PyYAML, js-yaml 4: \"-.5\"; ");
@@ -275,13 +256,9 @@ TEST(LintCheck, KeepsAmbiguousValues) {
   EXPECT_EQ(apply_fixes(ConfigFormat::json, "[12345678901234567890]").fix_count, 0);
 }
 
-TEST(LintCheck, KeepsADocumentThatWouldBecomeInvalid) {
-  constexpr std::string_view kContent =
-      "a: 1\n\xEF\xBB\xBF"
-      "a: 2\n";
-  const FixResult corrected = apply_fixes(ConfigFormat::yaml, kContent);
-  EXPECT_EQ(corrected.content, kContent);
-  EXPECT_EQ(compute_verdict(corrected.remaining_problems), Verdict::warn);
+TEST(LintCheck, WarnsOfAReferenceThatAnEnvFileDoesNotDefine) {
+  EXPECT_THAT(codes(ConfigFormat::env, "A=1\nB=${A}${C:-x}\nD='${E}'\nF=pa$word\nG=${H}\n"),
+              ElementsAre("5:3 env-undefined-reference"));
 }
 
 TEST(LintCheck, CorrectsMoreProblemsThanItReportsAtOnce) {

@@ -13,10 +13,9 @@
 #include <vector>
 
 #include "base/text/text.h"
-#include "documents/keys/document_tree.h"
+#include "documents/formats/document.h"
 #include "documents/lint/errors.h"
 #include "documents/lint/format_rules.h"
-#include "documents/lint/yaml_plain_scalar.h"
 
 namespace cc::lint {
 namespace {
@@ -51,35 +50,26 @@ bool contains_word(const Words& words, std::string_view word) {
 }
 
 // Null if `map` is not a map, has no such key, or its value is null: flagd treats these alike.
-const TreeNode* find_member(const TreeNode& map, std::string_view name) {
-  if (map.kind != TreeNodeKind::map) return nullptr;
+const DocumentNode* find_member(const DocumentNode& map, std::string_view name) {
+  if (map.kind != NodeKind::map) return nullptr;
   for (const auto& [key, value] : map.children) {
-    if (key->text == name) return value->kind == TreeNodeKind::null ? nullptr : value.get();
+    if (key->value == name) return value->kind == NodeKind::null ? nullptr : value;
   }
   return nullptr;
 }
 
-bool has_members(const TreeNode* node) {
-  return node != nullptr && node->kind == TreeNodeKind::map && !node->children.empty();
+bool has_members(const DocumentNode* node) {
+  return node != nullptr && node->kind == NodeKind::map && !node->children.empty();
 }
 
-bool is_map_or_list(const TreeNode& node) {
-  return node.kind == TreeNodeKind::map || node.kind == TreeNodeKind::list;
-}
-
-bool is_boolean_node(const TreeNode& node) {
-  return node.kind == TreeNodeKind::number_or_bool && (node.text == "true" || node.text == "false");
-}
-
-bool have_same_type(const TreeNode& a, const TreeNode& b) {
-  if (is_map_or_list(a)) return is_map_or_list(b);
-  return a.kind == b.kind && is_boolean_node(a) == is_boolean_node(b);
+bool have_same_type(const DocumentNode& a, const DocumentNode& b) {
+  return a.kind == b.kind || (a.is_collection() && b.is_collection());
 }
 
 // The operator of a rule such as {"var": "plan"}; empty for other nodes.
-std::string_view rule_operator(const TreeNode& node) {
-  if (node.kind != TreeNodeKind::map || node.children.size() != 1) return {};
-  return node.children[0].first->text;
+std::string_view rule_operator(const DocumentNode& node) {
+  if (node.kind != NodeKind::map || node.children.size() != 1) return {};
+  return node.children[0].key->value;
 }
 
 bool is_digits(std::string_view text) {
@@ -98,52 +88,49 @@ bool is_flagd_version(std::string_view text) {
 }
 
 // flagd counts a missing weight as 1, and a negative one as 0.
-bool is_flagd_weight(const TreeNode& node) {
-  if (node.kind != TreeNodeKind::number_or_bool)
-    return node.kind == TreeNodeKind::map || node.kind == TreeNodeKind::null;
-  std::string_view number = node.text;
+bool is_flagd_weight(const DocumentNode& node) {
+  if (!node.is_number_or_boolean()) return node.kind == NodeKind::map || node.kind == NodeKind::null;
+  std::string_view number = node.value;
   if (number.starts_with('-')) number.remove_prefix(1);
   if (number.ends_with(".0")) number.remove_suffix(2);
   return is_digits(number);
 }
 
 // Other tools also have `flags` with `variants`, but not with flagd's `state`.
-bool looks_like_flag(const TreeNode& node) {
-  const TreeNode* const state = find_member(node, "state");
+bool looks_like_flag(const DocumentNode& node) {
+  const DocumentNode* const state = find_member(node, "state");
   if (state == nullptr || !has_members(find_member(node, "variants"))) return false;
-  return state->text == "ENABLED" || state->text == "DISABLED" || find_member(node, "defaultVariant") != nullptr;
+  return state->value == "ENABLED" || state->value == "DISABLED" || find_member(node, "defaultVariant") != nullptr;
 }
 
-bool is_flagd_document(const TreeNode& root) {
-  if (const TreeNode* const schema = find_member(root, "$schema");
-      schema != nullptr && schema->text.starts_with("https://flagd.dev/schema/"))
-    return !schema->text.ends_with("/targeting.json");
-  const TreeNode* const flags = find_member(root, "flags");
+bool is_flagd_document(const DocumentNode& root) {
+  if (const DocumentNode* const schema = find_member(root, "$schema");
+      schema != nullptr && schema->value.starts_with("https://flagd.dev/schema/"))
+    return !schema->value.ends_with("/targeting.json");
+  const DocumentNode* const flags = find_member(root, "flags");
   return flags != nullptr &&
-         std::ranges::any_of(flags->children, [](const auto& item) { return looks_like_flag(*item.second); });
+         std::ranges::any_of(flags->children, [](const auto& item) { return looks_like_flag(*item.value); });
 }
 
 class FlagdLinter {
  public:
-  FlagdLinter(ConfigFormat format, ProblemCollector& problems)
-      : format_(format),
-        problems_(problems),
-        steps_left_(kMinFlagSteps + kFlagStepsPerByte * problems.content().size()) {}
+  explicit FlagdLinter(ProblemCollector& problems)
+      : problems_(problems), steps_left_(kMinFlagSteps + kFlagStepsPerByte * problems.content().size()) {}
 
-  void check_document(const TreeNode& root) {
-    if (const TreeNode* const evaluators = find_member(root, "$evaluators")) read_evaluators(*evaluators);
+  void check_document(const DocumentNode& root) {
+    if (const DocumentNode* const evaluators = find_member(root, "$evaluators")) read_evaluators(*evaluators);
     check_metadata(find_member(root, "metadata"));
-    const TreeNode* const flags = find_member(root, "flags");
-    if (flags == nullptr || !is_map_or_list(*flags)) return reject(flags ? *flags : root, errors::FlagdNoFlags{});
-    if (flags->kind == TreeNodeKind::list) warn(kFlagdProviders, *flags, errors::FlagdFlagsInList{});
+    const DocumentNode* const flags = find_member(root, "flags");
+    if (flags == nullptr || !flags->is_collection()) return reject(flags ? *flags : root, errors::FlagdNoFlags{});
+    if (flags->kind == NodeKind::list) warn(kFlagdProviders, *flags, errors::FlagdFlagsInList{});
     for (const auto& [key, value] : flags->children) {
-      const TreeNode& flag = resolve(*value);
+      const DocumentNode& flag = resolve(*value);
       if (!charge(flag, 1 + flag.children.size())) return;
-      const TreeNode* const name = key ? key.get() : find_member(flag, "key");
-      if (name == nullptr || name->text.empty() || (!key && name->kind != TreeNodeKind::string)) {
+      const DocumentNode* const name = key ? key : find_member(flag, "key");
+      if (name == nullptr || name->value.empty() || (!key && name->kind != NodeKind::string)) {
         reject(key ? *key : flag, errors::FlagdNoKey{});
-      } else if (flag.kind != TreeNodeKind::map) {
-        reject(*name, errors::FlagdNotObject{.name = truncate_for_message(name->text)});
+      } else if (flag.kind != NodeKind::map) {
+        reject(*name, errors::FlagdNotObject{.name = truncate_for_message(name->value)});
       } else {
         check_flag(*name, flag, !key);
       }
@@ -164,143 +151,145 @@ class FlagdLinter {
     }
   };
 
-  void read_evaluators(const TreeNode& evaluators) {
-    if (evaluators.kind != TreeNodeKind::map) return reject(evaluators, errors::FlagdNotObject{.name = "$evaluators"});
+  void read_evaluators(const DocumentNode& evaluators) {
+    if (evaluators.kind != NodeKind::map) return reject(evaluators, errors::FlagdNotObject{.name = "$evaluators"});
     for (const auto& [name, rule] : evaluators.children) {
       if (!charge(*name)) return;
-      evaluators_.emplace(name->text, rule.get());
+      evaluators_.emplace(name->value, rule);
       // flagd calls an evaluator empty if its JSON has fewer than three characters.
-      const bool is_empty = rule->kind == TreeNodeKind::number_or_bool
-                                ? rule->text.size() < 3
-                                : rule->kind != TreeNodeKind::null && rule->text.empty() && rule->children.empty();
-      if (is_empty) reject(*name, errors::FlagdEmptyEvaluator{.name = truncate_for_message(name->text)});
+      const bool is_empty = rule->is_number_or_boolean()
+                                ? rule->value.size() < 3
+                                : rule->kind != NodeKind::null && rule->value.empty() && rule->children.empty();
+      if (is_empty) reject(*name, errors::FlagdEmptyEvaluator{.name = truncate_for_message(name->value)});
     }
   }
 
   // The evaluator if `node` is {"$ref": its name}, otherwise `node`. flagd replaces references anywhere in a document.
-  const TreeNode& resolve(const TreeNode& node) {
+  const DocumentNode& resolve(const DocumentNode& node) {
     // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): always a node of the document
     if (rule_operator(node) != "$ref") return node;
-    const TreeNode& name = *node.children[0].second;
+    const DocumentNode& name = *node.children[0].value;
     charge(name);
-    const auto found = evaluators_.find(name.text);
+    const auto found = evaluators_.find(name.value);
     return found == evaluators_.end() ? node : *found->second;
   }
 
-  const TreeNode* resolve_member(const TreeNode& map, std::string_view name) {
-    const TreeNode* const member = find_member(map, name);
+  const DocumentNode* resolve_member(const DocumentNode& map, std::string_view name) {
+    const DocumentNode* const member = find_member(map, name);
     return member == nullptr ? nullptr : &resolve(*member);
   }
 
-  void check_metadata(const TreeNode* metadata) {
-    if (metadata == nullptr || !checked_metadata_.insert(metadata).second) return;
-    if (metadata->kind != TreeNodeKind::map) return reject(*metadata, errors::FlagdNotObject{.name = "metadata"});
+  void check_metadata(const DocumentNode* metadata) {
+    if (metadata == nullptr || !checked_metadata_.insert(&metadata->definition()).second) return;
+    if (metadata->kind != NodeKind::map) return reject(*metadata, errors::FlagdNotObject{.name = "metadata"});
     for (const auto& [key, value] : metadata->children) {
       if (!charge(*key)) return;
-      if (value->kind != TreeNodeKind::string && value->kind != TreeNodeKind::number_or_bool)
-        warn(kFlagdProviders, *key, errors::FlagdMetadataValue{.name = truncate_for_message(key->text)});
+      if (value->kind != NodeKind::string && !value->is_number_or_boolean())
+        warn(kFlagdProviders, *key, errors::FlagdMetadataValue{.name = truncate_for_message(key->value)});
     }
   }
 
-  void check_flag(const TreeNode& name, const TreeNode& node, bool is_in_list) {
-    Flag flag{.name = truncate_for_message(name.text)};
+  void check_flag(const DocumentNode& name, const DocumentNode& node, bool is_in_list) {
+    Flag flag{.name = truncate_for_message(name.value)};
     for (const auto& [key, value] : node.children) {
-      if (contains_word(kFlagMembers, key->text) || (is_in_list && key->text == "key")) continue;
+      if (contains_word(kFlagMembers, key->value) || (is_in_list && key->value == "key")) continue;
       if (!problems_.has_reached_problem_limit(Severity::warning, kFlagdProviders))
         warn(kFlagdProviders, *key,
-             errors::FlagdUnknownMember{.flag = flag.name, .name = truncate_for_message(key->text)});
+             errors::FlagdUnknownMember{.flag = flag.name, .name = truncate_for_message(key->value)});
     }
     check_metadata(resolve_member(node, "metadata"));
-    const TreeNode* const state = resolve_member(node, "state");
-    const bool is_disabled = state != nullptr && state->text == "DISABLED";
-    if (!is_disabled && (state == nullptr || state->text != "ENABLED"))
+    const DocumentNode* const state = resolve_member(node, "state");
+    const bool is_disabled = state != nullptr && state->value == "DISABLED";
+    if (!is_disabled && (state == nullptr || state->value != "ENABLED"))
       reject(state ? *state : name, errors::FlagdWrongState{.flag = flag.name});
-    const TreeNode* const variants = resolve_member(node, "variants");
+    const DocumentNode* const variants = resolve_member(node, "variants");
     if (!has_members(variants)) return reject(variants ? *variants : name, errors::FlagdNoVariants{.flag = flag.name});
     if (!read_variants(*variants, flag)) return;
-    if (const TreeNode* const default_variant = resolve_member(node, "defaultVariant"))
+    if (const DocumentNode* const default_variant = resolve_member(node, "defaultVariant"))
       check_default(*default_variant, flag);
     // A flag with a broken rule can always be disabled: flagd does not evaluate it then.
-    if (const TreeNode* const targeting = find_member(node, "targeting"); targeting != nullptr && !is_disabled) {
+    if (const DocumentNode* const targeting = find_member(node, "targeting"); targeting != nullptr && !is_disabled) {
       check_rule(*targeting, false);
       check_results(*targeting, flag, false);
     }
   }
 
   // False if the check has stopped.
-  bool read_variants(const TreeNode& variants, Flag& flag) {
+  bool read_variants(const DocumentNode& variants, Flag& flag) {
     const auto& [first_name, first] = variants.children.front();
     for (const auto& [name, value] : variants.children) {
       if (!charge(*name)) return false;
-      flag.variants.insert(name->text);
+      flag.variants.insert(name->value);
       if (have_same_type(resolve(*first), resolve(*value))) continue;
-      reject(*name, errors::FlagdMixedTypes{.one = truncate_for_message(first_name->text),
-                                            .other = truncate_for_message(name->text),
+      reject(*name, errors::FlagdMixedTypes{.one = truncate_for_message(first_name->value),
+                                            .other = truncate_for_message(name->value),
                                             .flag = flag.name});
     }
     return true;
   }
 
-  void check_default(const TreeNode& default_variant, const Flag& flag) {
-    if (default_variant.kind != TreeNodeKind::string)
+  void check_default(const DocumentNode& default_variant, const Flag& flag) {
+    if (default_variant.kind != NodeKind::string)
       return reject(default_variant, errors::FlagdDefaultNotText{.flag = flag.name});
-    if (!charge(default_variant) || default_variant.text.empty() || flag.variants.contains(default_variant.text))
+    if (!charge(default_variant) || default_variant.value.empty() || flag.variants.contains(default_variant.value))
       return;
-    reject(default_variant, errors::FlagdUnknownDefault{.name = truncate_for_message(default_variant.text),
+    reject(default_variant, errors::FlagdUnknownDefault{.name = truncate_for_message(default_variant.value),
                                                         .flag = flag.name,
                                                         .names = flag.variants_for_message()});
   }
 
   // Operators, their arguments and references. Each node is checked once.
-  void check_rule(const TreeNode& node, bool is_in_evaluator) {
-    if (node.children.empty() || !checked_rules_.insert(&node).second || !charge(node, node.children.size())) return;
-    if (node.kind == TreeNodeKind::list) {
+  void check_rule(const DocumentNode& node, bool is_in_evaluator) {
+    if (node.children.empty() || !checked_rules_.insert(&node.definition()).second ||
+        !charge(node, node.children.size()))
+      return;
+    if (node.kind == NodeKind::list) {
       for (const auto& item : node.children)
-        check_rule(*item.second, is_in_evaluator);
+        check_rule(*item.value, is_in_evaluator);
       return;
     }
     if (node.children.size() > 1) return warn(kFlagdRule, node, errors::FlagdSeveralOperators{});
     const auto& [name, arguments] = node.children.front();
-    if (name->text == "$ref") {
+    if (name->value == "$ref") {
       if (is_in_evaluator) return reject(*name, errors::FlagdNestedReference{});
-      const TreeNode& evaluator = resolve(node);
+      const DocumentNode& evaluator = resolve(node);
       if (&evaluator == &node)
-        return reject(*name, errors::FlagdUnknownReference{.name = truncate_for_message(arguments->text)});
+        return reject(*name, errors::FlagdUnknownReference{.name = truncate_for_message(arguments->value)});
       return check_rule(evaluator, true);
     }
-    if (!contains_word(kConditionOperators, name->text) && !contains_word(kValueOperators, name->text))
-      return reject(*name, errors::FlagdUnknownOperator{.name = truncate_for_message(name->text)});
-    if (arguments->kind != TreeNodeKind::map) check_arguments(*name, *arguments);
+    if (!contains_word(kConditionOperators, name->value) && !contains_word(kValueOperators, name->value))
+      return reject(*name, errors::FlagdUnknownOperator{.name = truncate_for_message(name->value)});
+    if (arguments->kind != NodeKind::map) check_arguments(*name, *arguments);
     check_rule(*arguments, is_in_evaluator);
   }
 
   // With wrong arguments, flagd's own operators return null, and log nothing. Arguments that are rules are not known.
-  void check_arguments(const TreeNode& name, const TreeNode& arguments) {
+  void check_arguments(const DocumentNode& name, const DocumentNode& arguments) {
     const auto& items = arguments.children;
     if (!charge(arguments, items.size())) return;
-    if (name.text == "sem_ver") {
-      const auto is_version = [this](const TreeNode& node) {
-        return node.kind != TreeNodeKind::string || !charge(node) || is_flagd_version(node.text);
+    if (name.value == "sem_ver") {
+      const auto is_version = [this](const DocumentNode& node) {
+        return node.kind != NodeKind::string || !charge(node) || is_flagd_version(node.value);
       };
       const bool is_valid =
-          items.size() == 3 && is_version(*items[0].second) && is_version(*items[2].second) &&
-          (items[1].second->kind == TreeNodeKind::map || contains_word(kVersionComparisons, items[1].second->text));
+          items.size() == 3 && is_version(*items[0].value) && is_version(*items[2].value) &&
+          (items[1].value->kind == NodeKind::map || contains_word(kVersionComparisons, items[1].value->value));
       if (!is_valid) warn(kFlagdRule, name, errors::FlagdSemVerArguments{.comparisons = kVersionComparisons});
-    } else if (name.text == "starts_with" || name.text == "ends_with") {
+    } else if (name.value == "starts_with" || name.value == "ends_with") {
       const auto is_text = [](const auto& item) {
-        return item.second->kind == TreeNodeKind::string || item.second->kind == TreeNodeKind::map;
+        return item.value->kind == NodeKind::string || item.value->kind == NodeKind::map;
       };
       if (items.size() != 2 || !std::ranges::all_of(items, is_text))
-        warn(kFlagdRule, name, errors::FlagdTextArguments{.name = name.text});
-    } else if (name.text == "fractional") {
+        warn(kFlagdRule, name, errors::FlagdTextArguments{.name = name.value});
+    } else if (name.value == "fractional") {
       const auto is_share = [this](const auto& item) {
-        const TreeNode& share = *item.second;
-        if (share.kind != TreeNodeKind::list) return share.kind == TreeNodeKind::map;
+        const DocumentNode& share = *item.value;
+        if (share.kind != NodeKind::list) return share.kind == NodeKind::map;
         if (share.children.size() < 2) return share.children.size() == 1;
-        return !charge(*share.children[1].second) || is_flagd_weight(*share.children[1].second);
+        return !charge(*share.children[1].value) || is_flagd_weight(*share.children[1].value);
       };
       // The first argument may be the value by which users are divided.
-      const bool has_input = !items.empty() && items[0].second->kind != TreeNodeKind::list;
+      const bool has_input = !items.empty() && items[0].value->kind != NodeKind::list;
       const auto shares = items | std::views::drop(has_input ? 1 : 0);
       if (shares.empty() || !std::ranges::all_of(shares, is_share))
         warn(kFlagdRule, name, errors::FlagdFractionalArguments{});
@@ -308,37 +297,36 @@ class FlagdLinter {
   }
 
   // The results that a rule can have, as far as they are written in it, must be variants of the flag.
-  void check_results(const TreeNode& node, const Flag& flag, bool is_in_evaluator) {
+  void check_results(const DocumentNode& node, const Flag& flag, bool is_in_evaluator) {
     if (!charge(node)) return;
-    if (node.kind == TreeNodeKind::string || node.kind == TreeNodeKind::number_or_bool)
-      return check_result(node, node.text, flag);
-    if (node.kind == TreeNodeKind::list || node.children.size() > 1)
+    if (node.kind == NodeKind::string || node.is_number_or_boolean()) return check_result(node, node.value, flag);
+    if (node.kind == NodeKind::list || node.children.size() > 1)
       return reject(node, errors::FlagdResultNotName{.flag = flag.name});
     const std::string_view name = rule_operator(node);
     if (name.empty()) return;
-    const TreeNode& arguments = *node.children[0].second;
+    const DocumentNode& arguments = *node.children[0].value;
     const auto& items = arguments.children;
     if (name == "$ref") {
       if (!is_in_evaluator) check_results(resolve(node), flag, true);
     } else if (contains_word(kConditionOperators, name)) {
       check_result(node, flag.variants.contains("true") ? "false" : "true", flag);
-    } else if (arguments.kind != TreeNodeKind::list || !charge(arguments, items.size())) {
+    } else if (arguments.kind != NodeKind::list || !charge(arguments, items.size())) {
       return;
     } else if (name == "if" || name == "?:") {
       // condition, result, condition, result, …, and perhaps the result for all others
       for (std::size_t i = 0; i < items.size(); ++i) {
-        if (i % 2 == 1 || i + 1 == items.size()) check_results(*items[i].second, flag, is_in_evaluator);
+        if (i % 2 == 1 || i + 1 == items.size()) check_results(*items[i].value, flag, is_in_evaluator);
       }
     } else if (name == "fractional") {
       for (const auto& item : items) {
-        const TreeNode& share = *item.second;
-        if (share.kind == TreeNodeKind::list && !share.children.empty())
-          check_results(*share.children[0].second, flag, is_in_evaluator);
+        const DocumentNode& share = *item.value;
+        if (share.kind == NodeKind::list && !share.children.empty())
+          check_results(*share.children[0].value, flag, is_in_evaluator);
       }
     }
   }
 
-  void check_result(const TreeNode& node, std::string_view result, const Flag& flag) {
+  void check_result(const DocumentNode& node, std::string_view result, const Flag& flag) {
     if (flag.variants.contains(result) || problems_.has_reached_problem_limit(Severity::warning, kFlagdVariant)) return;
     warn(kFlagdVariant, node,
          errors::FlagdUnknownResult{
@@ -346,51 +334,43 @@ class FlagdLinter {
   }
 
   // False if the check has stopped: the verdict is known, or the steps are used up.
-  bool charge(const TreeNode& node, std::size_t steps = 1) {
+  bool charge(const DocumentNode& node, std::size_t steps = 1) {
     if (steps_left_ == 0 || errors_ >= kMaxFlagErrors) return false;
-    steps_left_ -= std::min(steps_left_, steps + node.text.size() / kBytesPerFlagStep);
+    steps_left_ -= std::min(steps_left_, steps + node.value.size() / kBytesPerFlagStep);
     if (steps_left_ == 0) warn(kFlagdUnchecked, node, errors::FlagdTooManyRepetitions{});
     return steps_left_ > 0;
   }
 
-  void reject(const TreeNode& node, const LocalizedMessage& reason) {
+  void reject(const DocumentNode& node, const LocalizedMessage& reason) {
     ++errors_;
     add(Severity::error, kFlagdError, node, reason);
   }
 
-  void warn(std::string_view code, const TreeNode& node, const LocalizedMessage& reason) {
+  void warn(std::string_view code, const DocumentNode& node, const LocalizedMessage& reason) {
     add(Severity::warning, code, node, reason);
   }
 
-  void add(Severity severity, std::string_view code, const TreeNode& node, const LocalizedMessage& reason) {
+  void add(Severity severity, std::string_view code, const DocumentNode& node, const LocalizedMessage& reason) {
     if (problems_.has_reached_problem_limit(severity, code)) return;
     problems_.add({.severity = severity,
                    .code = code,
-                   .offset = source_position_to_offset(format_, problems_.content(), node.source_position),
+                   .offset = node.offset,
                    .message = format_message(reason, MessageLanguage::english),
                    .localized_message = reason});
   }
 
-  const ConfigFormat format_;
   ProblemCollector& problems_;
   std::size_t steps_left_, errors_ = 0;
-  std::map<std::string_view, const TreeNode*> evaluators_;
-  std::unordered_set<const TreeNode*> checked_rules_, checked_metadata_;
+  std::map<std::string_view, const DocumentNode*> evaluators_;
+  std::unordered_set<const DocumentNode*> checked_rules_, checked_metadata_;
 };
 
 }  // namespace
 
-void lint_flagd(ConfigFormat format, ProblemCollector& problems) {
-  const std::string_view content = problems.content();
-  // Most configs need no tree.
-  if (!content.contains("flagd.dev") && !(content.contains("variants") && content.contains("flags"))) return;
-  // flagd reads the first document, with go-yaml: `on` and `off` are texts.
-  static const ParserSpec go_yaml = *resolve_parser("go-yaml@3");
-  const DocumentTree tree = parse_document_tree(format, content, [](std::string_view text, std::uint64_t position) {
-    return make_scalar_node(go_yaml, text, position);
-  });
-  if (tree.documents.empty() || !is_flagd_document(*tree.documents.front())) return;
-  FlagdLinter(format, problems).check_document(*tree.documents.front());
+void lint_flagd(const Document& document, ProblemCollector& problems) {
+  // flagd reads the first document, with go-yaml, whose types the nodes have.
+  if (!document.roots.empty() && is_flagd_document(*document.roots.front()))
+    FlagdLinter(problems).check_document(*document.roots.front());
 }
 
 }  // namespace cc::lint

@@ -1,12 +1,10 @@
 // Keys about profiles with which Spring Boot does not start.
 #include <cstddef>
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "base/text/text.h"
-#include "documents/keys/document_tree.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/lint/format_rules.h"
 
@@ -22,25 +20,25 @@ const Rule kProfileExpression{
 const Rule kProfileInclude{
     "spring-profile-include", errors::LintProfileInclude{}, errors::FixProfileGroup{}, {{"spring-boot"}}};
 
-constexpr std::size_t kMaxProfileProblems = 100;  // each position can take a pass over the text
-
 struct ProfileKey {
-  std::uint64_t position = 0;
-  const TreeNode* value = nullptr;
+  std::size_t offset = 0;
+  const DocumentNode* value = nullptr;
 };
 
 // The key with this path whose value is not a map. Its parts may be nested, or joined by dots.
-std::optional<ProfileKey> find_profile_key(const TreeNode& map, std::string_view path) {
-  if (map.kind != TreeNodeKind::map) return std::nullopt;
+std::optional<ProfileKey> find_profile_key(const DocumentNode& map, std::string_view path) {
+  if (map.kind != NodeKind::map) return std::nullopt;
   for (const auto& [key, value] : map.children) {
-    if (key->text == path && value->kind != TreeNodeKind::map) return ProfileKey{key->source_position, value.get()};
+    // In properties, the items of a list are keys.
+    const bool is_item = key->text.starts_with(path) && key->text.substr(path.size()) == "[0]";
+    if ((key->text == path || is_item) && value->kind != NodeKind::map) return ProfileKey{key->offset, value};
     if (!path.starts_with(key->text) || !path.substr(key->text.size()).starts_with('.')) continue;
     if (auto found = find_profile_key(*value, path.substr(key->text.size() + 1))) return found;
   }
   return std::nullopt;
 }
 
-bool are_profile_expressions(const TreeNode& value) {
+bool are_profile_expressions(const DocumentNode& value) {
   FlatDocument document;
   const auto add = [&document](std::string_view list) {
     if (trim(list).empty()) return;
@@ -49,21 +47,18 @@ bool are_profile_expressions(const TreeNode& value) {
   };
   add(value.text);
   for (const auto& item : value.children)
-    add(item.second->text);
+    add(item.value->text);
   return check_profile_expressions(document).has_value();
 }
 
 }  // namespace
 
-void lint_spring_profiles(ConfigFormat format, ProblemCollector& problems) {
+void lint_spring_profiles(const Document& parsed, ProblemCollector& problems) {
   const std::string_view content = problems.content();
   if (!content.contains("spring") || !content.contains("profile") || !problems.has_matching_quirk(kProfileInclude))
     return;
-  std::size_t count = 0;
-  const auto add = [&](const Rule& rule, const ProfileKey& key) {
-    if (++count <= kMaxProfileProblems) problems.add(rule, source_position_to_offset(format, content, key.position));
-  };
-  for (const TreeNodePtr& document : parse_document_tree(format, content).documents) {
+  const auto add = [&](const Rule& rule, const ProfileKey& key) { problems.add(rule, key.offset); };
+  for (const DocumentNode* document : parsed.roots) {
     const auto old = find_profile_key(*document, "spring.profiles");
     if (old) add(kOldProfileKey, *old);
     const auto condition = old ? old : find_profile_key(*document, "spring.config.activate.on-profile");

@@ -5,6 +5,7 @@ namespace cc::lint {
 std::span<const std::string_view> warning_codes() {
   static constexpr std::string_view kCodes[] = {
       "byte-order-mark",
+      "env-undefined-reference",
       "flagd-providers",
       "flagd-rule",
       "flagd-unchecked",
@@ -39,7 +40,6 @@ std::span<const std::string_view> warning_codes() {
       "yaml-anchor-twice",
       "yaml-base-60",
       "yaml-block-end",
-      "yaml-block-tab",
       "yaml-byte-order-mark",
       "yaml-case",
       "yaml-collection-key",
@@ -52,9 +52,7 @@ std::span<const std::string_view> warning_codes() {
       "yaml-equals-sign",
       "yaml-escaped-slash",
       "yaml-exponent",
-      "yaml-flow-colon",
       "yaml-flow-key",
-      "yaml-flow-text",
       "yaml-indentation",
       "yaml-large-number",
       "yaml-leading-dot",
@@ -71,7 +69,6 @@ std::span<const std::string_view> warning_codes() {
       "yaml-same-key",
       "yaml-same-property",
       "yaml-surrogates",
-      "yaml-tab-comment",
       "yaml-tab-end",
       "yaml-tab-indentation",
       "yaml-tab-text",

@@ -1,31 +1,27 @@
 // YAML: documents, keys, anchors and texts.
 #include <algorithm>
 #include <cstdint>
-#include <map>
+#include <set>
 #include <unordered_map>
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include "base/text/append_utf8.h"
 #include "base/text/text.h"
-#include "documents/formats/yaml_cpp_workarounds.h"
-#include "documents/formats/yaml_visitor.h"
+#include "documents/formats/yaml_escapes.h"
 #include "documents/lint/file_kind_detector.h"
 #include "documents/lint/format_rules.h"
 #include "documents/lint/spring_key.h"
 #include "documents/lint/yaml_plain_scalar.h"
 #include "documents/lint/yaml_rules.h"
-#include "documents/lint/yaml_structure.h"
 #include "documents/lint/yaml_tagged_scalar.h"
 #include "documents/lint/yaml_tags.h"
-#include "documents/lint/yaml_text_scan.h"
 #include "documents/lint/yaml_values.h"
 #include "documents/lint/yaml_whitespace.h"
 
 namespace cc::lint {
 namespace {
-
-using Kind = YamlNode::Kind;
 
 constexpr std::uint64_t kEmptyPath = 0xCBF29CE484222325;
 
@@ -42,7 +38,7 @@ std::uint64_t hash_path_segment(std::uint64_t path, std::string_view name) {
   return path;
 }
 
-class YamlLinter : public YamlVisitor {
+class YamlLinter {
  public:
   explicit YamlLinter(ProblemCollector& problems)
       : problems_(problems),
@@ -52,90 +48,21 @@ class YamlLinter : public YamlVisitor {
                      problems.parsers().end()),
         has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &ParserSpec::is_user_specified)) {}
 
-  void on_document(std::size_t offset) override {
-    if (++documents_ == 2) second_document_ = offset;
-    anchors_.clear();
-    tags_.on_document(offset);
-    check_duplicate_properties();
-    same_values_.clear();
-  }
-
-  void on_anchor(std::string_view name, std::size_t offset) override {
-    has_anchor_ = true;
-    const auto other =
-        std::ranges::find_if(name, [](unsigned char c) { return std::isalnum(c) == 0 && c != '-' && c != '_'; });
-    if (other != name.end()) {
-      const bool has_value = *other == ':' && other != name.begin() && std::next(other) != name.end();
-      const bool is_mark = name.find_first_of(":./*&") != std::string_view::npos;
-      problems_.add(has_value ? kColonInAnchorName
-                    : is_mark ? kPunctuationInAnchorName
-                              : kNonPortableAnchorName,
-                    offset);
+  void check(const Document& document) {
+    for (const DocumentNode* root : document.roots) {
+      check_root(*root);
+      visit(*root, {});
+      check_duplicate_properties();
+      anchors_.clear();
+      same_values_.clear();
     }
-    const auto [anchor, is_new] = anchors_.try_emplace(std::string(name));
-    if (!is_new) problems_.add(kDuplicateAnchor, offset);
-    anchored_ = &anchor->second;
-  }
-
-  void on_node(const YamlNode& node) override {
-    const bool has_anchor = std::exchange(has_anchor_, false);
-    if (has_anchor) *anchored_ = node.kind;
-    const bool has_anchor_or_tag = has_anchor || !node.tag.empty();
-    const std::size_t pos =
-        has_anchor_or_tag && node.kind != Kind::null ? skip_anchor_and_tag(content_, node.offset) : node.offset;
-    last_is_block_ = false;
-    structure_.on_node(node, has_anchor_or_tag);
-    if (open_.empty()) {
-      check_root(node, pos);
-    } else if (open_.size() == 1 && !open_[0].is_map && open_[0].items == 0) {
-      check_first_item(node);
-    }
-    if (!node.tag.empty()) tags_.on_node(node);
-    const bool is_merged = is_merge_key_ && !node.is_key;
-    if (is_merged || (!open_.empty() && open_.back().is_merged)) check_merge_value(node, pos);
-    // With a tag, texts in quotation marks and block texts are reported as plain ones.
-    const bool has_mark = !node.tag.empty() && !node.text.empty() && pos < content_.size() &&
-                          std::string_view("\"'|>").contains(content_[pos]);
-    switch (has_mark && node.kind == Kind::plain ? Kind::quoted : node.kind) {
-      case Kind::plain:
-        check_plain(node, pos);
-        break;
-      case Kind::quoted:
-        check_quoted(node, pos);
-        break;
-      case Kind::null:
-        if (!node.is_key) check_null(node, has_anchor);
-        break;
-      case Kind::alias:
-        if (node.is_key && content_[std::min(content_.find_first_of(" \t\r\n", pos), content_.size()) - 1] == ':')
-          problems_.add(kAliasAsKey, pos);
-        break;
-      case Kind::list:
-      case Kind::map:
-        if (node.is_key) problems_.add(kCollectionAsKey, pos);
-        if (!node.is_in_flow || (!open_.empty() && open_.back().is_flow)) break;
-        check_flow_collection(pos);
-        break;
-    }
-    track_path(node, pos);
-    if (is_merged && node.kind == Kind::list) open_.back().is_merged = true;
-  }
-
-  void on_collection_end() override {
-    open_.pop_back();
-    structure_.on_collection_end();
-  }
-
-  void finish() {
-    check_duplicate_properties();
-    if (documents_ > 1 && (has_explicit_parsers_ || !tool_.supports_multiple_documents()))
-      problems_.add(kMultipleDocuments, second_document_);
+    if (document.yaml_document_offsets.size() > 1 && (has_explicit_parsers_ || !tool_.supports_multiple_documents()))
+      problems_.add(kMultipleDocuments, document.yaml_document_offsets[1]);
     tags_.finish();
     if (last_is_block_ && !content_.ends_with('\n') && !content_.ends_with('\r'))
       problems_.add(kBlockScalarWithoutFinalNewline, content_.size());
     if (content_.starts_with("%YAML") || content_.contains("\n%YAML "))
       problems_.add(kUnsupportedDirective, content_.find("%YAML"));
-    check_directives();
     if (has_unusual_whitespace_) lint_yaml_whitespace(problems_, texts_, brackets_);
     lint_yaml_byte_order_marks(problems_);
     if (has_explicit_parsers_) return;
@@ -144,15 +71,78 @@ class YamlLinter : public YamlVisitor {
   }
 
  private:
-  struct OpenCollection {
-    bool is_map, is_flow;
-    std::size_t offset;
-    std::uint64_t path;
-    std::uint64_t key_path;  // path of the next value
-    std::size_t items = 0;
-    bool is_in_list = false;  // or a list itself
-    bool is_merged = false;   // the list of a merge key
+  // Where a node is.
+  struct Place {
+    const DocumentNode* parent = nullptr;
+    const DocumentNode* key = nullptr;  // the node itself, or the key whose value it is
+    std::size_t depth = 0;
+    std::uint64_t path = kEmptyPath;
+    bool is_in_flow = false, is_in_list = false;
   };
+
+  void visit(const DocumentNode& node, const Place& place) {
+    const bool is_key = place.key == &node;
+    last_is_block_ = false;
+    if (is_key) key_offset_ = node.range.begin;
+    if (node.alias_target != nullptr) {
+      if (is_key && content_.substr(node.range.end).starts_with(':')) problems_.add(kAliasAsKey, node.offset);
+    } else {
+      if (node.properties != nullptr) check_properties(node, is_key);
+      if (node.is_collection()) {
+        visit_collection(node, place);
+      } else if (node.style == NodeStyle::block) {
+        check_block(node);
+      } else if (node.style == NodeStyle::quoted) {
+        check_quoted(node, place);
+      } else if (node.kind != NodeKind::null || !node.tag().empty()) {
+        check_plain(node, place);
+      } else if (!is_key) {
+        check_null(node, place);
+      } else if (place.is_in_list) {
+        problems_.add(kNonStringListKey, node.range.begin);
+      }
+    }
+    if (spring_boot_ && !is_key && place.parent != nullptr && !is_collection_or_merged(node, place))
+      names_.emplace_back(place.path, (place.key != nullptr ? place.key : &node)->range.begin);
+  }
+
+  static bool is_merge_key(const DocumentNode* key) {
+    return key != nullptr && key->text == "<<" && key->style == NodeStyle::plain;
+  }
+  static bool is_collection_or_merged(const DocumentNode& node, const Place& place) {
+    return (node.is_collection() && node.alias_target == nullptr) || is_merge_key(place.key);
+  }
+
+  void visit_collection(const DocumentNode& node, const Place& place) {
+    if (place.key == &node) problems_.add(kCollectionAsKey, node.range.begin);
+    if (node.style == NodeStyle::flow && !place.is_in_flow) {
+      if (has_unusual_whitespace_) brackets_.push_back({node.range.begin, node.range.end});
+      check_continuation_lines(node, place);
+    }
+    Place inner{.parent = &node,
+                .depth = place.depth + 1,
+                .is_in_flow = place.is_in_flow || node.style == NodeStyle::flow,
+                .is_in_list = place.is_in_list || node.kind == NodeKind::list};
+    const std::uint64_t prefix = place.path == kEmptyPath ? kEmptyPath : hash_path_segment(place.path, ".");
+    std::size_t index = 0;
+    for (const auto& [key, value] : node.written_children) {
+      inner.key = key;
+      inner.path = key != nullptr ? hash_path_segment(prefix, key->text)
+                                  : hash_path_segment(place.path, fmt::format(FMT_COMPILE("[{}]"), index++));
+      if (key != nullptr) visit(*key, inner);
+      if (is_merge_key(key)) check_merge_value(*key, *value);
+      visit(*value, inner);
+    }
+  }
+
+  void check_properties(const DocumentNode& node, bool is_key) {
+    if (!node.tag().empty()) tags_.on_node(node, is_key);
+    const std::string_view anchor = node.properties->anchor;
+    if (anchor.empty()) return;
+    if (!anchors_.insert(anchor).second) problems_.add(kDuplicateAnchor, node.offset);
+    const bool follows_directly = node.range.size() != 0 && node.range.begin == node.offset + 1 + anchor.size();
+    if (follows_directly) problems_.add(kColonInAnchorName, node.offset);
+  }
 
   void check_duplicate_properties() {
     std::ranges::sort(names_);
@@ -162,81 +152,60 @@ class YamlLinter : public YamlVisitor {
     names_.clear();
   }
 
-  void check_root(const YamlNode& node, std::size_t pos) {
-    if (node.kind == Kind::list && has_explicit_parsers_) problems_.add(kTopLevelList, pos);
-    if (node.kind == Kind::plain || node.kind == Kind::quoted) problems_.add(kColonWithoutSpace, pos);
+  void check_root(const DocumentNode& root) {
+    is_top_list_ = root.kind == NodeKind::list;
+    if (!root.is_collection()) problems_.add(kColonWithoutSpace, root.range.begin);
+    if (!is_top_list_ || root.tag() == "!!set") return;
+    // A list of mappings at the top level is intentional.
+    if (has_explicit_parsers_ || (!root.children.empty() && root.children[0].value->kind != NodeKind::map))
+      problems_.add(kTopLevelList, root.range.begin);
   }
 
-  // A list of mappings at the top level is intentional.
-  void check_first_item(const YamlNode& node) {
-    if (node.kind != Kind::map && !has_explicit_parsers_) problems_.add(kTopLevelList, open_[0].offset);
-  }
-
-  void check_directives() {
-    for (std::size_t line = 0; line < content_.size() && std::string_view("#%\r\n").contains(content_[line]);
-         line = find_next_line(content_, line)) {
-      const std::string_view rest = content_.substr(line);
-      if (rest.starts_with('%') && !rest.starts_with("%YAML") && !rest.starts_with("%TAG"))
-        problems_.add(kUnknownDirective, line);
+  // The value of a merge key must be a mapping, or a list of mappings.
+  void check_merge_value(const DocumentNode& key, const DocumentNode& value) {
+    if (value.kind == NodeKind::null && value.alias_target == nullptr)
+      return problems_.add(kMergeKeyWithNull, key.range.begin);
+    if (!value.is_collection()) problems_.add(kMergeKeyWithScalar, value.range.begin);
+    if (value.kind != NodeKind::list) return;
+    for (const ChildNode& item : value.written_children) {
+      if (!item.value->is_collection()) problems_.add(kMergeKeyWithScalar, item.value->range.begin);
     }
   }
 
-  // The value of a merge key must be a mapping, or a list of mappings. A missing value is reported by check_null().
-  void check_merge_value(const YamlNode& node, std::size_t pos) {
-    Kind kind = node.kind;
-    if (kind == Kind::alias) {
-      const std::size_t end = std::min(content_.find_first_of(" \t\r\n,]}", pos), content_.size());
-      const auto anchor = anchors_.find(content_.substr(pos + 1, end - pos - 1));
-      kind = anchor == anchors_.end() ? Kind::map : anchor->second;
-    } else if (kind == Kind::null) {
-      return;
-    }
-    if (kind != Kind::map && kind != Kind::list) problems_.add(kMergeKeyWithScalar, pos);
-  }
-
-  void check_plain(const YamlNode& node, std::size_t pos) {
+  void check_plain(const DocumentNode& node, const Place& place) {
     const std::string_view text = node.text;
-    if (text.size() == 1 && !letter_ && node.tag.empty() && std::string_view("yYnN").contains(text)) letter_ = pos;
-    if (node.is_key) {
+    const std::size_t pos = node.range.begin;
+    const bool is_key = place.key == &node;
+    if (text.size() == 1 && !letter_ && node.tag().empty() && std::string_view("yYnN").contains(text)) letter_ = pos;
+    if (is_key) {
       if (has_explicit_parsers_ && text != "<<") lint_spring_key(problems_, text, pos);
-      if (text.size() > 1024) problems_.add(kLongKey, pos);
       if (text.starts_with("\xC2\xA0") || text.starts_with("\xE3\x80\x80")) problems_.add(kUnicodeSpace, pos);
-      key_offset_ = pos;
-      has_tight_colon_ = node.is_in_flow && text.contains(':');
-      if (has_explicit_parsers_ && text == "1" && open_.back().items == 0) problems_.add(kListNotZeroBased, pos);
-      if (open_.size() <= 3) tool_.on_key(text, open_.size(), !open_[0].is_map);
-      is_merge_key_ = text == "<<";
-      if (is_merge_key_) problems_.add(kUnsupportedMergeKey, pos);
+      if (has_explicit_parsers_ && text == "1" && place.parent->written_children[0].key == &node)
+        problems_.add(kListNotZeroBased, pos);
+      if (place.depth <= 3) tool_.on_key(text, place.depth, is_top_list_);
+      if (text == "<<") problems_.add(kUnsupportedMergeKey, pos);
+      check_equivalent_keys(node, *place.parent);
+      if (place.is_in_list && spring_boot_) check_list_key(text, pos);
     } else if (text.starts_with('-') && text.contains(" -") && text[1] != ' ' && text[1] != '-' &&
                !text.contains('=') &&  // options of a command
                content_.substr(pos, text.size()).find_first_of("\r\n") != std::string_view::npos) {
       problems_.add(kDashWithoutSpace, pos);
     }
-    if (node.is_in_flow && text.starts_with(':')) problems_.add(kFlowScalarLeadingColon, pos);
-    if (!node.tag.empty()) return;
-    if (text == "<<" && !node.is_key) return problems_.add(kMergeKeyAsValue, pos, values_.make_quoting_fix(text, pos));
-    if (text == "=" && node.is_key) return;
-    if (might_parsers_disagree(text)) return values_.check_scalar(node, pos, key_offset_);
+    if (!node.tag().empty()) return;
+    if (text == "<<" && !is_key) return problems_.add(kMergeKeyAsValue, pos, values_.make_quoting_fix(text, pos));
+    if (text == "=" && is_key) return;
+    if (might_parsers_disagree(text)) return values_.check_scalar(node, is_key, key_offset_);
     if (text.ends_with('0') && values_.looks_like_version(text, key_offset_)) problems_.add(kTrailingZero, pos);
   }
 
-  void check_quoted(const YamlNode& node, std::size_t pos) {
-    if (pos >= content_.size()) return;
-    const char mark = content_[pos];
-    if (mark == '|' || mark == '>') return check_block(node, pos);
-    if (mark != '"' && mark != '\'') return;
-    const std::size_t end = skip_quoted(content_, pos);
+  void check_quoted(const DocumentNode& node, const Place& place) {
+    const auto [pos, end] = node.range;
     if (has_unusual_whitespace_) texts_.push_back({pos, end, true});
     if (end < content_.size() && content_[end] == '#')
       problems_.add(kCommentWithoutSpace, end, Replacement{end, 0, " "});
-    const std::string_view source = content_.substr(pos, end - pos);
-    if (node.is_key) {
-      key_offset_ = pos;
-      has_tight_colon_ = is_merge_key_ = false;
-      if (has_explicit_parsers_) lint_spring_key(problems_, node.text, pos);
-    }
-    if (mark == '"') check_escapes(source, pos);
-    if (!node.is_in_flow && !open_.empty()) check_continuation_lines(pos, end);
+    if (place.key == &node && has_explicit_parsers_) lint_spring_key(problems_, node.text, pos);
+    if (content_[pos] == '"') check_escapes(content_.substr(pos, end - pos), pos);
+    if (!place.is_in_flow) check_continuation_lines(node, place);
   }
 
   void check_escapes(std::string_view source, std::size_t pos) {
@@ -244,8 +213,6 @@ class YamlLinter : public YamlVisitor {
       const std::string_view rest = source.substr(i);
       if (rest.starts_with("\\/")) {
         problems_.add(kEscapedSlash, pos + i, Replacement{pos + i, 2, "/"});
-      } else if (rest.starts_with("\\'")) {
-        problems_.add(kEscapedApostrophe, pos + i, Replacement{pos + i, 2, "'"});
       } else if (const std::optional<char32_t> character = decode_surrogate_pair(rest)) {
         std::string utf8;
         append_utf8(utf8, *character);
@@ -255,37 +222,20 @@ class YamlLinter : public YamlVisitor {
     }
   }
 
-  void check_block(const YamlNode& node, std::size_t pos) {
+  void check_block(const DocumentNode& node) {
     last_is_block_ = true;
-    const std::size_t line_end = std::min(content_.find_first_of("\r\n", pos), content_.size());
-    const std::string_view header = content_.substr(pos + 1, line_end - pos - 1);
-    const std::size_t rest = header.find_first_not_of("+-0123456789 \t");
-    if (rest != std::string_view::npos && header[rest] != '#') return problems_.add(kTextAfterBlockScalarHeader, pos);
-    if (node.text.empty() && !header.empty()) return problems_.add(kEmptyBlockScalar, pos);
-    std::size_t max_indent = 0;
-    for (std::size_t line = find_next_line(content_, pos); line < content_.size();) {
-      const std::size_t first = std::min(content_.find_first_not_of(' ', line), content_.size());
-      if (first < content_.size() && content_[first] != '\n' && content_[first] != '\r') {
-        const bool has_indentation = header.find_first_of("123456789") != std::string_view::npos;
-        if (max_indent > first - line && !has_indentation) problems_.add(kBlockScalarLeadingSpaces, pos);
-        if (content_[first] == '\t' && !has_indentation) problems_.add(kBlockScalarLeadingTab, first);
-        break;
-      }
-      max_indent = std::max(max_indent, first - line);
-      line = find_next_line(content_, first);
-    }
-    if (!has_unusual_whitespace_) return;
-    // "|2": the first line can be indented more than the others.
-    const std::size_t digit = header.substr(0, header.find_first_of(" \t")).find_first_of("123456789");
-    const std::size_t parent_column = open_.empty() ? 0 : column_at(content_, open_.back().offset);
-    const std::size_t indentation =
-        digit == std::string_view::npos ? 0 : parent_column + static_cast<std::size_t>(header[digit] - '0');
-    texts_.push_back({pos, skip_block_scalar(content_, pos, indentation)});
+    const auto [pos, end] = node.range;
+    const bool has_header = pos + 1 < content_.size() && content_[pos + 1] != '\n' && content_[pos + 1] != '\r';
+    if (node.text.empty() && has_header) problems_.add(kEmptyBlockScalar, pos);
+    if (has_unusual_whitespace_) texts_.push_back({pos, end});
   }
 
   // A value with several lines. js-yaml 5 requires each to be indented more than the key.
-  void check_continuation_lines(std::size_t pos, std::size_t end) {
-    const std::size_t min_column = column_at(content_, open_.back().offset);
+  void check_continuation_lines(const DocumentNode& node, const Place& place) {
+    const auto [pos, end] = node.range;
+    if (place.parent == nullptr || !content_.substr(pos, end - pos).contains('\n')) return;
+    const std::size_t min_column =
+        column_at(content_, place.key != nullptr ? place.key->offset : content_.rfind('-', node.offset));
     for (std::size_t line = find_next_line(content_, pos); line < end; line = find_next_line(content_, line)) {
       const std::size_t first = content_.find_first_not_of(" \t", line);
       if (first >= end || content_[first] == '\n' || content_[first] == '\r') continue;
@@ -297,32 +247,19 @@ class YamlLinter : public YamlVisitor {
     }
   }
 
-  void check_flow_collection(std::size_t pos) {
-    if (open_.empty() && !has_unusual_whitespace_) return;
-    const std::size_t end = find_flow_collection_end(content_, pos);
-    if (has_unusual_whitespace_) brackets_.push_back({pos, end});
-    if (!open_.empty()) check_continuation_lines(pos, end);
-  }
-
-  void check_null(const YamlNode& node, bool has_anchor) {
-    if (std::exchange(is_merge_key_, false)) return problems_.add(kMergeKeyWithNull, key_offset_);
-    if (has_anchor) return problems_.add(kAnchorWithoutValue, node.offset);
-    if (open_.empty() || !open_.back().is_map) return;
-    if (node.is_in_flow) {
-      if (std::exchange(has_tight_colon_, false)) return problems_.add(kFlowColonWithoutSpace, key_offset_);
-      if (node.offset > 0 && node.offset < content_.size() && content_[node.offset - 1] == ':')
-        problems_.add(kFlowColonWithoutValue, node.offset - 1);
+  void check_null(const DocumentNode& node, const Place& place) {
+    if (is_merge_key(place.key)) return;
+    if (node.properties != nullptr) return problems_.add(kAnchorWithoutValue, node.offset);
+    if (place.key == nullptr) return;
+    if (place.is_in_flow) {
+      if (place.key->style == NodeStyle::plain && place.key->text.contains(':'))
+        problems_.add(kFlowColonWithoutSpace, key_offset_);
       return;
     }
-    // The value begins after the colon of the key.
-    std::size_t pos = key_offset_;
-    if (is_quote_at(content_, pos)) pos = skip_quoted(content_, pos);
-    const std::size_t line_end = std::min(content_.find_first_of("\r\n", pos), content_.size());
-    for (; pos < line_end; ++pos) {
-      if (content_[pos] == ':' && (pos + 1 == line_end || content_[pos + 1] == ' ' || content_[pos + 1] == '\t')) break;
-    }
-    pos = std::min(content_.find_first_not_of(" \t", std::min(pos + 1, line_end)), line_end);
-    if (pos < line_end && content_[pos] != '#') return;  // null or ~
+    if (node.range.size() != 0) return;  // null or ~
+    const std::size_t line_end = std::min(content_.find_first_of("\r\n", node.range.end), content_.size());
+    const std::size_t pos = std::min(content_.find_first_not_of(" \t", node.range.end), line_end);
+    if (pos < line_end && content_[pos] != '#') return;
     // A single word, as a#x in a password; "# x" and "#see below" are comments.
     if (pos + 1 < line_end && std::string_view("#!-=").find(content_[pos + 1]) == std::string_view::npos &&
         content_.substr(pos, line_end - pos).find_first_of(" \t") == std::string_view::npos)
@@ -340,50 +277,15 @@ class YamlLinter : public YamlVisitor {
     }
   }
 
-  // Finds keys that are the same Spring Boot property, and keys with the same number.
-  void track_path(const YamlNode& node, std::size_t pos) {
-    const bool is_collection = node.kind == Kind::list || node.kind == Kind::map;
-    std::uint64_t path = kEmptyPath;
-    if (!open_.empty()) {
-      OpenCollection& parent = open_.back();
-      if (node.is_key) {
-        parent.key_path =
-            hash_path_segment(parent.path == kEmptyPath ? kEmptyPath : hash_path_segment(parent.path, "."), node.text);
-        if (node.kind == Kind::plain) {
-          check_equivalent_keys(node, pos);
-          if (parent.is_in_list && spring_boot_) check_list_key(node.text, pos);
-        } else if (node.kind == Kind::null && parent.is_in_list) {
-          problems_.add(kNonStringListKey, pos);
-        }
-        ++parent.items;
-      } else {
-        if (!parent.is_map) parent.key_path = hash_path_segment(parent.path, fmt::format("[{}]", parent.items++));
-        is_merge_key_ = false;
-      }
-      path = parent.key_path;
-      if (spring_boot_ && !is_collection && !node.is_key) {
-        names_.push_back({path, parent.is_map ? key_offset_ : pos});
-      }
-    }
-    if (is_collection) {
-      const bool is_map = node.kind == Kind::map;
-      open_.push_back({.is_map = is_map,
-                       .is_flow = node.is_in_flow,
-                       .offset = pos,
-                       .path = path,
-                       .key_path = path,
-                       .is_in_list = !is_map || (!open_.empty() && open_.back().is_in_list)});
-    }
-  }
-
   void check_list_key(std::string_view text, std::size_t pos) {
     static const ParserSpec boot = *resolve_parser("spring-boot");
+    if (text.size() > 5 && text[0] >= 'A') return;
     if (is_boolean_literal(text) || !interpret_plain_scalar(boot, text).starts_with('"'))
       problems_.add(kNonStringListKey, pos);
   }
 
   // 1 and 0x1, true and True; for Spring Boot also yes and true.
-  void check_equivalent_keys(const YamlNode& node, std::size_t pos) {
+  void check_equivalent_keys(const DocumentNode& node, const DocumentNode& map) {
     static const ParserSpec boot = *resolve_parser("spring-boot");
     const std::string_view text = node.text;
     if (text.empty() || !(std::string_view("0123456789-+.").contains(text[0]) ||
@@ -391,7 +293,7 @@ class YamlLinter : public YamlVisitor {
       return;
     const std::string value = interpret_key(boot, text);
     if (value.starts_with('"')) return;
-    const auto [same, is_new] = same_values_.try_emplace(fmt::format("{} {}", open_.back().offset, value), text);
+    const auto [same, is_new] = same_values_.try_emplace(fmt::format("{} {}", fmt::ptr(&map), value), text);
     if (is_new) return;
     const std::string& first = same->second;
     std::vector<ParserInterpretation> interpretations =
@@ -408,39 +310,33 @@ class YamlLinter : public YamlVisitor {
     if (problems_.has_reached_problem_limit(severity, kCode)) return;
     const LocalizedMessage summary = append_interpretations(
         errors::LintSameKey{.text = truncate_for_message(text), .first = truncate_for_message(first)}, interpretations);
-    problems_.add(with_message(
-        {.severity = severity, .code = kCode, .offset = pos, .interpretations = std::move(interpretations)}, summary,
-        errors::FixQuoteString{}));
+    problems_.add(with_message({.severity = severity,
+                                .code = kCode,
+                                .offset = node.range.begin,
+                                .interpretations = std::move(interpretations)},
+                               summary, errors::FixQuoteString{}));
   }
 
   ProblemCollector& problems_;
   std::string_view content_;
-  YamlStructureLinter structure_{problems_};
   YamlTagLinter tags_{problems_};
   YamlValueLinter values_{problems_};
   bool has_unusual_whitespace_;  // whitespace that parsers treat differently, such as tabs
   bool spring_boot_, has_explicit_parsers_;
-  std::vector<OpenCollection> open_;
   std::vector<YamlNodeRange> texts_, brackets_;  // only with such whitespace
-  std::size_t documents_ = 0;
-  std::map<std::string, Kind, std::less<>> anchors_;          // each with the kind of its node
-  Kind* anchored_ = nullptr;                                  // kind of the last anchor
+  std::set<std::string_view> anchors_;
   std::vector<std::pair<std::uint64_t, std::size_t>> names_;  // hash of the value's path, its offset
   std::unordered_map<std::string, std::string> same_values_;  // canonical key → the first key with it
   std::size_t key_offset_ = 0;
   FileKindDetector tool_;
-  std::size_t second_document_ = 0;
   std::optional<std::size_t> letter_;  // the first y or n
-  bool has_anchor_ = false, is_merge_key_ = false, has_tight_colon_ = false, last_is_block_ = false;
+  bool is_top_list_ = false, last_is_block_ = false;
 };
 
 }  // namespace
 
-Result<> lint_yaml(ProblemCollector& problems) {
-  YamlLinter linter(problems);
-  TRYV(visit_yaml(problems.content(), linter));
-  linter.finish();
-  return {};
+void lint_yaml(const Document& document, ProblemCollector& problems) {
+  YamlLinter(problems).check(document);
 }
 
 }  // namespace cc::lint

@@ -294,14 +294,14 @@ std::string interpret_plain_scalar(const ParserSpec& parser, std::string_view te
   return interpret_number(*rules, text);
 }
 
-TreeNodePtr make_scalar_node(const ParserSpec& parser, std::string_view text, std::uint64_t position) {
+Scalar resolve_scalar_as(const ParserSpec& parser, std::string_view text) {
   static const ParserSpec boot = *resolve_parser("spring-boot");
-  if (!might_parsers_disagree(text)) return resolve_plain_scalar(text, position);
+  if (!might_parsers_disagree(text)) return resolve_spring_scalar(text);
   std::string value = interpret_plain_scalar(parser, text);
-  if (value == interpret_plain_scalar(boot, text)) return resolve_plain_scalar(text, position);
+  if (value == interpret_plain_scalar(boot, text)) return resolve_spring_scalar(text);
   const bool is_number = value.find_first_not_of("0123456789+-.e") == std::string::npos;
-  if (is_number || value == "true" || value == "false") return make_number_or_bool_node(std::move(value), position);
-  return make_string_node(std::string(text), position);
+  if (value == "true" || value == "false") return {NodeKind::boolean, std::move(value)};
+  return is_number ? Scalar{NodeKind::number, std::move(value)} : Scalar{NodeKind::string, std::string(text)};
 }
 
 }  // namespace cc::lint

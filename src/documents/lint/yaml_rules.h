@@ -23,8 +23,6 @@ inline const Rule kUnsupportedDirective{"yaml-directive",
                                         {{"go-yaml", errors::AsErrorOrOtherValues{}},
                                          {"pyyaml", errors::AsOldYaml{}},
                                          {"spring-boot", errors::AsOldYaml{}}}};
-inline const Rule kUnknownDirective{
-    "yaml-directive", errors::LintUnknownDirective{}, errors::FixRemove{}, {{"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kUnsupportedMergeKey{"yaml-merge-key",
                                        errors::LintMergeKey{},
                                        errors::FixWriteKeysOut{},
@@ -53,12 +51,6 @@ inline const Rule kCollectionAsKey{"yaml-collection-key",
                                     {"js-yaml", errors::AsObjectString{}, {}, {5, 0}},
                                     {"js-yaml", kRejectedByParser, {5, 0}},
                                     {"spring-boot", errors::AsBracketedKey{}}}};
-inline const Rule kNonPortableAnchorName{
-    "yaml-anchor-name", errors::LintAnchorName{}, errors::FixRename{}, {{"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
-inline const Rule kPunctuationInAnchorName{"yaml-anchor-name",
-                                           errors::LintAnchorName{},
-                                           errors::FixRename{},
-                                           {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kColonInAnchorName{"yaml-anchor-name",
                                      errors::LintAnchorColon{},
                                      errors::FixRename{},
@@ -70,7 +62,6 @@ inline const Rule kDuplicateAnchor{
     "yaml-anchor-twice", errors::LintAnchorTwice{}, errors::FixRenameOne{}, {{"pyyaml"}}};
 inline const Rule kAliasAsKey{
     "yaml-alias-key", errors::LintAliasKey{}, errors::FixSpaceBeforeColon{}, {{"js-yaml"}}, Severity::error};
-inline const Rule kLongKey{"yaml-long-key", errors::LintLongKey{}, errors::FixShorten{}, {}, Severity::error};
 inline const Rule kAnchorWithoutValue{"yaml-only-anchor", errors::LintOnlyAnchor{}, errors::FixQuote{}};
 inline const Rule kCommentAsValue{"yaml-only-comment", errors::LintOnlyComment{}, errors::FixQuote{}};
 inline const Rule kCommentedOutMapping{"yaml-only-comments",
@@ -78,29 +69,13 @@ inline const Rule kCommentedOutMapping{"yaml-only-comments",
                                        errors::FixEmptyMapping{},
                                        {{"spring-boot", errors::AsInvalidMap{}}}};
 inline const Rule kEmptyBlockScalar{"yaml-empty-block", errors::LintEmptyBlock{}, errors::FixQuote{}};
-inline const Rule kTextAfterBlockScalarHeader{
-    "yaml-block-header", errors::LintBlockHeader{}, errors::FixNextLine{}, {}, Severity::error};
-inline const Rule kBlockScalarLeadingSpaces{
-    "yaml-block-blanks", errors::LintBlockBlanks{}, errors::FixClearLine{}, {}, Severity::error};
-inline const Rule kBlockScalarLeadingTab{
-    "yaml-block-tab", errors::LintBlockTab{}, errors::FixStateIndentation{}, {{"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kBlockScalarWithoutFinalNewline{
     "yaml-block-end", errors::LintBlockEnd{}, errors::FixFinalNewline{}, {{"js-yaml", errors::AsFinalNewline{}}}};
 inline const Rule kFlowColonWithoutSpace{"yaml-flow-key", errors::LintFlowKey{}, errors::FixSpaceAfterColon{}};
-inline const Rule kFlowColonWithoutValue{"yaml-flow-colon",
-                                         errors::LintFlowColon{},
-                                         errors::FixAddNull{},
-                                         {{"go-yaml", errors::AsPartOfKey{}}, {"serde_yaml"}}};
-inline const Rule kFlowScalarLeadingColon{"yaml-flow-text",
-                                          errors::LintFlowText{},
-                                          errors::FixQuote{},
-                                          {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kInsufficientIndentation{
     "yaml-indentation", errors::LintIndentation{}, errors::FixIndent{}, {{"js-yaml", kRejectedByParser, {5, 0}}}};
 inline const Rule kEscapedSlash{
     "yaml-escaped-slash", errors::LintEscapedSlash{}, errors::FixRemoveBackslash{}, {{"spring-boot"}, {"go-yaml"}}};
-inline const Rule kEscapedApostrophe{
-    "yaml-escape", errors::LintEscapedApostrophe{}, errors::FixRemoveBackslash{}, {}, Severity::error};
 inline const Rule kEscapedSurrogatePair{
     "yaml-surrogates", errors::LintSurrogates{}, errors::FixWriteCharacter{}, {{"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kCommentWithoutSpace{"yaml-tight-comment",

@@ -15,7 +15,7 @@ namespace {
 // In lower case if the word has a valid form: "true" for true, True and TRUE, but not for tRUE.
 std::string normalize_keyword(std::string_view text) {
   std::string lowercase(text);
-  std::ranges::transform(lowercase, lowercase.begin(), to_ascii_lower);
+  std::ranges::transform(lowercase, lowercase.begin(), [](char c) { return to_ascii_lower(c); });
   std::string uppercase = lowercase;
   std::ranges::transform(uppercase, uppercase.begin(),
                          [](char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; });

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "documents/formats/yaml_visitor.h"
+#include "documents/formats/document.h"
 #include "documents/lint/rule.h"
 
 namespace cc::lint {
@@ -14,19 +14,14 @@ class YamlTagLinter {
  public:
   explicit YamlTagLinter(ProblemCollector& problems);
 
-  void on_document(std::size_t offset);
-  void on_node(const YamlNode& node);  // requires: it has a tag
-  void finish();                       // must be called after the last node
+  void on_node(const DocumentNode& node, bool is_key);  // requires: it has a tag
+  void finish();                                        // must be called after the last node
 
  private:
-  std::string_view tag_text_at(std::size_t pos) const;
-  bool report_if_invalid_name(const YamlNode& node);
-  void check_value(const YamlNode& node, std::string_view tag_name);
+  void check_value(const DocumentNode& node, std::string_view tag_name);
 
   ProblemCollector& problems_;
-  std::string_view content_;
   bool has_explicit_parsers_;
-  bool has_directive_ = false;                        // of the current document
   std::size_t tag_count_ = 0, first_tag_offset_ = 0;  // number of tags with a value
   std::vector<std::size_t> empty_tag_offsets_;
 };

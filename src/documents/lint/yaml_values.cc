@@ -38,9 +38,10 @@ std::optional<std::string> octal_number(std::string_view text) {
   return fmt::format("{}", value);
 }
 
-LocalizedMessage describe_ambiguity(const YamlNode& node, const std::vector<ParserInterpretation>& interpretations) {
+LocalizedMessage describe_ambiguity(const DocumentNode& node, bool is_key,
+                                    const std::vector<ParserInterpretation>& interpretations) {
   const std::string text = truncate_for_message(node.text);
-  if (node.is_key) return append_interpretations(errors::LintAmbiguousKey{.text = text}, interpretations);
+  if (is_key) return append_interpretations(errors::LintAmbiguousKey{.text = text}, interpretations);
   return append_interpretations(errors::LintAmbiguousValue{.text = text}, interpretations);
 }
 
@@ -80,16 +81,17 @@ std::optional<Replacement> YamlValueLinter::make_quoting_fix(std::string_view te
   return Replacement{pos, text.size(), fmt::format("\"{}\"", text)};
 }
 
-void YamlValueLinter::check_scalar(const YamlNode& node, std::size_t pos, std::size_t key_offset) {
+void YamlValueLinter::check_scalar(const DocumentNode& node, bool is_key, std::size_t key_offset) {
+  const std::size_t pos = node.range.begin;
   const std::string_view code = ambiguity_code(node.text);
   if (problems_.has_reached_problem_limit(Severity::warning, code)) return;
   std::vector<ParserInterpretation> interpretations = problems_.group_parsers_by_interpretation(
       [&](const ParserSpec& parser) { return interpret_plain_scalar(parser, node.text); });
-  if (interpretations.size() < 2) return check_coercion(node, pos, std::move(interpretations));
+  if (interpretations.size() < 2) return check_coercion(node, is_key, std::move(interpretations));
   if (code == "yaml-date" && !has_explicit_parsers_ && is_date_intended(interpretations, key_offset)) return;
   const bool is_text = code == "yaml-base-60" || code == "yaml-date" || code == "yaml-equals-sign";
   const std::optional<std::string> octal = octal_number(node.text);
-  const LocalizedMessage summary = describe_ambiguity(node, interpretations);
+  const LocalizedMessage summary = describe_ambiguity(node, is_key, interpretations);
   Problem problem{.code = code, .offset = pos, .interpretations = std::move(interpretations)};
   if (octal) {
     problem.fix = Replacement{pos, node.text.size(), *octal};
@@ -109,20 +111,20 @@ bool YamlValueLinter::is_date_intended(const std::vector<ParserInterpretation>& 
 }
 
 // A text that all parsers of the application read as another value: 0644 as 420, 12:30 as 750.
-void YamlValueLinter::check_coercion(const YamlNode& node, std::size_t pos,
+void YamlValueLinter::check_coercion(const DocumentNode& node, bool is_key,
                                      std::vector<ParserInterpretation> interpretations) {
   if (!has_explicit_parsers_ || interpretations.empty() || interpretations[0].value.starts_with('"')) return;
   const std::string_view text = node.text, code = ambiguity_code(text);
   const bool is_octal = code == "yaml-leading-zero" && text.find_first_of("xbo") == std::string_view::npos;
   const bool is_telephone = text.starts_with('+') && text.size() > 8;
   // Y, NO, but not no.
-  const bool is_word = code == "yaml-yes-no" && (node.is_key || text.size() == 1 || (text[0] < 'a' && text[1] < 'a'));
+  const bool is_word = code == "yaml-yes-no" && (is_key || text.size() == 1 || (text[0] < 'a' && text[1] < 'a'));
   const bool is_id = code == "yaml-exponent" && !text.contains('.');  // 1e3
   if (!is_octal && !is_telephone && !is_word && !is_id && code != "yaml-base-60") return;
   const std::optional<LocalizedMessage> literal = describe_literal_interpretation(text, interpretations[0]);
-  const LocalizedMessage summary = literal ? *literal : describe_ambiguity(node, interpretations);
-  problems_.add(with_message({.code = code, .offset = pos, .interpretations = std::move(interpretations)}, summary,
-                             errors::FixQuoteString{}));
+  const LocalizedMessage summary = literal ? *literal : describe_ambiguity(node, is_key, interpretations);
+  problems_.add(with_message({.code = code, .offset = node.range.begin, .interpretations = std::move(interpretations)},
+                             summary, errors::FixQuoteString{}));
 }
 
 }  // namespace cc::lint

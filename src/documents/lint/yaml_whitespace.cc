@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "documents/lint/yaml_text_scan.h"
-
 namespace cc::lint {
 namespace {
 
@@ -13,19 +11,11 @@ constexpr std::string_view kNextLine = "\xC2\x85", kSeparator = "\xE2\x80\xA8", 
 
 const Rule kTabAfterColon{
     "yaml-tab-value", errors::LintTabAfterColon{}, errors::FixUseSpace{}, {{"spring-boot"}, {"pyyaml"}}};
-const Rule kTabAfterDash{"yaml-tab-value",
-                         errors::LintTabAfterDash{},
-                         errors::FixUseSpace{},
-                         {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 const Rule kTabBetweenBrackets{"yaml-tab-value",
                                errors::LintTabInBrackets{},
                                errors::FixUseSpace{},
                                {{"spring-boot"}, {"pyyaml"}, {"js-yaml", kRejectedByParser, {5, 0}}}};
 const Rule kTabInText{"yaml-tab-text", errors::LintTabInText{}, errors::FixQuote{}, {{"pyyaml"}}};
-const Rule kTabBeforeComment{"yaml-tab-comment",
-                             errors::LintTabBeforeComment{},
-                             errors::FixIndentWithSpaces{},
-                             {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 const Rule kTabAfterValue{"yaml-tab-end", errors::LintTabAfterValue{}, errors::FixUseSpace{}, {{"pyyaml"}}};
 const Rule kTabIndentation{"yaml-tab-indentation",
                            errors::LintTabIndentation{},
@@ -45,11 +35,6 @@ const Rule kLineEnd{"yaml-next-line",
                      {"pyyaml", errors::AsLineBreak{}},
                      {"go-yaml", errors::AsLineBreak{}},
                      {"serde_yaml", errors::AsLineBreak{}}}};
-// The rest of the line is not a key, and not indented.
-const Rule kRejectedLineEnd{"yaml-next-line",
-                            errors::LintLineEnd{},
-                            errors::FixEscapeLineEnd{},
-                            {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 
 bool is_line_end(std::string_view content, std::size_t pos) {
   return pos >= content.size() || content[pos] == '\n' || content[pos] == '\r';
@@ -64,23 +49,14 @@ void add_tab(ProblemCollector& problems, std::size_t tab, bool is_in_brackets) {
   const bool begins_line = before == 0 || is_line_end(content, before - 1);
   const bool ends_line = is_line_end(content, after);
   const char last = before == 0 ? ' ' : content[before - 1];
-  const std::size_t line = tab - column_at(content, tab);
-  const bool is_after_dash = !begins_line && last == '-' &&
-                             content.substr(line, before - line).find_first_not_of(" -") == std::string_view::npos;
   const bool is_after_colon = !begins_line && last == ':';
   const Replacement space{tab, 1, " "};
   if (begins_line && ends_line) {
     problems.add(kTabOnLine, tab, Replacement{before, after - before, ""});
   } else if (begins_line) {
-    const bool is_comment = content[after] == '#' && tab == before && !is_in_brackets;
-    problems.add(is_comment ? kTabBeforeComment : kTabIndentation, tab, Replacement{tab, 1, "  "});
+    problems.add(kTabIndentation, tab, Replacement{tab, 1, "  "});
   } else if (ends_line) {
-    problems.add(is_after_dash    ? kTabAfterDash
-                 : is_after_colon ? kTabAfterColon
-                                  : kTabAfterValue,
-                 tab, Replacement{before, after - before, ""});
-  } else if (is_after_dash) {
-    problems.add(kTabAfterDash, tab, space);
+    problems.add(is_after_colon ? kTabAfterColon : kTabAfterValue, tab, Replacement{before, after - before, ""});
   } else if (is_in_brackets && (is_after_colon || last == ',')) {
     problems.add(kTabBetweenBrackets, tab, space);
   } else if (is_after_colon) {
@@ -146,13 +122,21 @@ void lint_line_ends(ProblemCollector& problems, std::string_view character, cons
     if (is_line_end(content, after) &&
         find_comment_start(content, scalars, static_cast<std::size_t>(first), line, find_next_line(content, pos)) < pos)
       continue;  // it is in a comment
-    const std::string_view rest = content.substr(after, find_next_line(content, after) - after);
-    const bool is_rejected = !is_quoted && !is_line_end(content, after) && rest[0] != ' ' && !rest.contains(':');
-    problems.add(is_rejected ? kRejectedLineEnd : kLineEnd, pos);
+    problems.add(kLineEnd, pos);
   }
 }
 
 }  // namespace
+
+std::size_t column_at(std::string_view content, std::size_t pos) {
+  return pos - (content.substr(0, pos).find_last_of("\r\n") + 1);  // npos + 1 is 0
+}
+
+std::size_t find_next_line(std::string_view content, std::size_t pos) {
+  const std::size_t newline = content.find_first_of("\r\n", pos);
+  if (newline == std::string_view::npos) return content.size();
+  return newline + (content.substr(newline).starts_with("\r\n") ? 2 : 1);
+}
 
 bool has_unusual_whitespace(std::string_view content) noexcept {
   return content.contains('\t') || content.contains(kNextLine) || content.contains(kSeparator) ||

@@ -13,6 +13,11 @@ struct YamlNodeRange {
   bool is_quoted = false;
 };
 
+// Bytes since the start of the line.
+std::size_t column_at(std::string_view content, std::size_t pos);
+// The start of the next line, or the end of the content.
+std::size_t find_next_line(std::string_view content, std::size_t pos);
+
 // Tabs, and U+0085, U+2028 and U+2029, which some parsers treat as line ends.
 bool has_unusual_whitespace(std::string_view content) noexcept;
 // `scalars`: quoted and block scalars, in order. `flow_collections`: the outermost [...] and {...}.

@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-#include "base/text/text.h"
+#include "base/text/lower_case.h"
 #include "documents/keys/flat_keys.h"
 
 namespace cc {
@@ -34,12 +34,6 @@ std::string_view stage_of(std::string_view word) {
   return {};
 }
 
-std::string to_lower_case(std::string_view text) {
-  std::string lower(text);
-  std::ranges::transform(lower, lower.begin(), to_ascii_lower);
-  return lower;
-}
-
 bool strip_suffix(std::string_view& text, std::string_view suffix) {
   if (text.size() <= suffix.size() || !equals_ignore_case(text.substr(text.size() - suffix.size()), suffix))
     return false;
@@ -52,7 +46,7 @@ class ProfileLayers {
  public:
   explicit ProfileLayers(const MergeOrderQuery& query) {
     for (const std::string& profile : query.active_profiles.empty() ? query.profiles : query.active_profiles) {
-      by_profile_[to_lower_case(profile)] = ++top_;
+      by_profile_[to_ascii_lower(profile)] = ++top_;
       if (!stage_of(profile).empty()) by_stage_[stage_of(profile)] = top_;
     }
     if (query.is_explicit || !by_stage_.empty()) return;
@@ -63,7 +57,7 @@ class ProfileLayers {
 
   // These return 0 if the word selects none. Spring knows only profiles, and no other spellings of them.
   std::size_t find_for_spring(std::string_view word) const {
-    const auto found = by_profile_.find(to_lower_case(word));
+    const auto found = by_profile_.find(to_ascii_lower(word));
     return found == by_profile_.end() ? 0 : found->second;
   }
   std::size_t find(std::string_view word) const {

@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include <boost/json.hpp>
 #include <gtest/gtest.h>
 
 #include "documents/keys/nested_keys.h"
@@ -38,6 +39,28 @@ TEST(MergedDocument, ReplacesAValueThatIsWrittenInAnotherWay) {
                            {ConfigFormat::yaml, "db.port: 2"},
                            {ConfigFormat::json, R"({"limits":{"a.com":5},"pin":"1","db":{"port":1}})"}}),
             R"({"limits":{"a.com":6},"pin":"42","db":{"port":2},"new":{"size":7}})");
+}
+
+TEST(MergedDocument, KeepsAPropertyThatIsAlsoAPrefix) {
+  const auto parse = [](const std::vector<MergeInput>& inputs) { return boost::json::parse(merge_to_json(inputs)); };
+  const boost::json::value both = boost::json::parse(R"({"a":{"cache":"redis","cache.ttl":60}})");
+  constexpr auto kFormat = ConfigFormat::properties;
+  EXPECT_EQ(parse({{kFormat, "a.cache.ttl=60\na.cache=redis"}}), both);
+  EXPECT_EQ(parse({{kFormat, "a.cache=redis\na.cache.ttl=60"}}), both);
+  EXPECT_EQ(parse({{kFormat, "a.cache=redis"}, {kFormat, "a.cache.ttl=60"}}), both);
+  EXPECT_EQ(parse({{kFormat, "a.cache.ttl=60"}, {kFormat, "a.cache=redis"}}), both);
+  EXPECT_EQ(merge_to_json({{kFormat, "l[1]=b\nl[0]=a"}}), R"({"l":["a","b"]})");
+}
+
+TEST(MergedDocument, GivesALibraryTheTextAndTheFormatOfEachValue) {
+  const std::vector<MergeInput> inputs{{ConfigFormat::env, "RATE=0.10\nPIN='5'\nURL=${HOST}:1"},
+                                       {ConfigFormat::env, "HOST=db\nN=4"},
+                                       {ConfigFormat::yaml, "a/b: [1.10, 8, off, True, .inf]\nmode: 0644"}};
+  const SnapshotValues snapshot = render_snapshot_values(inputs).value();
+  EXPECT_EQ(snapshot.values,
+            R"({"a/b":[1.10,8,"off",true,".inf"],"mode":420,"HOST":"db","N":4,"RATE":"0.10","PIN":"5","URL":"db:1"})");
+  EXPECT_EQ(snapshot.literals, R"({"/a~1b/0":"1.10","/a~1b/3":"True","/mode":"0644"})");
+  EXPECT_EQ(snapshot.formats, R"({"":"yaml","/HOST":"env","/N":"env","/RATE":"env","/PIN":"env","/URL":"env"})");
 }
 
 TEST(MergedDocument, KeepsTheSpellingOfUnquotedYaml) {

@@ -505,13 +505,16 @@ std::optional<Result<PropertySourceSelection>> select_property_sources_interrupt
   return selection;
 }
 
-FlatKeyValues merge_documents(std::span<const FlatDocument* const> documents) {
+FlatKeyValues merge_documents(std::span<const FlatDocument* const> documents, KeyReader reader) {
+  std::vector<const FlatKeyValues*> lowest_first;
+  for (const FlatDocument* document : std::views::reverse(documents))
+    lowest_first.push_back(&reader.read(*document));
   std::set<std::string_view> known, lists;
   std::vector<FlatKeyValues> parts;
-  for (const FlatDocument* document : documents) {
+  for (const FlatKeyValues* document : std::views::reverse(lowest_first)) {
     FlatKeyValues& part = parts.emplace_back();
     std::vector<std::string_view> new_lists;
-    for (const FlatKeyValue& entry : document->keys) {
+    for (const FlatKeyValue& entry : *document) {
       if (is_legacy_spring_profile_key(entry.key)) continue;
       const std::string_view list = enclosing_list_key(entry.key);
       const bool hidden = list.empty() ? lists.contains(entry.key) : lists.contains(list) || known.contains(list);

@@ -83,6 +83,6 @@ std::optional<Result<PropertySourceSelection>> select_property_sources_interrupt
 std::string_view enclosing_list_key(std::string_view key);
 // Returns each key once, with the value of the first document that has it. A list is taken completely from the first
 // document that has items of it. Leaves out `spring.profiles`, with which Spring Boot 3 does not start.
-FlatKeyValues merge_documents(std::span<const FlatDocument* const> documents);
+FlatKeyValues merge_documents(std::span<const FlatDocument* const> documents, KeyReader reader = KeyReader());
 
 }  // namespace cc

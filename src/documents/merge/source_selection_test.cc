@@ -123,7 +123,7 @@ TEST(FlatKeyTypes, AreThoseOfTheDocument) {
   for (const FlatKeyValue& entry : documents.at(0).keys)
     types.push_back(entry.type);
   using enum FlatValueType;
-  EXPECT_THAT(types, ElementsAre(boolean, number, number, text, text, null, empty_list, empty_map));
+  EXPECT_THAT(types, ElementsAre(text, number, number, text, number, null, empty_list, empty_map));
 }
 
 }  // namespace

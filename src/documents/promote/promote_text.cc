@@ -6,6 +6,7 @@
 #include "documents/diff/key_diff.h"
 #include "documents/diff/key_matching.h"
 #include "documents/edit/copy_keys.h"
+#include "documents/edit/set_value.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/value_kind.h"
@@ -241,7 +242,7 @@ class TextPromoter {
     TRY(out_.content, copy_keys(format_, source, target, copied_, deadline_));
     for (const NewValue& entry : values_) {
       if (deadline_.is_expired()) return fail(errors::WritingValuesTimedOut{});
-      TRY(out_.content, set_document_value_multiline(format_, out_.content, entry.document, entry.key, entry.value));
+      TRY(out_.content, set_document_value(format_, out_.content, entry.document, entry.key, entry.value));
     }
     return std::move(out_);
   }

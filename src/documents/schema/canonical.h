@@ -5,17 +5,17 @@
 #include <optional>
 #include <string>
 
-#include "documents/keys/tree_node.h"
+#include "documents/formats/document.h"
 
 namespace cc::schema {
 
 // The number of a node; nullopt if it is not a number.
-std::optional<double> to_number(const TreeNode& node);
-bool is_integer(const TreeNode& node, double parsed_value);
+std::optional<double> to_number(const DocumentNode& node);
+bool is_integer(const DocumentNode& node, double parsed_value);
 
-std::string to_canonical_string(const TreeNode& node);
+std::string to_canonical_string(const DocumentNode& node);
 
 // The name of a key in an object; nullopt for a list or a map as key, which is possible in YAML.
-std::optional<std::string_view> key_name(const TreeNode& key);
+std::optional<std::string_view> key_name(const DocumentNode& key);
 
 }  // namespace cc::schema

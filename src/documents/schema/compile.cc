@@ -244,7 +244,8 @@ class Compiler {
     out.has_enum = true;
     for (const json::value& value : values) {
       const std::string text = json::serialize(value);
-      out.enum_values.emplace_back(to_canonical_string(*parse_json_tree(text)), escape_unprintable(text, 80));
+      if (const Result<Document> parsed = parse_document(ConfigFormat::json, text))
+        out.enum_values.emplace_back(to_canonical_string(*parsed->roots.front()), escape_unprintable(text, 80));
     }
   }
 

@@ -7,29 +7,29 @@
 
 namespace cc::schema {
 
-std::uint8_t compute_type_mask(const TreeNode& node) {
+std::uint8_t compute_type_mask(const DocumentNode& node) {
   switch (node.kind) {
-    case TreeNodeKind::string:
+    case NodeKind::string:
       return kString;
-    case TreeNodeKind::null:
+    case NodeKind::null:
       return kNull;
-    case TreeNodeKind::list:
+    case NodeKind::list:
       return kArray;
-    case TreeNodeKind::map:
+    case NodeKind::map:
       return kObject;
-    case TreeNodeKind::number_or_bool:
+    case NodeKind::boolean:
+      return kBoolean;
+    case NodeKind::number:
       break;
   }
-  const auto number = to_number(node);
-  if (!number) return kBoolean;
-  return is_integer(node, *number) ? kInteger : kNumber;
+  return is_integer(node, *to_number(node)) ? kInteger : kNumber;
 }
 
-ValueExcerpt make_excerpt(const TreeNode& node) {
+ValueExcerpt make_excerpt(const DocumentNode& node) {
   constexpr std::size_t kMaxBytes = 80;
   return {.kind = node.kind,
-          .text = node.kind == TreeNodeKind::string ? escape_unprintable(node.text, kMaxBytes, "\"\\")
-                                                    : node.text.substr(0, kMaxBytes)};
+          .text = node.kind == NodeKind::string ? escape_unprintable(node.text, kMaxBytes, "\"\\")
+                                                : std::string(node.value.substr(0, kMaxBytes))};
 }
 
 LocalizedMessage describe_path(std::string_view path) {
@@ -39,15 +39,16 @@ LocalizedMessage describe_path(std::string_view path) {
 
 LocalizedMessage describe_excerpt(const ValueExcerpt& value) {
   switch (value.kind) {
-    case TreeNodeKind::string:
+    case NodeKind::string:
       return errors::DescribedText{.text = value.text};
-    case TreeNodeKind::null:
+    case NodeKind::null:
       return describe_types(kNull);
-    case TreeNodeKind::list:
+    case NodeKind::list:
       return describe_types(kArray);
-    case TreeNodeKind::map:
+    case NodeKind::map:
       return describe_types(kObject);
-    case TreeNodeKind::number_or_bool:
+    case NodeKind::boolean:
+    case NodeKind::number:
       break;
   }
   return errors::DescribedLiteral{.text = value.text};

@@ -8,18 +8,18 @@
 #include <vector>
 
 #include "base/error.h"
-#include "documents/keys/tree_node.h"
+#include "documents/formats/document.h"
 
 namespace cc::schema {
 
-std::uint8_t compute_type_mask(const TreeNode& node);  // as Subschema::type_mask
+std::uint8_t compute_type_mask(const DocumentNode& node);  // as Subschema::type_mask
 
 // The part of a value that a message shows.
 struct ValueExcerpt {
-  TreeNodeKind kind = TreeNodeKind::number_or_bool;
+  NodeKind kind = NodeKind::number;
   std::string text;
 };
-ValueExcerpt make_excerpt(const TreeNode& node);
+ValueExcerpt make_excerpt(const DocumentNode& node);
 
 // `server.port`; `the document` if `path` is empty
 LocalizedMessage describe_path(std::string_view path);

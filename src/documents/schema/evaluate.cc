@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <map>
 #include <optional>
+#include <set>
 #include <tuple>
 #include <unordered_map>
 #include <utility>
@@ -11,6 +13,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "documents/keys/flat_keys.h"
 #include "documents/schema/canonical.h"
 #include "documents/schema/describe.h"
 #include "documents/schema/errors.h"
@@ -28,39 +31,37 @@ constexpr unsigned kMaxCallDepth = 400;      // maximum depth of nested calls
 // Limits the suggestions for unknown keys. Comparing so many pairs of characters takes a fifth of a second.
 constexpr std::uint64_t kMaxCharComparisons = 100'000'000;
 
-// Finds members by name, for objects in which several names are looked up.
-class MemberIndex {
- public:
-  explicit MemberIndex(const TreeNode& node) {
-    names_.reserve(node.children.size());
-    for (const auto& [key, unused] : node.children) {
-      if (const auto name = key_name(*key)) names_.push_back(*name);
-    }
-    std::ranges::sort(names_);
+// Equal for names that match.
+std::string normalize_name(std::string_view name, KeyMatch key_match) {
+  std::string out;
+  for (const char c : name) {
+    if (key_match != KeyMatch::relaxed || (c != '-' && c != '_'))
+      out += key_match == KeyMatch::exact ? c : to_ascii_lower(c);
   }
-  bool has(std::string_view name) const { return std::ranges::binary_search(names_, name); }
+  return out;
+}
 
- private:
-  std::vector<std::string_view> names_;
-};
-
-bool has_opaque_value(const TreeNode& node) {
-  if (node.kind == TreeNodeKind::string) return is_placeholder_or_encrypted(node.text);
-  return std::ranges::any_of(node.children, [](const auto& item) { return has_opaque_value(*item.second); });
+bool has_opaque_value(const DocumentNode& node) {
+  if (node.kind == NodeKind::string) return is_placeholder_or_encrypted(node.value);
+  return std::ranges::any_of(node.children, [](const auto& item) { return has_opaque_value(*item.value); });
 }
 
 class Evaluator : ViolationCollector {
  public:
-  Evaluator(const DocumentTree& tree, bool include_values, EvaluationBudget& budget)
+  Evaluator(const Document& tree, KeyMatch key_match, bool include_values, EvaluationBudget& budget)
       : ViolationCollector(include_values, budget.steps_used),
         budget_(budget),
-        is_untyped_(tree.has_only_string_values) {}
+        is_untyped_(is_key_value_format(tree.format)),
+        key_match_(key_match),
+        separators_(key_match != KeyMatch::relaxed     ? ""
+                    : tree.format == ConfigFormat::env ? "._"
+                                                       : ".") {}
 
   // `only_values`: ignores required keys and keywords that combine schemas.
-  void check_document(const Subschema& schema, const TreeNode& root, bool only_values) {
+  void check_document(const Subschema& schema, const DocumentNode& root, bool only_values) {
     only_values_ = only_values;
-    if (!check(schema, {.node = &root, .key_position = root.source_position}) && violations_.empty())
-      report(root.source_position, make_error_factory<errors::ViolationOfSchema>());
+    if (!check(schema, {.node = &root, .key_position = root.offset}) && violations_.empty())
+      report(root.offset, make_error_factory<errors::ViolationOfSchema>());
   }
 
   std::vector<Violation> violations() const {
@@ -122,7 +123,7 @@ class Evaluator : ViolationCollector {
     if (steps_used_ > kMaxEvaluationSteps || too_deep_) return true;
     if (call_depth_ == kMaxCallDepth) return too_deep_ = true;
     ++call_depth_;
-    const bool valid = is_untyped_ && instance.node->kind == TreeNodeKind::string && !instance.is_type_resolved
+    const bool valid = is_untyped_ && instance.node->kind == NodeKind::string && !instance.is_type_resolved
                            ? check_possible_types(schema, instance)
                            : check_typed(schema, instance);
     --call_depth_;
@@ -133,16 +134,16 @@ class Evaluator : ViolationCollector {
     if (schema.rejects_all)
       return !is_collecting() ? false
                               : report(instance.key_position, make_error_factory<errors::ViolationNotAllowed>());
-    const TreeNode& node = *instance.node;
-    if (node.kind == TreeNodeKind::string && is_placeholder_or_encrypted(node.text)) {
+    const DocumentNode& node = *instance.node;
+    if (node.kind == NodeKind::string && is_placeholder_or_encrypted(node.value)) {
       ++unknown_;
       return true;
     }
     if (!has_type(schema, instance)) return false;  // further violations would have the same cause
     return check_all([&] { return check_values(schema, instance); }, [&] { return check_number(schema, instance); },
                      [&] { return check_text(schema, instance); },
-                     [&] { return node.kind != TreeNodeKind::list || check_list(schema, instance); },
-                     [&] { return node.kind != TreeNodeKind::map || check_map(schema, instance); },
+                     [&] { return node.kind != NodeKind::list || check_list(schema, instance); },
+                     [&] { return node.kind != NodeKind::map || check_map(schema, instance); },
                      [&] { return schema.ref == nullptr || check(*schema.ref, instance); },
                      [&] { return check_all_of(schema, instance); },
                      [&] { return only_values_ || check_combined(schema, instance); });
@@ -151,13 +152,14 @@ class Evaluator : ViolationCollector {
   // In properties files every value is a text. If the schema requires another type, the value is valid if the text can
   // be converted to that type.
   bool check_possible_types(const Subschema& schema, const DocumentValue& instance) {
-    if (is_placeholder_or_encrypted(instance.node->text)) {
+    if (is_placeholder_or_encrypted(instance.node->value)) {
       ++unknown_;
       return true;
     }
     std::optional<UnformattedViolations> best;
-    for (const TreeNode& typed : possible_coercions(*instance.node)) {
-      charge_text(instance.node->text);
+    NodeArena arena;
+    for (const DocumentNode& typed : possible_coercions(*instance.node, arena)) {
+      charge_text(instance.node->value);
       UnformattedViolations violations;  // needed even if no violations are collected: they decide whether to continue
       UnformattedViolations* const before = std::exchange(sink_, &violations);
       const bool valid =
@@ -168,7 +170,7 @@ class Evaluator : ViolationCollector {
         return entry.is_value_mismatch && entry.depth == path_segments_.size();
       });
       // "must be at least 1" is more specific than "must be an integer".
-      if (!best || (!is_mismatch && typed.kind != TreeNodeKind::list)) best = std::move(violations);
+      if (!best || (!is_mismatch && typed.kind != NodeKind::list)) best = std::move(violations);
       if (!is_mismatch) break;
     }
     if (is_collecting()) add_violations(*std::move(best));
@@ -247,18 +249,18 @@ class Evaluator : ViolationCollector {
   }
 
   bool check_text(const Subschema& schema, const DocumentValue& instance) {
-    const TreeNode& node = *instance.node;
-    if (node.kind != TreeNodeKind::string) return true;
-    charge_text(node.text);
+    const DocumentNode& node = *instance.node;
+    if (node.kind != NodeKind::string) return true;
+    charge_text(node.value);
     const auto length = static_cast<std::uint64_t>(
-        std::ranges::count_if(node.text, [](char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }));
+        std::ranges::count_if(node.value, [](char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }));
     return check_all(
         [&] {
           return check_size<errors::ViolationMinLength, errors::ViolationMaxLength>(instance, length, schema.min_length,
                                                                                     schema.max_length);
         },
         [&] {
-          if (!schema.pattern || schema.pattern->matches(node.text)) return true;
+          if (!schema.pattern || schema.pattern->matches(node.value)) return true;
           return is_collecting() &&
                  report_invalid_value(instance, with_pattern<errors::ViolationPattern>(*schema.pattern));
         });
@@ -274,8 +276,8 @@ class Evaluator : ViolationCollector {
         continue;
       }
       path_segments_.push_back(fmt::format("[{}]", i));
-      if (!check(*subschema, {.node = items[i].second.get(),
-                              .key_position = std::max(items[i].second->source_position, instance.key_position)}))
+      if (!check(*subschema, {.node = items[i].value,
+                              .key_position = std::max<std::uint64_t>(items[i].value->offset, instance.key_position)}))
         valid = false;
       path_segments_.pop_back();
     }
@@ -292,12 +294,12 @@ class Evaluator : ViolationCollector {
     std::unordered_map<std::string, std::size_t> seen;
     const auto& items = instance.node->children;
     for (std::size_t i = 0; i < items.size(); ++i) {
-      std::string value = to_canonical_string(*items[i].second);
+      std::string value = to_canonical_string(*items[i].value);
       charge_text(value);
       if (steps_used_ > kMaxEvaluationSteps) return true;
       const auto [first, is_new] = seen.try_emplace(std::move(value), i);
       if (is_new) continue;
-      return is_collecting() && report(std::max(items[i].second->source_position, instance.key_position),
+      return is_collecting() && report(std::max<std::uint64_t>(items[i].value->offset, instance.key_position),
                                        make_error_factory<errors::ViolationUniqueItems>(i, first->second));
     }
     return true;
@@ -307,7 +309,7 @@ class Evaluator : ViolationCollector {
     std::uint64_t count = 0, possible = 0;
     for (const auto& [unused, item] : instance.node->children) {
       const std::optional<bool> matches =
-          try_evaluate(*schema.contains, {.node = item.get(), .key_position = instance.key_position});
+          try_evaluate(*schema.contains, {.node = item, .key_position = instance.key_position});
       if (matches == true) ++count;
       if (matches != false) ++possible;
     }
@@ -327,9 +329,8 @@ class Evaluator : ViolationCollector {
       const auto name = key_name(*key);
       if (!name) continue;
       // Keys from a merge key are located elsewhere.
-      const std::uint64_t position =
-          key->source_position > instance.key_position ? key->source_position : instance.key_position;
-      if (!check_member(schema, *name, {.node = value.get(), .key_position = position})) valid = false;
+      const std::uint64_t position = key->offset > instance.key_position ? key->offset : instance.key_position;
+      if (!check_member(schema, *name, {.node = value, .key_position = position})) valid = false;
     }
     return check_all([&] { return valid; },
                      [&] {
@@ -349,8 +350,16 @@ class Evaluator : ViolationCollector {
       if (!check(subschema, value)) valid = false;
     };
     path_segments_.emplace_back(name);
-    if (const auto property = schema.properties.find(name); property != schema.properties.end())
-      check_as(*property->second);
+    if (const Subschema* const property = find_property(schema, name)) {
+      check_as(*property);
+    } else if (const std::size_t dot = name.find_first_of(separators_); dot != std::string_view::npos) {
+      if (const Subschema* const parent = find_property(schema, name.substr(0, dot))) {
+        is_known = true;
+        path_segments_.back() = name.substr(0, dot);
+        valid = check_dotted_member(*parent, name.substr(dot + 1), value);
+        path_segments_.back() = name;
+      }
+    }
     for (const auto& [pattern, subschema] : schema.pattern_properties) {
       charge_text(name);
       if (pattern.matches(name)) check_as(*subschema);
@@ -363,8 +372,10 @@ class Evaluator : ViolationCollector {
       }
     }
     if (schema.property_names != nullptr) {
-      const TreeNode text{
-          .kind = TreeNodeKind::string, .text = std::string(name), .source_position = value.key_position};
+      const DocumentNode text{.kind = NodeKind::string,
+                              .offset = static_cast<std::uint32_t>(value.key_position),
+                              .text = name,
+                              .value = name};
       if (!satisfies(*schema.property_names,
                      {.node = &text, .key_position = value.key_position, .is_type_resolved = true})) {
         const std::optional<Pattern>& pattern = schema.property_names->pattern;
@@ -374,6 +385,30 @@ class Evaluator : ViolationCollector {
       }
     }
     path_segments_.pop_back();
+    return valid;
+  }
+
+  const Subschema* find_property(const Subschema& schema, std::string_view name) {
+    if (const auto exact = schema.properties.find(name); exact != schema.properties.end()) return exact->second;
+    if (key_match_ == KeyMatch::exact) return nullptr;
+    const auto [index, is_new] = normalized_properties_.try_emplace(&schema);
+    if (is_new) {
+      for (const auto& [property, subschema] : schema.properties)
+        index->second.emplace(normalize_name(property, key_match_), subschema);
+    }
+    const auto found = index->second.find(normalize_name(name, key_match_));
+    return found == index->second.end() ? nullptr : found->second;
+  }
+
+  // Checks `a.b: 1` as the map {b: 1}. The other keys of `a` can be written elsewhere, so none is required.
+  bool check_dotted_member(const Subschema& schema, std::string_view rest, const DocumentValue& value) {
+    const auto offset = static_cast<std::uint32_t>(value.key_position);
+    const DocumentNode key{.kind = NodeKind::string, .offset = offset, .text = rest, .value = rest};
+    const ChildNode member{&key, value.node};
+    const DocumentNode map{.kind = NodeKind::map, .offset = offset, .children = {&member, 1}};
+    const bool before = std::exchange(only_values_, true);
+    const bool valid = check(schema, {.node = &map, .key_position = value.key_position});
+    only_values_ = before;
     return valid;
   }
 
@@ -391,11 +426,11 @@ class Evaluator : ViolationCollector {
 
   // In properties files, the keys of a map can contain dots: logging.level.org.example=debug.
   bool check_additional(const Subschema& schema, const DocumentValue& value) {
-    if (!is_untyped_ || value.node->kind != TreeNodeKind::map || satisfies(schema, value)) return check(schema, value);
+    if (!is_untyped_ || value.node->kind != NodeKind::map || satisfies(schema, value)) return check(schema, value);
     bool valid = true;
     for (const auto& [key, item] : value.node->children) {
-      path_segments_.push_back(key->text);
-      if (!check_additional(schema, {.node = item.get(), .key_position = key->source_position})) valid = false;
+      path_segments_.emplace_back(key->value);
+      if (!check_additional(schema, {.node = item, .key_position = key->offset})) valid = false;
       path_segments_.pop_back();
     }
     return valid;
@@ -403,25 +438,33 @@ class Evaluator : ViolationCollector {
 
   bool check_required(const Subschema& schema, const DocumentValue& instance) {
     if (schema.required.empty() && schema.dependent_required.empty() && schema.dependent_schemas.empty()) return true;
-    const MemberIndex members(*instance.node);
+    std::set<std::string> names;
+    for (const ChildNode& member : instance.node->children) {
+      const auto name = key_name(*member.key);
+      if (!name) continue;
+      charge_text(*name);
+      names.insert(normalize_name(*name, key_match_));
+      names.insert(normalize_name(name->substr(0, name->find_first_of(separators_)), key_match_));
+    }
+    const auto has = [&](std::string_view name) { return names.contains(normalize_name(name, key_match_)); };
     charge_steps(instance.node->children.size() + schema.required.size());
     bool valid = true;
     for (const std::string& name : schema.required) {
-      if (members.has(name)) continue;
+      if (has(name)) continue;
       valid = is_collecting() && report(instance.key_position, make_error_factory<errors::ViolationRequired>(), name);
       if (!is_collecting()) return false;
     }
     for (const auto& [name, needed] : schema.dependent_required) {
       charge_steps(needed.size());
-      if (!members.has(name)) continue;
+      if (!has(name)) continue;
       for (const std::string& other : needed) {
-        if (members.has(other)) continue;
+        if (has(other)) continue;
         valid = is_collecting() && report_missing_dependency(instance, other, name);
         if (!is_collecting()) return false;
       }
     }
     for (const auto& [name, subschema] : schema.dependent_schemas) {
-      if (members.has(name) && !check(*subschema, instance)) valid = false;
+      if (has(name) && !check(*subschema, instance)) valid = false;
     }
     return valid;
   }
@@ -494,6 +537,9 @@ class Evaluator : ViolationCollector {
 
   EvaluationBudget& budget_;
   const bool is_untyped_;
+  const KeyMatch key_match_;
+  const std::string_view separators_;  // of the parts of a key
+  std::map<const Subschema*, std::map<std::string, const Subschema*>> normalized_properties_;
   bool only_values_ = false, too_deep_ = false;
   std::uint64_t next_deadline_check_ = 0;
   unsigned call_depth_ = 0;
@@ -502,16 +548,17 @@ class Evaluator : ViolationCollector {
 
 }  // namespace
 
-std::vector<Violation> find_violations(const CompiledSchema& schema, const DocumentTree& tree,
+std::vector<Violation> find_violations(const CompiledSchema& schema, const Document& tree, KeyMatch key_match,
                                        bool show_values_in_errors, EvaluationBudget& budget) {
-  static const TreeNodePtr kEmptyMap = std::make_shared<const TreeNode>(TreeNode{.kind = TreeNodeKind::map});
-  Evaluator evaluator(tree, show_values_in_errors, budget);
-  const TreeNodePtr root = tree.documents.empty()       ? kEmptyMap
-                           : tree.documents.size() == 1 ? tree.documents.front()
-                                                        : merge_trees(tree.documents);
+  static constexpr DocumentNode kEmptyMap{.kind = NodeKind::map};
+  Evaluator evaluator(tree, key_match, show_values_in_errors, budget);
+  NodeArena arena;
+  const DocumentNode* const root = tree.roots.empty()       ? &kEmptyMap
+                                   : tree.roots.size() == 1 ? tree.roots.front()
+                                                            : merge_trees(tree.roots, arena);
   evaluator.check_document(schema.front(), *root, false);
-  if (tree.documents.size() > 1) {
-    for (const TreeNodePtr& document : tree.documents)
+  if (tree.roots.size() > 1) {
+    for (const DocumentNode* document : tree.roots)
       evaluator.check_document(schema.front(), *document, true);
   }
   std::vector<Violation> found = evaluator.violations();

@@ -9,7 +9,7 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
-#include "documents/keys/document_tree.h"
+#include "documents/keys/flat_keys.h"
 #include "documents/schema/canonical.h"
 #include "documents/schema/describe.h"
 #include "documents/schema/errors.h"
@@ -48,9 +48,9 @@ bool is_level(std::string_view text, bool upper) {
 
 class SchemaInferrer {
  public:
-  void add(const DocumentTree& tree, Shape& shape) {
-    is_untyped_ = tree.has_only_string_values;
-    for (const TreeNodePtr& document : tree.documents)
+  void add(const Document& tree, Shape& shape) {
+    is_untyped_ = is_key_value_format(tree.format);
+    for (const DocumentNode* document : tree.roots)
       add(*document, shape);
   }
 
@@ -93,33 +93,31 @@ class SchemaInferrer {
                                                                                     {kBoolean, "boolean"},
                                                                                     {kNull, "null"}}};
 
-  void add(const TreeNode& node, Shape& shape) {
-    if (node.kind == TreeNodeKind::string && is_placeholder_or_encrypted(node.text)) return;
-    if (is_untyped_ && node.kind == TreeNodeKind::string) {
-      const TreeNodePtr meaning = resolve_plain_scalar(node.text);
-      const bool is_value = meaning->kind == TreeNodeKind::number_or_bool && meaning->text == node.text;
-      return add_scalar(is_value ? *meaning : node, shape);
+  void add(const DocumentNode& node, Shape& shape) {
+    if (node.kind == NodeKind::string && is_placeholder_or_encrypted(node.value)) return;
+    if (is_untyped_ && node.kind == NodeKind::string) {
+      return add_scalar({.kind = resolve_untyped_scalar(node.value).kind, .value = node.value}, shape);
     }
-    if (node.kind == TreeNodeKind::list) {
+    if (node.kind == NodeKind::list) {
       shape.types |= kArray;
       if (!shape.items) shape.items = std::make_unique<Shape>();
       for (const auto& [unused, item] : node.children)
         add(*item, *shape.items);
-    } else if (node.kind == TreeNodeKind::map) {
+    } else if (node.kind == NodeKind::map) {
       add_object(node, shape);
     } else {
       add_scalar(node, shape);
     }
   }
 
-  static void add_scalar(const TreeNode& node, Shape& shape) {
+  static void add_scalar(const DocumentNode& node, Shape& shape) {
     shape.types |= compute_type_mask(node);
-    if (node.kind != TreeNodeKind::string) return;
-    shape.only_upper_levels = shape.only_upper_levels && is_level(node.text, true);
-    shape.only_lower_levels = shape.only_lower_levels && is_level(node.text, false);
+    if (node.kind != NodeKind::string) return;
+    shape.only_upper_levels = shape.only_upper_levels && is_level(node.value, true);
+    shape.only_lower_levels = shape.only_lower_levels && is_level(node.value, false);
   }
 
-  void add_object(const TreeNode& node, Shape& shape) {
+  void add_object(const DocumentNode& node, Shape& shape) {
     shape.types |= kObject;
     ++shape.objects;
     for (const auto& [key, value] : node.children) {
@@ -143,7 +141,8 @@ class SchemaInferrer {
     json::array levels;
     for (const std::string_view level : kLogLevels) {
       std::string text(level);
-      if (!shape.only_upper_levels) std::ranges::transform(text, text.begin(), to_ascii_lower);
+      if (!shape.only_upper_levels)
+        std::ranges::transform(text, text.begin(), [](char c) { return to_ascii_lower(c); });
       levels.emplace_back(text);
     }
     out["enum"] = std::move(levels);
@@ -159,7 +158,7 @@ Result<std::string> infer_schema(std::span<const ConfigSample> samples, const De
   Shape shape;
   SchemaInferrer inferrer;
   for (const ConfigSample& sample : samples) {
-    for_each_parse_tree(sample.format, sample.content, sample.parsers, [&](const DocumentTree& tree) {
+    for_each_parse_tree(sample.format, sample.content, sample.parsers, [&](const Document& tree) {
       inferrer.add(tree, shape);
       return !deadline.is_expired();
     });

@@ -4,7 +4,7 @@
 #include <cstddef>
 
 #include "base/text/text.h"
-#include "documents/keys/document_tree.h"
+#include "documents/formats/document.h"
 #include "documents/lint/check.h"
 #include "documents/lint/rule.h"
 #include "documents/schema/errors.h"
@@ -21,22 +21,22 @@ constexpr std::string_view kAssertionKeywords =
     "propertyNames minProperties maxProperties required dependencies allOf anyOf oneOf not if";
 
 // The text of a member; empty if there is none, or if it is no text.
-std::string_view node_string_member(const TreeNode& object, std::string_view name) {
+std::string_view node_string_member(const DocumentNode& object, std::string_view name) {
   for (const auto& [key, value] : object.children) {
-    if (key != nullptr && key->text == name && value->kind == TreeNodeKind::string) return value->text;
+    if (key != nullptr && key->value == name && value->kind == NodeKind::string) return value->value;
   }
   return {};
 }
 
-void find_ignored(const TreeNode& node, std::vector<lint::Problem>& problems) {
+void find_ignored(const DocumentNode& node, std::vector<lint::Problem>& problems) {
   if (!node_string_member(node, "$ref").empty()) {
     const std::vector<std::string_view> restricting = split(kAssertionKeywords, ' ');
     std::vector<std::string_view> ignored;
     std::size_t first = 0;
     for (const auto& [key, value] : node.children) {
-      if (std::ranges::find(restricting, key->text) == restricting.end()) continue;
-      if (ignored.empty()) first = key->source_position;
-      ignored.push_back(key->text);
+      if (std::ranges::find(restricting, key->value) == restricting.end()) continue;
+      if (ignored.empty()) first = key->offset;
+      ignored.push_back(key->value);
     }
     if (!ignored.empty()) {
       problems.push_back(lint::with_message({.code = kIgnoredKeywordsProblemCode, .offset = first},
@@ -52,15 +52,14 @@ void find_ignored(const TreeNode& node, std::vector<lint::Problem>& problems) {
 
 std::vector<lint::Problem> find_ignored_keywords(std::string_view schema) {
   std::vector<lint::Problem> problems;
-  const DocumentTree tree = parse_document_tree(ConfigFormat::json, schema);
+  const std::size_t bom_size = schema.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
+  const Result<Document> tree = parse_document(ConfigFormat::json, schema.substr(bom_size));
   // Only these drafts have such a name, and a schema without $schema is of the latest draft.
-  if (tree.documents.empty() ||
-      !node_string_member(*tree.documents.front(), "$schema").contains("json-schema.org/draft-0"))
+  if (!tree || !node_string_member(*tree->roots.front(), "$schema").contains("json-schema.org/draft-0"))
     return problems;
-  find_ignored(*tree.documents.front(), problems);
+  find_ignored(*tree->roots.front(), problems);
   std::ranges::sort(problems, {}, &lint::Problem::offset);
   if (problems.size() > kMaxWarnings) problems.resize(kMaxWarnings);
-  const std::size_t bom_size = schema.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
   lint::fill_line_info(schema.substr(bom_size), problems);
   for (lint::Problem& problem : problems)
     problem.offset += bom_size;

@@ -4,15 +4,15 @@
 #include <functional>
 #include <string_view>
 
-#include "documents/keys/document_tree.h"
+#include "documents/formats/document.h"
 #include "documents/lint/parser.h"
 
 namespace cc::schema {
 
 // Calls `visit` with the tree of each of `parsers`, until it returns false. Skips parsers that are known to get the
 // same tree. Only unquoted scalars of YAML differ; without a YAML parser, they are read as by Spring Boot.
-// requires: `content` passes validate_syntax()
+// Makes no calls for invalid content.
 void for_each_parse_tree(ConfigFormat format, std::string_view content, const lint::ParserSpecs& parsers,
-                         const std::function<bool(const DocumentTree&)>& visit);
+                         const std::function<bool(const Document&)>& visit);
 
 }  // namespace cc::schema

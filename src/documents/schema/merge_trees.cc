@@ -1,6 +1,5 @@
 #include "documents/schema/merge_trees.h"
 
-#include <memory>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -10,28 +9,29 @@
 
 namespace cc::schema {
 
-TreeNodePtr merge_trees(std::span<const TreeNodePtr> trees) {
+const DocumentNode* merge_trees(std::span<const DocumentNode* const> trees, NodeArena& arena) {
   std::size_t first = trees.size();  // start of the maps at the end of the list
-  while (first > 0 && trees[first - 1]->kind == TreeNodeKind::map)
+  while (first > 0 && trees[first - 1]->kind == NodeKind::map)
     --first;
   if (first == trees.size()) return trees.back();
   trees = trees.subspan(first);
-  TreeNode out{.kind = TreeNodeKind::map, .source_position = trees.front()->source_position};
-  std::vector<std::vector<TreeNodePtr>> values;
+  std::vector<ChildNode> children;
+  std::vector<std::vector<const DocumentNode*>> values;
   std::unordered_map<std::string, std::size_t> indexes;
-  for (const TreeNodePtr& tree : trees) {
+  for (const DocumentNode* tree : trees) {
     for (const auto& [key, value] : tree->children) {
       const auto [known, is_new] = indexes.try_emplace(to_canonical_string(*key), values.size());
       if (is_new) {
-        out.children.emplace_back(key, nullptr);
+        children.push_back({.key = key});
         values.emplace_back();
       }
       values[known->second].push_back(value);
     }
   }
   for (std::size_t i = 0; i < values.size(); ++i)
-    out.children[i].second = merge_trees(values[i]);
-  return std::make_shared<const TreeNode>(std::move(out));
+    children[i].value = merge_trees(values[i], arena);
+  return arena.make(
+      DocumentNode{.kind = NodeKind::map, .offset = trees.front()->offset, .children = arena.copy(children)});
 }
 
 }  // namespace cc::schema

@@ -3,12 +3,12 @@
 
 #include <span>
 
-#include "documents/keys/tree_node.h"
+#include "documents/formats/document.h"
 
 namespace cc::schema {
 
 // Merges documents that complement each other: maps are merged, and for other values the last one is used.
 // requires: `trees` is not empty
-TreeNodePtr merge_trees(std::span<const TreeNodePtr> trees);
+const DocumentNode* merge_trees(std::span<const DocumentNode* const> trees, NodeArena& arena);
 
 }  // namespace cc::schema

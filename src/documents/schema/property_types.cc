@@ -25,22 +25,23 @@ bool is_plain_number(std::string_view text) {
 
 }  // namespace
 
-std::vector<TreeNode> possible_coercions(const TreeNode& string_node) {
-  std::vector<TreeNode> coercions;
+std::vector<DocumentNode> possible_coercions(const DocumentNode& string_node, NodeArena& arena) {
+  std::vector<DocumentNode> coercions;
   const std::string_view word = trim(string_node.text);
-  const auto add = [&](TreeNodeKind kind, std::string_view value) {
-    coercions.push_back({.kind = kind, .text = std::string(value), .source_position = string_node.source_position});
+  const auto make = [&](NodeKind kind, std::string_view value) {
+    return DocumentNode{.kind = kind, .offset = string_node.offset, .text = value, .value = value};
   };
-  if (is_plain_number(word) || word == "true" || word == "false") add(TreeNodeKind::number_or_bool, word);
-  add(TreeNodeKind::string, string_node.text);
-  if (is_text_word(word, {"true", "on", "yes", "1"})) add(TreeNodeKind::number_or_bool, "true");
-  if (is_text_word(word, {"false", "off", "no", "0"})) add(TreeNodeKind::number_or_bool, "false");
-  TreeNode list{.kind = TreeNodeKind::list, .source_position = string_node.source_position};
+  if (is_plain_number(word)) coercions.push_back(make(NodeKind::number, word));
+  if (word == "true" || word == "false") coercions.push_back(make(NodeKind::boolean, word));
+  coercions.push_back(string_node);
+  if (is_text_word(word, {"true", "on", "yes", "1"})) coercions.push_back(make(NodeKind::boolean, "true"));
+  if (is_text_word(word, {"false", "off", "no", "0"})) coercions.push_back(make(NodeKind::boolean, "false"));
+  std::vector<ChildNode> items;
   if (!word.empty()) {
     for (const std::string_view item : split(word, ','))
-      list.children.emplace_back(nullptr, make_string_node(std::string(trim(item)), string_node.source_position));
+      items.push_back({.value = arena.make(make(NodeKind::string, trim(item)))});
   }
-  coercions.push_back(std::move(list));
+  coercions.emplace_back(make(NodeKind::list, "")).children = arena.copy(items);
   return coercions;
 }
 

@@ -3,12 +3,12 @@
 
 #include <vector>
 
-#include "documents/keys/tree_node.h"
+#include "documents/formats/document.h"
 
 namespace cc::schema {
 
 // The possible typed values of a text: first the type that it looks like, then the types to which Spring Boot can
 // convert it.
-std::vector<TreeNode> possible_coercions(const TreeNode& string_node);
+std::vector<DocumentNode> possible_coercions(const DocumentNode& string_node, NodeArena& arena);
 
 }  // namespace cc::schema

@@ -50,15 +50,15 @@ std::uint64_t compile_cost(std::string_view text, const CompiledSchema& compiled
   return steps;
 }
 
-std::vector<lint::Problem> violations_to_problems(std::vector<Violation> violations, ConfigFormat format,
-                                                  std::string_view content, bool show_values_in_errors) {
+std::vector<lint::Problem> violations_to_problems(std::vector<Violation> violations, std::string_view content,
+                                                  bool show_values_in_errors) {
   std::vector<lint::Problem> problems;
   const std::size_t bom_size = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
   problems.reserve(violations.size());
   for (Violation& violation : violations) {
     problems.push_back({.severity = lint::Severity::error,
                         .code = kViolationProblemCode,
-                        .offset = source_position_to_offset(format, content, violation.position) - bom_size,
+                        .offset = std::max<std::size_t>(violation.position, bom_size) - bom_size,
                         .message = std::move(violation.error.message),
                         .localized_message = LocalizedMessage{.reason = violation.error.reason,
                                                               .values = std::move(violation.error.values)}});
@@ -71,11 +71,22 @@ std::vector<lint::Problem> violations_to_problems(std::vector<Violation> violati
   return problems;
 }
 
+// Spring Boot also binds the keys of other formats, which it gets as properties.
+KeyMatch select_key_match(ConfigFormat format, const lint::ParserSpecs& parsers) {
+  const lint::ParserSpecs readers = lint::filter_parsers(format, parsers);
+  const auto has = [](const lint::ParserSpecs& specs, std::string_view name) {
+    return std::ranges::find(specs, name, &lint::ParserSpec::name) != specs.end();
+  };
+  if (has(readers.empty() ? parsers : readers, "spring-boot")) return KeyMatch::relaxed;
+  const bool is_go = has(readers, "go-json") || has(readers, "go-toml") || has(readers, "go-toml-burntsushi");
+  return is_go ? KeyMatch::ignore_case : KeyMatch::exact;
+}
+
 // The problems that `check` finds for the first parser that has any.
 std::vector<lint::Problem> check_interpretations(ConfigFormat format, std::string_view content,
                                                  const lint::ParserSpecs& parsers, const auto& check) {
   std::vector<lint::Problem> problems;
-  for_each_parse_tree(format, content, parsers, [&](const DocumentTree& tree) {
+  for_each_parse_tree(format, content, parsers, [&](const Document& tree) {
     problems = check(tree);
     return problems.empty();
   });
@@ -105,9 +116,10 @@ std::vector<lint::Problem> Schema::validate(ConfigFormat format, std::string_vie
                                             const lint::ParserSpecs& parsers) const {
   if (!supports_schema(format)) return {};
   EvaluationBudget budget;
-  return check_interpretations(format, content, parsers, [&](const DocumentTree& tree) {
-    return violations_to_problems(find_violations(*subschemas_, tree, show_values_in_errors, budget), format, content,
-                                  show_values_in_errors);
+  return check_interpretations(format, content, parsers, [&](const Document& tree) {
+    return violations_to_problems(
+        find_violations(*subschemas_, tree, select_key_match(format, parsers), show_values_in_errors, budget), content,
+        show_values_in_errors);
   });
 }
 
@@ -115,16 +127,17 @@ std::vector<lint::Problem> Schema::validate_all(std::span<const std::string_view
                                                 std::string_view content, bool show_values_in_errors,
                                                 EvaluationBudget& budget, const lint::ParserSpecs& parsers) {
   if (schema_texts.empty() || !supports_schema(format)) return {};
-  return check_interpretations(format, content, parsers, [&](const DocumentTree& tree) {
+  return check_interpretations(format, content, parsers, [&](const Document& tree) {
     std::vector<lint::Problem> problems;
     for (const std::string_view text : schema_texts) {
       const auto parsed = parse(text);
       if (!parsed) continue;
       budget.steps_used += compile_cost(text, *parsed->subschemas_);
-      if (tree.documents.size() > 1) budget.steps_used += content.size() / kMergedBytesPerStep;
-      merge_problems(problems,
-                     violations_to_problems(find_violations(*parsed->subschemas_, tree, show_values_in_errors, budget),
-                                            format, content, show_values_in_errors));
+      if (tree.roots.size() > 1) budget.steps_used += content.size() / kMergedBytesPerStep;
+      merge_problems(problems, violations_to_problems(
+                                   find_violations(*parsed->subschemas_, tree, select_key_match(format, parsers),
+                                                   show_values_in_errors, budget),
+                                   content, show_values_in_errors));
       // In both cases there is a problem, so the other schemas cannot change the verdict.
       if (budget.steps_used > kMaxEvaluationSteps || problems.size() >= kMaxTotalProblems) break;
     }

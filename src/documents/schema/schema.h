@@ -48,7 +48,8 @@ class Schema {
   static Result<Schema> parse(std::string_view text);
 
   // Returns up to 100 violations in document order. They quote the content only if `show_values_in_errors` is true.
-  // YAML must satisfy the schema as read by each of `parsers`, or by Spring Boot if none of them reads YAML. Blocks for
+  // YAML must satisfy the schema as read by each of `parsers`, or by Spring Boot if none of them reads YAML. Keys
+  // match as they do for `parsers`. Blocks for
   // up to half a second. requires: `content` passes validate_syntax()
   std::vector<lint::Problem> validate(ConfigFormat format, std::string_view content, bool show_values_in_errors = true,
                                       const lint::ParserSpecs& parsers = {}) const;

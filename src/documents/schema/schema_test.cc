@@ -78,7 +78,7 @@ TEST(Schema, AppliesEquallyToEachFormat) {
   EXPECT_THAT(problem_messages(kServer, "[server]\nport = \"80\"\n", ConfigFormat::toml),
               ElementsAre(violation_at(2, 8, port_not_integer(), "\"80\"")));
   EXPECT_THAT(problem_messages(kServer, "# one\nserver.port=eighty\n", ConfigFormat::properties),
-              ElementsAre(violation_at(2, 1, port_not_integer(), "\"eighty\"")));
+              ElementsAre(violation_at(2, 13, port_not_integer(), "\"eighty\"")));
 }
 
 TEST(Schema, DoesNotApplyToTextAndXml) {
@@ -97,15 +97,15 @@ TEST(Schema, ConvertsPropertiesToTheRequiredType) {
               IsEmpty());
   EXPECT_THAT(problem_messages(kServer, "server.port=80\nserver.hosts[0]=a\n", ConfigFormat::properties), IsEmpty());
   EXPECT_THAT(problem_messages(kServer, "server.port=0\n", ConfigFormat::properties),
-              ElementsAre(violation_at(1, 1, errors::ViolationMinimum{.subject = "server.port", .limit = 1}, "0")));
+              ElementsAre(violation_at(1, 13, errors::ViolationMinimum{.subject = "server.port", .limit = 1}, "0")));
   constexpr std::string_view kCode = R"({"properties": {"code": {"type": "string", "maxLength": 3}}})";
   EXPECT_THAT(problem_messages(kCode, "code=123\n", ConfigFormat::properties), IsEmpty());
   EXPECT_THAT(problem_messages(kCode, "code=1234\n", ConfigFormat::properties),
-              ElementsAre(violation_at(1, 1, errors::ViolationMaxLength{.subject = "code", .limit = 3}, "4")));
+              ElementsAre(violation_at(1, 6, errors::ViolationMaxLength{.subject = "code", .limit = 3}, "4")));
   EXPECT_THAT(problem_messages(R"({"properties": {"n": {"enum": [1, "a"]}}})", "n=1\n", ConfigFormat::properties),
               IsEmpty());
   EXPECT_THAT(problem_messages(R"({"properties": {"n": {"minLength": 5}}})", "n=abc\n", ConfigFormat::properties),
-              ElementsAre(violation_at(1, 1, errors::ViolationMinLength{.subject = "n", .limit = 5}, "3")));
+              ElementsAre(violation_at(1, 3, errors::ViolationMinLength{.subject = "n", .limit = 5}, "3")));
   EXPECT_THAT(
       problem_messages(R"({"not": {"properties": {"n": {"type": "integer"}}}})", "n=x\n", ConfigFormat::properties),
       IsEmpty());
@@ -117,7 +117,7 @@ TEST(Schema, AcceptsDotsInKeysOfAMapInProperties) {
   EXPECT_THAT(problem_messages(kLevels, "level.org.example=info\nlevel.root=debug\n", ConfigFormat::properties),
               IsEmpty());
   EXPECT_THAT(problem_messages(kLevels, "level.org.example=loud\n", ConfigFormat::properties),
-              ElementsAre("1:1: level.org.example must be one of \"info\", \"debug\", not \"loud\""));
+              ElementsAre("1:19: level.org.example must be one of \"info\", \"debug\", not \"loud\""));
 }
 
 TEST(Schema, IgnoresPlaceholders) {
@@ -291,6 +291,24 @@ TEST(Schema, CombinesSeveralSchemas) {
                               "\"x\"")));
   EXPECT_EQ(combine_schemas({}), "{}");
   EXPECT_EQ(combine_schemas(std::span(texts).first(1)), texts[0]);
+}
+
+TEST(Schema, MatchesKeysAsTheParserOfTheApplicationDoes) {
+  constexpr auto kSchema = R"({"required": ["shop"], "properties": {"shop": {"required": ["max-items"],
+      "additionalProperties": false, "properties": {"max-items": {"type": "integer"}}}}})";
+  const auto count = [&](ConfigFormat format, std::string_view content, std::string_view parser) {
+    return problem_messages(kSchema, content, format, true, {*lint::resolve_parser(parser)}).size();
+  };
+  for (const auto& [format, key] : {std::pair(ConfigFormat::properties, "shop.maxItems="),
+                                    {ConfigFormat::yaml, "shop:\n  max_items: "},
+                                    {ConfigFormat::yaml, "shop.maxItems: "},
+                                    {ConfigFormat::env, "SHOP_MAXITEMS="}}) {
+    EXPECT_EQ(count(format, key + std::string("60"), "spring-boot"), 0) << key;
+    EXPECT_EQ(count(format, key + std::string("many"), "spring-boot"), 1) << key;
+  }
+  EXPECT_EQ(count(ConfigFormat::yaml, "shop:\n  maxItems: 60", "pyyaml"), 2);
+  EXPECT_EQ(count(ConfigFormat::json, R"({"Shop": {"MAX-items": 60}})", "go-json"), 0);
+  EXPECT_EQ(count(ConfigFormat::json, R"({"Shop": {"maxItems": 60}})", "go-json"), 2);
 }
 
 }  // namespace

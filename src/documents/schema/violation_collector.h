@@ -19,7 +19,7 @@ namespace cc::schema {
 
 // A value of the document, and the position of its key, which is used for errors about missing members.
 struct DocumentValue {
-  const TreeNode* node = nullptr;
+  const DocumentNode* node = nullptr;
   std::uint64_t key_position = 0;
   bool is_type_resolved = false;  // for properties: the type of the text has been selected
 };
@@ -86,10 +86,10 @@ class ViolationCollector {
   }
 
   std::uint64_t error_position(const DocumentValue& instance) const {
-    const TreeNode& node = *instance.node;
-    const bool is_scalar = node.kind == TreeNodeKind::string || node.kind == TreeNodeKind::number_or_bool;
+    const DocumentNode& node = *instance.node;
+    const bool is_scalar = node.kind == NodeKind::string || node.is_number_or_boolean();
     // Values of an alias are located before its key.
-    return is_scalar && node.source_position > instance.key_position ? node.source_position : instance.key_position;
+    return is_scalar && node.offset > instance.key_position ? node.offset : instance.key_position;
   }
 
   void charge_steps(std::uint64_t steps) { steps_used_ += steps; }

@@ -2,9 +2,10 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 
 #include "base/text/text.h"
-#include "documents/formats/line_counter.h"
+#include "documents/formats/line_index.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/key_positions.h"
 
@@ -54,10 +55,36 @@ std::string_view line_at(std::string_view content, std::size_t number) {
   return content.substr(begin, std::min(content.find_first_of("\r\n", begin), content.size()) - begin);
 }
 
+// Calls `visit` with each written key or item, and its line. Makes no calls for invalid content.
+void for_each_key_line(ConfigFormat format, std::string_view content, const auto& visit) {
+  const Result<Document> document = parse_document(format, content);
+  if (!document) return;
+  const LineIndex lines(content);
+  for_each_key(*document, KeyWalk::written, [&](const KeyPosition& key) {
+    if (key.depth != 0) visit(key, lines.line_at(key.offset()));
+  });
+}
+
 }  // namespace
 
+bool might_have_escapes(ConfigFormat format, std::string_view content) {
+  return can_flatten(format) && (content.contains('\\') || (format == ConfigFormat::yaml && content.contains("''")));
+}
+
+std::string unescaped_strings(ConfigFormat format, std::string_view content) {
+  std::string out;
+  if (!might_have_escapes(format, content)) return out;
+  for_each_key_line(format, content, [&](const KeyPosition& key, std::size_t) {
+    for (const DocumentNode* node : {key.key, key.value}) {
+      if (node == nullptr || node->alias_target != nullptr || node->style == NodeStyle::block) continue;
+      if (!content.substr(node->range.begin, node->range.size()).contains(node->text)) out.append(node->text) += '\n';
+    }
+  });
+  return out;
+}
+
 TextSearch::TextSearch(std::string_view query, bool case_sensitive) : case_sensitive_(case_sensitive), query_(query) {
-  if (!case_sensitive) std::ranges::transform(query_, query_.begin(), to_ascii_lower);
+  if (!case_sensitive) std::ranges::transform(query_, query_.begin(), [](char c) { return to_ascii_lower(c); });
   // A key can be spread over several lines, and the text does not have the indexes of its lists.
   const std::string_view text = query_, key = is_key_value_query() ? trim(text.substr(0, separator_offset())) : text;
   for (std::size_t begin = 0, end = 0; begin <= key.size(); begin = end + 1) {
@@ -76,9 +103,10 @@ std::size_t TextSearch::separator_offset() const {
   return std::min(query_.find('='), query_.find(": "));
 }
 
-bool TextSearch::might_match(std::string_view content) const {
-  return std::ranges::all_of(required_substrings_,
-                             [&](const std::string& part) { return find(content, part) != std::string_view::npos; });
+bool TextSearch::might_match(std::string_view content, std::string_view unescaped) const {
+  return std::ranges::all_of(required_substrings_, [&](const std::string& part) {
+    return find(content, part) != std::string_view::npos || find(unescaped, part) != std::string_view::npos;
+  });
 }
 
 std::size_t TextSearch::find(std::string_view text, std::string_view query) const {
@@ -96,7 +124,7 @@ bool TextSearch::matches(std::string_view text) const {
 std::vector<TextMatch> TextSearch::find_lines(std::string_view content) const {
   std::vector<TextMatch> found;
   if (query_.empty()) return found;
-  LineCounter counter(content);
+  std::optional<LineIndex> lines;
   for (std::size_t from = 0; found.size() < kMaxMatches;) {
     const std::size_t hit = find(content.substr(from), query_);
     if (hit == std::string_view::npos) break;
@@ -104,22 +132,24 @@ std::vector<TextMatch> TextSearch::find_lines(std::string_view content) const {
     const std::size_t before = content.substr(0, at).find_last_of("\r\n");
     const std::size_t begin = before == std::string_view::npos ? 0 : before + 1;
     const std::size_t end = std::min(content.find_first_of("\r\n", at), content.size());
+    if (!lines) lines.emplace(content);
     found.push_back(
-        {.line = counter.line_at(at), .text = make_excerpt(content.substr(begin, end - begin), at - begin), .key = {}});
+        {.line = lines->line_at(at), .text = make_excerpt(content.substr(begin, end - begin), at - begin), .key = {}});
     from = std::max(end, at + 1);
   }
   return found;
 }
 
-std::vector<TextMatch> TextSearch::find_keys(ConfigFormat format, std::string_view content) const {
+std::vector<TextMatch> TextSearch::find_keys(ConfigFormat format, std::string_view content, bool with_values) const {
   std::vector<TextMatch> found;
-  if (query_.empty() || !might_match(content)) return found;
-  for_each_key(format, content, [&](const KeyPosition& key) {
+  if (query_.empty()) return found;
+  for_each_key_line(format, content, [&](const KeyPosition& key, std::size_t line) {
     if (found.size() == kMaxMatches) return;
     // A match that ends before this key's own part was already reported for the parent key.
     const std::size_t from = key.segment_offset - std::min(key.segment_offset, query_.size() - 1);
-    if (!matches(key.path.substr(from))) return;
-    found.push_back({.line = key.line, .text = {}, .key = make_excerpt(key.path, from)});
+    if (!matches(key.path.substr(from)) && !(with_values && !key.value->alias_target && matches(key.value->text)))
+      return;
+    found.push_back({.line = line, .text = {}, .key = make_excerpt(key.path, from)});
   });
   for (TextMatch& match : found)
     match.text = make_excerpt(line_at(content, match.line), 0);
@@ -129,15 +159,10 @@ std::vector<TextMatch> TextSearch::find_keys(ConfigFormat format, std::string_vi
 std::vector<TextMatch> TextSearch::find_key_value_pairs(ConfigFormat format, std::string_view content) const {
   std::vector<TextMatch> found;
   const std::string_view query = query_;
-  if (!is_key_value_query() || !might_match(content)) return found;
+  if (!is_key_value_query()) return found;
   const std::string_view key = trim(query.substr(0, separator_offset())),
                          value = trim(query.substr(separator_offset() + 1));
-  // Parsing is slow, so the lines of the keys are looked at first.
-  const auto has_value = [&](const TextMatch& match) {
-    return find(line_at(content, match.line), value) != std::string_view::npos;
-  };
-  const std::vector<TextMatch> candidates = TextSearch(key, case_sensitive_).find_keys(format, content);
-  if (candidates.size() < kMaxMatches && std::ranges::none_of(candidates, has_value)) return found;
+  if (key.empty()) return found;
   for (const FlatDocument& document : flatten_config_with_lines(format, content).value_or(FlatDocuments())) {
     for (std::size_t i = 0; i < document.keys.size() && found.size() < kMaxMatches; ++i) {
       const std::string_view name = document.keys[i].key, actual = document.keys[i].value;
@@ -152,10 +177,10 @@ std::vector<TextMatch> TextSearch::find_key_value_pairs(ConfigFormat format, std
 
 void annotate_with_keys(std::vector<TextMatch>& matches, ConfigFormat format, std::string_view content) {
   std::map<std::size_t, int> keys_per_line;
-  for_each_key(format, content, [&](const KeyPosition& key) {
-    const auto match = std::ranges::find(matches, key.line, &TextMatch::line);
+  for_each_key_line(format, content, [&](const KeyPosition& key, std::size_t line) {
+    const auto match = std::ranges::find(matches, line, &TextMatch::line);
     if (match != matches.end())
-      match->key = keys_per_line[key.line]++ == 0 ? make_excerpt(key.path, key.segment_offset) : "";
+      match->key = keys_per_line[line]++ == 0 ? make_excerpt(key.path, key.segment_offset) : "";
   });
 }
 

@@ -28,18 +28,17 @@ class TextSearch {
   bool matches(std::string_view text) const;
   // Returns the first lines that contain the query. Leaves TextMatch::key empty.
   std::vector<TextMatch> find_lines(std::string_view content) const;
-  // Returns the first keys whose flattened names contain the query: server.port matches `port` below `server`. Only
-  // parses the content if it contains every part of the query.
-  // requires: `content` passes validate_syntax()
-  std::vector<TextMatch> find_keys(ConfigFormat format, std::string_view content) const;
+  // Returns the first keys whose flattened names contain the query: server.port matches `port` below `server`.
+  // `with_values`: also those whose unescaped values contain it. Parses the content, like the next function.
+  std::vector<TextMatch> find_keys(ConfigFormat format, std::string_view content, bool with_values = false) const;
   // For a query such as `pool.size=3` or `pool.size: 3`, returns the first keys that end with its key and whose values
   // start with its value. This makes a properties-style query work in all formats.
-  // requires: `content` passes validate_syntax()
   std::vector<TextMatch> find_key_value_pairs(ConfigFormat format, std::string_view content) const;
   bool is_key_value_query() const { return separator_offset() != std::string::npos; }
   // Returns substrings that every matching content contains. They are lowercase unless the search is case-sensitive.
   const std::vector<std::string>& required_substrings() const { return required_substrings_; }
-  bool might_match(std::string_view content) const;  // true if it has all required_substrings()
+  // Whether each of required_substrings() is in the content or its unescaped_strings().
+  bool might_match(std::string_view content, std::string_view unescaped = {}) const;
   // Whether find_keys() can find a line that find_lines() does not find.
   bool can_span_lines() const { return query_.find_first_of(".[") != std::string::npos; }
 
@@ -54,6 +53,11 @@ class TextSearch {
   std::string query_;  // lowercase unless `case_sensitive_`
   std::vector<std::string> required_substrings_;
 };
+
+// Returns the keys and values that the content has only with escapes, such as db\:3306, each on a line. Parses the
+// content if might_have_escapes().
+std::string unescaped_strings(ConfigFormat format, std::string_view content);
+bool might_have_escapes(ConfigFormat format, std::string_view content);
 
 // Finds the keys of the lines. Parses the content.
 void annotate_with_keys(std::vector<TextMatch>& matches, ConfigFormat format, std::string_view content);

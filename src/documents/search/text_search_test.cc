@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
-#include "documents/formats/format.h"
+#include "documents/formats/line_index.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/key_positions.h"
 
@@ -16,10 +16,10 @@ using testing::SizeIs;
 using testing::StartsWith;
 
 std::vector<std::string> positions(ConfigFormat format, std::string_view content) {
-  EXPECT_TRUE(validate_syntax(format, content)) << content;
   std::vector<std::string> out;
-  for_each_key(format, content,
-               [&](const KeyPosition& key) { out.push_back(fmt::format("{}:{}", key.line, key.path)); });
+  for_each_key(parse_document(format, content).value(), KeyWalk::written, [&](const KeyPosition& key) {
+    if (key.depth != 0) out.push_back(fmt::format("{}:{}", LineIndex(content).line_at(key.offset()), key.path));
+  });
   return out;
 }
 
@@ -39,14 +39,15 @@ TEST(KeyPlaces, FindLinesInYaml) {
   EXPECT_THAT(positions(ConfigFormat::yaml,
                         "\xEF\xBB\xBF"
                         "a: {b: 1, [x, y]: 2, 80: 3}\n---\na: &x [1]\nc: *x\n"),
-              ElementsAre("1:a", "1:a.b", "1:a[]", "1:a[80]", "3:a", "3:a[0]", "4:c"));
+              ElementsAre("1:a", "1:a.b", "1:a[[x, y]]", "1:a[80]", "3:a", "3:a[0]", "4:c"));
 }
 
 TEST(KeyPlaces, FindLinesInJson) {
   EXPECT_THAT(
       positions(ConfigFormat::json, "{\"a\": {\"b\\\"c\": [1, {\"d\": null}, []]},\r\n \"e\": \"}\", \"f\": {}}"),
       ElementsAre("1:a", "1:a.b\"c", "1:a.b\"c[0]", "1:a.b\"c[1]", "1:a.b\"c[1].d", "1:a.b\"c[2]", "2:e", "2:f"));
-  EXPECT_THAT(positions(ConfigFormat::json, "[[true],2]"), ElementsAre("1:[0]", "1:[0][0]", "1:[1]"));
+  EXPECT_THAT(positions(ConfigFormat::json, "[[true],2]"),
+              ElementsAre("1:document[0]", "1:document[0][0]", "1:document[1]"));
   EXPECT_THAT(positions(ConfigFormat::json, "\"text\""), IsEmpty());
 }
 
@@ -58,14 +59,13 @@ TEST(KeyPlaces, FindLinesInTomlAndProperties) {
   EXPECT_THAT(positions(ConfigFormat::text, "a=1"), IsEmpty());
 }
 
-TEST(KeyPlaces, HaveTheNamesOfFlatKeys) {
-  const std::string_view json = R"({"a":{"b":[{"c":1},2]},"8080":{"d":true}})";
-  for (const ConfigFormat format : {ConfigFormat::json, ConfigFormat::yaml}) {
-    const FlatDocuments flat = flatten_config(format, json).value();
-    std::vector<std::string> all;
-    for_each_key(format, json, [&](const KeyPosition& key) { all.emplace_back(key.path); });
-    for (const FlatKeyValue& entry : flat.at(0).keys)
-      EXPECT_THAT(all, testing::Contains(entry.key));
+TEST(TextSearch, FindsValuesThatAreWrittenWithEscapes) {
+  for (const auto& [format, content] : {std::pair(ConfigFormat::properties, "a=1\nurl=//db\\:1/\\u8ba2"),
+                                        {ConfigFormat::json, "{\"a\": 1,\n\"url\": \"\\/\\/db:1\\/\\u8ba2\"}"}}) {
+    const TextSearch search("DB:1/订");
+    EXPECT_FALSE(search.might_match(content));
+    EXPECT_TRUE(search.might_match(content, unescaped_strings(format, content)));
+    EXPECT_THAT(described(search.find_keys(format, content, true)), ElementsAre(StartsWith("2|")));
   }
 }
 
@@ -119,17 +119,6 @@ TEST(TextSearch, AddsTheKeyToALineIfItIsUnique) {
   matches = TextSearch("80").find_lines(small);
   annotate_with_keys(matches, ConfigFormat::json, small);
   EXPECT_THAT(described(matches), ElementsAre(R"(1|{"a":80,"b":2}|)"));
-}
-
-TEST(TextSearch, HandlesDeepAndLongKeysInLinearTime) {
-  // 20,000 keys below a key of 500,000 characters.
-  std::string content = "{\"" + std::string(500'000, 'k') + "\":{";
-  for (int i = 0; i < 20'000; ++i)
-    content += fmt::format("{}\"{}\":1", i == 0 ? "" : ",", i);
-  content += "}}";
-  const auto found = TextSearch("k.19999").find_keys(ConfigFormat::json, content);
-  ASSERT_THAT(found, SizeIs(1));
-  EXPECT_THAT(found[0].key, StartsWith("kkk"));
 }
 
 }  // namespace

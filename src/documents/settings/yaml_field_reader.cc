@@ -9,8 +9,8 @@
 
 #include "base/errors.h"
 #include "base/text/text.h"
+#include "documents/formats/document.h"
 #include "documents/formats/format_check.h"
-#include "documents/formats/yaml_visitor.h"
 #include "documents/settings/errors.h"
 
 namespace cc {
@@ -19,22 +19,6 @@ namespace {
 int node_line(const YAML::Node& node) {
   return std::max(node.Mark().line, 0) + 1;
 }
-
-class SecondDocumentFinder final : public YamlVisitor {
- public:
-  void on_document(std::size_t) override { ++documents_; }
-  void on_anchor(std::string_view, std::size_t) override {}
-  void on_node(const YamlNode& found) override {
-    if (documents_ > 1 && !start_) start_ = found.offset;
-  }
-  void on_collection_end() override {}
-
-  std::optional<std::size_t> start() const { return start_; }  // the offset of its first node
-
- private:
-  int documents_ = 0;
-  std::optional<std::size_t> start_;
-};
 
 // A single value, the values of a list with commas, or a list of mappings in flow style; nothing for other nodes.
 std::optional<std::string> format_inline(const YAML::Node& node) {
@@ -91,15 +75,13 @@ Result<> YamlFieldReader::read_document(std::string_view text, YamlErrorCollecto
                                         const YamlRootOptions& options, const ReadCallback& read_root) {
   if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   // Checked first, because yaml-cpp does not terminate for some invalid input.
-  SecondDocumentFinder second;
-  if (const auto checked = visit_yaml(text, second); !checked) {
-    return errors.file_name_.empty()
-               ? checked
-               : fail(errors::YamlFileMalformed{.file = errors.file_name_, .cause = checked.error()});
-  }
-  if (const auto start = second.start())
-    return fail(errors.make_line_error(static_cast<int>(offset_to_position(text, *start).line),
-                                       errors::YamlFileSecondDocument{}));
+  const Result<Document> checked = parse_document(ConfigFormat::yaml, text);
+  if (!checked && errors.file_name_.empty()) return fail(checked.error());
+  if (!checked) return fail(errors::YamlFileMalformed{.file = errors.file_name_, .cause = checked.error()});
+  if (checked->yaml_document_offsets.size() > 1)
+    return fail(
+        errors.make_line_error(static_cast<int>(offset_to_position(text, checked->yaml_document_offsets[1]).line),
+                               errors::YamlFileSecondDocument{}));
   try {
     const YAML::Node top = YAML::Load(std::string(text));
     YAML::Node mapping = top.IsMap() ? top : YAML::Node(YAML::NodeType::Map);

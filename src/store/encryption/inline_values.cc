@@ -98,8 +98,7 @@ std::string escape_xml_text(std::string_view text) {
 std::string escape_for_format(ConfigFormat format, std::string_view value) {
   if (format == ConfigFormat::text) return std::string(value);
   if (format == ConfigFormat::xml) return escape_xml_text(value);
-  const std::string notation = make_literal_candidates(format, "\"", value).front();
-  return format == ConfigFormat::properties ? notation : notation.substr(1, notation.size() - 2);
+  return escape_string_value(format, value);
 }
 
 // Returns true if offset `at` of an XML document lies between the delimiters `begin` and `end`.

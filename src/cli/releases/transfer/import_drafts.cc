@@ -18,7 +18,6 @@
 #include "cli/releases/transfer/base_revisions.h"
 #include "cli/terminal.h"
 #include "contract/configs/releases.h"
-#include "documents/formats/env.h"
 #include "model/errors.h"
 
 namespace cc::cli {
@@ -112,7 +111,7 @@ Result<> import_as_drafts(Session& session, const ImportOptions& options, const 
     const std::string name = draft.address.to_string();
     const ManifestEntry* const manifest_entry = tree.manifest.find(draft.file->name);
     const ConfigFormat format =
-        manifest_entry != nullptr ? manifest_entry->format : detect_format(draft.file->name, draft.file->content);
+        manifest_entry != nullptr ? manifest_entry->format : format_from_extension(draft.file->name);
     if (!session.dry_run) {
       auto outcome =
           session.call(contract::kSaveDraft,

@@ -112,7 +112,7 @@ Result<FlatKeyValues> merge_namespace_keys(const std::vector<ReleasePtr>& releas
   FlatKeyValues keys;
   for (const ReleasePtr& release : std::views::reverse(releases)) {
     TRY(const FlatDocuments documents, flatten_config(release->format, service::content_unless_secret(*release)));
-    merge_documents_into(keys, documents, service::kDefaultSpringProfiles);
+    merge_documents_into(keys, documents, service::kDefaultSpringProfiles, Spelling::spring);
   }
   return keys;
 }

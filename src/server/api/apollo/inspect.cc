@@ -16,7 +16,7 @@ FlatKeyValues merge_text_namespace(const service::PropertySources& sources) {
   for (const service::PropertySource& source : std::views::reverse(sources))
     unconditional.push_back({.keys = source.document->keys});
   FlatKeyValues keys;
-  merge_documents_into(keys, unconditional, service::kDefaultSpringProfiles);
+  merge_documents_into(keys, unconditional, service::kDefaultSpringProfiles, Spelling::spring);
   return keys;
 }
 

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "documents/edit/copy_keys.h"
 #include "documents/edit/set_value.h"
 #include "documents/formats/format.h"
 #include "model/quote.h"
@@ -25,16 +24,11 @@ std::map<std::string, std::string> items_by_key(FlatKeyValues items) {
   return by_key;
 }
 
-Result<std::string> edit_text(const NamespaceContent& content, const ItemChange& change, bool exists) {
-  const std::string text = content.text.value_or("");
-  if (change.kind == ItemChange::Kind::remove) {
-    const KeyCopySpec removed{.target_document_index = 0, .target_key = change.key, .source_key = std::nullopt};
-    return copy_keys(content.format, text, text, {&removed, 1});
-  }
-  // Unlike set_config_value(), it also replaces a key that has several lines.
-  if (exists && content.format == ConfigFormat::properties)
-    return set_document_value(content.format, text, 0, change.key, change.value);
-  return set_config_value(content.format, text, change.key, change.value, /*add_if_missing=*/true);
+Result<std::string> edit_text(const NamespaceContent& content, const ItemChange& change) {
+  const bool removes = change.kind == ItemChange::Kind::remove;
+  return edit_key(
+      content.format, content.text.value_or(""),
+      {.key = change.key, .value = removes ? std::nullopt : std::optional(change.value), .add_if_missing = true});
 }
 
 }  // namespace
@@ -57,7 +51,7 @@ Result<FlatKeyValues> extract_items(const NamespaceContent& content) {
     return fail(std::move(valid).error().with_context("the draft is not valid; correct or discard it"));
   TRY(const FlatDocuments documents, flatten_config(content.format, *content.text));
   FlatKeyValues items;
-  merge_documents_into(items, documents, service::kDefaultSpringProfiles);
+  merge_documents_into(items, documents, service::kDefaultSpringProfiles, Spelling::spring);
   return items;
 }
 
@@ -83,7 +77,7 @@ Result<std::string> apply_item_change(const NamespaceContent& content, ItemChang
   } else {
     expected[change.key] = change.value;
   }
-  auto text = edit_text(content, change, exists);
+  auto text = edit_text(content, change);
   if (text) {
     auto edited = extract_items({.is_text = false, .format = content.format, .text = *text});
     if (edited && items_by_key(*std::move(edited)) == expected) return text;

@@ -174,7 +174,7 @@ std::vector<ReleasePtr> releases_in_merge_order(const NamespaceReleases& namespa
 FlatKeyValues merge_items(std::span<const service::FlatConfigPtr> configs) {
   FlatKeyValues keys;
   for (const service::FlatConfigPtr& config : configs)
-    merge_documents_into(keys, config->documents, service::kDefaultSpringProfiles);
+    merge_documents_into(keys, config->documents, service::kDefaultSpringProfiles, Spelling::spring);
   return keys;
 }
 

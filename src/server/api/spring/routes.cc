@@ -66,7 +66,7 @@ void append_source(std::string& list, std::string_view name, std::span<const Pro
   const auto text = [](std::string_view raw) { return json::serialize(json::string_view(raw)); };
   list += fmt::format(R"({}{{"name":{},"source":{{)", list.empty() ? "" : ",", text(name));
   bool first = true;
-  for (const auto& [key, value, type] : service::merge_property_sources(documents)) {
+  for (const auto& [key, value, type] : service::merge_property_sources(documents, Spelling::spring)) {
     if (!std::exchange(first, false)) list += ',';
     list.append(text(key)).append(":");
     list += type == FlatValueType::number || type == FlatValueType::boolean ? value : text(value);
@@ -150,7 +150,7 @@ void infer_resolved_types(FlatKeyValues& resolved, const FlatKeyValues& unresolv
 }
 
 Result<std::string> render_merged_file(const PropertySources& sources, std::string_view format, bool resolve) {
-  FlatKeyValues keys = service::merge_property_sources(sources);
+  FlatKeyValues keys = service::merge_property_sources(sources, Spelling::spring);
   if (resolve) {
     TRY(FlatKeyValues resolved, resolve_placeholders(keys));
     if (format != "json") infer_resolved_types(resolved, keys);
@@ -241,7 +241,8 @@ Task<Result<http::Response>> read_file(service::ServiceContext& services, http::
                       .quota_owner = ctx.quota_owner(),
                       .estimated_bytes = service::kLargeResponseThresholdBytes,
                       .build_body = [&] {
-                        return resolve_text_placeholders(content, service::merge_property_sources(found->sources));
+                        return resolve_text_placeholders(
+                            content, service::merge_property_sources(found->sources, Spelling::spring));
                       }};
   body.cache_key.add_release(release.get()).append_key(found->cache_key);
   co_return co_await make_cached_response(services, request, make_empty_content_response(release->format),

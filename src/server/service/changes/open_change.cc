@@ -124,7 +124,7 @@ Task<Result<ContentCheckResult>> check_edit(ServiceContext& services, const Requ
   CO_TRYV(validate_new_address(services, address));
   if (!edit.allow_empty && !edit.draft_revision) CO_TRYV(check_content_not_cleared(services, address, content));
   if (secret) CO_TRYV(check_not_masked(content, address.name));
-  if (!edit.format) edit.format = default_config_format(services, address, content);
+  if (!edit.format) edit.format = default_config_format(services, address);
   CO_TRYV(co_await reencrypt_gray_values(services, ctx, std::move(replaced), force, edit));
   auto checked = co_await check_and_encrypt_content(services, ctx, make_content_policy(services, address, secret), name,
                                                     *edit.format, content, to_plaintext_policy(force));

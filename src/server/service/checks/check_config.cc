@@ -48,8 +48,8 @@ Task<Result<contract::CheckConfigResponse>> check_config(ServiceContext& service
                                                          contract::CheckConfigRequest request) {
   const ConfigAddress& address = request.address;
   CO_TRYV(authorize(services, ctx, Permission::edit_draft, AuditAction::config_check, address));
-  contract::CheckConfigResponse result{
-      .format = request.format.value_or(default_config_format(services, address, request.content)), .problems = {}};
+  contract::CheckConfigResponse result{.format = request.format.value_or(default_config_format(services, address)),
+                                       .problems = {}};
   if (auto size = validate_content_size(services.limits, request.content, address.name); !size) {
     result.problems.push_back(to_check_problem(size.error()));
     co_return result;

@@ -4,8 +4,6 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "documents/formats/env.h"
-#include "documents/formats/flattened_size.h"
 #include "documents/formats/format.h"
 #include "model/name_validation.h"
 #include "model/noun.h"
@@ -47,11 +45,10 @@ Result<> validate_text_field(const SizeLimits& limits, std::string_view text, st
   return {};
 }
 
-ConfigFormat default_config_format(const ServiceContext& services, const ConfigAddress& address,
-                                   std::string_view content) {
+ConfigFormat default_config_format(const ServiceContext& services, const ConfigAddress& address) {
   const view::PackedRelease* const published = services.view.find_packed(address.to_string());
   if (published != nullptr && !published->is_deleted()) return published->format();
-  const ConfigFormat named = detect_format(address.name, content);
+  const ConfigFormat named = format_from_extension(address.name);
   if (published == nullptr || named != ConfigFormat::text) return named;
   return make_content_policy(services, address, false).published_format.value_or(named);
 }

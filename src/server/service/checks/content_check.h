@@ -21,8 +21,7 @@ Result<> validate_text_field(const SizeLimits& limits, std::string_view text, st
 
 // Returns the format of the published release, or else the one detected from the name. A deleted config whose name
 // implies no format keeps its last one while a schema applies.
-ConfigFormat default_config_format(const ServiceContext& services, const ConfigAddress& address,
-                                   std::string_view content);
+ConfigFormat default_config_format(const ServiceContext& services, const ConfigAddress& address);
 
 // Names of new configs must be in Unicode form NFC.
 Result<> validate_new_address(const ServiceContext& services, const ConfigAddress& address);

@@ -8,7 +8,6 @@
 #include "documents/diff/equal_sections.h"
 #include "documents/diff/key_diff.h"
 #include "documents/diff/key_matching.h"
-#include "documents/formats/flattened_size.h"
 #include "documents/formats/format.h"
 #include "documents/keys/value_kind.h"
 #include "documents/promote/promote_text.h"

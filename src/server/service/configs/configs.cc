@@ -84,8 +84,7 @@ Task<Result<PublishResult>> publish_config(ServiceContext& services, const Reque
   CO_TRYV(resolve_expected_revision(services, ctx, address, request.expected_revision));
   if (!request.allow_empty) CO_TRYV(check_content_not_cleared(services, address, request.content));
   if (request.secret.value_or(is_secret(services, address))) CO_TRYV(check_not_masked(request.content, address.name));
-  const ConfigFormat format =
-      request.format ? *request.format : default_config_format(services, address, request.content);
+  const ConfigFormat format = request.format ? *request.format : default_config_format(services, address);
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
   WarningCollector warnings;

@@ -4,7 +4,6 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "documents/formats/env.h"
 #include "documents/formats/format.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
@@ -57,7 +56,7 @@ Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const Reques
   const ReleasePtr published = services.view.find(address.to_string());
   const ReleaseNumber latest = published && !published->deleted ? published->number : 0;
   if (!has_format) {
-    const ConfigFormat fallback = latest != 0 ? published->format : detect_format(address.name, request.content);
+    const ConfigFormat fallback = latest != 0 ? published->format : format_from_extension(address.name);
     CO_TRY(request.format, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
              return load_draft_format(queries, address, fallback);
            }));

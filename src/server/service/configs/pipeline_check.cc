@@ -16,7 +16,7 @@
 #include "base/error_json.h"
 #include "base/text/text.h"
 #include "documents/diff/key_diff.h"
-#include "documents/keys/verbatim_keys.h"
+#include "documents/formats/scalars.h"
 #include "model/release_provenance.h"
 #include "model/roles.h"
 #include "server/service/configs/command_conversion.h"
@@ -88,7 +88,7 @@ std::optional<std::vector<std::string>> tokenize_simple_value(std::string_view v
                   : to_ascii_lower(c);
   std::vector<std::string> words;
   for (const std::string_view written : split(spaced, ' ')) {
-    if (std::string word = normalize_scalar_literal(written); !word.empty()) words.push_back(std::move(word));
+    if (std::string word = resolve_spring_scalar(written).value; !word.empty()) words.push_back(std::move(word));
   }
   return words;
 }
@@ -147,7 +147,7 @@ Result<ValueEffects> compute_effects(const RequestContext& ctx, const Release& c
     const auto add = [&](EffectKind kind, std::string_view key, std::string_view value) {
       if (key.starts_with("line ") && trim(value).empty()) return;
       // A formatter that writes true for yes has not corrected the value.
-      const std::string text = has_notations ? normalize_scalar_literal(trim(value)) : std::string(trim(value));
+      const std::string text = has_notations ? resolve_spring_scalar(trim(value)).value : std::string(trim(value));
       effects.insert({kind, strip_positions(key), row.item_name, text, std::string(key)});
     };
     const EffectKind old_value_effect = row.after ? EffectKind::replaced : EffectKind::removed;

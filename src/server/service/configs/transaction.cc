@@ -42,7 +42,7 @@ Task<Result<log::Command>> make_transaction_command(ServiceContext& services, co
     CO_TRYV(validate_content_size(services.limits, write.content, write.address.name));
     if (!write.allow_empty) CO_TRYV(check_content_not_cleared(services, write.address, write.content));
     if (is_secret(services, write.address)) CO_TRYV(check_not_masked(write.content, write.address.name));
-    const ConfigFormat format = write.format.value_or(default_config_format(services, write.address, write.content));
+    const ConfigFormat format = write.format.value_or(default_config_format(services, write.address));
     const ContentPolicy policy = make_content_policy(services, write.address, is_secret(services, write.address));
     std::string content = write.content;
     CO_TRY(ContentCheckResult check_result,

@@ -17,6 +17,7 @@
 #include "documents/diff/key_diff.h"
 #include "documents/diff/key_matching.h"
 #include "documents/edit/copy_keys.h"
+#include "documents/edit/set_value.h"
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/text_values.h"
@@ -313,8 +314,7 @@ Result<ReleasePtr> keep_current_passwords(const RequestContext& ctx, const Relea
     for (const OldPassword& entry : passwords) {
       if (deadline.is_expired()) return fail(errors::CompareTimeout{});
       if (repeated.contains({entry.old.document, entry.old.key})) continue;  // it follows its anchor
-      auto changed =
-          set_document_value_multiline(target->format, content, entry.old.document, entry.old.key, entry.replacement);
+      auto changed = set_document_value(target->format, content, entry.old.document, entry.old.key, entry.replacement);
       if (!changed) return reject();
       content = *std::move(changed);
     }

@@ -23,7 +23,10 @@ std::size_t flat_config_bytes(const FlatConfig& config) {
   std::size_t bytes =
       sizeof(FlatConfig) + config.release->content.size() + config.documents.size() * sizeof(FlatDocument);
   for (const FlatDocument& document : config.documents) {
-    for (const FlatKeyValues* keys : {&document.keys, &document.import_directives, &document.empty_maps}) {
+    for (const FlatKeyValues* keys :
+         {&document.keys, &document.import_directives, &document.empty_maps, &document.env_literals,
+          document.spring_keys ? &*document.spring_keys : nullptr}) {
+      if (keys == nullptr) continue;
       for (const auto& [key, value, type] : *keys)
         bytes += sizeof(FlatKeyValue) + key.size() + value.size();
     }

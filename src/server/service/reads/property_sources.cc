@@ -535,12 +535,12 @@ std::uint64_t estimate_merge_bytes(const ResolvedPropertySources& resolved, bool
   return expand_placeholders && resolved.has_placeholders ? kLargeResponseThresholdBytes : resolved.parsed_bytes;
 }
 
-FlatKeyValues merge_property_sources(std::span<const PropertySource> sources) {
+FlatKeyValues merge_property_sources(std::span<const PropertySource> sources, Spelling spelling) {
   std::vector<const FlatDocument*> documents;
   documents.reserve(sources.size());
   for (const PropertySource& source : sources)
     documents.push_back(source.document);
-  return merge_documents(documents);
+  return merge_documents(documents, KeyReader(spelling));
 }
 
 Result<FlatKeyValues> resolve_source_placeholders(const PropertySources& sources, const FlatKeyValues& properties) {

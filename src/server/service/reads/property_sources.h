@@ -117,7 +117,7 @@ Task<Result<ResolvedPropertySourcesPtr>> load_property_sources_for_display(Servi
 // Estimates the cost of merging the sources, for get_or_build_response().
 std::uint64_t estimate_merge_bytes(const ResolvedPropertySources& resolved, bool expand_placeholders);
 // See merge_documents().
-FlatKeyValues merge_property_sources(std::span<const PropertySource> sources);
+FlatKeyValues merge_property_sources(std::span<const PropertySource> sources, Spelling spelling = Spelling::written);
 // Applies resolve_placeholders() to `properties`, the result of merge_property_sources().
 Result<FlatKeyValues> resolve_source_placeholders(const PropertySources& sources, const FlatKeyValues& properties);
 // Returns the input for render_merged_document(). It points into `sources`.

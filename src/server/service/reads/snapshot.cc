@@ -174,17 +174,18 @@ Result<std::string> render_snapshot_json(const RequestContext& ctx, const Config
     written = merge_property_sources(sources);
     TRY(resolved, resolve_source_placeholders(sources, written));
   }
-  TRY(std::string values, render_merged_document(to_merge_inputs(ctx, sources), ConfigFormat::json, written, resolved));
-  values.pop_back();  // the end of the line
-  if (!values.starts_with('{')) values = values == "null" ? "{}" : fmt::format(R"({{"document":{}}})", values);
+  TRY(const SnapshotValues merged, render_snapshot_values(to_merge_inputs(ctx, sources), written, resolved));
   contract::ConfigSnapshotResponse body{
       .cursor = snapshot.cursor.to_string(), .revision = snapshot.cursor.revision, .secret = has_secrets(sources)};
   for (const PropertySource& source : sources)
     body.sources.push_back(source.name);
   // The values are inserted as text: parsing would round large numbers.
   std::string text = boost::json::serialize(contract::to_json(body));
-  CHECK(text.ends_with("{}}"));
-  return text.replace(text.size() - 3, 2, values);
+  constexpr std::string_view kEmptyMembers = R"("values":{},"literals":{},"formats":{}})";
+  CHECK(text.ends_with(kEmptyMembers));
+  text.resize(text.size() - kEmptyMembers.size());
+  return fmt::format(R"({}"values":{},"literals":{},"formats":{}}})", text, merged.values, merged.literals,
+                     merged.formats);
 }
 
 std::vector<std::string> snapshot_addresses(const ConfigSnapshot& snapshot) {

@@ -12,7 +12,6 @@
 #include "base/error_json.h"
 #include "base/text/text.h"
 #include "base/zip.h"
-#include "documents/formats/env.h"
 #include "documents/formats/format.h"
 #include "documents/import/export_manifest.h"
 #include "documents/import/third_party_export.h"
@@ -907,7 +906,7 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
     file.secret = listed != nullptr && listed->secret;
     file.format = listed != nullptr ? listed->format
                   : file.exists()   ? file.published->format
-                                    : detect_format(file.address.name, file.content);
+                                    : format_from_extension(file.address.name);
     file.policy = make_content_policy(services, file.address, file.is_secret());
     if (migration_source_product(params.source) == "spring")
       file.policy.detected_parsers = {*lint::resolve_parser("spring-boot")};

@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "base/mutex.h"
+#include "documents/search/text_search.h"
 #include "store/state/index/search_index_reader.h"
 #include "store/state/sqlite/corruption_listener.h"
 #include "store/state/sqlite/reader_pool.h"
@@ -68,11 +69,14 @@ std::optional<std::uint64_t> read_releases_to_index(Database& state, std::uint64
         RowCursor row = select_releases<" FROM release WHERE id = ?">(state, id);
         if (row.next()) release = read_release_or_mark(state, row, ids.get_string_view(1));
       }
-      std::optional<std::string_view> content;
-      if (release) content = release->content.unchecked_bytes();
+      std::optional<std::string> content;
+      if (release) {
+        const std::string& bytes = release->content.unchecked_bytes();
+        content = bytes + '\n' + unescaped_strings(release->format, bytes);
+      }
       batch.entries.emplace_back(index_row_id(IndexedTable::releases, id),
                                  build_config_index_terms(ids.get_string_view(1), content));
-      batch.content_bytes += content.value_or("").size();
+      batch.content_bytes += release ? release->content.size() : 0;
     }
     if (++count == kRowsPerStep || batch.content_bytes >= kBytesPerStep) return id;
   }

@@ -19,7 +19,7 @@
 namespace cc::state {
 
 // Increment this whenever the terms or the tables change. Nodes then rebuild their index.
-inline constexpr std::uint64_t kSearchIndexFormatVersion = 2;
+inline constexpr std::uint64_t kSearchIndexFormatVersion = 3;
 
 // The kinds of indexed entries. IDs only increase within each kind.
 enum class IndexedTable : unsigned char {

@@ -27,7 +27,7 @@ class ContentSearch {
     return filter_.search_text.empty() || (filter_.search_target == SearchTarget::all && search_.matches(address));
   }
 
-  // Returns whether the config matches, and the matching lines. `content` must pass validate_syntax().
+  // Returns whether the config matches, and the matching lines.
   bool match(std::string_view address, ConfigFormat format, std::string_view content, std::vector<TextMatch>& matches) {
     cost_ += kCostPerConfig + content.size() / kParseToScanCostRatio;
     if (filter_.search_target == SearchTarget::plaintext_passwords) {
@@ -35,14 +35,19 @@ class ContentSearch {
       matches = find_plaintext_secrets(format, content);
       return !matches.empty();
     }
-    if (filter_.search_text.empty() || !search_.might_match(content)) return matches_name(address);
+    if (filter_.search_text.empty()) return true;
+    const bool unescapes = filter_.search_target != SearchTarget::content && might_have_escapes(format, content);
+    const std::string unescaped = unescapes ? unescaped_strings(format, content) : "";
+    if (unescapes) cost_ += content.size();
+    if (!search_.might_match(content, unescaped)) return matches_name(address);
+    const bool is_escaped = filter_.search_target == SearchTarget::all && search_.matches(unescaped);
     if (filter_.search_target != SearchTarget::keys) matches = search_.find_lines(content);
     const bool needs_keys =
-        filter_.search_target != SearchTarget::content && (matches.empty() || search_.can_span_lines());
+        filter_.search_target != SearchTarget::content && (matches.empty() || is_escaped || search_.can_span_lines());
     const bool needs_values = filter_.search_target == SearchTarget::all && search_.is_key_value_query();
     if (needs_keys || needs_values) cost_ += estimate_parse_cost(format, content, kPageBudget);
     if (!matches.empty()) annotate_keys(matches, format, content);
-    if (needs_keys) add_matches(matches, search_.find_keys(format, content));
+    if (needs_keys) add_matches(matches, search_.find_keys(format, content, is_escaped));
     if (needs_values) add_matches(matches, search_.find_key_value_pairs(format, content));
     return !matches.empty() || matches_name(address);
   }

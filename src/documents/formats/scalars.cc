@@ -1,15 +1,16 @@
-// Scalars of YAML 1.1, as SnakeYAML reads them and Java prints them.
+#include "documents/formats/scalars.h"
+
 #include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
 #include <limits>
+#include <optional>
+#include <vector>
 
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "documents/keys/tree_node.h"
-#include "documents/keys/verbatim_keys.h"
 
 namespace cc {
 namespace {
@@ -139,8 +140,7 @@ bool is_ambiguous_scalar(std::string_view text) {
          (text.size() == 1 && consists_of(text, "yYnN"));
 }
 
-}  // namespace
-
+// In the format of java.lang.Double: "1000.0", "1.0E10", "Infinity".
 std::string format_java_double(double value) {
   if (std::isnan(value)) return "NaN";
   if (std::isinf(value)) return value < 0 ? "-Infinity" : "Infinity";
@@ -166,8 +166,8 @@ std::string format_java_double(double value) {
   return out.append(exponent);
 }
 
-std::optional<std::string> normalize_yaml_int(std::string_view text) {
-  if (!is_int(text)) return std::nullopt;
+// Returns the decimal digits of an integer in any base, or nullopt if there are too many to convert.
+std::optional<std::string> normalize_int(std::string_view text) {
   const std::string plain = strip_underscores(text);
   std::string_view digits = strip_sign(plain);
   std::string out;
@@ -175,8 +175,8 @@ std::optional<std::string> normalize_yaml_int(std::string_view text) {
     out = from_base_60(digits);
   } else if (digits.starts_with('0') && digits.size() > 1) {
     const unsigned base = digits[1] == 'x' ? 16 : digits[1] == 'b' ? 2 : 8;
-    digits.remove_prefix(base == 8 ? 1 : 2);
-    if (digits.size() > kMaxConvertedDigits) return std::string(text);
+    digits.remove_prefix(base == 8 && digits[1] != 'o' ? 1 : 2);
+    if (digits.size() > kMaxConvertedDigits) return std::nullopt;
     out = to_decimal(digits, base);
   } else {
     out = digits;
@@ -185,8 +185,7 @@ std::optional<std::string> normalize_yaml_int(std::string_view text) {
   return out;
 }
 
-std::optional<std::string> normalize_yaml_float(std::string_view text) {
-  if (!is_float(text) && !is_int(text)) return std::nullopt;
+std::string normalize_java_float(std::string_view text) {
   const double sign = text.starts_with('-') ? -1 : 1;
   const std::string plain = strip_underscores(strip_sign(text));
   if (equals_ignore_case(plain, ".inf")) return format_java_double(sign * std::numeric_limits<double>::infinity());
@@ -197,45 +196,101 @@ std::optional<std::string> normalize_yaml_float(std::string_view text) {
   return format_java_double(sign * value);
 }
 
-TreeNodePtr make_string_node(std::string text, std::uint64_t source_position, std::string_view source_text) {
-  return std::make_shared<const TreeNode>(TreeNode{.kind = TreeNodeKind::string,
-                                                   .text = std::move(text),
-                                                   .source_position = source_position,
-                                                   .source_text = std::string(source_text)});
+// Turns "+.50" into "0.50" and "5." into "5.0". The other digits stay, so that nothing is rounded.
+std::string normalize_decimal(std::string_view text) {
+  const std::string_view digits = strip_sign(text);
+  const std::size_t point = std::min(digits.find_first_of(".eE"), digits.size());
+  const std::size_t first = std::min(digits.find_first_not_of('0'), point);
+  std::string out = text.starts_with('-') ? "-" : "";
+  out += first == point ? "0" : digits.substr(first, point - first);
+  std::string_view rest = digits.substr(point);
+  if (rest.starts_with('.') && (rest.size() == 1 || !kDecimal.contains(rest[1]))) {
+    out += ".0";
+    rest.remove_prefix(1);
+  }
+  return out.append(rest);
 }
 
-TreeNodePtr make_number_or_bool_node(std::string text, std::uint64_t source_position, std::string_view source_text) {
-  return std::make_shared<const TreeNode>(TreeNode{.kind = TreeNodeKind::number_or_bool,
-                                                   .text = std::move(text),
-                                                   .source_position = source_position,
-                                                   .source_text = std::string(source_text)});
+bool is_any_word(std::string_view text, std::initializer_list<std::string_view> words) {
+  return std::ranges::find(words, text) != words.end();
 }
 
-TreeNodePtr make_null_node(std::uint64_t source_position) {
-  return std::make_shared<const TreeNode>(TreeNode{.kind = TreeNodeKind::null, .source_position = source_position});
+std::optional<Scalar> resolve_keyword(std::string_view text) {
+  if (text.size() > 5) return std::nullopt;
+  if (is_any_word(text, {"", "~", "null", "Null", "NULL"})) return Scalar{NodeKind::null};
+  if (is_any_word(text, {"true", "True", "TRUE"})) return Scalar{NodeKind::boolean, "true"};
+  if (is_any_word(text, {"false", "False", "FALSE"})) return Scalar{NodeKind::boolean, "false"};
+  return std::nullopt;
 }
 
-TreeNodePtr resolve_plain_scalar(std::string_view text, std::uint64_t source_position) {
-  constexpr std::array<std::string_view, 5> kNull{"", "~", "null", "Null", "NULL"};
-  constexpr std::array<std::string_view, 9> kTrue{"yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"};
-  constexpr std::array<std::string_view, 9> kFalse{"no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"};
-  const auto is_one_of = [text](const auto& words) { return std::ranges::find(words, text) != words.end(); };
-  if (is_one_of(kNull)) return make_null_node(source_position);
-  if (is_one_of(kTrue)) return make_number_or_bool_node("true", source_position, text);
-  if (is_one_of(kFalse)) return make_number_or_bool_node("false", source_position, text);
-  if (auto number = normalize_yaml_int(text))
-    return make_number_or_bool_node(*std::move(number), source_position, text);
-  if (is_float(text)) return make_number_or_bool_node(*normalize_yaml_float(text), source_position, text);
-  return make_string_node(std::string(text), source_position, is_ambiguous_scalar(text) ? text : "");
+bool can_be_number(std::string_view text) {
+  return (text[0] >= '0' && text[0] <= '9') || text[0] == '-' || text[0] == '+' || text[0] == '.';
+}
+
+Scalar number_or_string(std::optional<std::string> number, std::string_view text) {
+  return number ? Scalar{NodeKind::number, *std::move(number)} : Scalar{NodeKind::string, std::string(text)};
+}
+
+}  // namespace
+
+Scalar resolve_yaml_scalar(std::string_view text) {
+  if (auto keyword = resolve_keyword(text)) return *std::move(keyword);
+  if (!can_be_number(text)) return {NodeKind::string, std::string(text)};
+  const std::string plain = strip_underscores(text);
+  const std::string_view digits = strip_sign(plain);
+  const bool is_octal = digits.size() > 2 && digits.starts_with("0o") && consists_of(digits.substr(2), "01234567");
+  std::optional<std::string> number;
+  if (digits.empty() || digits.contains(':')) {
+    number = std::nullopt;
+  } else if (is_octal || is_int(plain)) {
+    number = normalize_int(plain);
+  } else if (is_float(plain) || consists_of(digits, kDecimal)) {
+    const bool is_word = digits.size() == 4 && digits[0] == '.' && !kDecimal.contains(digits[1]);  // .inf, .nan
+    number = is_word ? normalize_java_float(plain) : normalize_decimal(plain);
+  }
+  return number_or_string(std::move(number), text);
+}
+
+Scalar resolve_spring_scalar(std::string_view text) {
+  if (auto keyword = resolve_keyword(text)) return *std::move(keyword);
+  if (text.size() <= 3) {
+    if (is_any_word(text, {"yes", "Yes", "YES", "on", "On", "ON"})) return {NodeKind::boolean, "true"};
+    if (is_any_word(text, {"no", "No", "NO", "off", "Off", "OFF"})) return {NodeKind::boolean, "false"};
+  }
+  if (!can_be_number(text)) return {NodeKind::string, std::string(text)};
+  if (is_int(text)) return number_or_string(normalize_int(text), text);
+  return number_or_string(is_float(text) ? std::optional(normalize_java_float(text)) : std::nullopt, text);
+}
+
+Scalar resolve_tagged_scalar(std::string_view tag, std::string_view text, const ScalarResolver& resolve) {
+  if (tag == "!!null") return resolve(text);
+  if (tag == "!!bool") return resolve_spring_scalar(text);
+  if (tag == "!!float" && is_int(text) && !text.contains(':')) return resolve(std::string(text) + ".0");
+  if ((tag == "!!int" && !is_float(text)) || tag == "!!float") {
+    if (Scalar number = resolve(text); number.kind == NodeKind::number) return number;
+  }
+  return {NodeKind::string, std::string(text)};
+}
+
+Scalar resolve_untyped_scalar(std::string_view text) {
+  constexpr std::size_t kExactDigits = 15;  // of a double
+  if (text == "true" || text == "false") return {NodeKind::boolean, std::string(text)};
+  const bool is_exact = text.size() <= kExactDigits && !text.contains('E') && is_json_number(text) &&
+                        resolve_spring_scalar(text).value == text;
+  return {is_exact ? NodeKind::number : NodeKind::string, std::string(text)};
+}
+
+bool is_json_number(std::string_view text) {
+  const std::string_view digits = text.substr(text.starts_with('-') ? 1 : 0);
+  if (digits.empty() || !kDecimal.contains(digits[0])) return false;
+  double value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  return error == std::errc() && end == text.data() + text.size() && normalize_decimal(text) == text;
 }
 
 bool is_safe_unquoted_string(std::string_view text) {
-  const TreeNodePtr node = resolve_plain_scalar(text);
-  return node->kind == TreeNodeKind::string && node->source_text.empty() && !text.starts_with('!');
-}
-
-std::string normalize_scalar_literal(std::string_view literal) {
-  return resolve_plain_scalar(literal)->text;
+  return resolve_spring_scalar(text).kind == NodeKind::string && resolve_yaml_scalar(text).kind == NodeKind::string &&
+         !is_ambiguous_scalar(text) && !text.starts_with('!');
 }
 
 }  // namespace cc
