@@ -7,11 +7,17 @@
 
 namespace cc {
 
+constexpr auto kSlashesBeforeName = 3;
+
 std::string AuditFilter::target_prefix() const {
-  constexpr auto kSlashesBeforeName = 3;
   const bool complete =
       target.empty() || target.ends_with('/') || std::ranges::count(target, '/') >= kSlashesBeforeName;
   return complete ? target : target + "/";
+}
+
+std::string AuditFilter::change_target_prefix() const {
+  if (!includes_changes || std::ranges::count(target, '/') < kSlashesBeforeName || target.ends_with('/')) return "";
+  return target.substr(0, target.find('/', target.find('/') + 1)) + "/#";
 }
 
 bool AuditFilter::matches(const AuditRecord& record) const {
@@ -25,7 +31,9 @@ bool AuditFilter::matches(const AuditRecord& record) const {
   if ((emergencies_only && !is_emergency_change(record)) || (config_changes_only && !is_config_change(record)) ||
       (team_changes_only && !is_team_change(record)))
     return false;
-  return field_matches(target, record.target) || record.target.starts_with(target_prefix());
+  if (field_matches(target, record.target) || record.target.starts_with(target_prefix())) return true;
+  const std::string changes = record.action.starts_with("change.") ? change_target_prefix() : "";
+  return !changes.empty() && record.target.starts_with(changes) && record.after_json.contains('"' + target + '"');
 }
 
 bool is_emergency_change(const AuditRecord& record) {

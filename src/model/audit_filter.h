@@ -15,10 +15,13 @@ struct AuditFilter {
   bool emergencies_only = false;
   bool config_changes_only = false;  // Includes the start, the steps and the end of changes in progress.
   bool team_changes_only = false;    // Matches the "team.*" actions.
+  bool includes_changes = false;     // If `target` is a config, also matches the records of the changes that edit it.
 
   // Returns the prefix shared by all targets under `target`. "dev/shop" becomes "dev/shop/", which excludes dev/shop2.
   // A partial config name such as "dev/shop/default/app" is used as it is.
   std::string target_prefix() const;
+  // Returns the prefix of the targets that `includes_changes` adds, "dev/shop/#", or "" if there are none.
+  std::string change_target_prefix() const;
 
   bool matches(const AuditRecord& record) const;
 };

@@ -359,3 +359,15 @@ def test_audit_file_has_each_record_once_despite_rotation_and_restart(make_node,
     publish_and_find("third")
     ids = [line["id"] for line in lines(rotated) + lines(file)]
     assert ids == list(range(1, len(ids) + 1))
+
+
+def test_records_of_a_config_include_the_changes_that_edit_it(admin, app):
+    address, other = (f"prod/{app}/default/{name}.yaml" for name in "ab")
+    numbers = [
+        admin.post("/v1/changes", {"title": "t", "edits": [{"address": key, "content": "a: 1\n"}]}, expect=201).json()[
+            "number"
+        ]
+        for key in (address, other)
+    ]
+    [record] = admin.items("/v1/audit", target=address, action="change.open")
+    assert record["target"] == f"prod/{app}/#{numbers[0]}"

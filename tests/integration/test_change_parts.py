@@ -90,7 +90,8 @@ def test_each_team_approves_its_part(admin, make_user, app, shop, travel, parts,
     publish(admin, both)
 
     for name, approver in ((shop, li), (travel, wang)):
-        assert admin.items("/v1/audit", target=parts[name])[0]["after"]["approved_by"] == [approver.name]
+        [record, *_] = admin.items("/v1/audit", target=parts[name], action="config.publish")
+        assert record["after"]["approved_by"] == [approver.name]
 
 
 def test_a_role_that_is_granted_during_the_review_approves_nothing_unseen(admin, make_user, shop, travel, parts, both):

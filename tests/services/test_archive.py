@@ -543,9 +543,10 @@ def test_the_archived_records_of_an_application_include_its_changes(make_archivi
     for name in ("shop", "shop2"):
         open_change(admin, f"dev/{name}/default/a.yaml")
     wait_until_archived(admin)
-    assert [record["target"] for record in admin.items("/v1/audit", target="dev/shop", action="change.open")] == [
-        "dev/shop/#1"
-    ]
+    for target in ("dev/shop", "dev/shop/default/a.yaml"):
+        records = admin.items("/v1/audit", target=target, action="change.open")
+        assert [record["target"] for record in records] == ["dev/shop/#1"]
+    assert admin.items("/v1/audit", target="dev/shop/default/b.yaml") == []
 
 
 def test_readers_of_the_audit_log_do_not_delay_a_new_month(make_archiving_node):

@@ -104,7 +104,8 @@ RecordDescriptor describe(TypeTag<AuditFilter> tag) {
       query_param<&T::emergencies_only>("emergency", "true: only emergencies", "false"),
       query_param<&T::config_changes_only>("config_changes", "true: only changes of configs and gray releases",
                                            "false"),
-      query_param<&T::team_changes_only>("team_changes", "true: only records about teams", "false"));
+      query_param<&T::team_changes_only>("team_changes", "true: only records about teams", "false"),
+      ignored_member<&T::includes_changes>());
 }
 
 RecordDescriptor describe(TypeTag<AuditQuery> tag) {

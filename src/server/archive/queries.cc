@@ -104,7 +104,14 @@ std::vector<AuditRecord> query_audit_records(Connection& connection, const Audit
   if (!filter.target.empty()) {
     add("(target =", filter.target);
     values.push_back(escape_like(filter.target_prefix()) + "%");
-    where += fmt::format(" OR target LIKE ${})", values.size());
+    where += fmt::format(" OR target LIKE ${}", values.size());
+    if (const std::string changes = filter.change_target_prefix(); !changes.empty()) {
+      values.push_back(escape_like(changes) + "%");
+      where += fmt::format(" OR target LIKE ${}", values.size());
+      add("after LIKE", "%\"" + escape_like(filter.target) + "\"%");
+      where += " AND action LIKE 'change.%'";
+    }
+    where += ")";
   }
   const auto add_time = [&](std::string_view condition, Timestamp time) {
     add(condition, SqlTraits<Timestamp>::to_sql(time));

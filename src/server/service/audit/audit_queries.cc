@@ -104,6 +104,9 @@ Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& 
     }
     CO_TRYV(allowed);
   }
+  // The records of a change name all its configs, and in the shared application some can belong to other teams.
+  filter.includes_changes = ctx.caller->has_permission(Permission::publish, scope.environment, scope.application) ||
+                            ctx.caller->has_permission(Permission::read_audit, scope.environment, scope.application);
   filter.actor = expand_actor(services, filter.actor);
   CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
            return source.list_audit_records(filter, page);

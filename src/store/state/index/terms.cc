@@ -182,7 +182,8 @@ std::string build_audit_index_query(const AuditFilter& filter) {
     return value.empty() ? "" : make_term(kind, value);
   };
   const auto if_set = [](TermKind kind, bool is_set) { return is_set ? make_term(kind) : ""; };
-  const std::string target_prefix = filter.target_prefix();
+  const std::string changes = filter.change_target_prefix();
+  const std::string target_prefix = changes.empty() ? filter.target_prefix() : changes;
   const std::vector<std::string_view> prefixes = target_prefixes(target_prefix);
   return join_with_and({if_present(TermKind::actor, filter.actor), if_present(TermKind::action, filter.action),
                         if_present(TermKind::outcome, filter.outcome),
