@@ -61,7 +61,7 @@ def snapshot_directory(directory):
 def restore_with_key(node, recorded):
     node.settings["security_encryption_key"] = recorded["encryption_key"]
     command = Command(node.directory, CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=recorded["encryption_key"])
-    command("backup", "verify", BACKUP)
+    assert "2.0 reads" in command("backup", "verify", BACKUP).stdout
     command("backup", "restore", BACKUP, "--data-dir", node.data, "--nothing-newer", "--yes")
 
 

@@ -405,6 +405,23 @@ Result<std::vector<ReleasePtr>> read_configs(const StorageFileRef& file, std::st
   return found;
 }
 
+Result<AllConfigs> read_all_configs(const StorageFileRef& file, std::string_view encryption_key,
+                                    const Path& scratch_dir, const ProgressCallback& on_progress) {
+  TRY(const ScratchDirectory temp, ScratchDirectory::create(scratch_dir));
+  TRYV(extract_backup(file, encryption_key, temp.state_file(), on_progress));
+  AllConfigs all;
+  TRY(all.releases, state::read_configs_from_file(temp.state_file(), ""));
+  TRY(const std::string wrapped, state::read_wrapped_keyring_from_file(temp.state_file()));
+  if (wrapped.empty()) return all;
+  all.are_secrets_decrypted = encryption::can_unwrap_keyring(wrapped, encryption_key);
+  if (!all.are_secrets_decrypted) return all;
+  TRY(const auto keyring, encryption::Keyring::unwrap(wrapped, std::vector{std::string(encryption_key)}));
+  for (ReleasePtr& release : all.releases) {
+    TRY(release, encryption::decrypt_release(&keyring, std::move(release)));
+  }
+  return all;
+}
+
 namespace {
 
 // Reads all that a node reads when it starts. Fails with the names of the configs that it could not serve.

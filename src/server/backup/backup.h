@@ -73,6 +73,13 @@ Result<std::vector<ReleasePtr>> read_configs(const StorageFileRef& file, std::st
                                              const std::string& address_prefix, const Path& scratch_dir,
                                              const ProgressCallback& on_progress = {});
 
+struct AllConfigs {
+  std::vector<ReleasePtr> releases;   // ordered by address
+  bool are_secrets_decrypted = true;  // false if the key is not that of the backup's keyring
+};
+Result<AllConfigs> read_all_configs(const StorageFileRef& file, std::string_view encryption_key,
+                                    const Path& scratch_dir, const ProgressCallback& on_progress = {});
+
 // How thoroughly a backup is verified. Each level includes the previous one.
 enum class VerifyLevel {
   checksums,  // reads the file to its end, and verifies the checksum of each part

@@ -122,6 +122,17 @@ std::string describe_verify_level(std::string_view level) {
   return tr("all rows were read, and a node restored from the backup started and responded");
 }
 
+Result<std::vector<UpgradeFinding>> check_upgrade(const BackupRef& ref, const Path& scratch_dir) {
+  BackupProgressBar progress(tr("verifying"));
+  TRY(const backup::AllConfigs all, backup::read_all_configs(ref.file, ref.key, scratch_dir, progress.make_callback()));
+  std::vector<StoredConfig> configs;
+  for (const ReleasePtr& release : all.releases) {
+    configs.push_back({.address = release->address_text, .format = release->format});
+    if (all.are_secrets_decrypted || !release->is_secret) configs.back().content = release->content.unchecked_bytes();
+  }
+  return find_configs_read_differently(configs);
+}
+
 Result<> run_backup_verify(Session& session, const BackupOptions& options) {
   TRY(const node::Settings settings, load_node_settings(*options.node));
   TRY(const BackupRef ref, resolve_backup(settings, options));
@@ -148,11 +159,18 @@ Result<> run_backup_verify(Session& session, const BackupOptions& options) {
   boost::json::object output = backup_to_json(manifest);
   output["verified"] = options.level;
   if (has_history) output["history_restored"] = with_history;
+  std::string upgrade_text;
+  if (level == backup::VerifyLevel::rows && manifest.product_version.starts_with("1.")) {
+    TRY(const std::vector<UpgradeFinding> findings, check_upgrade(ref, temp_path));
+    output["read_differently"] = upgrade_findings_to_json(findings);
+    upgrade_text = "\n" + format_upgrade_findings(findings);
+  }
   return session.print(output, [&] {
     const std::string history =
         has_history && with_history ? tr("; the history was restored into temporary tables") : "";
     return tr("{} is good: {}\n\n{}", options.file, describe_verify_level(options.level) + history,
-              format_backup_manifest(manifest));
+              format_backup_manifest(manifest)) +
+           upgrade_text;
   });
 }
 

@@ -152,6 +152,53 @@ std::string format_kept_changes(const std::vector<AuditRecord>& kept) {
   return tr("kept from the time after the backup:\n") + table.render();
 }
 
+boost::json::array upgrade_findings_to_json(const std::vector<UpgradeFinding>& findings) {
+  boost::json::array items;
+  for (const UpgradeFinding& finding : findings) {
+    boost::json::object item{{"address", finding.address}, {"reason", to_string(finding.kind)}};
+    if (!finding.keys.empty()) item["keys"] = boost::json::array(finding.keys.begin(), finding.keys.end());
+    if (finding.error) item["error"] = error_to_json(*finding.error);
+    items.push_back(std::move(item));
+  }
+  return items;
+}
+
+namespace {
+
+std::string describe_upgrade_finding(const UpgradeFinding& finding) {
+  constexpr std::size_t kMaxListedKeys = 5;
+  std::vector<std::string> listed = finding.keys;
+  listed.resize(std::min(listed.size(), kMaxListedKeys));
+  const std::string keys = format_list(listed) + (listed.size() < finding.keys.size() ? " …" : "");
+  switch (finding.kind) {
+    case UpgradeFinding::Kind::rejected:
+      return tr("merged reads fail until it is corrected: {}", localize_error(*finding.error));
+    case UpgradeFinding::Kind::values:
+      return tr("other values or types: {}", keys);
+    case UpgradeFinding::Kind::stored_as_text:
+      return tr("stored as text, so it is not merged; publish it with --format env");
+    case UpgradeFinding::Kind::left_out:
+      return tr("no longer merged: it is a sample, or for another stage");
+    case UpgradeFinding::Kind::needs_profile:
+      return tr("no longer merged for programs with another profile");
+    case UpgradeFinding::Kind::overrides:
+      return tr("now overrides another config: {}", keys);
+    case UpgradeFinding::Kind::not_checked:
+      break;
+  }
+  return tr("not checked: the encryption key is missing");
+}
+
+}  // namespace
+
+std::string format_upgrade_findings(const std::vector<UpgradeFinding>& findings) {
+  if (findings.empty()) return tr("2.0 reads all configs of this backup as 1.1.0 did\n");
+  TextTable table(translate_table_headers({"CONFIG", "IN 2.0"}));
+  for (const UpgradeFinding& finding : findings)
+    table.add_row({finding.address, describe_upgrade_finding(finding)});
+  return tr("2.0 reads these configs differently; check them before you upgrade:\n") + table.render();
+}
+
 backup::ProgressCallback BackupProgressBar::make_callback() {
   return [this](std::uint64_t done, std::uint64_t total) {
     if (!bar_) bar_ = std::make_unique<ProgressBar>(label_, total);

@@ -10,6 +10,7 @@
 #include <boost/json/object.hpp>
 
 #include "cli/terminal.h"
+#include "documents/merge/upgrade_check.h"
 #include "server/backup/backup.h"
 #include "server/backup/backup_catalog.h"
 #include "server/backup/changes_since_backup_json.h"
@@ -28,6 +29,8 @@ std::string format_unknown_changes_warning();
 // These two describe state::RestoreOutcome::kept.
 boost::json::array kept_changes_to_json(const std::vector<AuditRecord>& kept);
 std::string format_kept_changes(const std::vector<AuditRecord>& kept);
+boost::json::array upgrade_findings_to_json(const std::vector<UpgradeFinding>& findings);
+std::string format_upgrade_findings(const std::vector<UpgradeFinding>& findings);
 
 // The progress of an operation on a state, in percent once its size is known.
 class BackupProgressBar {
