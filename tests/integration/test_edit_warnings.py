@@ -87,8 +87,12 @@ def test_placeholder_that_loses_its_key(publish):
     assert publish("a.properties", "host=h\nport=1\n" + uses) == []
     assert publish("a.properties", "host=h\n" + uses) == [], "it has a default"
     assert publish("a.properties", uses) == [("edit-placeholder", 1, "host")]
-    publish(".env", "DB=a\nDSN=${DB}/x\n")
-    assert publish(".env", "DATABASE=a\nDSN=${DB}/x\n") == [("edit-placeholder", 2, "DB")]
+
+
+@pytest.mark.parametrize("value, warns", [("${DB}/x", True), ('"$DB"', True), ("'${DB}'", False), ("${DB:-a}", False)])
+def test_reference_of_an_env_file_that_loses_its_name(publish, value, warns):
+    publish(".env", f"DB=a\nDSN={value}\n")
+    assert publish(".env", f"DATABASE=a\nDSN={value}\n") == [("edit-placeholder", 2, "DB")] * warns
 
 
 @pytest.mark.parametrize("user, cluster", [("b.yaml", "default"), ("application-eu.yaml", "default"), ("b.yaml", "n")])
@@ -139,6 +143,12 @@ def test_every_way_to_publish_warns(admin, cli, app, publish, tmp_path):
     ]:
         assert cli(*words).stderr.count("v was a number and is now text") == 1, words
     assert "v was text and is now a number" in cli("set", address, "v=2").stderr
+
+
+def test_promotion_warns(admin, cli, app):
+    admin.publish(f"staging/{app}/default/a.yaml", "v: 1\n")
+    admin.publish(f"dev/{app}/default/a.yaml", "v: x\n")
+    assert "v was a number and is now text" in cli("promote", f"dev/{app}", "--to", "staging", "--dry-run").stderr
 
 
 def test_warnings_tell_nothing_about_secret_configs_and_quote_no_value(admin, app, publish):

@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "documents/formats/env.h"
 #include "documents/merge/source_selection.h"
 #include "server/service/checks/errors.h"
 #include "store/encryption/inline_values.h"
@@ -348,6 +349,32 @@ std::vector<std::string_view> required_keys(std::string_view text, const KeyPred
   return keys;
 }
 
+// A key that the value of `entry` needs.
+struct KeyUse {
+  const FlatKeyValue* entry;
+  std::string key;
+};
+
+std::vector<KeyUse> list_key_uses(ConfigFormat format, const FlatDocument& document, const KeyPredicate& has_key) {
+  std::vector<KeyUse> uses;
+  std::unordered_map<std::string_view, std::string_view> literals;
+  for (const FlatKeyValue& literal : document.env_literals)
+    literals[literal.key] = literal.value;
+  for (const FlatKeyValue& entry : document.keys) {
+    const auto add = [&](std::string_view text) {
+      for (const std::string_view key : required_keys(text, has_key))
+        uses.push_back({&entry, std::string(key)});
+    };
+    if (format != ConfigFormat::env) {
+      add(entry.value);
+    } else if (entry.value.contains('$')) {
+      for (const EnvValuePart& part : split_env_value(literals[entry.key]))
+        if (part.is_reference) add(part.text.starts_with("${") ? part.text : "${" + part.text.substr(1) + "}");
+    }
+  }
+  return uses;
+}
+
 // Each profile that a name or a document has, alone and all together, and no profile.
 std::vector<Profiles> list_profile_choices(std::span<const ComparedConfig> configs, const ConfigAddress& scope,
                                            std::string_view cluster) {
@@ -386,10 +413,8 @@ class LostPlaceholderFinder {
     for (const ComparedConfig& config : configs) {
       if (config.after.documents == nullptr) continue;
       for (const FlatDocument& document : *config.after.documents) {
-        for (const FlatKeyValue& entry : document.keys) {
-          for (const std::string_view key : required_keys(entry.value, [](std::string_view) { return false; }))
-            if (removed_.contains(key)) used.insert(key);
-        }
+        for (const KeyUse& use : list_key_uses(config.after.format, document, [](std::string_view) { return false; }))
+          if (const auto found = removed_.find(use.key); found != removed_.end()) used.insert(*found);
       }
     }
     removed_ = std::move(used);
@@ -427,12 +452,10 @@ class LostPlaceholderFinder {
     std::erase_if(lost, [&](const auto& item) { return merged.contains(item.first); });
     for (const auto& [config, document] : documents) {
       if (lost.empty()) return;
-      for (const FlatKeyValue& entry : document->keys) {
-        for (const auto key :
-             required_keys(entry.value, [&](std::string_view name) { return merged.contains(name); })) {
-          if (lost.contains(key) && merged.at(entry.key) == &entry && reported_.emplace(&entry, key).second)
-            report(key, *lost.at(key), *config, *document, entry);
-        }
+      const auto has_key = [&](std::string_view name) { return merged.contains(name); };
+      for (const auto& [entry, key] : list_key_uses(config->after.format, *document, has_key)) {
+        if (lost.contains(key) && merged.at(entry->key) == entry && reported_.emplace(entry, key).second)
+          report(key, *lost.at(key), *config, *document, *entry);
       }
     }
   }
@@ -454,7 +477,7 @@ class LostPlaceholderFinder {
   const std::span<ComparedConfig> configs_;
   const ConfigAddress& scope_;
   std::unordered_set<std::string_view> removed_;
-  std::set<std::pair<const FlatKeyValue*, std::string_view>> reported_;
+  std::set<std::pair<const FlatKeyValue*, std::string>> reported_;
 };
 
 }  // namespace

@@ -178,7 +178,7 @@ class EditComparison {
     compare_keys(config.before, config);
     loaded_bytes_ += (*excerpts)[0].size() + (*excerpts)[1].size();
     has_used_excerpts_ = true;
-    may_lose_placeholder_ = !config.removed_keys.empty() && after.contains("${");
+    may_lose_placeholder_ = !config.removed_keys.empty() && after.contains('$');
   }
 
   Task<Result<>> compare_edit(std::size_t index) {

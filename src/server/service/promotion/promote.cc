@@ -13,6 +13,7 @@
 #include "server/service/authorization.h"
 #include "server/service/changes/change_queries.h"
 #include "server/service/changes/changes.h"
+#include "server/service/checks/warning_collector.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
 #include "server/service/promotion/environment_keys.h"
@@ -277,6 +278,12 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
 Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const RequestContext& ctx,
                                               PromotionRequest request) {
   CO_TRY(PromotionResult promotion, co_await plan_promotion(services, ctx, request));
+  WarningCollector collector;
+  for (const PlannedPromotionWrite& planned : promotion.planned_writes)
+    collector.add_content(planned.target_address, {planned.format, planned.content, planned.is_secret});
+  co_await collector.compare_with_published(services, ctx);
+  for (WarningsByAddress effects = collector.take_warnings(); PromotedConfig & config : promotion.configs)
+    std::ranges::move(contract::to_warnings(effects[config.address.to_string()]), std::back_inserter(config.warnings));
   const auto ready = check_ready(ctx, promotion, request);
   if (!ready && ctx.dry_run) {
     promotion.rejection = ready.error();
