@@ -33,9 +33,9 @@ def copy_sources(directory, *paths):
     return directory
 
 
-def build(subject, builds):
+def build(subject, builds, programs="programs"):
     """Returns the program in the directory `builds`. It is built again only after a change of its sources."""
-    directory, program = builds / subject, f"tests/conformance/programs/{subject}"
+    directory, program = builds / subject, f"tests/conformance/{programs}/{subject}"
     sources = hashlib.sha256()
     for name in list_files(program, f"clients/{subject}"):
         if not name.endswith(".md"):
