@@ -114,7 +114,10 @@ class Program:
 
     def request_values(self):
         """Makes it read its values from four threads, and print them."""
-        self.process.stdin.write(b"\n")
+        self.send("")
+
+    def send(self, line):
+        self.process.stdin.write(f"{line}\n".encode())
         self.process.stdin.flush()
 
     def wait_for_exit(self, status, seconds=DEADLINE):

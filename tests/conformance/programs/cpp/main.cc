@@ -2,6 +2,9 @@
 #include <cstdio>
 #include <future>
 #include <iostream>
+#include <iterator>
+#include <sstream>
+#include <variant>
 
 #include <config_center/client.h>
 
@@ -22,6 +25,76 @@ static void print(const Shop& shop) {
   std::fflush(stdout);
 }
 
+struct Item {
+  std::string name = "default";
+  std::int64_t maxItems = -1;
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Item, name, maxItems)
+
+using Strings = std::vector<std::string>;
+using Integers = std::vector<std::int64_t>;
+using StringMap = std::map<std::string, std::string>;
+using IntegerMap = std::map<std::string, std::int64_t>;
+
+// Each type of vectors.toml, with its default.
+using Field = std::variant<std::string, bool, std::int64_t, std::uint8_t, double, Strings, Integers, std::vector<bool>,
+                           StringMap, IntegerMap, Item, std::vector<Item>, nlohmann::json>;
+static Field default_field;
+
+// One type holds all of them, because each type of client takes seconds to compile.
+struct Holder {
+  Field value = default_field;
+};
+static void from_json(const nlohmann::json& json, Holder& holder) {
+  std::visit(
+      [&](auto& value) {
+        if (json.contains("value")) value = json.at("value").get<std::decay_t<decltype(value)>>();
+      },
+      holder.value);
+}
+static void to_json(nlohmann::json& json, const Holder& holder) {
+  std::visit([&](const auto& value) { json["value"] = value; }, holder.value);
+}
+
+template <class T>
+static Field field(T value = T()) {
+  return Field(std::in_place_type<T>, value);
+}
+
+static void run_vectors(const std::string& application) {
+  const std::map<std::string, Field> fields{
+      {"string", field<std::string>("default")},
+      {"bool", field(false)},
+      {"int", field<std::int64_t>(-1)},
+      {"uint8", field<std::uint8_t>(1)},
+      {"float", field(-1.0)},
+      {"list<string>", field<Strings>()},
+      {"list<int>", field<Integers>()},
+      {"list<bool>", field<std::vector<bool>>()},
+      {"map<string>", field<StringMap>()},
+      {"map<int>", field<IntegerMap>()},
+      {"struct", field<Item>()},
+      {"list<struct>", field<std::vector<Item>>()},
+      {"any", field<nlohmann::json>()},
+  };
+  for (std::string line, type; std::getline(std::cin, line);) {
+    std::istringstream words(line);
+    words >> type;
+    default_field = fields.at(type);
+    config_center::Options<Holder> options;
+    options.configs.assign(std::istream_iterator<std::string>(words), {});
+    nlohmann::json result;
+    try {
+      result = *config_center::open<Holder>(application, options).get();
+      if (type == "float") result["value"] = (std::ostringstream() << result["value"].get<double>()).str();
+    } catch (const config_center::Error& error) {
+      if (error.kind() != config_center::Error::Kind::refused) throw;
+      result["refused"] = error.what();
+    }
+    std::cout << result << std::endl;
+  }
+}
+
 int main(int argc, char** argv) try {
   const std::vector<std::string> arguments(argv + 1, argv + argc);
   config_center::Options<Shop> options;
@@ -35,6 +108,9 @@ int main(int argc, char** argv) try {
       options.configs.push_back(arguments.at(++i));
     } else if (flag == "--resolve") {
       options.resolve = true;
+    } else if (flag == "--vectors") {
+      run_vectors(arguments.at(0));
+      return 0;
     } else {
       throw std::invalid_argument("unknown option " + flag);
     }

@@ -58,7 +58,12 @@ func main() {
 	flag.Func("profile", "a profile", appendTo(&opts.Profiles))
 	flag.Func("config", "a config", appendTo(&opts.Configs))
 	flag.BoolVar(&opts.Resolve, "resolve", false, "replace placeholders")
+	vectors := flag.Bool("vectors", false, "read configs into the types of vectors.toml")
 	flag.CommandLine.Parse(os.Args[2:])
+	if *vectors {
+		runVectors(os.Args[1])
+		return
+	}
 	opts.StartTimeout = time.Duration(*seconds * float64(time.Second))
 
 	client, err := configcenter.Open(context.Background(), os.Args[1], &opts)

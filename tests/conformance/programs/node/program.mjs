@@ -13,6 +13,7 @@ const { values: flags, positionals } = parseArgs({
     profile: { type: "string", multiple: true },
     config: { type: "string", multiple: true },
     resolve: { type: "boolean" },
+    vectors: { type: "boolean" },
   },
 });
 
@@ -28,6 +29,41 @@ function check({ greeting, pool }) {
 }
 
 const print = (value) => console.log(JSON.stringify(value));
+
+const item = z.object({ name: z.string().default("default"), maxItems: z.int().default(-1) });
+
+// Each type of vectors.toml, with its default.
+const fields = {
+  string: z.string().default("default"),
+  bool: z.boolean().default(false),
+  int: z.int().default(-1),
+  uint8: z.int().min(0).max(255).default(1),
+  float: z.union([z.number(), z.nan(), z.literal([Infinity, -Infinity])]).default(-1),
+  "list<string>": z.array(z.string()).default([]),
+  "list<int>": z.array(z.int()).default([]),
+  "list<bool>": z.array(z.boolean()).default([]),
+  "map<string>": z.record(z.string(), z.string()).default({}),
+  "map<int>": z.record(z.string(), z.int()).default({}),
+  struct: item.prefault({}),
+  "list<struct>": z.array(item).default([]),
+  any: z.unknown().default(null),
+};
+
+async function readVector(type, ...configs) {
+  try {
+    const config = await open(positionals[0], { schema: z.object({ value: fields[type] }), configs });
+    await config.close();
+    return type === "float" ? { value: String(config.value.value) } : config.value;
+  } catch (error) {
+    if (error.code !== "refused") throw error;
+    return { refused: error.message };
+  }
+}
+
+if (flags.vectors) {
+  for await (const line of createInterface({ input: process.stdin })) print(await readVector(...line.split(" ")));
+  process.exit();
+}
 
 try {
   const config = await open(positionals[0], {

@@ -6,7 +6,8 @@ import logging
 import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, make_dataclass
+from typing import Any
 
 import config_center
 
@@ -44,6 +45,39 @@ def listener(shop: Shop) -> None:
         raise RuntimeError("the listener failed")
 
 
+@dataclass(frozen=True)
+class Item:
+    name: str = "default"
+    maxItems: int = -1
+
+
+# Each type of vectors.toml, with its default.
+FIELDS = {
+    "string": (str, "default"),
+    "bool": (bool, False),
+    "int": (int, -1),
+    "float": (float, -1.0),
+    "list<string>": (list[str], []),
+    "list<int>": (list[int], []),
+    "list<bool>": (list[bool], []),
+    "map<string>": (dict[str, str], {}),
+    "map<int>": (dict[str, int], {}),
+    "struct": (Item, Item()),
+    "list<struct>": (list[Item], []),
+    "any": (Any, None),
+}
+
+
+def read_vector(application: str, type_name: str, *configs: str) -> dict:
+    annotation, default = FIELDS[type_name]
+    holder = make_dataclass("Holder", [("value", annotation, field(default_factory=lambda: default))])
+    try:
+        with config_center.open(application, holder, configs=list(configs)) as config:
+            return {"value": str(config.value.value)} if type_name == "float" else asdict(config.value)
+    except config_center.RefusedError as error:
+        return {"refused": str(error)}
+
+
 def main() -> None:
     parser = argparse.ArgumentParser()
     parser.add_argument("application")
@@ -52,6 +86,10 @@ def main() -> None:
     parser.add_argument("--config", action="append", dest="configs")
     parser.add_argument("--resolve", action="store_true")
     logging.basicConfig(level=logging.INFO)
+    if "--vectors" in sys.argv:
+        for line in sys.stdin:
+            print(json.dumps(read_vector(sys.argv[1], *line.split())), flush=True)
+        return
     try:
         config = config_center.open(type=Shop, check=check, **vars(parser.parse_args()))
     except config_center.Error as error:
