@@ -193,7 +193,8 @@ def test_walkthrough_stops_a_bad_change_shows_why_and_publishes_the_fix(user, la
 
 def test_request_of_the_protocol_gets_the_snapshot_that_the_page_shows(user):
     (_, request), (_, displayed) = blocks("docs/reference/client-protocol.md", "The request")
-    user.admin.publish(CONFIG, json.dumps((displayed := json.loads(displayed))["values"]))
+    displayed = json.loads(displayed)
+    user.admin.publish(CONFIG, "greeting: hello\npool:\n  size: 8\nversion: 1.10\n")
     user.export_access_key()
     snapshot = json.loads(user.runs(request))
     assert snapshot | {"cursor": displayed["cursor"], "revision": displayed["revision"]} == displayed
