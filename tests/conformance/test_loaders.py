@@ -19,7 +19,7 @@ from harness.node import environment
 LOADERS = {
     "python": {"pydantic-settings": "yaml json toml env", "python-dotenv": "env"},
     "node": {"yaml": "yaml", "JSON.parse": "json"},
-    # Go belongs here: "go": {"go-yaml": "yaml", "encoding/json": "json"}, with loaders/go and its rows below.
+    "go": {"go-yaml": "yaml", "encoding/json": "json"},
 }
 
 
@@ -92,6 +92,8 @@ def test_library_gives_what_the_loader_gives(language, loader, published, pytest
     for case, config, file in everything:
         if case.format not in LOADERS[language][loader].split() or (case.options and loader != "pydantic-settings"):
             continue
+        if case.language not in (None, language):
+            continue
         request = {**dataclasses.asdict(case), "loader": loader, "config": config, "file": str(file)}
         if loader == "python-dotenv":  # it has only this type
             if case.type != {"struct": {"value": "string"}}:
@@ -106,7 +108,7 @@ def test_library_gives_what_the_loader_gives(language, loader, published, pytest
     for case, result in zip(cases, results, strict=True):
         if "error" in result["loader"]:
             # A library may take more than the loader, such as a number as a string: vectors.toml says what.
-            assert not case.path, f"{loader} does not read {case.path}: {result['loader']['error']}"
+            assert not (case.path or case.language), f"{loader} does not read {case.path or case.text}: {result}"
             continue
         compared += 1
         expected, actual = (json.dumps(result[side], sort_keys=True) for side in ("loader", "library"))

@@ -19,6 +19,7 @@ class Case:
     type: object
     path: str | None = None  # of a real file
     options: dict = dataclasses.field(default_factory=dict)  # of a class of pydantic-settings
+    language: str | None = None  # the only one that has the type
 
 
 REAL_FILES = """
@@ -125,6 +126,32 @@ DOCUMENTS = [
     ("env", 'VALUE=\'{"name": "a", "size": 2}\'\n', POOL),
 ]
 
+# The format, the text of `value`, and its type in loaders/go/types.go.
+GO_DOCUMENTS = [
+    ("yaml", "{server: {port: 1}, url: a, cache: {size: 2, port: 3}, region: eu, zone: b, size: 4}", "embedding"),
+    ("yaml", "{server: {}}", "embedding"),
+    ("json", '{"server": {"port": 1}, "url": "a", "size": 2, "port": 3, "REGION": "eu", "zone": "b"}', "embedding"),
+    ("json", '{"Server": null}', "embedding"),
+    ("yaml", "{yaml_name: a, password: 1.10, computed: c, dash: d, maxidle: 1, id: 2, on: yes, a: 1, b: 2}", "tags"),
+    ("yaml", """{quoted: '"a"', private: a}""", "tags"),
+    ("json", '{"jsonname": "a", "password": "b", "computed": "c", "-": "d", "maxIdle": 1, "a": 0.1, "b": 2}', "tags"),
+    ("json", r'{"id": "9007199254740993", "on": "false", "quoted": "\"a\"", "private": "a"}', "tags"),
+    ("yaml", "{z: [1, 1.0], port: 1, url: a, b: {c: off}, d: ~}", "inline"),
+    ("yaml", "{timeout: 1h30m, since: 2026-01-02 03:04:05, level: warn, codes: {404: 1.10, -1: off}}", "standard"),
+    ("yaml", "{weights: {'::1': 0x10}, flags: {true: .inf}, pair: [1, 2], key: [1, 2], number: 1.10}", "standard"),
+    ("yaml", "{big: 123456789012345678901234567890, servers: {a: {port: 1}, b: ~}, since: 2026-01-02}", "standard"),
+    ("json", '{"timeout": 5000, "since": "2026-01-02T03:04:05.6+08:00", "level": "WARN+1", "pair": [1]}', "standard"),
+    ("json", '{"codes": {"404": "a"}, "weights": {"::1": 2}, "key": "YQ==", "number": 1.10}', "standard"),
+    ("json", '{"big": 123456789012345678901234567890, "servers": {"a": {"port": 1}, "b": null}}', "standard"),
+    ("json", '{"timeout": "5s", "idle": "1m", "optional": null, "retries": [{"mode": "a"}]}', "json-methods"),
+    ("json", '{"idle": null, "optional": 1.10, "raw": {"a": {"z":[1E3,"<"],"b":null}, "b": null}}', "json-methods"),
+    ("yaml", "{retries: {a: 1, b: {mode: off}}, order: {z: 1, 404: 2, a: 3}, names: [a, 1.10, no]}", "yaml-methods"),
+    ("yaml", "{exported: {timeout: 5s}}", "yaml-methods"),
+    ("yaml", "{version: 1.10, mode: 0644, debug: on, limit: -.inf, day: 2026-01-02, codes: {404: 5}}", "node-defaults"),
+    ("yaml", "{z: [1.10, '5', 0x1F, True, ~, 089, 2026-01-02], 404: off}", "yaml.Node"),
+    ("yaml", "1.10", "yaml.Node"),
+]
+
 SETTINGS = {"struct": {"debug": "bool", "version": "string", "limit": "int", "hosts": STRINGS, "pool": POOL}}
 VARIABLES = """\
 SHOP_DEBUG=False
@@ -158,6 +185,8 @@ def generated_cases():
                 yield Case(format, TEMPLATES[format] % scalar, {"struct": {"value": type}})
     for format, text, type in DOCUMENTS:
         yield Case(format, text, {"struct": {"value": type}})
+    for format, text, type in GO_DOCUMENTS:
+        yield Case(format, TEMPLATES[format] % text, {"struct": {"value": type}}, language="go")
     for options in SETTINGS_OPTIONS:
         yield Case("env", VARIABLES, SETTINGS, options=options)
     yield Case("env", "LIMIT=\n", SETTINGS, options={"env_ignore_empty": True})

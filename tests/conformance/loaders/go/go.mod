@@ -1,0 +1,10 @@
+module loaders
+
+go 1.21
+
+require (
+	config-center.example/go/v2 v2.0.0
+	gopkg.in/yaml.v3 v3.0.1
+)
+
+replace config-center.example/go/v2 => ../../../../clients/go
