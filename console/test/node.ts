@@ -12,6 +12,9 @@ export const binaryPath =
 // Only ends a hang: tests wait for events.
 export const TIMEOUT = Number(process.env["TIMEOUT"] ?? 120_000);
 
+// Some parser reads each of these as a number, a boolean or null.
+export const ambiguousStrings = ["012345", "1.10", "NO", "12:30", "null", "0x1F"];
+
 const listen = (options: ListenOptions) =>
   new Promise<NetServer | undefined>((resolve) => {
     const server: NetServer = createServer().unref();
@@ -68,6 +71,11 @@ export abstract class Server {
     });
     if (!response.ok) throw new Error(await response.text());
     return ((await response.json()) as { token: string }).token;
+  }
+
+  // The merged values that a client library gets for "environment/application/cluster".
+  async readValues(scope: string): Promise<unknown> {
+    return (await this.request<{ values: unknown }>("POST", `merged/${scope}`, {})).values;
   }
 
   // As a program that is listed as an instance.

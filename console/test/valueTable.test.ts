@@ -6,7 +6,7 @@ import type { Page } from "playwright-core";
 import { findViolations } from "./axe.ts";
 import { setUpConsole } from "./console.ts";
 import { Fleet } from "./fleet.ts";
-import { eventually } from "./node.ts";
+import { ambiguousStrings, eventually } from "./node.ts";
 import { goTo, waitForIdle } from "./idle.ts";
 
 const password = "a-long-password-1";
@@ -93,6 +93,54 @@ test("a string that looks like a number is shown in quotation marks, and is edit
   await row(page, "pool").getByText('→ "5" draft').waitFor();
   await button(page, 'Edit pool in staging: "5" Differs from dev').click();
   assert.equal(await page.getByRole("textbox", { name: "pool in staging" }).inputValue(), "5");
+});
+
+test("programs get strings as they were typed, also under a key that is a string in another environment", async () => {
+  const typed = Object.fromEntries(ambiguousStrings.map((value, index) => [`k${index}`, value]));
+  const text = Object.keys(typed).map((key) => `${key}: x\n`);
+  await node.publish("dev/strings/default/application.yaml", text.join(""));
+  await node.publish("staging/strings/default/application.yaml", "added: x\n");
+  const page = await console.open("/apps/strings");
+  for (const [key, value] of Object.entries({ ...typed, added: "5" })) {
+    await change(page, `${key === "added" ? "Add" : "Edit"} ${key} in dev`, value);
+    await handleSubmit(page);
+  }
+  assert.deepEqual(await node.readValues("dev/strings/default"), { ...typed, added: "5" });
+});
+
+test("the contents of many configs share requests for their keys, and an unfinished draft hides none", async () => {
+  for (const env of ["dev", "staging"])
+    for (let index = 0; index < 10; index++)
+      await node.publish(`${env}/many/default/c${index}.yaml`, `k${index}: ${env}\n`);
+  await node.request("PUT", "drafts/dev/many/default/c0.yaml", "k0: [\n");
+  const page = await console.open("/search");
+  let [contents, requests] = [0, 0];
+  page.on("requestfinished", (request) => void (request.url().includes("/v1/releases/") && contents++));
+  await page.route(/v1\/entries/, async (route) => {
+    requests++;
+    await eventually("all contents have arrived", () => Promise.resolve(contents >= 20));
+    await route.continue();
+  });
+  await goTo(page, "/apps/many");
+  await hasKeys(page, ...Array.from({ length: 10 }, (_, index) => `k${index}`));
+  assert.ok(requests <= 4, `${requests} requests for 21 contents`);
+});
+
+test("values are shown through aliases and merge keys, but are not edited there", async () => {
+  await node.publish("dev/aliased/default/a.yaml", "a: &x\n  p: 1\nb:\n  <<: *x\n  l: []\n");
+  const page = await console.open("/apps/aliased");
+  await row(page, "b.p").getByRole("link", { name: "1" }).waitFor();
+  await row(page, "b.l").getByRole("link", { name: "[]" }).waitFor();
+});
+
+test("a value of a profile is changed in the document of that profile", async () => {
+  const key = "dev/sections/default/a.yaml";
+  const text = (value: number) => `a: 1\n---\nspring.profiles: eu\na: ${value}\n`;
+  await node.publish(key, text(2));
+  const page = await console.open("/apps/sections");
+  await change(page, "Edit a in dev: 2", "3");
+  await handleSubmit(page);
+  assert.equal(await published(key), text(3));
 });
 
 test("the table says that it does not merge profiles, imports and documents, if there are any", async () => {

@@ -159,6 +159,7 @@ SAMPLE_REQUESTS = {
     ("POST", "/v1/configs"): Operation(
         "/v1/configs", {"configs": [{"address": CONFIG, "content": "a: 1\n"}]}, prepare=publish
     ),
+    ("POST", "/v1/entries"): Operation("/v1/entries", {"items": [{"format": "yaml", "content": "a: 1\n"}]}),
     ("POST", "/v1/check"): Operation("/v1/check", {"address": CONFIG, "content": "a: 1\n"}),
     ("GET", f"/v1/configs/{NAME}"): Operation("/v1/configs/" + CONFIG, prepare=publish, absent="/v1/configs/" + ABSENT),
     ("HEAD", f"/v1/configs/{NAME}"): Operation(
@@ -443,6 +444,7 @@ READ_ONLY_PATHS = (
     "/v1/merged/{env}/{app}/{cluster}",
     "/v1/instances/reports",
     "/v1/check",
+    "/v1/entries",
     "/v1/changes/audience",
     "/v1/schemas/propose",
     "/v1/encrypt/{env}/{app}",

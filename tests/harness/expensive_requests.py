@@ -123,6 +123,11 @@ def expensive_changes(admin):
         "publish over an encrypted value": ("PUT", f"/v1/configs/{PREFIX}kept.yaml", "password: other\n"),
         "publish of 1 MB with an encrypted value": ("PUT", f"/v1/configs/{PREFIX}kept.yaml", too_large),
         "check of aliases": ("POST", "/v1/check", json.dumps({"address": PREFIX + "a.yaml", "content": aliases(5)})),
+        "entries of aliases": (
+            "POST",
+            "/v1/entries",
+            json.dumps({"items": [{"format": "yaml", "content": aliases(5)}]}),
+        ),
         "check of 1 MB": ("POST", "/v1/check", json.dumps({"address": PREFIX + "a.yaml", "content": large})),
     }
 

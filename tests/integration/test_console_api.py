@@ -47,6 +47,15 @@ def test_check_reports_the_errors_of_a_publish(admin, address):
     assert admin.post("/v1/check", {"address": address, "content": "port: 1\n"}, expect=200).json()["problems"] == []
 
 
+def test_entries_are_not_cached_and_their_contents_are_not_logged(node, admin):
+    edit = {"key": "hunter2", "value": "hunter2"}
+    items = [{"format": "yaml", "content": text, "edits": [edit]} for text in ("a: 1\n", "hunter2: 1\nhunter2: 2\n")]
+    response = admin.post("/v1/entries", {"items": items}, expect=200)
+    assert all("error" in item for item in response.json()["items"])
+    assert response.headers["cache-control"] == "no-store"
+    assert "hunter2" not in node.log()
+
+
 def search(client, text, where, app):
     found = client.items("/v1/configs", application=app, q=text, **{"in": where})
     return {item["address"].rsplit("/", 1)[1]: item.get("matches") for item in found}
@@ -57,8 +66,8 @@ def test_search_returns_the_matching_positions(admin, app):
     admin.publish(f"dev/{app}/default/b.properties", b"# the Port\nserver.port=8081\n")
     admin.publish(f"dev/{app}/default/port.txt", b"nothing")
     admin.publish(f"dev/{app}/default/secret.yaml", b"server: {port: hidden}\n", secret="true")
-    nested = {"line": 2, "text": "  port: 8080", "key": "server.port"}
-    flat = {"line": 2, "text": "server.port=8081", "key": "server.port"}
+    nested = {"line": 2, "text": "  port: 8080", "key": "server.port", "value": "8080"}
+    flat = {"line": 2, "text": "server.port=8081", "key": "server.port", "value": "8081"}
     assert search(admin, "server.port", "keys", app) == {
         "a.yaml": [nested],
         "b.properties": [flat],

@@ -44,6 +44,7 @@ PERMISSIONS = {
     ("PUT", "/v1/configs/{env}/{app}/{cluster}/{name}"): PUBLISHERS,
     ("DELETE", "/v1/configs/{env}/{app}/{cluster}/{name}"): PUBLISHERS,
     ("POST", "/v1/check"): WRITERS,
+    ("POST", "/v1/entries"): READERS_SOMEWHERE,
     ("GET", "/v1/compare"): READERS,
     ("POST", "/v1/promote"): WRITERS,
     ("GET", "/v1/environment-keys"): READERS_SOMEWHERE,

@@ -24,6 +24,16 @@ export class ApiError extends Error {
   }
 }
 
+// The node cannot read a text, or cannot apply the edit with the index `failedEdit` to it.
+export class ContentError extends ApiError {
+  readonly failedEdit: number | undefined;
+
+  constructor(error: object, failedEdit: number | undefined) {
+    super(400, { error: error as Body["error"], request_id: "" });
+    this.failedEdit = failedEdit;
+  }
+}
+
 const proxySizeLimitMessage =
   "a proxy rejected the request as too large (413). Raise its limit to match server.max_body";
 

@@ -10,18 +10,19 @@ export interface SearchScope {
 // A matching line of a config, or the config itself if its name matches.
 export interface SearchHit {
   address: ConfigAddress;
-  format: Schemas["Format"];
   secret: boolean;
   line?: number; // from 1
   text?: string; // of that line; never of a secret config
   path?: string; // server.port
+  value?: string | undefined; // of `path`
 }
 
 function toHits(config: Schemas["Config"]): SearchHit[] {
-  const result = { address: parseAddress(config.address), format: config.format, secret: config.secret };
-  const lines = (config.matches ?? []).map(({ line, text, key }) => ({
+  const result = { address: parseAddress(config.address), secret: config.secret };
+  const lines = (config.matches ?? []).map(({ line, text, key, value }) => ({
     ...result,
     line,
+    value,
     ...(text !== undefined && { text }),
     ...(key !== undefined && { path: key }),
   }));

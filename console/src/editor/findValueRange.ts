@@ -1,3 +1,4 @@
+// Only for placing the cursor, which cannot wait for the node. It guesses from one line, so never read a value with it.
 import type { Format } from "./types";
 
 const quoted = /^(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')/;

@@ -114,7 +114,10 @@ RecordDescriptor describe(TypeTag<TextMatch> tag) {
       tag, {.name = "Match"}, member<&T::line>("line").with_schema(kPositiveIntegerSchema),
       member<&T::text>("text", "The line, at most 200 characters of it; absent for secret configs and passwords")
           .omit_empty(),
-      member<&T::key>("key", "The key in the document, if the line has only one").omit_empty());
+      member<&T::key>("key", "The key in the document, if the line has only one").omit_empty(),
+      member<&T::value>(
+          "value", "At most 200 characters of its value; absent if that is empty or a collection, and without text")
+          .omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ConfigInfo> tag) {

@@ -79,6 +79,25 @@ void add_yaml_string_literals(std::vector<Literal>& literals, char quote, bool w
   }
 }
 
+// Adds literals in which the references of `old` stay references, if `value` has any of them.
+void add_env_reference_literals(std::vector<Literal>& literals, std::string_view old, std::string_view value) {
+  std::vector<EnvValuePart> references = split_env_value(old);
+  std::erase_if(references, [](const EnvValuePart& part) { return !part.is_reference; });
+  std::string escaped;
+  std::size_t copied = 0;
+  for (std::size_t at = value.find('$'); at != std::string_view::npos; at = value.find('$', std::max(at + 1, copied))) {
+    const auto reference = std::ranges::find_if(
+        references, [&](const EnvValuePart& part) { return value.substr(at).starts_with(part.text); });
+    if (reference == references.end()) continue;
+    escaped += escape_env_value(value.substr(copied, at - copied)) + reference->text;
+    copied = at + reference->text.size();
+  }
+  if (copied == 0) return;
+  escaped += escape_env_value(value.substr(copied));
+  if (!old.starts_with('"') && escaped == value && !value.contains(' ')) literals.push_back({escaped});
+  literals.push_back({'"' + escaped + '"'});
+}
+
 // Returns the ways to write the value in place of `old`, which may be null, best first.
 std::vector<Candidate> make_candidates(const Document& document, const DocumentNode* old, const KeyEdit& edit) {
   const std::string& value = *edit.value;
@@ -94,11 +113,15 @@ std::vector<Candidate> make_candidates(const Document& document, const DocumentN
     strings = {{line.substr(2, line.size() - 3)}, {std::move(escaped)}};
   } else if (document.format == ConfigFormat::env) {
     const bool needs_quotes = edit.is_string && resolve_untyped_scalar(value).kind != NodeKind::string;
+    if (edit.keeps_references && old != nullptr) add_env_reference_literals(strings, document.slice(old->range), value);
     if (quote == '\'' && !value.contains('\\')) strings.push_back({"'" + value + "'"});
     if (quote == '\0' && !needs_quotes) strings.push_back({format_env_value(value)});
     strings.push_back({'"' + escape_env_value(value) + '"'});
   } else {
-    if (auto typed = edit.is_string ? std::nullopt : choose_typed_literal(document, old, value))
+    const bool is_old_string = old != nullptr && old->kind == NodeKind::string;
+    if (auto typed = edit.is_string
+                         ? std::nullopt
+                         : choose_typed_literal(document, edit.infers_type && is_old_string ? nullptr : old, value))
       candidates.push_back({{*typed}, *typed, false});
     if (document.format == ConfigFormat::yaml)
       add_yaml_string_literals(strings, quote, old != nullptr && old->style == NodeStyle::block, value);

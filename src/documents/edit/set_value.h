@@ -19,6 +19,10 @@ struct KeyEdit {
   std::optional<std::size_t> document_index{};
   bool add_if_missing = false;
   bool is_string = false;  // write it as a string even if it looks like a number or a boolean
+  // Choose the type as for a new key, even if the value is a string now. It corrects a typo that made a number a
+  // string.
+  bool infers_type = false;
+  bool keeps_references = false;  // in env, the references of the old value are references in the new one, too
 };
 
 // The result has the same flat keys as `content`, except for this key and the aliases of its value. A string stays a

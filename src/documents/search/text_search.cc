@@ -149,7 +149,8 @@ std::vector<TextMatch> TextSearch::find_keys(ConfigFormat format, std::string_vi
     const std::size_t from = key.segment_offset - std::min(key.segment_offset, query_.size() - 1);
     if (!matches(key.path.substr(from)) && !(with_values && !key.value->alias_target && matches(key.value->text)))
       return;
-    found.push_back({.line = line, .text = {}, .key = make_excerpt(key.path, from)});
+    found.push_back(
+        {.line = line, .text = {}, .key = make_excerpt(key.path, from), .value = make_excerpt(key.value->text, 0)});
   });
   for (TextMatch& match : found)
     match.text = make_excerpt(line_at(content, match.line), 0);
@@ -169,7 +170,10 @@ std::vector<TextMatch> TextSearch::find_key_value_pairs(ConfigFormat format, std
       const std::size_t from = name.size() - std::min(name.size(), key.size());
       if (find(name.substr(from), key) != 0 || find(actual.substr(0, value.size()), value) != 0) continue;
       const std::size_t line = document.line_numbers[i];
-      found.push_back({.line = line, .text = make_excerpt(line_at(content, line), 0), .key = make_excerpt(name, from)});
+      found.push_back({.line = line,
+                       .text = make_excerpt(line_at(content, line), 0),
+                       .key = make_excerpt(name, from),
+                       .value = make_excerpt(actual, 0)});
     }
   }
   return found;
@@ -179,8 +183,10 @@ void annotate_with_keys(std::vector<TextMatch>& matches, ConfigFormat format, st
   std::map<std::size_t, int> keys_per_line;
   for_each_key_line(format, content, [&](const KeyPosition& key, std::size_t line) {
     const auto match = std::ranges::find(matches, line, &TextMatch::line);
-    if (match != matches.end())
-      match->key = keys_per_line[line]++ == 0 ? make_excerpt(key.path, key.segment_offset) : "";
+    if (match == matches.end()) return;
+    const bool is_only_key = keys_per_line[line]++ == 0;
+    match->key = is_only_key ? make_excerpt(key.path, key.segment_offset) : "";
+    match->value = is_only_key ? make_excerpt(key.value->text, 0) : "";
   });
 }
 

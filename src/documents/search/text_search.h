@@ -14,6 +14,7 @@ struct TextMatch {
   std::size_t line = 1;  // from 1
   std::string text;      // the line, at most kMaxExcerptChars characters around the match
   std::string key;       // server.port, if it is the only key of the line; else ""
+  std::string value{};   // of that key, without quotes and escapes; at most kMaxExcerptChars characters
   bool operator==(const TextMatch&) const = default;
 };
 
@@ -59,7 +60,7 @@ class TextSearch {
 std::string unescaped_strings(ConfigFormat format, std::string_view content);
 bool might_have_escapes(ConfigFormat format, std::string_view content);
 
-// Finds the keys of the lines. Parses the content.
+// Finds the keys of the lines, and their values. Parses the content.
 void annotate_with_keys(std::vector<TextMatch>& matches, ConfigFormat format, std::string_view content);
 
 }  // namespace cc

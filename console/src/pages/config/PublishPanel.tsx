@@ -68,6 +68,7 @@ export function PublishPanel({
   const { origin, draft } = buffer;
   const { env } = address;
   const isSame = origin.exists && buffer.text === origin.text;
+  const isBlocked = hasErrors || isSame || isOutdated || buffer.hasPendingEdits;
   // The draft, if it has this text and the chosen format.
   const savedAs = (text: string) => (draft?.text === text && draft.format === format ? draft : null);
 
@@ -150,7 +151,7 @@ export function PublishPanel({
       )}
       {mode !== "emergency" && <StepsNotice environments={[env]} apps={[qualifiedConfigName(address)]} />}
       <ProblemList problems={problems} onSelect={(at) => buffer.editor.current?.goTo(at.line ?? 1, at.column)} />
-      {isSame ? (
+      {isSame && !buffer.hasPendingEdits ? (
         <Text size="sm">{t("same_as_live")}</Text>
       ) : (
         <Diff
@@ -169,7 +170,7 @@ export function PublishPanel({
           <InstanceCount address={address} />
         </Text>
         <Group gap="md" ml="auto">
-          {mode === "publish" && !isSame && !hasErrors && (
+          {mode === "publish" && !isSame && !hasErrors && !buffer.hasPendingEdits && (
             <Anchor component="button" type="button" size="sm" onClick={() => setTargeting(true)}>
               {t("some_first")}
             </Anchor>
@@ -181,12 +182,7 @@ export function PublishPanel({
           ))}
         </Group>
       </Group>
-      <form
-        ref={form}
-        onSubmit={(event) =>
-          void (stop || hasErrors || isSame || isOutdated ? event.preventDefault() : handleSubmit(event))
-        }
-      >
+      <form ref={form} onSubmit={(event) => void (stop || isBlocked ? event.preventDefault() : handleSubmit(event))}>
         <Group align="flex-end" gap="xs" wrap="nowrap">
           <TextInput
             key={mode}
@@ -202,7 +198,7 @@ export function PublishPanel({
             type="submit"
             color={mode === "emergency" ? "caution" : undefined}
             loading={stop !== undefined}
-            disabled={hasErrors || isSame || isOutdated}
+            disabled={isBlocked}
             title="Ctrl-Enter"
           >
             {action}

@@ -6,6 +6,7 @@ import { getRouteApi } from "@tanstack/react-router";
 
 import { formatAddress, configScope, type ConfigAddress } from "../../api/address";
 import { environmentsQuery, useCan } from "../../api/authorization";
+import { hasKeys } from "../../api/entries";
 import { effectiveSchemaQuery } from "../../api/schemas";
 import { useUser } from "../../api/session";
 import { InstanceTable } from "../../components/InstanceTable";
@@ -25,15 +26,14 @@ import type { InitialBuffer } from "./initialBuffer";
 import { Panel } from "./Panel";
 import { ProblemList } from "./ProblemList";
 import { getSavedText } from "./buffer";
-import { supportsTableView } from "./table/entries";
-import { KeyTable } from "./table/KeyTable";
+import { KeyTable, RefusedEdits } from "./table/KeyTable";
 import { messages } from "./messages";
 import { useValidation } from "./useValidation";
 import { useDraft } from "./useDraft";
 import { useRemoteChanges } from "./useRemoteChanges";
 import { usePanel } from "./usePanel";
 import { useBuffer } from "./useBuffer";
-import { cursorAt, explainSearchParams, findValueAtCursor, type ValueTarget } from "./values/target";
+import { explainSearchParams, findValueAtCursor, toValueTarget, type ValueTarget } from "./values/target";
 import { messages as valueMessages } from "./values/messages";
 import { useBlame } from "./values/useBlame";
 import { PlaintextSecretsWarning, ValueBar } from "./values/ValueBar";
@@ -109,7 +109,7 @@ export function Workspace({ address, latest, opened }: Props) {
 
   // Another person's draft is looked at before it is replaced.
   const handleSave = () => {
-    if (!canEdit || buffer.getText() === getSavedText(buffer)) return;
+    if (!canEdit || (buffer.getText() === getSavedText(buffer) && !buffer.keyEdits.hasPending())) return;
     if (others.other) panels.setPanel({ name: "theirs", theirs: { draft: others.other } });
     else save().catch(notifyError);
   };
@@ -140,11 +140,12 @@ export function Workspace({ address, latest, opened }: Props) {
   const [encryptTarget, setEncryptTarget] = useState<ValueTarget>();
   const atCursor = (run: (result: ValueTarget) => void, cursor: Cursor | undefined = buffer.editor.current?.cursor()) =>
     cursor &&
-    void findValueAtCursor(buffer.getText(), format, cursor).then((result) =>
-      result ? run(result) : notifyWarning(tValue("choose_value")),
+    void findValueAtCursor(buffer.getText(), format, cursor).then(
+      (result) => (result ? run(result) : notifyWarning(tValue("choose_value"))),
+      notifyError,
     );
   const encrypt = (result: ValueTarget) =>
-    result.entry.write ? setEncryptTarget(result) : notifyWarning(tValue("choose_value"));
+    result.replace ? setEncryptTarget(result) : notifyWarning(tValue("choose_value"));
   const explain = (key: string) =>
     void navigate({ to: "/apps/$app", params: { app: address.app }, search: explainSearchParams(address, key) });
   const isProduction = useQuery(environmentsQuery).data?.find(({ name }) => name === address.env)?.production;
@@ -194,11 +195,12 @@ export function Workspace({ address, latest, opened }: Props) {
         panels={panels}
         discard={discard}
       />
+      {tab !== "table" && <RefusedEdits queue={buffer.keyEdits} />}
       <div className={classes.columns}>
         <Tabs value={tab} onChange={setTab} keepMountedMode="display-none" className={classes.tabs}>
           <Tabs.List className={classes.tabList}>
             <Tabs.Tab value="text">{t("text")}</Tabs.Tab>
-            {supportsTableView(format) && <Tabs.Tab value="table">{t("table")}</Tabs.Tab>}
+            {hasKeys(format) && <Tabs.Tab value="table">{t("table")}</Tabs.Tab>}
             <Tabs.Tab value="history">{t("history")}</Tabs.Tab>
             <Tabs.Tab value="instances">{t("instances")}</Tabs.Tab>
             <Tabs.Tab value="schema">{t("schema")}</Tabs.Tab>
@@ -235,9 +237,7 @@ export function Workspace({ address, latest, opened }: Props) {
                 showBlame={showBlame}
                 onToggleBlame={buffer.origin.exists ? () => setShowBlame(!showBlame) : undefined}
                 onExplain={
-                  buffer.origin.exists && supportsTableView(format)
-                    ? () => atCursor(({ entry }) => explain(entry.key))
-                    : undefined
+                  buffer.origin.exists && hasKeys(format) ? () => atCursor(({ key }) => explain(key)) : undefined
                 }
                 onEncrypt={
                   canEdit || (canReveal && buffer.text.includes("SEALED(")) ? () => atCursor(encrypt) : undefined
@@ -247,16 +247,17 @@ export function Workspace({ address, latest, opened }: Props) {
             {draftBar}
           </Tabs.Panel>
           <Tabs.Panel value="table">
-            <KeyTable
-              text={buffer.text}
-              published={buffer.origin.text}
-              format={format}
-              problems={check.problems}
-              onChange={canEdit ? buffer.replace : undefined}
-              onShowLine={(at) => void navigate({ search: { line: at }, replace: true })}
-              onExplain={explain}
-              onEncrypt={({ from }) => atCursor(encrypt, cursorAt(buffer.text, from))}
-            />
+            {tab === "table" && (
+              <KeyTable
+                buffer={buffer}
+                format={format}
+                problems={check.problems}
+                canEdit={canEdit}
+                onShowLine={(at) => void navigate({ search: { line: at }, replace: true })}
+                onExplain={explain}
+                onEncrypt={(parsed, entry) => encrypt(toValueTarget(parsed, entry))}
+              />
+            )}
             {plainSecrets}
             {draftBar}
           </Tabs.Panel>

@@ -20,6 +20,7 @@ export function useDraft(address: ConfigAddress, buffer: EditorBuffer, format: F
 
   const save = useCallback(
     async (replacedRevision?: number) => {
+      await buffer.keyEdits.settled();
       const text = buffer.getText();
       const replaced = replacedRevision ?? buffer.draft?.revision ?? null;
       const {
@@ -48,7 +49,8 @@ export function useDraft(address: ConfigAddress, buffer: EditorBuffer, format: F
   const discard = useCallback(async () => {
     const text = buffer.getText();
     const undo = { label: t("undo"), onClick: () => buffer.replace(text) };
-    if (buffer.draft && text === buffer.draft.text) {
+    buffer.keyEdits.clear();
+    if (buffer.draft && !buffer.hasPendingEdits && text === buffer.draft.text) {
       await discardDraft(address, buffer.draft.revision);
       await setCachedDraft(client, address, null);
       buffer.rebase({ draft: null });

@@ -9,15 +9,11 @@ import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { AnchorLink, ConfigLink } from "../../components/links";
 import { TextWithEncryptedChips } from "../../components/TextWithEncryptedChips";
 import { toCsv, saveFile } from "../../components/saveFile";
-import { findValueRange } from "../../editor/findValueRange";
 import { useMessages } from "../../i18n";
 import { messages } from "./messages";
 
 // The whole line, unless it has one key.
-function hitValue({ text = "", path, format }: SearchHit) {
-  const result = path === undefined ? undefined : findValueRange(text, format);
-  return result ? text.slice(result.from, result.to) : path === undefined ? text.trim() : "";
-}
+const hitValue = ({ text = "", path, value = "" }: SearchHit) => (path === undefined ? text.trim() : value);
 
 // A line such as "redis:", which only has other keys below it.
 const isParent = (hit: SearchHit) => hit.path !== undefined && hit.text !== undefined && hitValue(hit) === "";

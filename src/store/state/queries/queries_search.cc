@@ -191,7 +191,7 @@ std::optional<ConfigSearchResult> search_config(Database& db, const ConfigFilter
     return std::nullopt;
   if (config.is_secret) {
     for (TextMatch& match : config.matches)
-      match.text.clear();
+      match = {.line = match.line, .text = {}, .key = std::move(match.key)};
   }
   return config;
 }

@@ -98,7 +98,8 @@ TEST_F(Lists, SearchInNestedKeysAndReturnTheirPositions) {
   const auto found =
       queries.list_configs({.search_text = "server.port", .search_target = In::all}, {}, {}).value().items;
   ASSERT_THAT(found, SizeIs(2));
-  EXPECT_THAT(found[0].matches, ElementsAre(TextMatch{.line = 2, .text = "  port: 8080", .key = "server.port"}));
+  EXPECT_THAT(found[0].matches,
+              ElementsAre(TextMatch{.line = 2, .text = "  port: 8080", .key = "server.port", .value = "8080"}));
   EXPECT_THAT(found[1].matches, ElementsAre(TextMatch{.line = 1, .text = "", .key = "server.port"}));
   EXPECT_THAT(queries.list_configs({.search_text = "port"}, {}, {}).value().items.at(0).matches, IsEmpty());
 }

@@ -5,12 +5,12 @@ import { IconKey } from "@tabler/icons-react";
 
 import { api, unwrap, type Schemas } from "../../../api/client";
 import { readPublished } from "../../../api/contents";
+import { readEntries } from "../../../api/entries";
 import { parseAddress } from "../../../api/address";
 import { environmentsQuery, useCan } from "../../../api/authorization";
 import { ErrorAlert } from "../../../components/ErrorAlert";
 import { useOneTimeSecrets } from "../../../components/OneTimeSecrets";
 import { getLanguage, useMessages } from "../../../i18n";
-import { parseEntries } from "../../config/table/entries";
 import { configsQuery } from "../configs/queries";
 import { NewKeySecrets } from "../keys/NewKeySecrets";
 import { ConnectionStatus } from "./ConnectionStatus";
@@ -28,7 +28,7 @@ function useSampleKey(config: Schemas["Config"] | undefined): string | undefined
       config && !config.secret
         ? async () => {
             const text = await readPublished(parseAddress(config.address));
-            const entries = await parseEntries(text?.content ?? "", config.format);
+            const { entries } = await readEntries(text?.content ?? "", config.format);
             return entries.find(({ key }) => /^[a-z][\w.-]*$/i.test(key))?.key ?? null;
           }
         : skipToken,

@@ -4,12 +4,12 @@ import { IconChevronDown, IconChevronRight, IconLock } from "@tabler/icons-react
 
 import { parseAddress, configScope } from "../../../api/address";
 import { useCan } from "../../../api/authorization";
+import { hasKeys } from "../../../api/entries";
 import { useUser } from "../../../api/session";
 import { ErrorAlert } from "../../../components/ErrorAlert";
 import { useMessages } from "../../../i18n";
 import { withWordBreaks } from "./withWordBreaks";
 import { ConfigCell } from "./ConfigCell";
-import { hasKeys } from "./document";
 import type { ValueEdit } from "./edits";
 import { getContents, isLarge, isSecret, type ConfigGroup } from "./groups";
 import type { KeyRow } from "./keyRows";

@@ -5,6 +5,7 @@ import { useNavigate } from "@tanstack/react-router";
 
 import { configRouteParams, parseAddress, configScope } from "../../../api/address";
 import { environmentsQuery, useCan } from "../../../api/authorization";
+import { ContentError, formatError } from "../../../api/errors";
 import { useUser } from "../../../api/session";
 import { ErrorAlert } from "../../../components/ErrorAlert";
 import { ConfigLink } from "../../../components/links";
@@ -43,7 +44,7 @@ async function prepare(client: QueryClient, edit: ValueEdit, user: string) {
   const copied = isCopy
     ? await client.fetchQuery(releaseQuery(parseAddress(fallback.address), fallback.release))
     : undefined;
-  const text = await setValueInText(copied?.content ?? opened.text, format, edit, edit.value, edit.isQuoted);
+  const text = await setValueInText(copied?.content ?? opened.text, format, edit, edit.value, edit.isString);
   return text === undefined ? null : { opened: { ...opened, text }, format, isCopy };
 }
 
@@ -150,10 +151,15 @@ export default function ReviewEditDialog({ edit, onClose }: Props) {
     >
       {data ? (
         <Review edit={edit} onClose={onClose} {...data} />
-      ) : error ? (
+      ) : error && !(error instanceof ContentError) ? (
         <ErrorAlert error={error} onRetry={() => void refetch()} />
-      ) : data === null ? (
+      ) : error || data === null ? (
         <Text size="sm">
+          {error && (
+            <Text component="span" inherit display="block" role="alert" mb="xs">
+              {formatError(error)}
+            </Text>
+          )}
           {t("needs_editor")}{" "}
           <ConfigLink to={edit.address} underline="always">
             {t("open_editor")}

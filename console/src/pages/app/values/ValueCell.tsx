@@ -3,10 +3,11 @@ import { ActionIcon } from "@mantine/core";
 import { IconCheck, IconEqualNot, IconX } from "@tabler/icons-react";
 
 import { parseAddress } from "../../../api/address";
+import { isInlineEditable } from "../../../api/entries";
 import { TextWithEncryptedChips } from "../../../components/TextWithEncryptedChips";
 import type { Translator } from "../../../i18n";
 import { withWordBreaks } from "./withWordBreaks";
-import { canAddKey, needsQuotes, type Value } from "./document";
+import { canAddKey, type Value } from "./document";
 import { cellId, focusCell, setPendingValue, usePendingValue, type ValueEdit, type EditTarget } from "./edits";
 import { hasEncryptedValue, type KeyCell, type KeyRow } from "./keyRows";
 import { configHref } from "./plainLinks";
@@ -25,7 +26,7 @@ interface Props {
 }
 
 function ValueText({ value: entry, t }: { value: Value | undefined; t: Props["t"] }) {
-  const value = entry && needsQuotes(entry) ? `"${entry.value}"` : entry?.value;
+  const value = entry?.needs_quotes ? `"${entry.value}"` : entry?.value;
   if (!value) return <i className={classes.note}>{t(value === undefined ? "removed" : "empty")}</i>;
   if (hasEncryptedValue(value))
     return (
@@ -62,15 +63,11 @@ function CurrentValue({ row, cell: { value, state, differsFrom }, environments, 
 }
 
 // Multi-line and encrypted values are changed in the editor.
-function isEditable({ row, cell: { value, state }, target }: Props) {
+function isEditable({ row, cell: { value, state } }: Props) {
   if (!value)
-    return (
-      state === "published" &&
-      canAddKey(row, target.format) &&
-      !row.cells.some((cell) => hasEncryptedValue(cell.value?.value))
-    );
-  if (!value.write || /[\r\n]/.test(value.value) || hasEncryptedValue(value.value)) return false;
-  return value.origin !== "shared" || canAddKey(row, target.format);
+    return state === "published" && canAddKey(row) && !row.cells.some((cell) => hasEncryptedValue(cell.value?.value));
+  if (!isInlineEditable(value) || hasEncryptedValue(value.value)) return false;
+  return value.origin !== "shared" || canAddKey(row);
 }
 
 export function ValueCell(props: Props) {
@@ -97,8 +94,9 @@ export function ValueCell(props: Props) {
           className={classes.edit}
           onSubmit={(event) => {
             event.preventDefault();
-            const isQuoted = value ? value.isQuoted === true : row.cells.some((cell) => cell.value?.isQuoted);
-            onReview({ ...target, value: input, isQuoted });
+            const models = value ? [value] : row.cells.map((cell) => cell.value);
+            const isString = models.some((model) => model?.hasType && model.type === "string");
+            onReview({ ...target, value: input, isString });
           }}
           onKeyDown={(event) => event.key === "Escape" && !event.nativeEvent.isComposing && cancel()}
           onBlur={({ currentTarget, relatedTarget }) => {

@@ -16,7 +16,7 @@ export interface EditTarget extends KeyName {
 
 export interface ValueEdit extends EditTarget {
   value: string;
-  isQuoted: boolean; // in the config that it is inherited from, or else in another environment
+  isString: boolean; // in the config that it is inherited from, or else in another environment
 }
 
 const edits = createStore<Readonly<Record<string, string | undefined>>>({});

@@ -1,6 +1,6 @@
 // The configs that an application gets in one cluster: its own, those of the default cluster, and shared ones.
+import { hasKeys } from "../../../api/entries";
 import type { MatrixCell, Config, MatrixRow } from "../configs/matrix";
-import { hasKeys } from "./document";
 
 // One config name in one environment.
 export interface ConfigSlot extends MatrixCell {

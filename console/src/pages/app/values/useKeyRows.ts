@@ -2,13 +2,14 @@
 import { keepPreviousData, useQuery, type QueryClient } from "@tanstack/react-query";
 
 import { api, unwrap } from "../../../api/client";
-import { isNotFound } from "../../../api/errors";
+import { hasKeys } from "../../../api/entries";
+import { ContentError, isNotFound } from "../../../api/errors";
 import { isInProgress } from "../../../api/changes";
 import { parseAddress, configScope } from "../../../api/address";
 import { useCan } from "../../../api/authorization";
 import { recordRevision, readDraft, releaseQuery } from "../../config/queries";
 import type { Config, Draft } from "../configs/matrix";
-import { hasKeys, parseValues, type Values } from "./document";
+import { readValues, type Values } from "./document";
 import { isSecret, getLayers, type ConfigGroup, type ConfigSlot } from "./groups";
 import { buildKeyRows, type Column, type KeyRow, type Layer } from "./keyRows";
 import type { PendingChanges } from "./usePendingChanges";
@@ -46,7 +47,7 @@ const load = (client: QueryClient, content: Content): Promise<Values> =>
       content.format,
       "release" in content ? content.sha256 : [content.address, content.revision, "md5" in content && content.md5],
     ],
-    queryFn: async () => parseValues(await read(content), content.format),
+    queryFn: async () => readValues(await read(content), content.format),
     staleTime: Infinity,
     meta: { live: false },
   });
@@ -57,6 +58,7 @@ async function loadNext(client: QueryClient, contents: (Draft | RunningEdit)[]):
       return [{ change: "number" in item ? item.number : undefined, values: await load(client, item) }];
     } catch (error) {
       if (isNotFound(error)) return []; // it ended after it was listed
+      if (error instanceof ContentError) return []; // a draft can be unfinished
       throw error;
     }
   });

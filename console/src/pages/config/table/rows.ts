@@ -1,44 +1,55 @@
-// The entries of a text with what the table shows beside them.
-import type { Format } from "../../../editor/types";
-import { parseEntries, assignEntryIds } from "./entries";
-import type { Entry } from "./entry";
+import type { Entry } from "../../../api/entries";
+import { isPending, type QueuedEdit } from "./editQueue";
 
-export interface Row extends Entry {
+export interface Row extends Omit<Entry, "document" | "line"> {
   id: string;
-  line: number; // where the value begins, from 1
-  comment: string; // the comment lines directly above, and the one at the end of the line
-  published: string | undefined; // undefined: the key is new
+  document?: number | undefined;
+  line?: number; // absent: the key is not in the text yet
+  published: Entry | undefined; // undefined: the key is new
+  error?: unknown; // why `value` was refused
 }
 
-export interface Rows {
-  text: string;
-  rows: Row[];
-  removed: string[]; // keys that only the published text has
+// Several documents can have the same profile, and so the same key in one section.
+export const rowId = (section: string, key: string, occurrence = 0) => `${occurrence}\n${section}\n${key}`;
+
+function indexById(entries: readonly Entry[]) {
+  const result = new Map<string, Entry>();
+  for (const entry of entries) {
+    let occurrence = 0;
+    while (result.has(rowId(entry.section, entry.key, occurrence))) occurrence++;
+    result.set(rowId(entry.section, entry.key, occurrence), entry);
+  }
+  return result;
 }
 
-const commentLine: Partial<Record<Format, RegExp>> = { yaml: /^\s*#+(.*)/, properties: /^\s*[#!]+(?!---)(.*)/ };
-
-export async function buildRows(text: string, published: string, format: Format): Promise<Rows> {
-  const before = new Map([...assignEntryIds(await parseEntries(published, format))].map(([entry, id]) => [id, entry]));
-  const lines = text.split("\n");
-  let line = 0; // of the entry, from 0
-  let start = 0; // of that line
-  let previous = -1; // the line of the entry before
-  const rows = [...assignEntryIds(await parseEntries(text, format))].map(([entry, id]): Row => {
-    while (start + (lines[line] ?? "").length < entry.from) start += (lines[line++] ?? "").length + 1;
-    const comments: string[] = [];
-    for (let above = line - 1; above > previous; above--) {
-      const result = commentLine[format]?.exec(lines[above] ?? "");
-      if (!result) break;
-      comments.push(result[1] ?? "");
+// Returns the rows as they will be after `edits`, and the keys that only the published text has.
+export function buildRows(entries: readonly Entry[], published: readonly Entry[], edits: readonly QueuedEdit[]) {
+  const before = indexById(published);
+  const rows = new Map<string, Row>();
+  for (const [id, entry] of indexById(entries)) rows.set(id, { ...entry, id, published: before.get(id) });
+  for (const item of edits) {
+    const { rowId: id, edit, error } = item;
+    const { key, document } = edit;
+    const added = {
+      id,
+      key,
+      document,
+      section: "",
+      value: "",
+      type: "string",
+      editable: true,
+      begin: 0,
+      end: 0,
+    } as const;
+    const row = rows.get(id) ?? { ...added, published: before.get(id) };
+    if (edit.value !== null || !isPending(item)) {
+      rows.set(id, { ...row, value: edit.value ?? row.value, error });
+      continue;
     }
-    comments.reverse();
-    if (format === "yaml") comments.push(/^\s+#+(.*)/.exec((lines[line] ?? "").slice(entry.to - start))?.[1] ?? "");
-    previous = line;
-    const publishedValue = before.get(id)?.value;
-    before.delete(id);
-    const comment = comments.map((comment) => comment.trim()).filter(Boolean);
-    return { ...entry, id, line: line + 1, comment: comment.join(" "), published: publishedValue };
-  });
-  return { text, rows, removed: [...before.values()].map(({ key }) => key) };
+    rows.delete(id);
+    // The later items of a list are about to get other indexes, so an edit would hit the wrong one.
+    const list = /^[^[]*\[/.exec(key)?.[0];
+    for (const other of rows.values()) if (list && other.key.startsWith(list)) other.editable = false;
+  }
+  return { rows: [...rows.values()], removed: [...before].flatMap(([id, { key }]) => (rows.has(id) ? [] : key)) };
 }

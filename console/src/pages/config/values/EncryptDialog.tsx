@@ -9,7 +9,6 @@ import { isEncrypted, encryptValue, decryptValue } from "../../../api/encryption
 import { ErrorAlert } from "../../../components/ErrorAlert";
 import { notifyWarning } from "../../../components/notify";
 import { useMessages } from "../../../i18n";
-import { replaceValue } from "../table/entries";
 import type { EditorBuffer } from "../useBuffer";
 import type { ValueTarget } from "./target";
 import { messages } from "./messages";
@@ -22,19 +21,24 @@ interface Props {
 }
 
 // Encrypts a value, or reveals and replaces an encrypted one. The plain text stays in this dialog.
-export default function EncryptDialog({ address, buffer, target: { text, entry }, onClose }: Props) {
+export default function EncryptDialog({ address, buffer, target, onClose }: Props) {
   const t = useMessages(messages);
   const can = useCan();
   const scope = configScope(address);
-  const wasEncrypted = isEncrypted(entry.value);
+  const wasEncrypted = isEncrypted(target.value);
   const canEdit = can("edit_draft", scope);
   const canReveal = wasEncrypted && can("reveal", scope);
-  const [value, setValue] = useState(wasEncrypted ? "" : entry.value);
-  const decrypt = useMutation({ mutationFn: () => decryptValue(address, entry.value), onSuccess: setValue, gcTime: 0 });
+  const [value, setValue] = useState(wasEncrypted ? "" : target.value);
+  const decrypt = useMutation({
+    mutationFn: () => decryptValue(address, target.value),
+    onSuccess: setValue,
+    gcTime: 0,
+  });
   const encrypt = useMutation({
-    mutationFn: () => encryptValue(address, value),
-    onSuccess(encrypted) {
-      if (buffer.getText() === text) buffer.replace(replaceValue(text, entry, encrypted));
+    mutationFn: async () => target.replace?.(await encryptValue(address, value)),
+    gcTime: 0,
+    onSuccess(text) {
+      if (text && buffer.getText() === target.text) buffer.replace(text);
       else notifyWarning(t("text_changed"));
       onClose();
     },
@@ -52,7 +56,7 @@ export default function EncryptDialog({ address, buffer, target: { text, entry }
           {(canEdit || decrypt.isSuccess) && (
             <Textarea
               label={t(wasEncrypted && !decrypt.isSuccess ? "new_value" : "value")}
-              description={entry.key}
+              description={target.key}
               value={value}
               onChange={(event) => setValue(event.currentTarget.value)}
               readOnly={!canEdit}
