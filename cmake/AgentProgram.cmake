@@ -34,7 +34,7 @@ block(PROPAGATE sources)
 endblock()
 
 set(libraries "")
-foreach(name boost_json yaml yaml-cpp sodium ssl crypto z zstd)  # the OpenSSL of Debian 13 needs the last two
+foreach(name boost_json yaml sodium ssl crypto z zstd)  # the OpenSSL of Debian 13 needs the last two
   find_library(CC_STATIC_${name} lib${name}.a)
   if(NOT CC_STATIC_${name})
     message(STATUS "config-center-agent is not built: lib${name}.a is missing")

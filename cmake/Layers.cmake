@@ -53,7 +53,7 @@ set(CC_LAYER_cli base model documents lint schema http monitoring identity backu
 
 set(CC_EXTERNAL_base spdlog/ sodium openssl/ boost/asio/ssl archive.h archive_entry.h boost/process zlib zstd unicode/)
 set(CC_EXTERNAL_model absl/)
-set(CC_EXTERNAL_documents yaml.h yaml-cpp/ toml++/ expat.h)
+set(CC_EXTERNAL_documents yaml.h toml++/ expat.h)
 set(CC_EXTERNAL_schema re2/)
 set(CC_EXTERNAL_http boost/beast openssl/ boost/asio/ssl zlib)
 set(CC_EXTERNAL_curl curl/ openssl/)
@@ -70,7 +70,6 @@ set(CC_EXTERNAL_redis hiredis/ openssl/)
 set(CC_EXTERNAL_backup archive.h archive_entry.h sodium absl/ openssl/ pugixml)
 set(CC_EXTERNAL_service google/protobuf/io/)
 set(CC_EXTERNAL_api google/protobuf/io/)
-set(CC_EXTERNAL_node yaml-cpp/)
 set(CC_EXTERNAL_agent kainjow/)
-set(CC_EXTERNAL_deploy yaml-cpp/ crypt.h)
+set(CC_EXTERNAL_deploy yaml-cpp/ crypt.h)  # yaml-cpp only writes; `documents` parses
 set(CC_EXTERNAL_cli CLI/ boost/locale)

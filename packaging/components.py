@@ -34,7 +34,7 @@ DEPENDENCY_HEADERS = {
         "google/protobuf/any.h",
         "unicode/uchar.h",
     ],
-    "config-center-agent": [*COMMON_HEADERS, "yaml.h", "yaml-cpp/yaml.h", "sodium.h", "openssl/ssl.h", "zlib.h", "zstd.h"],
+    "config-center-agent": [*COMMON_HEADERS, "yaml.h", "sodium.h", "openssl/ssl.h", "zlib.h", "zstd.h"],
 }
 # Of docs/site/requirements.txt, those whose files are part of the documentation.
 DOCUMENTATION_PACKAGES = ["zensical", "zensical-ui"]

@@ -1,1 +1,1 @@
-cc_library(documents EXTERNAL PkgConfig::yaml yaml-cpp EXPAT::EXPAT)
+cc_library(documents EXTERNAL PkgConfig::yaml EXPAT::EXPAT)

@@ -32,6 +32,18 @@ std::pair<bool, std::string_view> key_identity(const DocumentNode& key) {
 
 }  // namespace
 
+constexpr DocumentNode kAbsentNode{};
+
+const DocumentNode& DocumentNode::operator[](std::string_view key) const {
+  for (const ChildNode& child : children)
+    if (child.key != nullptr && child.key->text == key) return *child.value;
+  return kAbsentNode;
+}
+
+const DocumentNode& Document::root() const {
+  return roots.empty() ? kAbsentNode : *roots.front();
+}
+
 std::string_view NodeArena::copy(std::string_view text) {
   char* const copied = static_cast<char*>(memory_->allocate(text.size(), 1));
   return {copied, std::ranges::copy(text, copied).out};

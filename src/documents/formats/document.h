@@ -58,10 +58,13 @@ struct DocumentNode {
   const YamlProperties* properties = nullptr;
 
   bool is_collection() const { return kind == NodeKind::list || kind == NodeKind::map; }
+  bool has_scalar_value() const { return !is_collection() && kind != NodeKind::null; }
   bool is_number_or_boolean() const { return kind == NodeKind::number || kind == NodeKind::boolean; }
   std::string_view tag() const { return properties != nullptr ? properties->tag : std::string_view(); }
   // The node where the value is written.
   const DocumentNode& definition() const { return alias_target != nullptr ? *alias_target : *this; }
+  // Returns the value of a map's key, or a null node if there is none. Takes linear time.
+  const DocumentNode& operator[](std::string_view key) const;
 };
 
 // Owns nodes and strings, which keep their addresses when it is moved. Not thread-safe.
@@ -91,6 +94,8 @@ struct Document {
   std::uint64_t flat_key_count = 0, flat_bytes = 0;
   NodeArena arena{};
 
+  // Returns the first root, or a null node if there is none.
+  const DocumentNode& root() const;
   std::string_view slice(TextRange range) const { return content.substr(range.begin, range.size()); }
 };
 

@@ -8,9 +8,9 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <yaml-cpp/yaml.h>
 
 #include "base/text/text.h"
+#include "documents/formats/document.h"
 #include "documents/formats/format.h"
 #include "documents/import/apollo_items.h"
 #include "documents/import/errors.h"
@@ -47,26 +47,23 @@ ConfigFormat nacos_type_to_format(const std::string& type, std::string_view name
 }
 
 // Empty for null.
-std::string scalar_or_empty(const YAML::Node& node) {
-  return node.IsDefined() && node.IsScalar() ? node.Scalar() : "";
+std::string scalar_or_empty(const DocumentNode& node) {
+  return std::string(node.has_scalar_value() ? node.text : "");
 }
 
 std::optional<ExportManifest> read_nacos_metadata(const std::string& content) {
-  if (!validate_syntax(ConfigFormat::yaml, content)) return std::nullopt;  // limits the input of the parser below
+  const Result<Document> document = parse_document(ConfigFormat::yaml, content);
+  if (!document || document->root()["metadata"].kind != NodeKind::list) return std::nullopt;
   ExportManifest manifest;
-  try {
-    const YAML::Node metadata = YAML::Load(content)["metadata"];
-    if (!metadata.IsSequence()) return std::nullopt;
-    for (const YAML::Node& item : metadata) {
-      const auto group = item["group"].as<std::string>(), name = item["dataId"].as<std::string>();
-      manifest.configs.emplace(fmt::format("{}/{}", group, name),
-                               ManifestEntry{.format = nacos_type_to_format(item["type"].as<std::string>(""), name),
-                                             .secret = is_encrypted_in_nacos(name),
-                                             .declared_type = scalar_or_empty(item["type"]),
-                                             .release = {.comment = scalar_or_empty(item["desc"])}});
-    }
-  } catch (const YAML::Exception&) {
-    return std::nullopt;
+  for (const ChildNode& child : document->root()["metadata"].children) {
+    const DocumentNode& item = *child.value;
+    const std::string group(item["group"].text), name(item["dataId"].text), type = scalar_or_empty(item["type"]);
+    if (group.empty() || name.empty()) return std::nullopt;
+    manifest.configs.emplace(fmt::format("{}/{}", group, name),
+                             ManifestEntry{.format = nacos_type_to_format(type, name),
+                                           .secret = is_encrypted_in_nacos(name),
+                                           .declared_type = type,
+                                           .release = {.comment = scalar_or_empty(item["desc"])}});
   }
   return manifest;
 }

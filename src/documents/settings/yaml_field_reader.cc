@@ -5,39 +5,52 @@
 #include <cmath>
 
 #include <fmt/format.h>
-#include <yaml-cpp/yaml.h>
+#include <fmt/ranges.h>
 
 #include "base/errors.h"
 #include "base/text/text.h"
 #include "documents/formats/document.h"
-#include "documents/formats/format_check.h"
+#include "documents/keys/nested_keys.h"
 #include "documents/settings/errors.h"
 
 namespace cc {
 namespace {
 
-int node_line(const YAML::Node& node) {
-  return std::max(node.Mark().line, 0) + 1;
+std::string format_flow(const DocumentNode& node) {
+  if (!node.is_collection()) return node.has_scalar_value() ? format_yaml_string(node.text) : "null";
+  std::vector<std::string> items;
+  for (const auto [key, value] : node.children)
+    items.push_back((key != nullptr ? format_flow(*key) + ": " : "") + format_flow(*value));
+  return node.kind == NodeKind::map ? fmt::format("{{{}}}", fmt::join(items, ", "))
+                                    : fmt::format("[{}]", fmt::join(items, ", "));
 }
 
 // A single value, the values of a list with commas, or a list of mappings in flow style; nothing for other nodes.
-std::optional<std::string> format_inline(const YAML::Node& node) {
-  if (node.IsScalar()) return node.Scalar();
-  if (!node.IsSequence()) return std::nullopt;
+std::optional<std::string> format_inline(const DocumentNode& node) {
+  if (node.has_scalar_value()) return std::string(node.text);
+  if (node.kind != NodeKind::list) return std::nullopt;
   std::string text;
-  for (const YAML::Node& entry : node) {
-    if (entry.IsMap()) {
-      YAML::Node list = YAML::Clone(node);
-      list.SetStyle(YAML::EmitterStyle::Flow);
-      return YAML::Dump(list);
-    }
-    if (!entry.IsScalar()) return std::nullopt;
-    text += (text.empty() ? "" : ",") + entry.Scalar();
+  for (const ChildNode& item : node.children) {
+    if (item.value->kind == NodeKind::map) return format_flow(node);
+    if (!item.value->has_scalar_value()) return std::nullopt;
+    text.append(text.empty() ? "" : ",") += item.value->text;
   }
   return text;
 }
 
 }  // namespace
+
+std::string format_field_value(std::string_view text) {
+  const std::string line = fmt::format("key: {}", text);
+  const Result<Document> document = parse_document(ConfigFormat::yaml, line);
+  const bool reads_back =
+      document && document->root()["key"].has_scalar_value() && document->root()["key"].text == text;
+  return reads_back ? std::string(text) : format_yaml_string(text);
+}
+
+int YamlErrorCollector::line_of(const DocumentNode& node) const {
+  return static_cast<int>(lines_.line_at(node.offset));
+}
 
 void YamlErrorCollector::add_at_line(int line, const MessageArg& message) {
   errors_by_line_.emplace(line, message);
@@ -73,49 +86,47 @@ Result<> YamlErrorCollector::to_result() const {
 
 Result<> YamlFieldReader::read_document(std::string_view text, YamlErrorCollector& errors,
                                         const YamlRootOptions& options, const ReadCallback& read_root) {
-  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
-  // Checked first, because yaml-cpp does not terminate for some invalid input.
-  const Result<Document> checked = parse_document(ConfigFormat::yaml, text);
-  if (!checked && errors.file_name_.empty()) return fail(checked.error());
-  if (!checked) return fail(errors::YamlFileMalformed{.file = errors.file_name_, .cause = checked.error()});
-  if (checked->yaml_document_offsets.size() > 1)
+  const Result<Document> document = parse_document(ConfigFormat::yaml, text);
+  if (!document && errors.file_name_.empty()) return fail(document.error());
+  if (!document) return fail(errors::YamlFileMalformed{.file = errors.file_name_, .cause = document.error()});
+  errors.lines_ = LineIndex(text);
+  if (const auto& offsets = document->yaml_document_offsets; offsets.size() > 1)
     return fail(
-        errors.make_line_error(static_cast<int>(offset_to_position(text, checked->yaml_document_offsets[1]).line),
-                               errors::YamlFileSecondDocument{}));
-  try {
-    const YAML::Node top = YAML::Load(std::string(text));
-    YAML::Node mapping = top.IsMap() ? top : YAML::Node(YAML::NodeType::Map);
-    if (top.IsSequence() && !options.list_key.empty()) {
-      mapping[std::string(options.list_key)] = top;
-    } else if (!top.IsMap() && !(top.IsNull() && options.allow_empty)) {
-      return fail(errors.make_line_error(1, options.wrong_type_message.value_or(errors::YamlFileNotMapping{})));
-    }
-    read_mapping(errors, mapping, "", read_root);
-  } catch (const YAML::Exception& e) {
-    return fail(errors.make_line_error(e.mark.line + 1, e.msg));
+        errors.make_line_error(static_cast<int>(errors.lines_.line_at(offsets[1])), errors::YamlFileSecondDocument{}));
+  const DocumentNode& root = document->root();
+  if (root.kind == NodeKind::list && !options.list_key.empty()) {
+    const DocumentNode key{.kind = NodeKind::string, .text = options.list_key};
+    const ChildNode member{.key = &key, .value = &root};
+    read_mapping(errors, {.kind = NodeKind::map, .children = {&member, 1}}, "", read_root);
+  } else if (root.kind == NodeKind::map || (root.kind == NodeKind::null && options.allow_empty)) {
+    read_mapping(errors, root, "", read_root);
+  } else {
+    return fail(errors.make_line_error(1, options.wrong_type_message.value_or(errors::YamlFileNotMapping{})));
   }
   return {};
 }
 
-void YamlFieldReader::read_mapping(YamlErrorCollector& errors, const YAML::Node& mapping, std::string path,
+void YamlFieldReader::read_mapping(YamlErrorCollector& errors, const DocumentNode& mapping, std::string path,
                                    const ReadCallback& callback) {
   YamlFieldReader fields(errors, mapping, std::move(path));
   callback(fields);
 }
 
-YamlFieldReader::YamlFieldReader(YamlErrorCollector& errors, const YAML::Node& mapping, std::string path)
+YamlFieldReader::YamlFieldReader(YamlErrorCollector& errors, const DocumentNode& mapping, std::string path)
     : errors_(errors), mapping_(mapping), path_(std::move(path)) {}
 
 YamlFieldReader::~YamlFieldReader() {
-  for (const auto& entry : mapping_) {
-    const std::string name = entry.first.IsScalar() ? entry.first.Scalar() : std::string("?");
+  for (const ChildNode& entry : mapping_.children) {
+    const std::string name(entry.key->text);
     if (known_keys_.contains(name)) continue;
     const std::vector<std::string_view> known(known_keys_.begin(), known_keys_.end());
     const std::string_view near = find_closest_match(name, known);
     if (near.empty()) {
-      errors_.add_at_line(node_line(entry.first), errors::FieldUnknownKey{.key = field_path(name), .known = known});
+      errors_.add_at_line(errors_.line_of(*entry.key),
+                          errors::FieldUnknownKey{.key = field_path(name), .known = known});
     } else {
-      errors_.add_at_line(node_line(entry.first), errors::FieldMisspelledKey{.key = field_path(name), .near = near});
+      errors_.add_at_line(errors_.line_of(*entry.key),
+                          errors::FieldMisspelledKey{.key = field_path(name), .near = near});
     }
   }
 }
@@ -124,33 +135,31 @@ std::string YamlFieldReader::field_path(std::string_view name) const {
   return path_.empty() ? std::string(name) : fmt::format("{}.{}", path_, name);
 }
 
-YAML::Node YamlFieldReader::find_member(std::string_view name) {
+const DocumentNode& YamlFieldReader::find_member(std::string_view name) {
   known_keys_.emplace(name);
-  for (const auto& entry : mapping_) {
-    if (!entry.first.IsScalar() || entry.first.Scalar() != name || entry.second.IsNull()) continue;
-    errors_.record_line(field_path(name), node_line(entry.first));
-    return entry.second;
-  }
-  return YAML::Node(YAML::NodeType::Undefined);
+  for (const ChildNode& entry : mapping_.children)
+    if (entry.key->text == name && entry.value->kind != NodeKind::null)
+      errors_.record_line(field_path(name), *entry.key);
+  return mapping_[name];
 }
 
 std::vector<YamlFieldReader::Key> YamlFieldReader::keys() const {
   std::vector<Key> result;
-  for (const auto& entry : mapping_)
-    if (entry.first.IsScalar()) result.push_back({.name = entry.first.Scalar(), .line = node_line(entry.first)});
+  for (const ChildNode& entry : mapping_.children)
+    result.push_back({.name = std::string(entry.key->text), .line = errors_.line_of(*entry.key)});
   return result;
 }
 
 bool YamlFieldReader::is_list(std::string_view name) {
-  return find_member(name).IsSequence();
+  return find_member(name).kind == NodeKind::list;
 }
 
 bool YamlFieldReader::is_mapping(std::string_view name) {
-  return find_member(name).IsMap();
+  return find_member(name).kind == NodeKind::map;
 }
 
 bool YamlFieldReader::has(std::string_view name) {
-  return find_member(name).IsDefined();
+  return find_member(name).kind != NodeKind::null;
 }
 
 void YamlFieldReader::add_error(std::string_view name, const MessageArg& message) {
@@ -167,13 +176,13 @@ void YamlFieldReader::require(std::string_view name, std::string_view example) {
 }
 
 bool YamlFieldReader::read_scalar(std::string_view name, std::string& text) {
-  const YAML::Node node = find_member(name);
-  if (!node.IsDefined()) return false;
-  if (!node.IsScalar()) {
+  const DocumentNode& node = find_member(name);
+  if (node.kind == NodeKind::null) return false;
+  if (!node.has_scalar_value()) {
     add_error(name, errors::FieldNotSingle{});
     return false;
   }
-  text = node.Scalar();
+  text = node.text;
   return true;
 }
 
@@ -242,59 +251,61 @@ void YamlFieldReader::read(std::string_view name, std::chrono::milliseconds& out
 }
 
 void YamlFieldReader::read(std::string_view name, std::vector<std::string>& out) {
-  const YAML::Node node = find_member(name);
-  if (!node.IsDefined()) return;
+  const DocumentNode& node = find_member(name);
+  if (node.kind == NodeKind::null) return;
   out.clear();
-  if (node.IsScalar()) {
-    out.push_back(node.Scalar());
-  } else if (node.IsSequence()) {
-    for (const YAML::Node& entry : node)
-      entry.IsScalar() ? out.push_back(entry.Scalar()) : add_error(name, errors::FieldItemsNotSingle{});
+  if (node.has_scalar_value()) {
+    out.emplace_back(node.text);
+  } else if (node.kind == NodeKind::list) {
+    for (const ChildNode& item : node.children)
+      item.value->has_scalar_value() ? out.push_back(std::string(item.value->text))
+                                     : add_error(name, errors::FieldItemsNotSingle{});
   } else {
     add_error(name, errors::FieldNotListOfValues{});
   }
 }
 
 void YamlFieldReader::read(std::string_view name, std::map<std::string, std::string>& out) {
-  const YAML::Node node = find_member(name);
-  if (!node.IsDefined()) return;
-  node.IsMap() ? flatten(node, "", out) : add_error(name, errors::FieldNotMapping{});
+  const DocumentNode& node = find_member(name);
+  if (node.kind == NodeKind::null) return;
+  node.kind == NodeKind::map ? flatten(node, "", out) : add_error(name, errors::FieldNotMapping{});
 }
 
 void YamlFieldReader::read_as_command_line_value(std::string_view name, std::string& out) {
-  const YAML::Node node = find_member(name);
-  if (!node.IsDefined()) return;
+  const DocumentNode& node = find_member(name);
+  if (node.kind == NodeKind::null) return;
   const auto text = format_inline(node);
   text ? void(out = *text) : add_error(name, errors::FieldItemsNotSingle{});
 }
 
 void YamlFieldReader::read_flattened(std::string_view name, const std::string& key_prefix,
                                      std::map<std::string, std::string>& out) {
-  const YAML::Node node = find_member(name);
-  if (!node.IsDefined()) return;
-  if (node.IsMap()) return flatten(node, key_prefix, out, true);
+  const DocumentNode& node = find_member(name);
+  if (node.kind == NodeKind::null) return;
+  if (node.kind == NodeKind::map) return flatten(node, key_prefix, out, true);
   read_as_command_line_value(name, out[key_prefix]);
 }
 
-void YamlFieldReader::flatten(const YAML::Node& mapping, const std::string& prefix,
+void YamlFieldReader::flatten(const DocumentNode& mapping, const std::string& prefix,
                               std::map<std::string, std::string>& out, bool allow_lists) {
-  for (const auto& entry : mapping) {
-    const std::string name = prefix.empty() ? entry.first.Scalar() : prefix + "." + entry.first.Scalar();
-    if (entry.second.IsMap()) {
-      flatten(entry.second, name, out, allow_lists);
-    } else if (const auto text = format_inline(entry.second); text && (allow_lists || entry.second.IsScalar())) {
+  for (const ChildNode& entry : mapping.children) {
+    const std::string name = fmt::format("{}{}{}", prefix, prefix.empty() ? "" : ".", entry.key->text);
+    if (entry.value->kind == NodeKind::map) {
+      flatten(*entry.value, name, out, allow_lists);
+    } else if (const auto text = format_inline(*entry.value);
+               text && (allow_lists || entry.value->has_scalar_value())) {
       if (!out.emplace(name, *text).second)
-        errors_.add_at_line(node_line(entry.first), errors::FieldKeyTwice{.key = name});
+        errors_.add_at_line(errors_.line_of(*entry.key), errors::FieldKeyTwice{.key = name});
     } else {
-      errors_.add_at_line(node_line(entry.first), errors::FieldKeyNotSingle{.key = name});
+      errors_.add_at_line(errors_.line_of(*entry.key), errors::FieldKeyNotSingle{.key = name});
     }
   }
 }
 
 bool YamlFieldReader::read_section(std::string_view name, const ReadCallback& callback) {
-  const YAML::Node node = find_member(name);
-  if (!node.IsDefined()) return false;
-  if (!node.IsMap()) {
+  const DocumentNode& node = find_member(name);
+  if (node.kind == NodeKind::null) return false;
+  if (node.kind != NodeKind::map) {
     add_error(name, errors::FieldNotSection{});
     return false;
   }
@@ -304,36 +315,36 @@ bool YamlFieldReader::read_section(std::string_view name, const ReadCallback& ca
 
 void YamlFieldReader::read_map(std::string_view name,
                                const std::function<void(const std::string& key, YamlFieldReader&)>& on_item) {
-  const YAML::Node node = find_member(name);
-  if (!node.IsDefined()) return;
-  if (!node.IsMap()) return add_error(name, errors::FieldNotNamed{});
-  for (const auto& entry : node) {
-    const std::string key = entry.first.IsScalar() ? entry.first.Scalar() : "";
+  const DocumentNode& node = find_member(name);
+  if (node.kind == NodeKind::null) return;
+  if (node.kind != NodeKind::map) return add_error(name, errors::FieldNotNamed{});
+  for (const ChildNode& entry : node.children) {
+    const std::string key(entry.key->text);
     const std::string path = fmt::format("{}.{}", field_path(name), key);
-    errors_.record_line(path, node_line(entry.first));
-    if (!entry.second.IsMap() && !entry.second.IsNull()) {
-      errors_.add_at_line(node_line(entry.first), errors::FieldKeyNotSection{.key = path});
+    errors_.record_line(path, *entry.key);
+    if (entry.value->kind != NodeKind::map && entry.value->kind != NodeKind::null) {
+      errors_.add_at_line(errors_.line_of(*entry.key), errors::FieldKeyNotSection{.key = path});
       continue;
     }
-    read_mapping(errors_, entry.second.IsMap() ? entry.second : YAML::Node(YAML::NodeType::Map), path,
-                 [&](YamlFieldReader& fields) { on_item(key, fields); });
+    read_mapping(errors_, *entry.value, path, [&](YamlFieldReader& fields) { on_item(key, fields); });
   }
 }
 
 void YamlFieldReader::read_list(std::string_view name, const ReadCallback& on_item,
                                 const std::function<Result<>(const std::string&)>& on_scalar) {
-  const YAML::Node node = find_member(name);
-  if (!node.IsDefined()) return;
-  if (!node.IsSequence()) return add_error(name, errors::FieldNotList{});
-  for (std::size_t i = 0; i < node.size(); ++i) {
+  const DocumentNode& node = find_member(name);
+  if (node.kind == NodeKind::null) return;
+  if (node.kind != NodeKind::list) return add_error(name, errors::FieldNotList{});
+  for (std::size_t i = 0; i < node.children.size(); ++i) {
+    const DocumentNode& item = *node.children[i].value;
     const std::string path = fmt::format("{}.{}", field_path(name), i + 1);
-    errors_.record_line(path, node_line(node[i]));
-    if (node[i].IsMap()) {
-      read_mapping(errors_, node[i], path, on_item);
-    } else if (node[i].IsScalar() && on_scalar) {
-      if (const auto done = on_scalar(node[i].Scalar()); !done) errors_.add_field_error(path, done.error());
+    errors_.record_line(path, item);
+    if (item.kind == NodeKind::map) {
+      read_mapping(errors_, item, path, on_item);
+    } else if (item.has_scalar_value() && on_scalar) {
+      if (const auto done = on_scalar(std::string(item.text)); !done) errors_.add_field_error(path, done.error());
     } else {
-      errors_.add_at_line(node_line(node[i]), errors::FieldItemNotMapping{.key = path});
+      errors_.add_at_line(errors_.line_of(item), errors::FieldItemNotMapping{.key = path});
     }
   }
 }

@@ -13,12 +13,11 @@
 #include <vector>
 
 #include "base/result.h"
-
-namespace YAML {  // NOLINT(readability-identifier-naming): of yaml-cpp
-class Node;
-}
+#include "documents/formats/line_index.h"
 
 namespace cc {
+
+struct DocumentNode;
 
 // Collects the errors of one file, and remembers the line of each path, such as "components.app.hosts". Not
 // thread-safe.
@@ -40,9 +39,13 @@ class YamlErrorCollector {
 
   Error make_line_error(int line, const MessageArg& problem) const;
   void add_at_path(std::string_view path, const MessageArg& problem);
-  void record_line(std::string path, int line) { line_by_path_.emplace(std::move(path), line); }
+  int line_of(const DocumentNode& node) const;
+  void record_line(std::string path, const DocumentNode& node) {
+    line_by_path_.emplace(std::move(path), line_of(node));
+  }
 
   std::string file_name_;
+  LineIndex lines_{""};
   std::map<std::string, int, std::less<>> line_by_path_;
   std::multimap<int, MessageArg> errors_by_line_;
   std::set<std::string, std::less<>> failed_paths_;
@@ -123,19 +126,22 @@ class YamlFieldReader {
   std::string field_path(std::string_view name) const;
 
  private:
-  YamlFieldReader(YamlErrorCollector& errors, const YAML::Node& mapping, std::string path);
-  static void read_mapping(YamlErrorCollector& errors, const YAML::Node& mapping, std::string path,
+  YamlFieldReader(YamlErrorCollector& errors, const DocumentNode& mapping, std::string path);
+  static void read_mapping(YamlErrorCollector& errors, const DocumentNode& mapping, std::string path,
                            const ReadCallback& callback);
 
-  YAML::Node find_member(std::string_view name);  // undefined when there is none
+  const DocumentNode& find_member(std::string_view name);  // a null node if there is none
   bool read_scalar(std::string_view name, std::string& text);
-  void flatten(const YAML::Node& mapping, const std::string& prefix, std::map<std::string, std::string>& out,
+  void flatten(const DocumentNode& mapping, const std::string& prefix, std::map<std::string, std::string>& out,
                bool allow_lists = false);
 
   YamlErrorCollector& errors_;
-  const YAML::Node& mapping_;
+  const DocumentNode& mapping_;
   std::string path_;
   std::set<std::string, std::less<>> known_keys_;
 };
+
+// Returns `text` as the value of a key, in quotes only if YamlFieldReader would otherwise read something else.
+std::string format_field_value(std::string_view text);
 
 }  // namespace cc

@@ -1,2 +1,2 @@
-cc_library(node EXTERNAL yaml-cpp)
+cc_library(node)
 target_compile_definitions(cc_node PRIVATE CC_VERSION="${PROJECT_VERSION}")

@@ -4,9 +4,9 @@
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
-#include <yaml-cpp/yaml.h>
 
 #include "base/text/text.h"
+#include "documents/formats/document.h"
 #include "operations/deploy/hosts/errors.h"
 
 namespace cc::deploy {
@@ -44,23 +44,19 @@ std::string to_json(const TestAlert& alert) {
 Result<std::map<std::string, unsigned>> count_receiver_integrations(std::string_view alertmanager_config,
                                                                     std::string_view receiver) {
   constexpr std::string_view kSuffix = "_configs";
-  try {
-    std::vector<std::string> names;
-    for (const YAML::Node& entry : YAML::Load(std::string(alertmanager_config))["receivers"]) {
-      names.push_back(entry["name"].as<std::string>());
-      if (names.back() != receiver) continue;
-      std::map<std::string, unsigned> integrations;
-      for (const auto& member : entry) {
-        const auto name = member.first.as<std::string>();
-        if (name.ends_with(kSuffix) && member.second.size() > 0)
-          integrations[name.substr(0, name.size() - kSuffix.size())] = static_cast<unsigned>(member.second.size());
-      }
-      return integrations;
+  const Result<Document> document = parse_document(ConfigFormat::yaml, alertmanager_config);
+  if (!document) return fail(errors::AlertmanagerSettingsUnparsable{.cause = document.error()});
+  std::vector<std::string> names;
+  for (const ChildNode& entry : document->root()["receivers"].children) {
+    if (entry.value->kind != NodeKind::map || names.emplace_back((*entry.value)["name"].text) != receiver) continue;
+    std::map<std::string, unsigned> integrations;
+    for (const auto [key, list] : entry.value->children) {
+      if (key->text.ends_with(kSuffix) && !list->children.empty())
+        integrations.emplace(key->text.substr(0, key->text.size() - kSuffix.size()), list->children.size());
     }
-    return fail(errors::AlertmanagerReceiverNotFound{.name = receiver, .names = names});
-  } catch (const YAML::Exception& e) {
-    return fail(errors::AlertmanagerSettingsUnparsable{.cause = e.what()});
+    return integrations;
   }
+  return fail(errors::AlertmanagerReceiverNotFound{.name = receiver, .names = names});
 }
 
 NotificationCounts parse_notification_counts(std::string_view metrics, std::string_view integration) {

@@ -2,67 +2,45 @@
 
 #include <algorithm>
 
-#include <yaml-cpp/yaml.h>
+#include <fmt/format.h>
 
+#include "documents/edit/set_value.h"
+#include "documents/formats/document.h"
 #include "operations/deploy/topology/errors.h"
 
 namespace cc::deploy {
 namespace {
 
-// Replaces the scalar at the node's position, with or without quotes.
-bool replace_scalar(std::string& yaml, const YAML::Node& node, std::string_view from, std::string_view to) {
-  auto pos = static_cast<std::size_t>(node.Mark().pos);
-  if (pos < yaml.size() && (yaml[pos] == '"' || yaml[pos] == '\'')) ++pos;
-  if (yaml.compare(pos, from.size(), from) != 0) return false;
-  yaml.replace(pos, from.size(), to);
-  return true;
+const DocumentNode& find_component_key(const Document& topology, std::string_view path) {
+  const auto dot = path.find('.');
+  return topology.root()["components"][path.substr(0, dot)][path.substr(dot + 1)];
 }
 
-std::unexpected<Error> not_editable_error(std::string_view list) {
-  return fail(errors::TopologyListNotEditable{.list = list});
+// Returns the size of the list if the host is not in it.
+std::size_t find_host(const DocumentNode& list, std::string_view host) {
+  const auto item = std::ranges::find(list.children, host, [](const ChildNode& child) { return child.value->text; });
+  return static_cast<std::size_t>(item - list.children.begin());
 }
 
-// Finds the list of that name. Throws the exceptions of yaml-cpp.
-YAML::Node find_list(const std::string& yaml, std::string_view list) {
-  const auto dot = list.find('.');
-  return YAML::Load(yaml)["components"][std::string(list.substr(0, dot))][std::string(list.substr(dot + 1))];
+bool is_editable_list(const DocumentNode& node) {
+  return node.kind == NodeKind::list && node.alias_target == nullptr;
 }
 
-struct ScalarSpan {
-  std::size_t begin, end;  // including quotes
-};
-
-ScalarSpan scalar_span(const std::string& yaml, const YAML::Node& node) {
-  const auto begin = static_cast<std::size_t>(node.Mark().pos);
-  const bool quoted = yaml[begin] == '"' || yaml[begin] == '\'';
-  return {begin, begin + node.Scalar().size() + (quoted ? 2 : 0)};
+Result<std::string> set_database_key(std::string_view yaml, std::string_view key, const std::string& host) {
+  return edit_key(ConfigFormat::yaml, yaml, {.key = fmt::format("components.database.{}", key), .value = host});
 }
 
-std::string append_list_item(std::string yaml, const YAML::Node& list, const std::string& host) {
-  if (list.size() == 0) return yaml.insert(static_cast<std::size_t>(list.Mark().pos) + 1, host);  // "[]"
-  const ScalarSpan last = scalar_span(yaml, list[list.size() - 1]);
-  if (list.Style() == YAML::EmitterStyle::Flow) return yaml.insert(last.end, ", " + host);
-  const auto line = yaml.rfind('\n', last.begin) + 1;  // 0 if there is no newline before it
-  const auto end = std::min(yaml.find('\n', last.end), yaml.size());
-  return yaml.insert(end, "\n" + yaml.substr(line, last.begin - line) + host);
-}
-
-std::string erase_list_item(std::string yaml, const YAML::Node& list, std::size_t index) {
-  const ScalarSpan member = scalar_span(yaml, list[index]);
-  if (list.size() == 1) {
-    const auto begin = static_cast<std::size_t>(list.Mark().pos);
-    if (list.Style() != YAML::EmitterStyle::Flow) return yaml.replace(begin, member.end - begin, "  []");
-    return yaml.replace(begin, yaml.find(']', member.end) - begin, "[");
+// Unlike edit_key(), this keeps a list that becomes empty.
+std::string erase_list_item(std::string yaml, const DocumentNode& list, std::size_t index) {
+  const auto item = [&](std::size_t i) { return list.children[i].value->range; };
+  if (list.children.size() == 1)
+    return yaml.replace(list.range.begin, list.range.size(), list.style == NodeStyle::flow ? "[]" : "  []");
+  if (list.style != NodeStyle::flow) {
+    const auto line = yaml.rfind('\n', item(index).begin) + 1;
+    return yaml.erase(line, std::min(yaml.find('\n', item(index).end), yaml.size() - 1) + 1 - line);
   }
-  if (list.Style() != YAML::EmitterStyle::Flow) {
-    const auto line = yaml.rfind('\n', member.begin) + 1;
-    return yaml.erase(line, std::min(yaml.find('\n', member.end), yaml.size() - 1) + 1 - line);
-  }
-  if (index > 0) {
-    const ScalarSpan before = scalar_span(yaml, list[index - 1]);
-    return yaml.erase(before.end, member.end - before.end);
-  }
-  return yaml.erase(member.begin, scalar_span(yaml, list[1]).begin - member.begin);
+  if (index > 0) return yaml.erase(item(index - 1).end, item(index).end - item(index - 1).end);
+  return yaml.erase(item(0).begin, item(1).begin - item(0).begin);
 }
 
 }  // namespace
@@ -70,58 +48,36 @@ std::string erase_list_item(std::string yaml, const YAML::Node& list, std::size_
 Result<std::string> set_database_primary(std::string_view yaml, const Topology& topology,
                                          const std::string& new_primary) {
   const DatabaseSpec& database = *topology.database;
-  if (!is_host_listed(new_primary, database.replicas)) {
+  const auto replica = std::ranges::find(database.replicas, new_primary);
+  if (replica == database.replicas.end())
     return fail(errors::NotADatabaseReplica{.host = new_primary, .replicas = database.replicas});
-  }
-  std::string changed(yaml);
-  try {
-    const YAML::Node node = YAML::Load(changed)["components"]["database"];
-    const YAML::Node primary = node["primary"];
-    for (const YAML::Node& replica : node["replicas"]) {
-      if (replica.Scalar() != new_primary) continue;
-      // Replaces the later one first, so that the position of the other stays valid.
-      const bool primary_first = primary.Mark().pos < replica.Mark().pos;
-      const auto swap = [&](const YAML::Node& scalar) {
-        return scalar.Mark().pos == primary.Mark().pos ? replace_scalar(changed, scalar, database.primary, new_primary)
-                                                       : replace_scalar(changed, scalar, new_primary, database.primary);
-      };
-      if (swap(primary_first ? replica : primary) && swap(primary_first ? primary : replica)) return changed;
-    }
-  } catch (const YAML::Exception& exception) {
-    return fail(errors::TopologyUnparsable{.cause = exception.what()});
-  }
-  return fail(errors::TopologyPrimaryNotEditable{.primary = new_primary, .replica = database.primary});
+  auto changed =
+      set_database_key(yaml, fmt::format("replicas[{}]", replica - database.replicas.begin()), database.primary);
+  if (changed) changed = set_database_key(*changed, "primary", new_primary);
+  if (!changed) return fail(errors::TopologyPrimaryNotEditable{.primary = new_primary, .replica = database.primary});
+  return changed;
 }
 
 Result<std::string> set_database_hosts(std::string_view yaml, const Topology& topology,
                                        const std::vector<std::string>& hosts) {
-  const DatabaseSpec& database = *topology.database;
-  auto changed = remove_hosts_from_list(yaml, "database.replicas", database.replicas);
+  auto changed = remove_hosts_from_list(yaml, "database.replicas", topology.database->replicas);
   if (changed) changed = add_hosts_to_list(*changed, "database.replicas", {hosts.begin() + 1, hosts.end()});
-  try {
-    if (changed && replace_scalar(*changed, YAML::Load(*changed)["components"]["database"]["primary"], database.primary,
-                                  hosts.front()))
-      return changed;
-  } catch (const YAML::Exception& exception) {
-    return fail(errors::TopologyUnparsable{.cause = exception.what()});
-  }
-  return fail(errors::TopologyDatabaseNotEditable{});
+  if (changed) changed = set_database_key(*changed, "primary", hosts.front());
+  if (!changed) return fail(errors::TopologyDatabaseNotEditable{});
+  return changed;
 }
 
 Result<std::string> add_hosts_to_list(std::string_view yaml, std::string_view list_path,
                                       const std::vector<std::string>& hosts) {
   std::string changed(yaml);
-  try {
-    for (const std::string& host : hosts) {
-      const YAML::Node node = find_list(changed, list_path);
-      if (!node.IsSequence()) return not_editable_error(list_path);
-      for (const YAML::Node& member : node) {
-        if (member.Scalar() == host) return fail(errors::TopologyListHasHost{.list = list_path, .host = host});
-      }
-      changed = append_list_item(std::move(changed), node, host);
-    }
-  } catch (const YAML::Exception&) {
-    return not_editable_error(list_path);
+  for (const std::string& host : hosts) {
+    TRY(const Document topology, parse_document(ConfigFormat::yaml, changed));
+    const DocumentNode& list = find_component_key(topology, list_path);
+    if (!is_editable_list(list)) return fail(errors::TopologyListNotEditable{.list = list_path});
+    if (find_host(list, host) != list.children.size())
+      return fail(errors::TopologyListHasHost{.list = list_path, .host = host});
+    const std::string key = fmt::format("components.{}[{}]", list_path, list.children.size());
+    TRY(changed, edit_key(ConfigFormat::yaml, changed, {.key = key, .value = host, .add_if_missing = true}));
   }
   return changed;
 }
@@ -129,18 +85,13 @@ Result<std::string> add_hosts_to_list(std::string_view yaml, std::string_view li
 Result<std::string> remove_hosts_from_list(std::string_view yaml, std::string_view list_path,
                                            const std::vector<std::string>& hosts) {
   std::string changed(yaml);
-  try {
-    for (const std::string& host : hosts) {
-      const YAML::Node node = find_list(changed, list_path);
-      if (!node.IsSequence()) return not_editable_error(list_path);
-      std::size_t index = 0;
-      while (index < node.size() && node[index].Scalar() != host)
-        ++index;
-      if (index == node.size()) return fail(errors::TopologyListMissingHost{.list = list_path, .host = host});
-      changed = erase_list_item(std::move(changed), node, index);
-    }
-  } catch (const YAML::Exception&) {
-    return not_editable_error(list_path);
+  for (const std::string& host : hosts) {
+    TRY(const Document topology, parse_document(ConfigFormat::yaml, changed));
+    const DocumentNode& list = find_component_key(topology, list_path);
+    if (!is_editable_list(list)) return fail(errors::TopologyListNotEditable{.list = list_path});
+    const std::size_t index = find_host(list, host);
+    if (index == list.children.size()) return fail(errors::TopologyListMissingHost{.list = list_path, .host = host});
+    changed = erase_list_item(changed, list, index);
   }
   return changed;
 }

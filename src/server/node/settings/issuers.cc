@@ -6,11 +6,10 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <yaml-cpp/yaml.h>
 
 #include "base/system/host_port.h"
 #include "base/text/text.h"
-#include "documents/formats/format.h"
+#include "documents/formats/document.h"
 #include "net/curl/client.h"
 #include "server/identity/ip_address.h"
 #include "server/identity/public_key.h"
@@ -35,29 +34,29 @@ bool is_issuer_name(std::string_view name) {
          std::ranges::all_of(name, [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; });
 }
 
-Result<IssuerSettings> read_issuer_members(const YAML::Node& item) {
+Result<IssuerSettings> read_issuer_members(const DocumentNode& item) {
   IssuerSettings issuer;
-  if (item.IsScalar()) {
-    issuer.name = issuer.url = item.Scalar();
+  if (item.has_scalar_value()) {
+    issuer.name = issuer.url = item.text;
     return issuer;
   }
-  if (!item.IsMap()) return fail(errors::IssuerListInvalid{});
-  for (const auto& entry : item) {
-    const std::string& name = entry.first.Scalar();
+  if (item.kind != NodeKind::map) return fail(errors::IssuerListInvalid{});
+  for (const ChildNode& entry : item.children) {
+    const std::string_view name = entry.key->text;
     if (name == "max_lifetime") {
-      TRY(issuer.max_lifetime, parse_duration(entry.second.Scalar()));
+      TRY(issuer.max_lifetime, parse_duration(entry.value->text));
       continue;
     }
     const auto* const member =
         std::ranges::find_if(kIssuerMembers, [&](const auto& candidate) { return candidate.first == name; });
-    if (member == kIssuerMembers.end() || !entry.second.IsScalar() || !(issuer.*member->second).empty())
+    if (member == kIssuerMembers.end() || !entry.value->has_scalar_value())
       return fail(errors::IssuerMemberInvalid{.name = name});
-    issuer.*member->second = entry.second.Scalar();
+    issuer.*member->second = entry.value->text;
   }
   return issuer;
 }
 
-Result<IssuerSettings> read_issuer(const YAML::Node& item) {
+Result<IssuerSettings> read_issuer(const DocumentNode& item) {
   TRY(IssuerSettings issuer, read_issuer_members(item));
   if (!is_issuer_name(issuer.name) || issuer.url.empty()) return fail(errors::IssuerListInvalid{});
   if (issuer.url == "github") issuer.url = "https://token.actions.githubusercontent.com";
@@ -99,18 +98,14 @@ Result<std::vector<IssuerSettings>> parse_issuers(std::string_view setting_value
   if (setting_value.empty()) return issuers;
   const std::string list =
       setting_value.starts_with('[') ? std::string(setting_value) : fmt::format("[{}]", setting_value);
-  TRYV(validate_syntax(ConfigFormat::yaml, list));  // rejects input on which yaml-cpp does not terminate
-  try {
-    const YAML::Node items = YAML::Load(list);
-    if (!items.IsSequence() || items.size() > kMaxIssuers) return fail(errors::IssuerListInvalid{});
-    for (const auto& item : items) {
-      TRY(IssuerSettings issuer, read_issuer(item));
-      if (std::ranges::find(issuers, issuer.name, &IssuerSettings::name) != issuers.end())
-        return fail(errors::IssuerNamedTwice{.name = issuer.name});
-      issuers.push_back(std::move(issuer));
-    }
-  } catch (const YAML::Exception&) {
-    return fail(errors::IssuerListInvalid{});
+  TRY(const Document document, parse_document(ConfigFormat::yaml, list));
+  const DocumentNode& items = document.root();
+  if (items.kind != NodeKind::list || items.children.size() > kMaxIssuers) return fail(errors::IssuerListInvalid{});
+  for (const ChildNode& item : items.children) {
+    TRY(IssuerSettings issuer, read_issuer(*item.value));
+    if (std::ranges::find(issuers, issuer.name, &IssuerSettings::name) != issuers.end())
+      return fail(errors::IssuerNamedTwice{.name = issuer.name});
+    issuers.push_back(std::move(issuer));
   }
   return issuers;
 }

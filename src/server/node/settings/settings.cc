@@ -6,7 +6,6 @@
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
-#include <yaml-cpp/yaml.h>
 
 #include "base/crypto/crypto.h"
 #include "base/crypto/signature.h"
@@ -401,9 +400,7 @@ std::string format_settings(const Settings& settings) {
     open.assign(parts.begin(), parts.end() - 1);
 
     const std::string value = setting.get(settings);
-    YAML::Emitter scalar;
-    scalar << (setting.is_secret && !value.empty() ? "***" : value);
-    const std::string text = value.empty() ? "\"\"" : setting.is_secret ? "\"***\"" : scalar.c_str();
+    const std::string text = format_field_value(setting.is_secret && !value.empty() ? "***" : value);
     const std::string& origin = settings.origin_by_setting.at(std::string(setting.name));
     out += fmt::format("{:{}}{}: {}{}\n", "", open.size() * 2, parts.back(), text,
                        origin == "default" ? "" : "  # " + origin);
