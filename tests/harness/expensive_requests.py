@@ -72,7 +72,11 @@ def expensive_requests():
         "Spring, many documents": ("GET", "/spring/dev/costly/documents,p{n}", None),
         "Spring, many conditions": ("GET", "/spring/dev/costly/conditions,p{n}", None),
         "Spring, many imports": ("GET", "/spring/dev/costly/imports,p{n}", None),
-        "merged keys": ("GET", f"/v1/merged/dev/costly/default?resolve=true&profiles={names},p{{n}},eu", None),
+        "merged keys": (
+            "GET",
+            f"/v1/merged/dev/costly/default?configs=application&resolve=true&profiles={names},p{{n}},eu",
+            None,
+        ),
         "Apollo, a new data center": ("GET", "/apollo/dev/configs/costly/default/large?dataCenter=d{n}", None),
         "Apollo, 200 unknown namespaces": (
             "GET",

@@ -185,10 +185,10 @@ def test_import_does_not_restore_a_deleted_config(cli, admin, app, tmp_path):
 def test_mirrored_directory_keeps_hidden_configs_that_it_omits(cli, admin, app, tmp_path):
     (tmp_path / "files").mkdir()
     for name in ("a.txt", ".env"):
-        admin.publish(f"dev/{app}/default/{name}", b"x")
-        (tmp_path / "files" / name).write_text("y")
+        admin.publish(f"dev/{app}/default/{name}", b"A=x")
+        (tmp_path / "files" / name).write_text("A=y")
     cli("apply", tmp_path / "files", "--to", f"dev/{app}/default", "--prune", "--yes")
-    assert admin.read(f"dev/{app}/default/.env").body == b"x"
+    assert admin.read(f"dev/{app}/default/.env").body == b"A=x"
 
 
 def test_export_does_not_overwrite_an_edited_zip(cli, admin, app, tmp_path):

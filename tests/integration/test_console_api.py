@@ -126,7 +126,7 @@ def test_new_installation_marks_its_production_environment(make_node):
     assert [(environment["order"], environment["color"]) for environment in environments] == [
         (1, "green"),
         (2, "orange"),
-        (3, "red"),
+        (3, "pink"),
     ]
 
 

@@ -16,13 +16,14 @@ def test_values_can_be_read_changed_explained_and_found(admin, cli, app):
     assert found["matches"][0]["line"] == 3
 
 
-def test_invalid_line_is_rejected_unless_the_config_is_new_or_text(admin, app):
+def test_invalid_line_is_rejected_unless_the_config_is_declared_as_text(admin, app):
     script, variables = f"dev/{app}/default/script.env", f"dev/{app}/default/shop.env"
     admin.publish(variables, "A=1\n")
     assert "line 2" in admin.put(config_path(variables), "A=1\nsource other\n", expect=400).error[1]
-    for content in ("source other\n", "A=1\n"):
-        admin.publish(script, content)
-        assert admin.read(script).headers["X-Config-Format"] == "text"
+    assert "line 1" in admin.put(config_path(script), "source other\n", expect=400).error[1]
+    admin.put(config_path(script), "source other\n", query={"format": "text"}, expect=201)
+    admin.publish(script, "source another\n")
+    assert admin.read(script).headers["X-Config-Format"] == "text"
 
 
 def test_schema_applies(admin, app):

@@ -496,8 +496,8 @@ def test_the_warnings_of_a_dry_run_quote_no_secret(admin, cli, app, secret):
     for words in (
         ("publish", secret, "--from-draft"),
         ("publish", secret, "--from-draft", "--not-secret"),
-        ("publish", with_pin, "--file", "-"),
-        ("change", "open", with_pin, "--name", "canary", "--percent", 1, "--file", "-"),
+        ("publish", with_pin, "--file", "-", "--force"),
+        ("change", "open", with_pin, "--name", "canary", "--percent", 1, "--file", "-", "--force"),
     ):
         plan = cli(*words, "--dry-run", input=content)
         assert has_reason(plan.stderr, "hidden_content_problem"), words

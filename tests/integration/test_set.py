@@ -35,7 +35,7 @@ def test_pattern_needs_a_confirmation_and_an_error_changes_nothing(admin, cli, a
     admin.publish(pay, b"b: 1\n")
     assert "--yes" in cli("set", f"dev/{app}-*/default/*", "a=2", expect=2).stderr
     rejected = cli("set", shop, pay, "a=2", expect=1).stderr
-    assert pay in rejected and has_reason(rejected, "key_not_in_document", key="a") and "config-center edit" in rejected
+    assert pay in rejected and has_reason(rejected, "key_not_in_document", key="a") and "--add" in rejected
     assert "no config matches" in cli("set", "dev/none/*/*", "a=2", "--yes", expect=1).stderr
     cli("set", shop, expect=2)
     assert admin.read(shop).body == b"a: 1\n"

@@ -64,7 +64,7 @@ def test_accepts_a_valid_file(command, file):
         ("server:\n  host:\n", 2, "0.0.0.0"),
         ("server:\n  port: {a: 1}\n", 2, format_message("setting_takes_no_mapping", name="server.port")),
         ("server.port: 1\nserver: {port: 2}\n", 2, format_message("setting_given_twice", name="server.port")),
-        ("server: {port: 1}\n---\nserver: {port: 2}\n", 3, format_message("yaml_file_second_document")),
+        ("server: {port: 1}\n---\nserver: {port: 2}\n", 2, format_message("yaml_file_second_document")),
         ("backup:\n  schedule:\n    cron: nonsense\n", 3, "cron"),
         ("server: [1\n", None, "line"),
         ("- server\n", 1, format_message("settings_file_has_no_sections")),

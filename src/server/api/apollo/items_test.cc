@@ -22,12 +22,12 @@ TEST(ApolloItems, ChangeOneLineOfProperties) {
   EXPECT_EQ(after({ItemKind::create, "a b", "1"}), text + "a\\ b=1\n");
 }
 
-TEST(ApolloItems, ChangeExistingKeysOfYaml) {
+TEST(ApolloItems, ChangeKeysOfYaml) {
   const std::string text = "pool:\n  size: 1 # few\n  idle: 2\n";
   EXPECT_EQ(with_item(ConfigFormat::yaml, text, {ItemKind::update, "pool.size", "5"}),
             "pool:\n  size: 5 # few\n  idle: 2\n");
   EXPECT_EQ(with_item(ConfigFormat::yaml, text, {ItemKind::remove, "pool.idle", ""}), "pool:\n  size: 1 # few\n");
-  EXPECT_EQ(with_item(ConfigFormat::yaml, text, {ItemKind::create, "new", "1"}).error().code, Code::invalid_argument);
+  EXPECT_EQ(with_item(ConfigFormat::yaml, text, {ItemKind::create, "new", "1"}), text + "new: 1\n");
 }
 
 TEST(ApolloItems, RefuseAChangeAfterWhichClientsWouldGetSomethingElse) {

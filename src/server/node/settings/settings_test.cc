@@ -135,7 +135,7 @@ TEST_F(SettingsTest, HasAVariableForEverySettingAlsoWithAShortName) {
 
 TEST_F(SettingsTest, RejectsSeveralDocumentsAndRepeatedSettings) {
   EXPECT_THAT(load_error("server: {port: 1}\n---\nserver: {port: 2}\n"),
-              AllOf(HasSubstr("line 3"), HasReason("yaml_file_second_document")));
+              AllOf(HasSubstr("line 2"), HasReason("yaml_file_second_document")));
   EXPECT_THAT(load_error("server.port: 9000\nserver: {port: 9001}\n"), AllOf(HasSubstr("line 2"), HasSubstr("twice")));
   EXPECT_THAT(load_error("server: {tls.key_file: a, tls: {key_file: b}}\n"), HasSubstr("twice"));
   EXPECT_EQ(load("server.port: 9000\nserver: {workers: 2}\n").value().server.port, 9000);
