@@ -57,8 +57,6 @@ RecordDescriptor describe(TypeTag<KeyEdit> tag) {
       member<&T::add_if_missing>("add", "Add the key if it is missing").omit_empty(),
       member<&T::is_string>("string", "Write a string, even if it looks like a number or a boolean").omit_empty(),
       member<&T::infers_type>("infer_type", "Choose the type as for a new key. Default: a string stays one")
-          .omit_empty(),
-      member<&T::keeps_references>("keep_references", "In env, a ${NAME} that the old value has stays a reference")
           .omit_empty());
 }
 

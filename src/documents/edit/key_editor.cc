@@ -75,6 +75,13 @@ std::optional<std::string> inline_text(const Document& target, const Literal& li
   return needs_quotes ? quote_string(text) : text;
 }
 
+// The rest of the line from `pos`, if it has at most a comma and a comment.
+std::optional<std::string_view> find_line_tail(std::string_view content, std::size_t pos) {
+  const std::string_view tail = content.substr(pos, line_end(content, pos) - pos);
+  const std::size_t other = tail.find_first_not_of(", \t");
+  return other == std::string_view::npos || tail[other] == '#' ? std::optional(tail) : std::nullopt;
+}
+
 // The new key gets the layout of its neighbor.
 std::optional<TextEdit> insert_flow_entry(const Document& target, const InsertionPoint& point, const Literal& literal) {
   const std::string_view content = target.content;
@@ -110,8 +117,12 @@ std::optional<TextEdit> insert_flow_entry(const Document& target, const Insertio
   if (!value) return std::nullopt;
   text += *value + closing;
   if (point.previous != nullptr) {
+    // A comment stays with the entry that it follows.
     const std::size_t end = point.previous->value->range.end;
-    return TextEdit{{end, end}, "," + text};
+    const auto tail = has_lines ? find_line_tail(content, end) : std::nullopt;
+    if (!tail || !tail->contains('#')) return TextEdit{{end, end}, "," + text};
+    return TextEdit{{end, end + tail->size()},
+                    trim(*tail).starts_with(',') ? std::string(*tail) + text + "," : "," + std::string(*tail) + text};
   }
   const bool is_closed_on_line = has_lines && !target.slice(brackets).contains('\n');
   return TextEdit{{brackets.begin + 1, brackets.begin + 1}, is_closed_on_line ? text + "\n" + outer : text};
@@ -145,9 +156,19 @@ std::optional<TextEdit> insert_yaml_lines(const Document& target, const Insertio
 }
 
 std::optional<TextEdit> insert_toml_line(const Document& target, const InsertionPoint& point, const Literal& literal) {
-  if (!literal.text || point.names.empty()) return std::nullopt;
+  if (!literal.text) return std::nullopt;
   const std::string_view content = target.content;
   const KeyLocation& table = *point.parent;
+  std::vector<std::string_view> path;
+  for (const KeyLocation* map = &table; map != nullptr; map = map->parent) {
+    if (map->name != nullptr) path.insert(path.begin(), target.slice(map->name->range));
+  }
+  if (point.names.empty()) {
+    if (!literal.text->starts_with('{')) return std::nullopt;
+    return insert_lines_after(
+        target, content.size(),
+        fmt::format("\n[[{}]]\n{}\n", fmt::join(path, "."), literal.text->substr(1, literal.text->size() - 2)));
+  }
   const std::string value = " = " + *literal.text + "\n",
                     line = fmt::format("{}{}", fmt::join(point.names, "."), value);
   if (table.parent != nullptr || point.names.size() == 1) {
@@ -165,10 +186,7 @@ std::optional<TextEdit> insert_toml_line(const Document& target, const Insertion
     if (table.name == nullptr || trim(content.substr(table.name->range.end)).starts_with(']'))
       return insert_lines_after(target, table.begin(), line);
   }
-  std::vector<std::string_view> path(point.names.begin(), point.names.end() - 1);
-  for (const KeyLocation* map = &table; map != nullptr; map = map->parent) {
-    if (map->name != nullptr) path.insert(path.begin(), target.slice(map->name->range));
-  }
+  path.insert(path.end(), point.names.begin(), point.names.end() - 1);
   return insert_lines_after(
       target, content.size(),
       fmt::format("{}[{}]\n{}{}", content.empty() ? "" : "\n", fmt::join(path, "."), point.names.back(), value));
@@ -309,7 +327,7 @@ std::optional<TextEdit> insert_key(const Document& target, const InsertionPoint&
 std::optional<TextEdit> erase_key(const Document& target, const KeyLocation& key) {
   const std::string_view content = target.content;
   const KeyLocation* outer = &key;
-  while (outer->parent != nullptr && outer->parent->name != nullptr && outer->parent->children.size() == 1 &&
+  while (outer->name != nullptr && outer->parent->name != nullptr && outer->parent->children.size() == 1 &&
          (outer->is_in_flow || target.format == ConfigFormat::yaml))
     outer = outer->parent;
   if (outer->parent == nullptr) return std::nullopt;
@@ -322,6 +340,10 @@ std::optional<TextEdit> erase_key(const Document& target, const KeyLocation& key
     const std::size_t last = target.format == ConfigFormat::yaml ? last_line_of(content, *outer) : end;
     return TextEdit{{line, next_line_start(content, last)}, ""};
   }
+  // An entry with lines of its own takes only its own comment along. JSON allows no comma after the last entry.
+  if (outer->is_in_flow && target.format != ConfigFormat::json && find_line_tail(content, end) &&
+      line_indentation(content, begin).size() == begin - line)
+    return TextEdit{{line, next_line_start(content, end)}, ""};
   if (self + 1 != siblings.end()) return TextEdit{{begin, self[1]->begin()}, ""};
   return TextEdit{{self == siblings.begin() ? begin : self[-1]->value->range.end, end}, ""};
 }

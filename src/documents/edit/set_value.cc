@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -113,7 +114,7 @@ std::vector<Candidate> make_candidates(const Document& document, const DocumentN
     strings = {{line.substr(2, line.size() - 3)}, {std::move(escaped)}};
   } else if (document.format == ConfigFormat::env) {
     const bool needs_quotes = edit.is_string && resolve_untyped_scalar(value).kind != NodeKind::string;
-    if (edit.keeps_references && old != nullptr) add_env_reference_literals(strings, document.slice(old->range), value);
+    if (old != nullptr) add_env_reference_literals(strings, document.slice(old->range), value);
     if (quote == '\'' && !value.contains('\\')) strings.push_back({"'" + value + "'"});
     if (quote == '\0' && !needs_quotes) strings.push_back({format_env_value(value)});
     strings.push_back({'"' + escape_env_value(value) + '"'});
@@ -177,6 +178,28 @@ std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& indexe
   return point;
 }
 
+std::string indent_lines(std::string_view text) {
+  return fmt::format("{}", fmt::join(split(text, '\n'), "\n  "));
+}
+
+struct NestedLiteral {
+  std::string flow, block;  // `block` is for YAML
+};
+// Returns the collections that have only `scalar`, at a `path` such as "[0].id".
+std::optional<NestedLiteral> nest_literal(ConfigFormat format, std::string_view path, const std::string& scalar,
+                                          std::size_t depth) {
+  if (path.empty()) return NestedLiteral{scalar, scalar};
+  const bool is_item = path.starts_with("[0]");
+  const std::size_t end = is_item ? 3 : std::min(path.find_first_of(".[", 1), path.size());
+  if (depth == kMaxNestingDepth || (!is_item && (path[0] != '.' || end == 1))) return std::nullopt;
+  const auto inner = nest_literal(format, path.substr(end), scalar, depth + 1);
+  if (!inner) return std::nullopt;
+  if (is_item) return NestedLiteral{"[" + inner->flow + "]", "- " + indent_lines(inner->block)};
+  const std::string name = format_key_name(format, path.substr(1, end - 1));
+  return NestedLiteral{fmt::format("{{{}{}{}}}", name, format == ConfigFormat::toml ? " = " : ": ", inner->flow),
+                       name + ":" + (end == path.size() ? " " + scalar : indent_lines("\n" + inner->block))};
+}
+
 std::optional<TextEdit> make_insertion(const IndexedDocument& indexed, std::size_t index, const std::string& key,
                                        Literal literal) {
   const Document& document = indexed.document;
@@ -186,11 +209,21 @@ std::optional<TextEdit> make_insertion(const IndexedDocument& indexed, std::size
     const bool is_last = index + 1 >= document.roots.size();
     return insert_lines_after(document, is_last ? document.content.size() : document.roots[index]->range.end, line);
   }
-  auto point = find_insertion_point(indexed, index, key);
+  // What follows the first list or item that does not exist yet becomes part of the value.
+  std::size_t end = key.size();
+  for (const std::size_t bracket : find_list_index_offsets(key) | std::views::reverse) {
+    if (indexed.find(index, key.substr(0, key.find(']', bracket) + 1)) != nullptr) break;
+    end = indexed.find(index, key.substr(0, bracket)) != nullptr ? key.find(']', bracket) + 1 : bracket;
+  }
+  const auto point = find_insertion_point(indexed, index, key.substr(0, end));
   if (!point) return std::nullopt;
-  // `hosts[0]` starts a list.
-  if (key.ends_with("[0]") && key.size() > 3 && indexed.find(index, key.substr(0, key.size() - 3)) == nullptr)
-    return make_insertion(indexed, index, key.substr(0, key.size() - 3), {"[" + *literal.text + "]"});
+  if (end == key.size()) return insert_key(document, *point, literal);
+  const std::string_view rest = std::string_view(key).substr(end);
+  const auto nested = nest_literal(document.format, rest, *literal.text, 0);
+  if (!nested) return std::nullopt;
+  literal = {nested->flow};
+  if (document.format == ConfigFormat::yaml && rest.contains('.'))
+    literal.yaml_lines = point->names.empty() ? " " + indent_lines(nested->block) : indent_lines("\n" + nested->block);
   return insert_key(document, *point, literal);
 }
 
@@ -212,7 +245,31 @@ bool changes_only(const Leaves& before, const Document& changed, const Leaves::k
       return false;
     }
   }
-  return after.empty();
+  return std::ranges::all_of(after | std::views::values, [&](const DocumentNode* added) {
+    return &added->definition() == &written.mapped()->definition();
+  });
+}
+
+// Removes a map or an item of a list. The keys of later items change, so it is the sequence of values that must stay.
+Result<std::string> remove_subtree(const Document& document, const KeyLocation& key) {
+  const auto list_values = [](const Document& from, const KeyLocation* without) {
+    std::vector<std::string_view> values;
+    std::optional<std::size_t> skipped_depth;
+    for_each_key(from, KeyWalk::expanded, [&](const KeyPosition& position) {
+      if (position.depth <= skipped_depth) skipped_depth.reset();
+      if (without != nullptr && position.value == without->value) skipped_depth = position.depth;
+      if (!skipped_depth && position.value->has_scalar_value()) values.push_back(position.value->text);
+    });
+    return values;
+  };
+  const KeyLocation& parent = *key.parent;
+  const bool empties_list = key.name == nullptr && parent.children.size() == 1;
+  if (const auto edit = empties_list ? replace_value(document, parent, {"[]"}) : erase_key(document, key)) {
+    std::string text = apply_edits(document.content, {*edit});
+    const Result<Document> changed = parse_document(document.format, text);
+    if (changed && list_values(*changed, nullptr) == list_values(document, &key)) return text;
+  }
+  return fail(errors::KeyNotChangeableAlone{.key = key.key});
 }
 
 Result<std::string> write_value(const IndexedDocument& indexed, std::size_t index, const KeyEdit& edit) {
@@ -261,7 +318,7 @@ Result<std::size_t> select_document(const IndexedDocument& indexed, const KeyEdi
     };
     if (edit.document_index.value_or(i) == i &&
         (std::ranges::any_of(documents[i].keys, has_key) || std::ranges::any_of(documents[i].empty_maps, has_key) ||
-         (edit.value && !edit.key.empty() && indexed.find(i, edit.key) != nullptr)))
+         (!edit.key.empty() && indexed.find(i, edit.key) != nullptr)))
       matches.push_back(i);
   }
   if (matches.size() > 1) return fail(errors::KeyInSeveralDocuments{.key = edit.key});
@@ -315,6 +372,11 @@ Result<std::string> edit_key(ConfigFormat format, std::string_view content, cons
   TRY(const std::size_t index, select_document(indexed, edit));
   if (edit.value) {
     TRY(const std::string changed, write_value(indexed, index, edit));
+    return bom + changed;
+  }
+  if (const KeyLocation* const key = indexed.find(index, edit.key);
+      key != nullptr && !is_key_value_format(format) && (key->name == nullptr || key->value->kind == NodeKind::map)) {
+    TRY(const std::string changed, remove_subtree(indexed.document, *key));
     return bom + changed;
   }
   const KeyCopySpec removed{.target_document_index = index, .target_key = edit.key, .source_key = std::nullopt};

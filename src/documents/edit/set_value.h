@@ -14,7 +14,7 @@ namespace cc {
 
 struct KeyEdit {
   std::string key;                   // as named by flatten_config(), such as "server.hosts[0]"
-  std::optional<std::string> value;  // nullopt removes the key or the list, and the maps that are empty afterwards
+  std::optional<std::string> value;  // nullopt removes the key, and the maps that are empty afterwards
   // By default, the one document that has the key, or the first one without profiles for a new key.
   std::optional<std::size_t> document_index{};
   bool add_if_missing = false;
@@ -22,15 +22,15 @@ struct KeyEdit {
   // Choose the type as for a new key, even if the value is a string now. It corrects a typo that made a number a
   // string.
   bool infers_type = false;
-  bool keeps_references = false;  // in env, the references of the old value are references in the new one, too
 };
 
 // The result has the same flat keys as `content`, except for this key and the aliases of its value. A string stays a
 // string, and gets quotes if some parser would read it differently. A number stays a number, and a boolean a boolean.
-// A new key is a number or a boolean only if resolve_untyped_scalar() says so.
+// A new key is a number or a boolean only if resolve_untyped_scalar() says so. In env, only the references
+// of the old value are references in the new one. Removing an item of a list moves the later ones up.
 //
-// Fails like validate_syntax(); with not_found if the key does not exist; and with invalid_argument if it is a list or
-// a map, is in several documents, or is inside an alias.
+// Fails like validate_syntax(); with not_found if the key does not exist; and with invalid_argument if a value is to
+// replace a list or a map, or the key is in several documents, or is inside an alias.
 Result<std::string> edit_key(ConfigFormat format, std::string_view content, const KeyEdit& edit);
 
 // Like edit_key() for an existing key. For a list of strings or numbers, `value` has the new items, separated by

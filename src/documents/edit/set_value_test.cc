@@ -133,6 +133,44 @@ TEST(AddKey, FollowsTheLayoutOfTheOtherFormats) {
   EXPECT_EQ(add(ConfigFormat::env, "A=1", "B", "${A}"), "A=1\nB='${A}'\n");
 }
 
+TEST(AddKey, CreatesTheListsAndItemsThatTheKeyNames) {
+  constexpr auto kYaml = ConfigFormat::yaml, kToml = ConfigFormat::toml;
+  EXPECT_EQ(add(kYaml, "a: 1\n", "routes[0].id", "x"), "a: 1\nroutes:\n  - id: x\n");
+  EXPECT_EQ(add(kYaml, "l:\n- n: 1\nz: 1\n", "l[1].m.k", "2"), "l:\n- n: 1\n- m:\n    k: 2\nz: 1\n");
+  EXPECT_EQ(add(kYaml, "l: []\n", "l[0].n", "a, b"), "l: [{\"n\": \"a, b\"}]\n");
+  EXPECT_EQ(add(ConfigFormat::json, "{\"a\": 1}", "s[0].id", "x"), "{\"a\": 1, \"s\": [{\"id\": \"x\"}]}");
+  EXPECT_EQ(add(kToml, "a = 1\n", "s[0].id", "x"), "a = 1\ns = [{id = \"x\"}]\n");
+  EXPECT_EQ(add(kToml, "[[s]]\nid = 1\n", "s[1].id", "2"), "[[s]]\nid = 1\n\n[[s]]\nid = 2\n");
+  EXPECT_THAT(add(kYaml, "a: 1\n", "routes[1].id", "x"), HasReason("key_not_addable"));
+}
+
+TEST(AddKey, ReachesTheMapsThatMergeAnAnchor) {
+  EXPECT_EQ(add(ConfigFormat::yaml, "d: &d\n  x: 1\ne:\n  <<: *d\n", "d.z", "2"),
+            "d: &d\n  x: 1\n  z: 2\ne:\n  <<: *d\n");
+}
+
+TEST(EditList, LeavesEachCommentWithItsItem) {
+  constexpr auto kList = "l = [\n  1, # one\n  2, # two\n]\n";
+  EXPECT_EQ(add(ConfigFormat::toml, kList, "l[2]", "3"), "l = [\n  1, # one\n  2, # two\n  3,\n]\n");
+  EXPECT_EQ(add(ConfigFormat::yaml, "l: [\n  1 # one\n]\n", "l[1]", "2"), "l: [\n  1, # one\n  2\n]\n");
+  EXPECT_EQ(unset(ConfigFormat::toml, kList, "l[0]"), "l = [\n  2, # two\n]\n");
+  EXPECT_EQ(unset(ConfigFormat::toml, kList, "l[1]"), "l = [\n  1, # one\n]\n");
+}
+
+TEST(RemoveKey, RemovesAMapOrAnItemAndKeepsAnEmptyList) {
+  EXPECT_EQ(unset(ConfigFormat::yaml, "a:\n  b: 1\n  c: 2\nz: 1\n", "a"), "z: 1\n");
+  EXPECT_EQ(unset(ConfigFormat::yaml, "l:\n- id: a\n  n: 1\n- id: b\n", "l[0]"), "l:\n- id: b\n");
+  EXPECT_EQ(unset(ConfigFormat::yaml, "l:\n- a\n", "l[0]"), "l: []\n");
+  EXPECT_EQ(unset(ConfigFormat::json, R"({"l":["a"]})", "l[0]"), R"({"l":[]})");
+  EXPECT_EQ(unset(ConfigFormat::toml, "[a]\nb = 1\n[c]\nd = 2\n", "a"), "[c]\nd = 2\n");
+  EXPECT_THAT(unset(ConfigFormat::yaml, "a: &a {b: 1}\nc: *a\n", "a"), HasReason("key_not_changeable_alone"));
+}
+
+TEST(SetValue, KeepsTheReferencesThatAnEnvValueHad) {
+  EXPECT_EQ(set(ConfigFormat::env, "A=1\nB=${A}/x\n", "B", "${A}/y"), "A=1\nB=${A}/y\n");
+  EXPECT_EQ(set(ConfigFormat::env, "A=1\nB=x\n", "B", "${A}/y"), "A=1\nB='${A}/y'\n");
+}
+
 TEST(AddKey, RefusesAKeyThatHasNoPlace) {
   for (const auto& [content, key] : {std::pair("a: 1\n", "a.b"),
                                      {"a: [x]\n", "a[2]"},

@@ -40,6 +40,6 @@ export async function setValueInText(text: string, format: Format, name: KeyName
   // Without a main document, the node would choose a profile that has the key.
   const isAmbiguous = document === undefined && entries.some(({ key }) => key === name.key);
   if (!existing && (!canAddKey(name) || isAmbiguous)) return undefined;
-  const options = existing ? { infer_type: !isString, keep_references: true } : { add: true, string: isString };
+  const options = existing ? { infer_type: !isString } : { add: true, string: isString };
   return (await editKeys(text, format, [{ key: name.key, value, document, ...options }])).text;
 }

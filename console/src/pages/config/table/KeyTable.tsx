@@ -156,7 +156,7 @@ export function KeyTable({ buffer, format, problems, canEdit, onShowLine, onExpl
     const { id, key, document, line, published } = row;
     // A value is a string if it was published as one, not because of a typo since then.
     const infer_type = published?.type !== "string";
-    keyEdits.push(id, { key, document, value, add: line === undefined, infer_type, keep_references: true }, format);
+    keyEdits.push(id, { key, document, value, add: line === undefined, infer_type }, format);
   };
   const add = (key: string, value: string) => {
     const document = parsed.entries.find(({ section }) => section === "")?.document;

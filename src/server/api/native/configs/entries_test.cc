@@ -45,10 +45,10 @@ TEST_F(Entries, StayStringsUnlessTheTypeIsInferred) {
   EXPECT_EQ(result.at("content"), "a: \"5\"\nb: 5\n");
 }
 
-TEST_F(Entries, OfEnvCanKeepTheReferencesThatTheyHave) {
-  const auto result = list_one(item("env", "A=${H}/1\nB=${H}/1\nC=${H}/1\n", R"([
-      {"key": "A", "value": "${H}/2", "keep_references": true},
-      {"key": "B", "value": "${H} ${NEW}", "keep_references": true}, {"key": "C", "value": "${H}/2"}])"));
+TEST_F(Entries, OfEnvKeepTheReferencesThatTheyHave) {
+  const auto result = list_one(item("env", "A=${H}/1\nB=${H}/1\nC=1\n", R"([
+      {"key": "A", "value": "${H}/2"},
+      {"key": "B", "value": "${H} ${NEW}"}, {"key": "C", "value": "${H}/2"}])"));
   EXPECT_EQ(result.at("content"), "A=${H}/2\nB=\"${H} \\${NEW}\"\nC='${H}/2'\n");
 }
 
