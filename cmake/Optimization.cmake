@@ -8,7 +8,8 @@
 # The lists come from profiles: docs/developers/development.md#optimization. Paths are below src/, without ".cc".
 option(CC_OPTIMIZE_ALL "Optimize all files, as in the packages" OFF)
 
-set(CC_HOT_FILES base/* documents/formats/* model/* monitoring/request_stats net/grpc/* net/http/beast_impl
+set(CC_HOT_FILES base/* documents/formats/* documents/lint/yaml documents/lint/yaml_plain_scalar
+  store/state/index/terms model/* monitoring/request_stats net/grpc/* net/http/beast_impl
   net/http/connection* net/http/message/* net/http/router net/http/server net/http/transport/*
   server/api/apollo/case_variants server/api/apollo/configs server/api/apollo/namespace server/api/apollo/request
   server/api/authentication server/api/cached_response server/api/consul/read server/api/consul/request

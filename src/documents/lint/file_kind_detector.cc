@@ -45,6 +45,16 @@ bool is_detected(std::size_t tool, std::uint32_t seen) {
 }  // namespace
 
 void FileKindDetector::on_key(std::string_view key, std::size_t depth, bool is_in_list) noexcept {
+  // Most keys have no marker's first letter and length.
+  static constexpr auto kSizesByLetter = [] {
+    std::array<std::uint16_t, 256> sizes{};
+    for (const Tool& tool : kTools)
+      for (const std::string_view text : {tool.first.text, tool.second.text})
+        sizes[static_cast<unsigned char>(text[0])] |= static_cast<std::uint16_t>(1 << text.size());
+    return sizes;
+  }();
+  if (key.empty() || key.size() > 15 || (kSizesByLetter[static_cast<unsigned char>(key[0])] >> key.size() & 1) == 0)
+    return;
   const auto matches = [&](const MarkerKey& word) {
     return word.level == depth && word.is_in_list == is_in_list && word.text == key;
   };

@@ -4,6 +4,7 @@
 #include <set>
 #include <unordered_map>
 
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <fmt/compile.h>
 #include <fmt/format.h>
 
@@ -145,9 +146,9 @@ class YamlLinter {
   }
 
   void check_duplicate_properties() {
-    std::ranges::sort(names_);
-    for (std::size_t i = 1; i < names_.size(); ++i) {
-      if (names_[i].first == names_[i - 1].first) problems_.add(kDuplicateProperty, names_[i].second);
+    boost::unordered_flat_set<std::uint64_t> seen(names_.size());
+    for (const auto [path, offset] : names_) {
+      if (!seen.insert(path).second) problems_.add(kDuplicateProperty, offset);
     }
     names_.clear();
   }

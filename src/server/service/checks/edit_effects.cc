@@ -137,17 +137,22 @@ void compare_document(ConfigFormat old_format, const FlatDocument& before, const
                       ComparedConfig& config) {
   const ConfigFormat format = config.after.format;
   const auto [old_keys, new_keys] = trim_equal_keys(before.keys, after.keys);
+  // Most edits keep the order of the keys, so that no lookup is needed.
+  const auto in_place = static_cast<std::size_t>(
+      std::ranges::mismatch(old_keys, new_keys, {}, &FlatKeyValue::key, &FlatKeyValue::key).in1 - old_keys.begin());
   std::unordered_map<std::string_view, const FlatKeyValue*> unmatched;
-  for (const FlatKeyValue& entry : old_keys)
+  for (const FlatKeyValue& entry : old_keys.subspan(in_place))
     unmatched.emplace(entry.key, &entry);
   ShapesByKey old_shapes, new_shapes;
   std::vector<std::pair<const FlatKeyValue*, const FlatKeyValue*>> changed;
-  for (const FlatKeyValue& entry : new_keys) {
-    const auto old = unmatched.extract(entry.key);
-    if (old && *old.mapped() == entry && old.mapped()->type == entry.type) continue;
-    config.changed_keys.push_back({&after, &entry, old.empty()});
-    if (old) {
-      changed.emplace_back(old.mapped(), &entry);
+  for (std::size_t i = 0; i < new_keys.size(); ++i) {
+    const FlatKeyValue &entry = new_keys[i], *old = i < in_place ? &old_keys[i] : nullptr;
+    if (const auto moved = old == nullptr ? unmatched.extract(entry.key) : decltype(unmatched)::node_type())
+      old = moved.mapped();
+    if (old != nullptr && *old == entry && old->type == entry.type) continue;
+    config.changed_keys.push_back({&after, &entry, old == nullptr});
+    if (old != nullptr) {
+      changed.emplace_back(old, &entry);
     } else if (!before.keys.empty() || !before.empty_maps.empty()) {
       add_shapes(new_shapes, entry.key, {shape_of(format, entry), line_of(after, entry)});
     }
@@ -552,7 +557,8 @@ void warn_of_hidden_keys(std::span<ComparedConfig> configs) {
     }
   }
   for (ComparedConfig* const config : competing)
-    HiddenKeyFinder(configs, *config, all_changed).run();
+    if (std::ranges::count(config->warnings, "edit-not-merged", &lint::Problem::code) == 0)
+      HiddenKeyFinder(configs, *config, all_changed).run();
 }
 
 void warn_of_lost_placeholders(std::span<ComparedConfig> configs, std::string_view application) {
