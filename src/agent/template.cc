@@ -1,6 +1,7 @@
 #include "agent/template.h"
 
 #include <algorithm>
+#include <array>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -94,8 +95,9 @@ class TemplateContext final : public mustache::basic_context<std::string> {
     if (found == nullptr && !is_optional) {
       record_error(errors::TemplateSectionNotFound{.name = bare});
     }
+    const auto is_word = [&](std::string_view word) { return equals_ignore_case(found->string_value(), word); };
     const bool is_false =
-        found != nullptr && found->is_string() && (found->string_value().empty() || found->string_value() == "false");
+        found != nullptr && found->is_string() && std::ranges::any_of(std::array{"", "false", "no", "off"}, is_word);
     return is_false ? &false_ : found;
   }
   const data* get_partial(const std::string& name) const override {

@@ -35,6 +35,7 @@ TEST(Template, RepeatsSectionsForLists) {
 TEST(Template, UsesSectionsAsConditions) {
   EXPECT_EQ(render_text("{{#cache}}on{{/cache}}{{^cache}}off{{/cache}}"), "on");
   EXPECT_EQ(render_text("{{#debug}}on{{/debug}}{{^debug}}off{{/debug}} {{debug}}"), "off false");
+  EXPECT_EQ(render_template("{{#tls}}on{{/tls}}{{^tls}}is {{tls}}{{/tls}}", {{"tls", "Off"}}, {}), "is Off");
 }
 
 TEST(Template, RejectsSectionsOfMissingNames) {

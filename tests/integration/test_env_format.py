@@ -26,6 +26,15 @@ def test_invalid_line_is_rejected_unless_the_config_is_declared_as_text(admin, a
     assert admin.read(script).headers["X-Config-Format"] == "text"
 
 
+def test_references_survive_edits_and_can_name_the_base(admin, cli, app):
+    base, overlay = f"dev/{app}/default/.env", f"dev/{app}/default/.env.local"
+    admin.publish(base, "A=1\nB=${A}/x\n")
+    cli("set", base, "B=${A}/y", "--yes")
+    assert cli("get", base, "B").stdout == "1/y\n"
+    assert f"{base}:2" in cli("explain", f"dev/{app}", "B").stdout
+    assert not admin.put(config_path(overlay), "C=${A}\n", expect=201).json().get("warnings")
+
+
 def test_schema_applies(admin, app):
     address = f"dev/{app}/default/.env"
     admin.put("/v1/schemas/" + address, {"properties": {"POOL": {"type": "integer", "minimum": 1}}}, expect=(200, 201))

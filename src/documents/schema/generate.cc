@@ -158,10 +158,11 @@ Result<std::string> infer_schema(std::span<const ConfigSample> samples, const De
   Shape shape;
   SchemaInferrer inferrer;
   for (const ConfigSample& sample : samples) {
-    for_each_parse_tree(sample.format, sample.content, sample.parsers, [&](const Document& tree) {
-      inferrer.add(tree, shape);
-      return !deadline.is_expired();
-    });
+    for_each_parse_tree(sample.format, sample.content, sample.parsers, resolve_spring_scalar,
+                        [&](const Document& tree) {
+                          inferrer.add(tree, shape);
+                          return !deadline.is_expired();
+                        });
     if (deadline.is_expired()) return fail(errors::SchemaSamplesTimeout{});
     if (inferrer.is_too_large()) break;
   }

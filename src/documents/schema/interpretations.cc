@@ -8,10 +8,10 @@
 namespace cc::schema {
 
 void for_each_parse_tree(ConfigFormat format, std::string_view content, const lint::ParserSpecs& parsers,
-                         const std::function<bool(const Document&)>& visit) {
+                         const ScalarResolver& fallback, const std::function<bool(const Document&)>& visit) {
   const lint::ParserSpecs yaml_parsers = lint::filter_parsers(format, parsers);
   if (format != ConfigFormat::yaml || yaml_parsers.empty()) {
-    if (Result<Document> document = parse_document(format, content, resolve_spring_scalar)) {
+    if (Result<Document> document = parse_document(format, content, fallback)) {
       nest_keys(*document);
       visit(*document);
     }

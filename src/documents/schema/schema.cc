@@ -82,14 +82,21 @@ KeyMatch select_key_match(ConfigFormat format, const lint::ParserSpecs& parsers)
   return is_go ? KeyMatch::ignore_case : KeyMatch::exact;
 }
 
-// The problems that `check` finds for the first parser that has any.
+// The problems that `check` finds for the first parser that has any. Without a parser, `off` may be a string or, as
+// for Spring Boot, a boolean.
 std::vector<lint::Problem> check_interpretations(ConfigFormat format, std::string_view content,
                                                  const lint::ParserSpecs& parsers, const auto& check) {
-  std::vector<lint::Problem> problems;
-  for_each_parse_tree(format, content, parsers, [&](const Document& tree) {
-    problems = check(tree);
-    return problems.empty();
-  });
+  const auto check_as = [&](const ScalarResolver& fallback) {
+    std::vector<lint::Problem> problems;
+    for_each_parse_tree(format, content, parsers, fallback, [&](const Document& tree) {
+      problems = check(tree);
+      return problems.empty();
+    });
+    return problems;
+  };
+  std::vector<lint::Problem> problems = check_as(resolve_yaml_scalar);
+  const bool may_be_for_spring = format == ConfigFormat::yaml && lint::filter_parsers(format, parsers).empty();
+  if (!problems.empty() && may_be_for_spring && check_as(resolve_spring_scalar).empty()) return {};
   return problems;
 }
 

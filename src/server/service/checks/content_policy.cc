@@ -157,6 +157,9 @@ std::vector<lint::Problem> find_parser_problems(const ContentPolicy& policy, Con
       return problem.code == "properties-not-ascii" && !is_refused(policy, problem);
     });
   }
+  // An overlay can refer to the names of its base.
+  if (std::string_view(policy.address.name).contains(".env."))
+    std::erase_if(problems, [](const lint::Problem& problem) { return problem.code == "env-undefined-reference"; });
   if (policy.is_secret) std::ranges::for_each(problems, redact_problem);
   // Which warnings are refused must not depend on the clients that this node has seen. These parsers can have warnings
   // that the common ones do not have.

@@ -240,7 +240,7 @@ Result<const PropertySource*> locate_key(const RequestContext& ctx, const Client
     if (deadline.is_expired()) return fail(errors::ExplainTimeout{});
     TRY(std::optional<contract::KeySource> found, locator.find(source));
     if (!found) return {};
-    if (has_value && winner == nullptr && found->value == value->value) {
+    if (has_value && winner == nullptr) {
       winner = &source;
       out.source = std::move(found);
     } else {

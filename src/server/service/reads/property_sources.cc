@@ -140,8 +140,11 @@ std::vector<std::string> list_left_out_names(const PropertySourceSelection& sele
                                              const PropertySourceQuery& query) {
   if (!query.named_configs || query.named_configs->is_explicit) return {};
   std::set<std::string_view> names;
-  for (const LeftOutConfig& config : selection.left_out)
-    if (config.reason != LeftOutConfig::Reason::spring_profile) names.insert(config.name);
+  // Spring's users expect that other profiles are left out, but not always that the environment is no profile.
+  for (const LeftOutConfig& config : selection.left_out) {
+    if (config.reason != LeftOutConfig::Reason::spring_profile || config.profile == query.named_configs->environment)
+      names.insert(config.name);
+  }
   for (const view::PackedRelease* const release :
        pinned.list(query.application_prefixes.empty() ? query.shared_prefixes : query.application_prefixes.back())) {
     const std::string_view name = split_config_address(release->address()).name;
