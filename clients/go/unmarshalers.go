@@ -91,7 +91,17 @@ func yamlUnmarshaler(v *value, target reflect.Value) func() error {
 	switch u := target.Addr().Interface().(type) {
 	case interface{ UnmarshalYAML(func(any) error) error }:
 		return func() error {
-			return u.UnmarshalYAML(func(out any) error { return decodeValue(v, reflect.ValueOf(out)) })
+			return u.UnmarshalYAML(func(out any) error {
+				// Such a method often tries one type after the other, and expects its defaults to survive a failure.
+				target := reflect.ValueOf(out).Elem()
+				before := reflect.New(target.Type()).Elem()
+				before.Set(target)
+				err := decodeValue(v, target)
+				if err != nil {
+					target.Set(before)
+				}
+				return err
+			})
 		}
 	case interface{ UnmarshalYAML([]byte) error }: // goccy/go-yaml
 		return func() error { v.takeAll(); return u.UnmarshalYAML(v.appendJSON(nil)) }
@@ -158,6 +168,9 @@ func setYAMLNode(v *value, node reflect.Value) {
 		tag = "!!float"
 		if n, ok := parseInteger(v.token); ok && !strings.ContainsAny(v.token, ".eE") && (n.IsInt64() || n.IsUint64()) {
 			tag = "!!int"
+		}
+		if v.format == "yaml" {
+			tag = "" // go-yaml resolves it as it would in the file.
 		}
 	case stringValue:
 		_, isNonFinite := v.asNonFinite()

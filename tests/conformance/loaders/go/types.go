@@ -75,7 +75,7 @@ type Standard struct {
 	Level   slog.Level
 	Codes   map[int]string
 	Weights map[netip.Addr]uint8
-	Flags   map[bool]float64 `json:"-"`
+	Flags   map[bool]float64 `json:"-" yaml:"flags"`
 	Pair    [2]int
 	Key     []byte
 	Big     *big.Int

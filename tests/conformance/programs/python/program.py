@@ -68,10 +68,11 @@ FIELDS = {
 }
 
 
-def read_vector(application: str, type_name: str, *configs: str) -> dict:
+def read_vector(application: str, type_name: str, *configs: str) -> dict[str, Any]:
     annotation, default = FIELDS[type_name]
     holder = make_dataclass("Holder", [("value", annotation, field(default_factory=lambda: default))])
     try:
+        config: config_center.Client[Any]
         with config_center.open(application, holder, configs=list(configs)) as config:
             return {"value": str(config.value.value)} if type_name == "float" else asdict(config.value)
     except config_center.RefusedError as error:
