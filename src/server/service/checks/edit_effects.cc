@@ -532,10 +532,14 @@ void warn_if_not_merged(std::span<const ComparedConfig> configs, ComparedConfig&
   }
 }
 
-void warn_of_hidden_keys(std::span<ComparedConfig> configs) {
+void warn_of_hidden_keys(std::span<ComparedConfig> configs, bool is_for_spring) {
+  const auto competes = [&](const ComparedConfig& config) {
+    return !is_for_spring || is_spring_application_config(config.address.name);
+  };
   std::unordered_set<const FlatKeyValue*> all_changed;
   std::unordered_multimap<std::string_view, ComparedConfig*> by_unit;
   for (ComparedConfig& config : configs) {
+    if (!competes(config)) continue;
     std::string_view last_unit;
     for (const ChangedKey& key : config.changed_keys) {
       all_changed.insert(key.entry);
@@ -546,7 +550,7 @@ void warn_of_hidden_keys(std::span<ComparedConfig> configs) {
   // Most changed keys are in no other config, so that the order does not matter.
   std::set<ComparedConfig*> competing;
   for (const ComparedConfig& other : configs) {
-    if (other.after.documents == nullptr) continue;
+    if (other.after.documents == nullptr || !competes(other)) continue;
     for (const FlatDocument& document : *other.after.documents) {
       for (const FlatKeyValue& entry : document.keys) {
         for (auto [at, end] = by_unit.equal_range(merged_unit(entry.key)); at != end;) {

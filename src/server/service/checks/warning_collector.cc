@@ -9,6 +9,7 @@
 
 #include "documents/diff/changed_excerpt.h"
 #include "server/service/checks/content_check.h"
+#include "server/service/checks/content_policy.h"
 #include "server/service/checks/edit_effects.h"
 #include "server/service/reads/property_sources.h"
 #include "server/service/response_queue.h"
@@ -68,12 +69,14 @@ class EditComparison {
     if (removes_keys && !shared.empty() && shared != scope_.application) add_others(shared);
     for (std::size_t i = 0; i < configs_.size(); ++i)
       if (!sources_[i].is_changed) CO_TRYV(co_await load_published(i));
+    const lint::ParserSpecs parsers = configured_parsers(services_.user_directory->publish_rules(), scope_.application);
+    const bool is_for_spring = std::ranges::count(parsers, "spring-boot", &lint::ParserSpec::name) != 0;
     constexpr std::size_t kMaxInlineBytes = 16u << 10, kMaxInlineConfigs = 16;
     const bool is_cheap =
         !has_costly_content_ && loaded_bytes_ <= kMaxInlineBytes && configs_.size() <= kMaxInlineConfigs;
     co_return co_await run_job(is_cheap, loaded_bytes_ <= 16 * kMaxInlineBytes ? WorkKind::validate : WorkKind::parse,
                                [&] {
-                                 warn_of_hidden_keys(configs_);
+                                 warn_of_hidden_keys(configs_, is_for_spring);
                                  warn_of_lost_placeholders(configs_, scope_.application);
                                });
   }
