@@ -104,7 +104,7 @@ test("a schema is proposed, completes keys, and stops what does not satisfy it",
   await opened.keyboard.type(" many");
   await opened
     .getByRole("list", { name: "Problems" })
-    .getByText(/pool\.wait/)
+    .getByText(/pool\.wait must/)
     .waitFor();
 });
 

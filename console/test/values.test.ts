@@ -149,7 +149,7 @@ test("while the node is slow, the table takes more edits, and a draft or a publi
   const unfinished = page.getByRole("textbox", { name: "Value of b" });
   await unfinished.fill("2000");
   release();
-  await page.getByText("Draft by admin").waitFor();
+  await page.getByRole("tabpanel", { name: "Table" }).getByText("Draft by admin").waitFor();
   assert.equal(await console.node.request("GET", `drafts/${key}`), "a: 11\nb: 2\nd: 4\n");
   assert.equal(await unfinished.and(page.locator(":focus")).inputValue(), "2000");
 });
@@ -175,7 +175,9 @@ test("the table shows why the node refuses an edit or a text, and keeps what was
 test("the value at the cursor is encrypted, also after characters of several bytes", async () => {
   await console.node.publish("dev/wide/default/a.json", '{"名称名称名称": "😀😀😀", "a": "first", "b": "last"}');
   const page = await console.open("/apps/wide/dev/default/a.json");
-  await page.locator(".cm-line").getByText("first").click();
+  await page.locator(".cm-line").click();
+  await page.keyboard.press("End");
+  for (const _ of 'st", "b": "last"}') await page.keyboard.press("ArrowLeft");
   await page.getByRole("button", { name: "Encrypt this value" }).click();
   assert.equal(await page.getByRole("dialog").getByRole("textbox").inputValue(), "first");
   await page.getByRole("dialog").getByRole("button", { name: "Encrypt", exact: true }).click();

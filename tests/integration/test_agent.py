@@ -103,7 +103,7 @@ def test_program_replaces_the_process_of_run(reader, admin, address):
 
 def test_variables_of_an_env_file_stay_as_they_are(reader, admin, app):
     directory = f"dev/{app}/default/"
-    admin.publish(directory + ".env", 'APP_NAME="My shop"\nexport TF_VAR_region=eu # where\nDIR=${BASE:-/var}\n')
+    admin.publish(directory + ".env", "APP_NAME=\"My shop\"\nexport TF_VAR_region=eu # where\nDIR='${BASE:-/var}'\n")
     admin.publish(directory + "application.yaml", "server.port: 80\ntitle: ${APP_NAME}\n")
     admin.publish(directory + "old.env", "OLD=1\n", format="text")
     ran = reader("run", "--from", directory, "--", "env")

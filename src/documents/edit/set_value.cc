@@ -375,7 +375,8 @@ Result<std::string> edit_key(ConfigFormat format, std::string_view content, cons
     return bom + changed;
   }
   if (const KeyLocation* const key = indexed.find(index, edit.key);
-      key != nullptr && !is_key_value_format(format) && (key->name == nullptr || key->value->kind == NodeKind::map)) {
+      key != nullptr && key->parent != nullptr && !is_key_value_format(format) &&
+      (key->name == nullptr || key->value->kind == NodeKind::map)) {
     TRY(const std::string changed, remove_subtree(indexed.document, *key));
     return bom + changed;
   }

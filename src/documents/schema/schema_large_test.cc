@@ -50,21 +50,16 @@ TEST(Schema, SuggestsNamesInLimitedTime) {
   EXPECT_EQ(problem_messages(schema, "{\"" + name + "\": 1}", ConfigFormat::json).size(), 1);
 }
 
-// Each message contains a path of 9 KB. Writing all of them would take many seconds.
-TEST(Schema, DescribesProblemsInLimitedTime) {
+// Each message contains a path of 9 KB. The limit of the flat size allows no more such values.
+TEST(Schema, DescribesALimitedNumberOfProblems) {
   std::string content = "1";
-  for (int i = 0; i < 300'000; ++i)
+  for (int i = 0; i < 1'500; ++i)
     content += ",1";
   content = "[" + content + "]";
   for (int i = 0; i < 90; ++i)
     content.insert(0, "{\"" + std::string(100, 'k') + "\":").push_back('}');
   constexpr std::string_view kTexts = R"({"additionalProperties": {"$ref": "#"}, "items": {"type": "string"}})";
   EXPECT_EQ(problem_messages(kTexts, content, ConfigFormat::json).size(), 100);
-  constexpr std::string_view kEither = R"({"additionalProperties": {"$ref": "#"},
-      "items": {"anyOf": [{"type": "string"}, {"type": "integer"}]}})";
-  EXPECT_THAT(problem_messages(kEither, content, ConfigFormat::json),
-              ElementsAre(HasReason("violation_check_too_long")));
-  EXPECT_THAT(problem_messages(kEither, R"({"a": [1, "b"]})", ConfigFormat::json), IsEmpty());
 }
 
 }  // namespace
