@@ -24,7 +24,8 @@ set(CC_HOT_FILES base/* documents/formats/* documents/lint/yaml documents/lint/y
   server/service/configs/command_conversion server/service/configs/configs server/service/context
   server/service/freshness server/service/instances/instance_codec server/service/instances/instance_queries
   server/service/instances/instance_record server/service/instances/instance_registry
-  server/service/instances/instance_tracking server/service/propose server/service/reads/config_lookup
+  server/service/instances/instance_tracking server/service/instances/process_table
+  server/service/propose server/service/reads/config_lookup
   server/service/reads/property_sources server/service/recent_commits server/service/response_cache
   server/service/response_key server/service/secrets/content_encryption server/service/secrets/secret_access
   server/service/secrets/secret_visibility server/service/watch store/consensus/* store/encryption/*
@@ -43,6 +44,7 @@ set(CC_WARM_FILES
   store/state/index/* store/state/queries/address_scanner store/state/queries/queries_audit store/state/queries/queries_history
   store/state/queries/queries_search server/service/configs/compare
   contract/operation contract/record contract/codec contract/configs/publish_response contract/configs/releases
+  server/node/leader/changes/work_analysis server/node/leader/changes/work_verdict
   server/node/admission server/node/io_thread server/node/state_machine server/node/thread_preemption_policy)
 
 foreach(level HOT WARM)

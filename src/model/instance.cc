@@ -8,6 +8,8 @@ std::string_view to_string(InstanceState state) {
       return "applied";
     case InstanceState::refused:
       return "refused";
+    case InstanceState::delivered:
+      return "delivered";
     case InstanceState::running:
       return "running";
     case InstanceState::lost:
@@ -26,6 +28,9 @@ void InstanceStateCounts::add(InstanceState state) {
     case InstanceState::refused:
       ++refused;
       break;
+    case InstanceState::delivered:
+      ++delivered;
+      break;
     case InstanceState::running:
       ++running;
       break;
@@ -41,6 +46,7 @@ void InstanceStateCounts::add(InstanceState state) {
 InstanceStateCounts& InstanceStateCounts::operator+=(const InstanceStateCounts& other) {
   applied += other.applied;
   refused += other.refused;
+  delivered += other.delivered;
   running += other.running;
   lost += other.lost;
   unknown += other.unknown;

@@ -9,28 +9,30 @@
 
 #include "base/clock.h"
 #include "model/changes/audience.h"
+#include "model/process.h"
 #include "model/types.h"
 
 namespace cc {
 
 // The health of an instance since it received its latest content.
 enum class InstanceState : unsigned char {
-  applied,  // It reported that it applied the content.
-  refused,  // It reported that it refused the content.
-  running,  // It has kept watching since it received the content.
-  lost,     // It has not watched for longer than its usual gap between polls, or it keeps restarting.
-  unknown,  // It only reads, or a node that may know more did not respond.
+  applied,    // It reported that it applied the content.
+  refused,    // It reported that it refused the content.
+  delivered,  // Its agent has written a file or sent a signal, and the program has not confirmed it.
+  running,    // It has kept watching since it received the content.
+  lost,       // It has not watched for longer than its usual gap between polls, or it keeps restarting.
+  unknown,    // It only reads, or a node that may know more did not respond.
 };
 
 std::string_view to_string(InstanceState state);
 
 struct InstanceStateCounts {
-  std::uint64_t applied = 0, refused = 0, running = 0, lost = 0, unknown = 0;
+  std::uint64_t applied = 0, refused = 0, delivered = 0, running = 0, lost = 0, unknown = 0;
   bool operator==(const InstanceStateCounts&) const = default;
 
   void add(InstanceState state);
   InstanceStateCounts& operator+=(const InstanceStateCounts& other);
-  std::uint64_t total() const { return applied + refused + running + lost + unknown; }
+  std::uint64_t total() const { return applied + refused + delivered + running + lost + unknown; }
 };
 
 // What an instance itself has reported about its latest content.
@@ -40,6 +42,7 @@ enum class ReportedApplyState : unsigned char {
   applying,  // It is still applying the content, which can take minutes.
   applied,
   refused,
+  delivered,  // See InstanceState::delivered.
 };
 
 // One instance of one config, merged from what all nodes know. Times are converted to the clock of the node that
@@ -80,9 +83,16 @@ struct ClientInstance {
   Timestamp last_alive_at{};
   Timestamp last_unconditional_read_at{};
   Timestamp last_disconnect_at{};  // When the instance or a proxy last aborted a watch.
-  // The last few restarts, oldest first. A restart is an aborted watch followed by an unconditional read.
+  // The last few restarts, oldest first. With `processes`, they are the crashes that the instance has outlived.
+  // Otherwise a restart is an aborted watch followed by an unconditional read.
   std::vector<Timestamp> restart_times{};
   std::chrono::milliseconds max_poll_gap{};  // The longest gap between two watches that is normal for it.
+
+  // Empty for the clients of other products, which do not name their processes.
+  std::vector<ProcessRecord> processes{};
+  bool has_left = false;            // Its last process has said goodbye.
+  bool has_silent_process = false;  // One has just stopped polling without a goodbye, and may have crashed.
+  bool says_goodbye = false;        // All its processes do, so each other end is a crash.
 
   ReportedApplyState reported_state = ReportedApplyState::none;
   InstanceState state = InstanceState::unknown;

@@ -29,6 +29,9 @@ RecordDescriptor describe(TypeTag<WireStop> tag) {
       member<&T::instances>("instances", "The first 10. Their names are untrusted text").omit_empty(),
       member<&T::instance_count>("instance_count", "How many there were in all").omit_empty(),
       member<&T::spared_count>("spared_count", "How many instances never got the change").omit_empty(),
+      member<&T::observed_share>("observed_share", "For `failing` and `slow`: the share of such requests, from 0 to 1")
+          .omit_empty(),
+      member<&T::expected_share>("expected_share", "What that share would be without the change").omit_empty(),
       member<&T::config>("config", "The config that the evidence is about").omit_empty(),
       member<&T::key>("key", "The changed key that was refused, if known").omit_empty(),
       member<&T::text>("text", "What the instance or the guard reported, or the comment of the user").omit_empty(),

@@ -18,15 +18,22 @@ Result<> validate_instance_report(const InstanceReport& report) {
   return {};
 }
 
+Result<> validate_process_report(const ProcessReport& report) {
+  if (report.id.empty() || report.id.size() > ProcessReport::kMaxIdBytes)
+    return fail(errors::ProcessIdInvalid{.max = ProcessReport::kMaxIdBytes});
+  return {};
+}
+
 std::string format_reported_state(ReportedApplyState report) {
-  return report == ReportedApplyState::refused    ? "refused"
-         : report == ReportedApplyState::applying ? "applying"
-                                                  : "applied";
+  return report == ReportedApplyState::refused     ? "refused"
+         : report == ReportedApplyState::applying  ? "applying"
+         : report == ReportedApplyState::delivered ? "delivered"
+                                                   : "applied";
 }
 
 Result<ReportedApplyState> parse_reported_state(const std::string& name) {
-  for (const ReportedApplyState state :
-       {ReportedApplyState::applied, ReportedApplyState::refused, ReportedApplyState::applying}) {
+  for (const ReportedApplyState state : {ReportedApplyState::applied, ReportedApplyState::refused,
+                                         ReportedApplyState::applying, ReportedApplyState::delivered}) {
     if (name == format_reported_state(state)) return state;
   }
   return fail(errors::ReportStateUnknown{.value = name});
@@ -37,7 +44,7 @@ Result<ReportedApplyState> parse_reported_state(const std::string& name) {
 const Codec& get_codec(TypeTag<ReportedApplyState>) {
   return converting_codec<ReportedApplyState, std::string, format_reported_state, parse_reported_state>(
       [](json::object& named_schemas) {
-        return make_enum_schema(named_schemas, {}, {}, {"applied", "refused", "applying"});
+        return make_enum_schema(named_schemas, {}, {}, {"applied", "refused", "applying", "delivered"});
       });
 }
 
@@ -47,12 +54,14 @@ const Codec& get_codec(TypeTag<InstanceState>) {
 
 RecordDescriptor describe(TypeTag<InstanceStateCounts> tag) {
   using T = InstanceStateCounts;
-  return make_descriptor(tag, {.name = "StateCounts", .description = "The number of instances in each state"},
-                         member<&T::applied>("applied", "As reported by the instances themselves"),
-                         member<&T::refused>("refused", "As reported by the instances themselves"),
-                         member<&T::running>("running", "They have kept waiting since they got the content"),
-                         member<&T::lost>("lost", "They have stopped waiting, or keep restarting"),
-                         member<&T::unknown>("unknown", "They only read, or a node has not answered"));
+  return make_descriptor(
+      tag, {.name = "StateCounts", .description = "The number of instances in each state"},
+      member<&T::applied>("applied", "As reported by the instances themselves"),
+      member<&T::refused>("refused", "As reported by the instances themselves"),
+      member<&T::delivered>("delivered", "Their agents have passed it on, and the programs have not confirmed it"),
+      member<&T::running>("running", "They have kept waiting since they got the content"),
+      member<&T::lost>("lost", "They have stopped waiting, or keep restarting"),
+      member<&T::unknown>("unknown", "They only read, or a node has not answered"));
 }
 
 RecordDescriptor describe(TypeTag<InstanceConfigRefusal> tag) {
@@ -167,14 +176,37 @@ RecordDescriptor describe(TypeTag<ReportedConfig> tag) {
           .omit_empty());
 }
 
+RecordDescriptor describe(TypeTag<RequestCounts> tag) {
+  using T = RequestCounts;
+  return make_descriptor(tag, {.name = "RequestCounts", .description = "Counts since the process started"},
+                         member<&T::completed>("completed", "Including the failed and the slow ones"),
+                         member<&T::failed>("failed", "In HTTP, those with a status of 500 or more").omit_empty(),
+                         member<&T::slow>("slow", "Those that took more than a second").omit_empty());
+}
+
+RecordDescriptor describe(TypeTag<ProcessReport> tag) {
+  using T = ProcessReport;
+  return with_validator<T, validate_process_report>(make_descriptor(
+      tag, {.name = "ProcessReport", .description = "What one process of an instance says about itself"},
+      member<&T::id>("id", "Random, and new for each process").with_schema(R"({"minLength": 1, "maxLength": 64})"),
+      member<&T::says_goodbye>("says_goodbye", "It will send `goodbye` at each planned exit, also after SIGTERM")
+          .omit_empty(),
+      member<&T::is_goodbye>("goodbye", "It exits as planned. Ignored while it is unhealthy").omit_empty(),
+      member<&T::is_healthy>("healthy", "Absent if it does not know").omit_empty(),
+      member<&T::requests>("requests", "Absent if it does not count them").omit_empty()));
+}
+
 RecordDescriptor describe(TypeTag<InstanceReport> tag) {
   using T = InstanceReport;
   return with_validator<T, validate_instance_report>(make_descriptor(
       tag, {.name = "InstanceReport", .example = R"({"state": "refused", "reason": "pool.size must be positive",
           "configs": [{"address": "prod/order-service/default/application.yaml", "revision": 42}]})"},
-      member<&T::state>("state", "applying: the instance is still applying the content, which can take minutes"),
+      member<&T::state>("state",
+                        "applying: the instance is still applying the content, which can take minutes. "
+                        "delivered: it was passed on to a program that has not confirmed it"),
       member<&T::reason>("reason", "The reason for a refusal. Only the first 300 bytes are kept").omit_empty(),
-      member<&T::configs>("configs").with_schema(R"({"minItems": 1, "maxItems": 1000})")));
+      member<&T::configs>("configs").with_schema(R"({"minItems": 1, "maxItems": 1000})"),
+      member<&T::process>("process").omit_empty()));
 }
 
 RecordDescriptor describe(TypeTag<ListInstancesRequest> tag) {

@@ -98,6 +98,9 @@ struct InstanceCountsResponse {
 };
 RecordDescriptor describe(TypeTag<InstanceCountsResponse>);
 
+RecordDescriptor describe(TypeTag<RequestCounts>);
+RecordDescriptor describe(TypeTag<ProcessReport>);
+
 struct ReportedConfig {
   std::string address;
   Revision revision = 0;  // the content's X-Config-Revision; 0 means the content last received
@@ -108,9 +111,10 @@ struct InstanceReport {
   static constexpr std::size_t kMaxConfigs = 1000;
   static constexpr std::size_t kMaxReasonBytes = 300;  // the node truncates longer reasons
 
-  ReportedApplyState state = ReportedApplyState::applied;  // applying, applied or refused
+  ReportedApplyState state = ReportedApplyState::applied;  // applying, delivered, applied or refused
   std::string reason{};
   std::vector<ReportedConfig> configs{};
+  std::optional<ProcessReport> process{};
 };
 RecordDescriptor describe(TypeTag<InstanceReport>);
 

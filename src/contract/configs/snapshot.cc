@@ -20,7 +20,10 @@ RecordDescriptor describe(TypeTag<ConfigSnapshotRequest> tag) {
       member<&T::applied_cursor>("applied", "The cursor of the snapshot that the program uses").omit_empty(),
       member<&T::refusal_reason>("refusal",
                                  "Why the program refused the snapshot named in `after`. The server keeps 300 bytes")
-          .omit_empty());
+          .omit_empty(),
+      member<&T::is_applying>("applying", "The program's listeners are still busy with the snapshot named in `after`")
+          .omit_empty(),
+      member<&T::process>("process").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ConfigSnapshotResponse> tag) {

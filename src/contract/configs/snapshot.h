@@ -1,9 +1,11 @@
 // The one request of client libraries: docs/reference/client-protocol.md.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "contract/cluster/instances.h"
 #include "contract/configs/configs.h"
 
 namespace cc::contract {
@@ -13,6 +15,8 @@ struct ConfigSnapshotRequest {
   std::vector<std::string> configs{}, profiles{};
   bool resolve_placeholders = false;
   std::string after_cursor{}, wait_timeout{}, applied_cursor{}, refusal_reason{};
+  bool is_applying = false;
+  std::optional<ProcessReport> process{};
 };
 RecordDescriptor describe(TypeTag<ConfigSnapshotRequest>);
 

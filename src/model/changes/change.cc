@@ -17,8 +17,9 @@ namespace {
 constexpr auto kChangeStateNames = std::to_array<std::string_view>(
     {"open", "rolling_out", "paused", "baking", "published", "stopped", "rolled_back", "closed"});
 constexpr auto kChangeKindNames = std::to_array<std::string_view>({"publish", "import", "rollback", "restore"});
-constexpr auto kStopKindNames = std::to_array<std::string_view>(
-    {"refused", "restarting", "lost", "guard", "blocked", "manual", "superseded", "restore"});
+constexpr auto kStopKindNames =
+    std::to_array<std::string_view>({"refused", "restarting", "lost", "failing", "slow", "unhealthy", "idle", "guard",
+                                     "blocked", "manual", "superseded", "restore"});
 
 template <class Enum>
 std::optional<Enum> find_enumerator(const auto& names, std::string_view name) {
@@ -81,6 +82,8 @@ std::string serialize(const Stop& stop) {
                                                     {"spared_count", stop.spared_count},
                                                     {"config", stop.config},
                                                     {"key", stop.key},
+                                                    {"observed_share", stop.observed_share},
+                                                    {"expected_share", stop.expected_share},
                                                     {"text", stop.text},
                                                     {"inconclusive", stop.inconclusive},
                                                     {"superseded_by", stop.superseded_by},
@@ -92,12 +95,18 @@ Result<Stop> parse_stop(std::string_view text) {
   try {
     const boost::json::value stored = boost::json::parse(text);
     const auto get = [&](const char* member) { return boost::json::value_to<std::string>(stored.at(member)); };
+    const auto get_share = [&](const char* member) {
+      const boost::json::value* const share = stored.as_object().if_contains(member);
+      return share != nullptr ? share->to_number<double>() : 0;
+    };
     return Stop{.kind = parse_stop_kind(get("kind")).value(),
                 .instances = boost::json::value_to<std::vector<std::string>>(stored.at("instances")),
                 .instance_count = stored.at("instance_count").to_number<std::uint64_t>(),
                 .spared_count = stored.at("spared_count").to_number<std::uint64_t>(),
                 .config = get("config"),
                 .key = get("key"),
+                .observed_share = get_share("observed_share"),
+                .expected_share = get_share("expected_share"),
                 .text = get("text"),
                 .inconclusive = stored.at("inconclusive").as_bool(),
                 .superseded_by = stored.at("superseded_by").to_number<ChangeNumber>(),
@@ -109,6 +118,7 @@ Result<Stop> parse_stop(std::string_view text) {
 }
 
 LocalizedMessage describe_stop(const Stop& stop) {
+  const auto percent = [](double share) { return fmt::format("{:.{}f}", 100 * share, share < 0.1 ? 1 : 0); };
   switch (stop.kind) {
     case Stop::Kind::refused:
       if (stop.key.empty()) return errors::StopRefused{.instances = describe_stop_instances(stop)};
@@ -117,6 +127,18 @@ LocalizedMessage describe_stop(const Stop& stop) {
       return errors::StopRestarting{.instances = describe_stop_instances(stop)};
     case Stop::Kind::lost:
       return errors::StopLost{.instances = describe_stop_instances(stop), .count = stop.instance_count};
+    case Stop::Kind::failing:
+      return errors::StopFailing{.observed = percent(stop.observed_share),
+                                 .instances = describe_stop_instances(stop),
+                                 .expected = percent(stop.expected_share)};
+    case Stop::Kind::slow:
+      return errors::StopSlow{.observed = percent(stop.observed_share),
+                              .instances = describe_stop_instances(stop),
+                              .expected = percent(stop.expected_share)};
+    case Stop::Kind::unhealthy:
+      return errors::StopUnhealthy{.instances = describe_stop_instances(stop)};
+    case Stop::Kind::idle:
+      return errors::StopIdle{.instances = describe_stop_instances(stop)};
     case Stop::Kind::guard:
       return errors::StopGuard{.text = stop.text};
     case Stop::Kind::blocked:

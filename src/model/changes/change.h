@@ -73,6 +73,10 @@ struct Stop {
     refused,     // `instances` reported that they refuse it.
     restarting,  // `instances` keep exiting with it.
     lost,        // `instances` were lost after they got it.
+    failing,     // More requests of `instances` fail with it.
+    slow,        // More requests of `instances` are slow with it.
+    unhealthy,   // `instances` report that they are unhealthy with it.
+    idle,        // `instances` get almost no requests with it.
     guard,       // A guard reported the problem in `text`.
     blocked,     // The next step cannot be taken, for the reason in `text`.
     manual,      // `actor` did it, with the comment in `text`.
@@ -87,6 +91,8 @@ struct Stop {
   std::uint64_t spared_count = 0;        // How many instances never got the change.
   std::string config{};                  // The address of the config that the evidence is about, or empty.
   std::string key{};                     // The changed key that was refused, if known. Empty for a secret config.
+  // For `failing` and `slow`: the share of such requests, from 0 to 1, and what it would be without the change.
+  double observed_share = 0, expected_share = 0;
   // For `refused`, services fill this in from Change::encrypted_report, or else set `text_hidden`.
   std::string text{};
   bool text_hidden = false;

@@ -26,9 +26,8 @@ namespace cc::node {
 namespace {
 
 void add_change_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
-  const auto query_instances = [sources = context.fan_out_sources](const std::string& address,
-                                                                   std::optional<ConfigFormat> created_format) {
-    return service::query_config_instances(sources, address, created_format);
+  const auto query_instances = [sources = context.fan_out_sources](const service::ConfigsToQuery& configs) {
+    return service::query_config_instances(sources, configs);
   };
   const auto query_changed_configs = [sources = context.fan_out_sources] {
     return service::query_recently_changed_configs(sources);

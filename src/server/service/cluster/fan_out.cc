@@ -60,6 +60,8 @@ FanOut::FanOut(const FanOutDependencies& local_dependencies, Deadline deadline, 
   is_reachability_known_ = has_member_progress(status);
   self_ = status.node_id;
   remaining_nodes_ = std::move(status.members);
+  for (const consensus::Status::MemberStatus& member : remaining_nodes_)
+    if (member.type == consensus::MemberType::observer && !member.site.empty()) sites_.insert(member.site);
   // A node that waits to be added, or was removed, has clients too.
   if (std::ranges::find(remaining_nodes_, self_, &consensus::Status::MemberStatus::id) == remaining_nodes_.end())
     remaining_nodes_.push_back({.id = self_, .address = {}, .type = consensus::MemberType::joining});
@@ -70,7 +72,7 @@ std::vector<FanOut::Response> FanOut::query(const RequestFactory& make_request,
                                             const std::function<bool(const NodeId&)>& node_filter) {
   std::vector<consensus::Status::MemberStatus> servers = remaining_nodes_;
   if (node_filter) std::erase_if(servers, [&](const auto& member) { return !node_filter(member.id); });
-  constexpr std::size_t kMinBytes = 16u << 10;
+  constexpr std::size_t kMinBytes = 64u << 10;
   const std::size_t max_bytes = std::clamp(kMaxBytesPerRound / std::max<std::size_t>(servers.size(), 1), kMinBytes,
                                            consensus::PeerQuery::kMaxBytes);
   const auto timeout = std::min<std::chrono::milliseconds>(kPeerTimeout, deadline_.remaining());
@@ -121,6 +123,13 @@ void FanOut::skip_unreachable_nodes() {
   for (const consensus::Status::MemberStatus& server : std::vector(remaining_nodes_)) {
     if (!server.reachable && server.id != self_) mark_node_missing(server.id);
   }
+}
+
+std::vector<std::string> FanOut::missing_sites() const {
+  std::vector<std::string> sites(sites_.begin(), sites_.end());
+  for (const consensus::Status::MemberStatus& member : remaining_nodes_)
+    std::erase(sites, member.site);
+  return sites;
 }
 
 std::vector<NodeId> FanOut::missing_nodes() const {

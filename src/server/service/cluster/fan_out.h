@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <functional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -76,6 +77,8 @@ class FanOut {
   void mark_node_missing(const NodeId& node);  // excludes the node from later rounds
   void skip_unreachable_nodes();               // on the leader, marks unreachable nodes as missing
   std::vector<NodeId> missing_nodes() const;   // sorted
+  // Returns the sites of observers in which all nodes are missing, sorted. Their clients cannot use another node.
+  std::vector<std::string> missing_sites() const;
 
  private:
   const FanOutDependencies local_sources_;
@@ -84,6 +87,7 @@ class FanOut {
   bool is_reachability_known_ = false;
   std::vector<consensus::Status::MemberStatus> remaining_nodes_;
   std::vector<NodeId> missing_nodes_;
+  std::set<std::string> sites_;
 };
 
 }  // namespace cc::service

@@ -164,14 +164,14 @@ TEST_F(FanOutTest, CountsTheWaitForAnotherDirectoryAtAnotherNode) {
                         {.time = node_clock(3).wall_time() - 2min});
   const InstanceRegistry::RecordHandle wait =
       tables[2].record_poll(sender, kConsulDirectoryWildcard, nullptr, {}, {.time = node_clock(2).wall_time() - 50s});
-  EXPECT_THAT(query_config_instances(own, kKey).instances,
+  EXPECT_THAT(query_config_instances(own, {{kKey, std::nullopt}}).at(kKey).instances,
               ElementsAre(testing::Field(&ClientInstance::state, InstanceState::running)));
   EXPECT_THAT(list(admin).items, SizeIs(1)) << "the wait itself is no instance";
   tables[2].finish_poll(wait, true, false, node_clock(2).wall_time() - 11s);
-  EXPECT_THAT(query_config_instances(own, kKey).instances,
+  EXPECT_THAT(query_config_instances(own, {{kKey, std::nullopt}}).at(kKey).instances,
               ElementsAre(testing::Field(&ClientInstance::state, InstanceState::lost)));
   down = 2;
-  EXPECT_TRUE(query_config_instances(own, kKey).has_missing_nodes);
+  EXPECT_TRUE(query_config_instances(own, {{kKey, std::nullopt}}).at(kKey).has_missing_nodes);
 }
 
 TEST_F(FanOutTest, GivesTheWaitsFromAProxyToNoneOfSeveralInstancesBehindIt) {
@@ -205,13 +205,13 @@ TEST_F(FanOutTest, IsCutOffIfANodeStopsAnsweringBeforeItsLastRecord) {
   for (int i = 0; i < 3000; ++i)
     read(2, std::to_string(i) + std::string(190, 'x'), 1);
   down = 2;
-  EXPECT_FALSE(query_config_instances(own, kKey).is_truncated);
+  EXPECT_FALSE(query_config_instances(own, {{kKey, std::nullopt}}).at(kKey).is_truncated);
   down = NodeId();
   rewrite = [this](const std::string& response) {
     down = 2;
     return response;
   };
-  EXPECT_TRUE(query_config_instances(own, kKey).is_truncated);
+  EXPECT_TRUE(query_config_instances(own, {{kKey, std::nullopt}}).at(kKey).is_truncated);
 }
 
 TEST_F(FanOutTest, IsFillingForAMinuteAfterTheRestartOfANode) {

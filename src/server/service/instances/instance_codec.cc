@@ -31,6 +31,44 @@ ReportedTextPtr decode_reported_text(const peer::InstancesResponse::Text& in) {
   return out;
 }
 
+void encode_process(const ProcessRecord& in, Timestamp now, bool omit_samples, peer::InstancesResponse::Process& out) {
+  out.set_id(in.id);
+  out.set_started_at(encode_relative_timestamp(in.started_at, now));
+  out.set_last_alive_at(encode_relative_timestamp(in.last_alive_at, now));
+  out.set_in_contact_since(encode_relative_timestamp(in.in_contact_since, now));
+  out.set_open_waits(in.open_wait_count);
+  out.set_is_watcher(in.is_watcher);
+  out.set_says_goodbye(in.says_goodbye);
+  out.set_has_said_goodbye(in.has_said_goodbye);
+  if (omit_samples) return;
+  for (const WorkSample& sample : in.samples) {
+    peer::InstancesResponse::Process::Sample& encoded = *out.add_samples();
+    encoded.set_time(encode_relative_timestamp(sample.time, now));
+    if (sample.is_healthy) encoded.set_is_healthy(*sample.is_healthy);
+    if (!sample.requests) continue;
+    encoded.set_completed(sample.requests->completed);
+    encoded.set_failed(sample.requests->failed);
+    encoded.set_slow(sample.requests->slow);
+  }
+}
+
+ProcessRecord decode_process(const peer::InstancesResponse::Process& in, Timestamp now) {
+  ProcessRecord out{.id = in.id(),
+                    .started_at = decode_relative_timestamp(in.started_at(), now),
+                    .last_alive_at = decode_relative_timestamp(in.last_alive_at(), now),
+                    .in_contact_since = decode_relative_timestamp(in.in_contact_since(), now),
+                    .open_wait_count = in.open_waits(),
+                    .is_watcher = in.is_watcher(),
+                    .says_goodbye = in.says_goodbye(),
+                    .has_said_goodbye = in.has_said_goodbye()};
+  for (const peer::InstancesResponse::Process::Sample& sample : in.samples()) {
+    WorkSample& decoded = out.samples.emplace_back(decode_relative_timestamp(sample.time(), now));
+    if (sample.has_is_healthy()) decoded.is_healthy = sample.is_healthy();
+    if (sample.has_completed()) decoded.requests = {sample.completed(), sample.failed(), sample.slow()};
+  }
+  return out;
+}
+
 class InstanceRecordDecoder {
  public:
   InstanceRecordDecoder(const peer::InstancesResponse& in, Timestamp now) : now_(now) {
@@ -102,13 +140,16 @@ class InstanceRecordDecoder {
     out.has_read = in.has_read();
     out.is_proxy = in.is_proxy();
     out.backs_off_after_abort = in.backs_off_after_abort();
+    for (const peer::InstancesResponse::Process& process : in.processes())
+      out.processes.records.push_back(decode_process(process, now_));
+    out.processes.incomplete_until = time(in.processes_incomplete_until());
     return !in.has_reports() || decode_reports(in.reports(), out);
   }
 
  private:
   bool decode_reports(const peer::InstancesResponse::Reports& in, InstanceRecord& out) const {
     const auto last = static_cast<ReportedApplyState>(in.last_state());
-    if (!content(in.content()) || last < ReportedApplyState::applying || last > ReportedApplyState::refused)
+    if (!content(in.content()) || last < ReportedApplyState::applying || last > ReportedApplyState::delivered)
       return false;
     out.reports = std::make_shared<const ApplyReportSummary>(
         ApplyReportSummary{.last_state = last,
@@ -118,7 +159,8 @@ class InstanceRecordDecoder {
                            .applied_content = content(in.applied()),
                            .refused_content = content(in.refused()),
                            .refusal_reason = in.has_reason() ? decode_reported_text(in.reason()) : nullptr,
-                           .refused_at = time(in.refused_at())});
+                           .refused_at = time(in.refused_at()),
+                           .process_id = in.process()});
     return true;
   }
   DeliveredContentPtr content(std::uint32_t number) const {
@@ -235,7 +277,11 @@ void InstanceRecordEncoder::add(const InstanceRecord& record) {
     if (const ReportedTextPtr& reason = record.reports->refusal_reason)
       encode_reported_text(*reason, *reports.mutable_reason());
     reports.set_refused_at(age(record.reports->refused_at));
+    reports.set_process(record.reports->process_id);
   }
+  for (const ProcessRecord& process : record.processes.records)
+    encode_process(process, now_, omit_details_, *out.add_processes());
+  out.set_processes_incomplete_until(age(record.processes.incomplete_until));
   encoded_bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
 }
 

@@ -22,7 +22,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr std::size_t kCursorReserveBytes = 4096;  // space for the cursor in each response
+constexpr std::size_t kReserveBytes = 24u << 10;  // in each response, for the cursor and for the record that ends it
 constexpr milliseconds kJobFanOutTimeout{1000};
 
 // Merges the sorted records of all nodes, a part at a time.
@@ -604,23 +604,36 @@ RequestContext with_short_fan_out_deadline(const ServiceContext& services, Reque
   return ctx;
 }
 
-ConfigInstancesSnapshot query_config_instances(const FanOutDependencies& dependencies, const std::string& address,
-                                               std::optional<ConfigFormat> created_format) {
-  ConfigInstancesSnapshot fleet;
+InstancesByConfig query_config_instances(const FanOutDependencies& dependencies, const ConfigsToQuery& configs) {
+  InstancesByConfig fleets;
+  InstanceScanner::Query query;
+  for (const auto& [address, created_format] : configs) {
+    fleets[address];
+    query.prefixes.insert(address + '\n');
+    if (created_format) query.created.emplace(address, created_format);
+  }
   FanOut fan_out = make_job_fan_out(dependencies);
   InstanceScanner instances(fan_out, dependencies.clock);
-  InstanceScanner::Query query{.prefixes = {address + '\n'}};
-  if (created_format) query.created.emplace(address, created_format);
   instances.run(query, [&](MergedInstance& instance) {
+    ConfigInstancesSnapshot& fleet = fleets[instance.config_address];
     if (instance.reported_state == ReportedApplyState::refused && instance.refusal->reason)
       fleet.refusal_reasons.emplace(instance.program_key(), instance.refusal->reason);
     fleet.instances.push_back(std::move(static_cast<ClientInstance&>(instance)));
     return true;
   });
-  fleet.has_missing_nodes = !fan_out.missing_nodes().empty();
-  fleet.is_warming_up = instances.coverage().is_warming_up;
-  fleet.is_truncated = instances.is_truncated();
-  return fleet;
+  if (instances.is_truncated() && configs.size() > 1) {
+    const auto middle = std::next(configs.begin(), std::ssize(configs) / 2);
+    fleets = query_config_instances(dependencies, {configs.begin(), middle});
+    fleets.merge(query_config_instances(dependencies, {middle, configs.end()}));
+    return fleets;
+  }
+  for (ConfigInstancesSnapshot& fleet : fleets | std::views::values) {
+    fleet.has_missing_nodes = !fan_out.missing_nodes().empty();
+    fleet.missing_sites = fan_out.missing_sites();
+    fleet.is_warming_up = instances.coverage().is_warming_up;
+    fleet.is_truncated = instances.is_truncated();
+  }
+  return fleets;
 }
 
 std::optional<InstanceStateCounts> query_program_states(const FanOutDependencies& dependencies) {
@@ -691,7 +704,7 @@ std::string handle_instances_request(const FanOutDependencies& dependencies, con
         !can_send_to_peer(*record.reports->refusal_reason, peer_environments))
       out.mutable_records(out.records_size() - 1)->mutable_reports()->clear_reason();
     return std::cmp_not_equal(out.records_size(), request.limit()) &&
-           encoder.encoded_bytes() + 2 * kCursorReserveBytes < max_bytes;  // also room for a further record
+           encoder.encoded_bytes() + kReserveBytes < max_bytes;
   };
   for (const std::string& start : request.prefixes()) {
     out.set_next_cursor(dependencies.instances->visit_records(start, request.after(), scopes, now, add));

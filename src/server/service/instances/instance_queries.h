@@ -120,6 +120,7 @@ struct ConfigInstancesSnapshot {
   std::vector<cc::ClientInstance> instances{};
   std::map<std::string, ReportedTextPtr> refusal_reasons{};  // by program_key(), for those that refuse their content
   bool has_missing_nodes = false;
+  std::vector<std::string> missing_sites{};  // see FanOut::missing_sites()
   bool is_warming_up = false;
   bool is_truncated = false;  // a node sent only part of its records, perhaps for lack of time
 
@@ -127,9 +128,12 @@ struct ConfigInstancesSnapshot {
   // disconnected it, and Apollo's client then waits up to two minutes before retrying.
   bool is_known_to_have_no_instances() const { return instances.empty() && !has_missing_nodes && !is_warming_up; }
 };
-// Pass `created_format` for a config that a change creates, to include the programs that would read it.
-ConfigInstancesSnapshot query_config_instances(const FanOutDependencies& dependencies, const std::string& address,
-                                               std::optional<ConfigFormat> created_format = {});
+// Addresses. Each has a format if a change creates that config, to include the programs that would read it.
+using ConfigsToQuery = std::map<std::string, std::optional<ConfigFormat>>;
+using InstancesByConfig = std::map<std::string, ConfigInstancesSnapshot>;
+// Returns an entry for each of `configs`. It asks each node once for all of them. If their instances are too many for
+// that, it takes longer, and only the configs that have too many by themselves are truncated.
+InstancesByConfig query_config_instances(const FanOutDependencies& dependencies, const ConfigsToQuery& configs);
 // Counts the programs of all configs by their worst state. Can take three seconds, and returns nullopt if that is not
 // enough.
 std::optional<InstanceStateCounts> query_program_states(const FanOutDependencies& dependencies);

@@ -114,11 +114,21 @@ DeliveredContent find_retained_content(RecordSpan records, const DeliveredConten
   return applied ? *applied : other ? *other : DeliveredContent{};
 }
 
+// Only the process that has refused a content can take that back, on any node.
+bool is_standing_refusal(RecordSpan records, const ApplyReportSummary& reports) {
+  return reports.last_state == ReportedApplyState::refused &&
+         std::ranges::none_of(records, [&](const InstanceRecord& other) {
+           return other.reports && other.reports->process_id == reports.process_id &&
+                  other.reports->reported_at > reports.reported_at;
+         });
+}
+
 void merge_reports(RecordSpan records, const LastContent& delivery, MergedInstance& out) {
   const InstanceRecord* const reporter = best_record(
       records, [](const InstanceRecord& record) { return record.reports != nullptr; },
       [&](const InstanceRecord& record) {
-        return std::pair(reports_on_delivery(*record.reports, delivery), record.reports->reported_at);
+        return std::tuple(reports_on_delivery(*record.reports, delivery), is_standing_refusal(records, *record.reports),
+                          record.reports->reported_at);
       });
   if (reporter == nullptr) return;
   const ApplyReportSummary& last = *reporter->reports;
@@ -214,6 +224,7 @@ InstanceState compute_instance_state(const ClientInstance& instance, bool is_los
   if (is_lost) return InstanceState::lost;
   if (instance.reported_state == ReportedApplyState::refused) return InstanceState::refused;
   if (instance.reported_state == ReportedApplyState::applied) return InstanceState::applied;
+  if (instance.reported_state == ReportedApplyState::delivered) return InstanceState::delivered;
   if (is_silent) return InstanceState::unknown;
   return instance.is_watcher || instance.reported_state == ReportedApplyState::applying ? InstanceState::running
                                                                                         : InstanceState::unknown;
@@ -335,7 +346,11 @@ std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRec
   WaitHistory waits, linked_waits;
   waits.add(records);
   linked_waits.add(linked_records);
-  instance.has_concurrent_watches = waits.open_waits > 1;
+  ProcessTable processes;
+  for (const InstanceRecord& record : records)
+    processes.merge(record.processes);
+  const bool names_processes = std::ranges::any_of(processes.records, &ProcessRecord::is_watcher);
+  instance.has_concurrent_watches = waits.open_waits > 1 && !names_processes;
   if (is_directory_reader(records)) {
     waits.add(linked_records);
     merge_seen_times(linked_records, instance);
@@ -355,19 +370,23 @@ std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRec
   }
   instance.max_poll_gap =
       expected_poll_gap(instance.protocol, waits.backs_off_after_abort && last_wait != nullptr && last_wait->aborted);
-  const Timestamp silent_since = std::max(waits.last_alive_at, waits.watching_since);
+  describe_processes(std::move(processes), context.is_coverage_incomplete ? context.now : context.last_node_started_at,
+                     context.now, instance);
+  if (instance.has_left) instance.is_waiting = false;
+  const Timestamp silent_since = std::max(instance.last_alive_at, waits.watching_since);
   bool is_silent = instance.is_watcher && !instance.is_waiting && context.now - silent_since > instance.max_poll_gap;
-  instance.restart_times = detect_restarts(records, waits, is_silent);
+  if (!names_processes) instance.restart_times = detect_restarts(records, waits, is_silent);
 
   if (is_silent && !context.is_coverage_incomplete && context.now - silent_since > kLostInstanceTtl) {
     if (context.now - instance.last_seen_at > kLostInstanceTtl) return std::nullopt;
     if (instance.restart_times.empty()) instance.is_watcher = is_silent = false;  // now it only reads
   }
-  const bool is_lost = !context.is_coverage_incomplete && (is_silent || is_crash_looping(instance, context.now));
+  const bool is_lost =
+      !context.is_coverage_incomplete && !instance.has_left && (is_silent || is_crash_looping(instance, context.now));
   instance.state = compute_instance_state(instance, is_lost, is_silent || is_crash_looping(instance, context.now));
-  instance.was_replaced = is_lost && instance.restart_times.empty() &&
-                          instance.reported_state != ReportedApplyState::refused && delivery.content &&
-                          silent_since - instance.received_at > kInstanceReplacementThreshold;
+  instance.was_replaced = instance.reported_state != ReportedApplyState::refused &&
+                          (instance.has_left || (is_lost && instance.restart_times.empty() && delivery.content &&
+                                                 silent_since - instance.received_at > kInstanceReplacementThreshold));
   return instance;
 }
 

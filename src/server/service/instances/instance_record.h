@@ -19,6 +19,7 @@
 #include "model/instance.h"
 #include "model/node_id.h"
 #include "model/types.h"
+#include "server/service/instances/process_table.h"
 #include "server/service/instances/reported_text.h"
 
 namespace cc::service {
@@ -88,6 +89,7 @@ struct ApplyReportSummary {
   DeliveredContentPtr refused_content{};   // the last one refused; may be null
   ReportedTextPtr refusal_reason{};        // may be null
   Timestamp refused_at{};
+  std::uint64_t process_id = 0;  // of the last report; 0 if it names no process
 };
 
 // Returns a key such as "prod/shop/default/a.yaml\nshop-1\nkey:7\n". It includes the credential, so that no caller can
@@ -120,6 +122,7 @@ struct InstanceRecord {
   DeliveredContentPtr notified_content{};
   Timestamp notified_at{};
   std::shared_ptr<const ApplyReportSummary> reports{};  // may be null
+  ProcessTable processes{};
 
   Revision first_seen_revision = 0;
   Timestamp first_seen_at{}, last_seen_at{}, last_alive_at{};
@@ -161,7 +164,7 @@ struct MergedInstance : cc::ClientInstance {
   RequestedScopeNames requested_names{};
   DeliveredContent running_content{};  // earlier content if it refused the latest; empty if unknown
   std::optional<Refusal> refusal{};    // the last one
-  bool was_replaced = false;           // it stopped more than kInstanceReplacementThreshold after its last delivery
+  bool was_replaced = false;  // it has left, or stopped more than kInstanceReplacementThreshold after its last delivery
 };
 
 // Describes how complete the nodes' records are.

@@ -83,6 +83,9 @@ struct InstanceRegistry::Entry {
   // Only set for kConsulDirectoryWildcard. See canary_config_address().
   std::unique_ptr<Canary> canary{};
   Timestamp marked_proxy_at{};  // when InstanceRecord::is_proxy was last set
+  // See is_work_judged().
+  Revision overlay_revision = 0;
+  Timestamp overlay_seen_at{};
   std::uint32_t handle_count = 0;
   // Cold reads of the same content during the current wait. Such a program reads all the time, not only at startup.
   std::uint8_t redundant_reads = 0;
@@ -120,7 +123,8 @@ struct InstanceRegistry::Table {
   Mutex mutex;
   Timestamp started_at GUARDED_BY(mutex){};
   Timestamp warm_up_ends_at GUARDED_BY(mutex){};
-  std::size_t evicted GUARDED_BY(mutex) = 0;  // entries that only handles keep alive
+  std::size_t evicted GUARDED_BY(mutex) = 0;        // entries that only handles keep alive
+  std::size_t process_count GUARDED_BY(mutex) = 0;  // in all `entries`
   // It owns the entries.
   intrusive::set<Entry, intrusive::member_hook<Entry, decltype(Entry::by_key), &Entry::by_key>,
                  intrusive::key_of_value<GetRecordKey>>
@@ -167,6 +171,7 @@ void InstanceRegistry::Table::evict(Entry& entry) {
     shares.insert(std::move(share));
   }
   entries.erase(entries.iterator_to(entry));
+  process_count -= entry.record.processes.records.size();
   if (entry.handle_count != 0) {
     ++evicted;
     return;
@@ -227,6 +232,12 @@ InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, 
   if (is_runtime_due && exists && record.detail_level != RecordDetail::report_only) {
     const ClientLanguage runtime = detect_client_language(record.traits->protocol, record.traits->user_agent);
     runtimes[std::string(application_prefix(record.config_address()))][runtime] = now.time;
+  }
+  if (descriptor.process != nullptr) {
+    process_count -= record.processes.records.size();
+    record.processes.record(*descriptor.process, descriptor.is_process_watcher, process_count < 2 * max_records,
+                            now.time);
+    process_count += record.processes.records.size();
   }
   mark_seen(entry, now.time);
   return entry;
@@ -376,9 +387,17 @@ InstanceRegistry::RecordHandle InstanceRegistry::record_poll(const InstanceDescr
     const bool is_certain = record.detail_level == RecordDetail::full || release->overlay() == nullptr;
     table_->record_claimed_content(record, *release, poll, is_certain, observed_at.time);
   }
-  if (is_wait) ++record.open_wait_count;
+  const ProcessReport* const process = descriptor.process;
+  const std::uint64_t process_id = process != nullptr ? hash_process_id(process->id) : 0;
+  if (is_wait) {
+    ++record.open_wait_count;
+    record.processes.begin_wait(process_id);
+  }
   if (entry.handle_count++ == 0) table_->idle.erase(table_->idle.iterator_to(entry));
-  return {.entry = &entry, .is_waiting = is_wait};
+  return {.entry = &entry,
+          .is_waiting = is_wait,
+          .reports_work = process != nullptr && (process->is_healthy || process->requests),
+          .process_id = process_id};
 }
 
 void InstanceRegistry::record_apply_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
@@ -411,7 +430,14 @@ void InstanceRegistry::record_apply_report(const InstanceDescriptor& descriptor,
   if (!content || is_unsure)
     content = table_->intern(revision != 0 || is_unsure ? DeliveredContent{.revision = revision} : current);
 
-  if (apply_state == ReportedApplyState::applied) reports.applied_content = content;
+  // No process can take back the refusal of another one.
+  const std::uint64_t process_id = descriptor.process != nullptr ? hash_process_id(descriptor.process->id) : 0;
+  if (reports.last_state == ReportedApplyState::refused && reports.process_id != process_id &&
+      apply_state != ReportedApplyState::refused && content->revision <= reports.refused_content->revision)
+    return;
+  reports.process_id = process_id;
+  if (apply_state == ReportedApplyState::applied || apply_state == ReportedApplyState::delivered)
+    reports.applied_content = content;
   if (apply_state == ReportedApplyState::refused) {
     if (reports.last_state != ReportedApplyState::refused || reports.refused_content->revision != content->revision) {
       reports.refused_at = observed_at.time;
@@ -477,6 +503,17 @@ std::optional<Timestamp> InstanceRegistry::canary_started_at(RecordHandle handle
   return since;
 }
 
+bool InstanceRegistry::is_work_judged(RecordHandle handle, const view::PackedRelease& release, Timestamp now) {
+  // A gray release can last for months.
+  constexpr std::chrono::minutes kMaxDuration{10};
+  if (!handle.reports_work || release.overlay() == nullptr || release.overlay()->contents().empty()) return false;
+  const MutexLock lock(table_->mutex);
+  Entry& entry = *handle.entry;
+  const Revision revision = release.overlay()->last_change_revision();
+  if (std::exchange(entry.overlay_revision, revision) != revision) entry.overlay_seen_at = now;
+  return now - entry.overlay_seen_at < kMaxDuration;
+}
+
 std::string InstanceRegistry::canary_config_address(RecordHandle handle) const {
   const MutexLock lock(table_->mutex);
   return handle.entry->canary ? handle.entry->canary->address : std::string();
@@ -489,6 +526,7 @@ void InstanceRegistry::finish_poll(RecordHandle handle, bool client_aborted, boo
   const MutexLock lock(table_->mutex);
   if (handle.is_waiting) {
     record.last_alive_at = now;
+    record.processes.end_wait(handle.process_id, now);
     if (config_changed) table_->mark_changed(record.config_address(), now);
     if (--record.open_wait_count == 0) {
       record.active_periods.back().end = now;

@@ -38,6 +38,8 @@ struct InstanceDescriptor {
   InstanceIdentity instance{};  // incomplete with Visibility::unlabelled or any; reads fill in the rest
   // Empty if `credential_id` stands for one application: see kRecordKeyApplicationSeparator.
   std::string shared_application{};
+  const ProcessReport* process = nullptr;  // not owned; null if the request names none
+  bool is_process_watcher = false;         // see ProcessRecord::is_watcher
 };
 
 // Describes how an instance checks a config for changes.
@@ -69,6 +71,8 @@ class InstanceRegistry {
   struct RecordHandle {
     Entry* entry = nullptr;  // if null, the handle must not be passed to any method
     bool is_waiting = false;
+    bool reports_work = false;
+    std::uint64_t process_id = 0;
   };
 
   // a record expires after this long without a request or open wait
@@ -114,6 +118,8 @@ class InstanceRegistry {
   // If Overlay::is_initial_canary() holds for the instance, returns when it received its content, or `now` if that
   // is unknown. For a kConsulDirectoryWildcard handle, pass the release of canary_config_address().
   std::optional<Timestamp> canary_started_at(RecordHandle handle, const view::PackedRelease& release, Timestamp now);
+  // Returns true if the process reports its work, and a change in progress of `release` has lately moved on.
+  bool is_work_judged(RecordHandle handle, const view::PackedRelease& release, Timestamp now);
   // For a kConsulDirectoryWildcard handle, returns the config for which canary_started_at() last found the instance to
   // be a canary, or "".
   std::string canary_config_address(RecordHandle handle) const;

@@ -62,7 +62,9 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
                  .requested_names = keep_mapped_names(*services.mappings, requester.requested_names),
                  .merged_profiles = requester.merged_profiles,
                  .merged_names = requester.merged_names},
-      .instance = requester.instance};
+      .instance = requester.instance,
+      .process = requester.process,
+      .is_process_watcher = requester.process != nullptr};
   descriptor.traits.application = requester.instance.application;
   descriptor.traits.access_key_application = credential_application(requester.caller);
   if (!requester.instance.application.empty() && requester.caller.access_key_application().empty())
@@ -300,18 +302,23 @@ std::optional<std::chrono::milliseconds> InstanceWaitGuard::max_wait_duration() 
   if (!state_) return std::nullopt;
   const ServiceContext& services = state_->services;
   const Timestamp now = services.clock.wall_time();
+  constexpr std::chrono::milliseconds kWorkReportInterval{2'000};
   std::optional<Timestamp> latest;
+  std::optional<std::chrono::milliseconds> max_wait;
   for (const InstanceRegistry::RecordHandle handle : state_->handles) {
     const std::string_view address = InstanceRegistry::config_address(handle);
     const view::PackedRelease* const release =
         address == kConsulDirectoryWildcard
             ? services.view.find_packed(services.instances->canary_config_address(handle))
             : services.view.find_packed(address);
-    if (release != nullptr) latest = std::max(latest, services.instances->canary_started_at(handle, *release, now));
+    if (release == nullptr) continue;
+    latest = std::max(latest, services.instances->canary_started_at(handle, *release, now));
+    if (services.instances->is_work_judged(handle, *release, now)) max_wait = kWorkReportInterval;
   }
-  if (!latest) return std::nullopt;
+  if (!latest) return max_wait;
   // So an instance that has ended seems to live at most a quarter longer than it did.
-  return std::max<std::chrono::milliseconds>(std::chrono::seconds(1), (now - *latest) / 4);
+  return std::clamp<std::chrono::milliseconds>((now - *latest) / 4, std::chrono::seconds(1),
+                                               max_wait.value_or(std::chrono::milliseconds::max()));
 }
 
 // --- reports ---
@@ -323,7 +330,8 @@ Result<> record_instance_report(ServiceContext& services, const RequestContext& 
     TRYV(ctx.caller->require_permission(Permission::read, address.environment, address.application));
   }
   if (services.instances == nullptr) return {};
-  const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  if (report.process) descriptor.process = &*report.process;
   const ReportedTextPtr reason = make_reported_text(*ctx.caller, report.reason);
   for (const contract::ReportedConfig& config : report.configs) {
     const view::PackedRelease* const release = services.view.find_packed(config.address);

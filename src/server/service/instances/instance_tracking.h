@@ -40,6 +40,7 @@ struct Requester {
   bool polls_without_ip = false;          // see ClientTraits::poll_ip
   RequestedScopeNames requested_names{};
   std::vector<std::string> merged_profiles{}, merged_names{};  // see ClientTraits
+  const ProcessReport* process = nullptr;                      // of a library, which polls
 };
 
 // Sets instance.application to the sole application of the caller's access key, or else to `requested_application` if
@@ -111,8 +112,9 @@ class InstanceWaitGuard {
   void record_notification(std::string_view address);
   // Returns the latest InstanceRegistry::notification_unread_since() among the tracked configs.
   std::optional<Timestamp> notification_unread_since(bool include_initial_content) const;
-  // Returns how much longer the wait may stay open if the instance is an initial canary, or else nullopt. Only a new
-  // request proves that it is alive, because a proxy can keep a dead client's wait open.
+  // Returns how long the wait may stay open if the leader needs to hear from the instance soon, or else nullopt. Only a
+  // new request carries new counts of its work. And only that proves that an initial canary is alive, because a proxy
+  // can keep a dead client's wait open.
   std::optional<std::chrono::milliseconds> max_wait_duration() const;
 
  private:

@@ -256,14 +256,15 @@ void record_snapshot_failure(ServiceContext& services, const RequestContext& ctx
 Result<> record_snapshot_apply_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
                                       const contract::ConfigSnapshotRequest& request, const ConfigSnapshot& snapshot) {
   const std::set<std::string> in_use = parse_release_hashes(services, request.applied_cursor);
-  const std::set<std::string> received =
-      parse_release_hashes(services, request.refusal_reason.empty() ? "" : request.after_cursor);
+  const std::set<std::string> received = parse_release_hashes(
+      services, request.refusal_reason.empty() && !request.is_applying ? "" : request.after_cursor);
   const std::vector<ReleasePtr>& releases = snapshot.releases;
   const auto is_own = [&](const ReleasePtr& release) { return release->address.application == request.application; };
   // A program that refuses a snapshot with no new release must be missing a deleted config. If that is not one of its
   // own, report it on its remaining ones.
   std::vector<contract::ReportedConfig> deletions = find_refused_deletions(services, ctx, request);
-  const bool misses_config = deletions.empty() && !received.empty() && std::ranges::includes(in_use, received);
+  const bool misses_config = deletions.empty() && !request.refusal_reason.empty() && !received.empty() &&
+                             std::ranges::includes(in_use, received);
   // A program that is stuck at a config of its own says nothing about a shared config that changes later.
   Revision stuck_since = std::numeric_limits<Revision>::max();
   for (const ReleasePtr& release : releases) {
@@ -272,17 +273,19 @@ Result<> record_snapshot_apply_report(ServiceContext& services, const RequestCon
       stuck_since = std::min(stuck_since, release->revision);
   }
   contract::InstanceReport applied{.state = ReportedApplyState::applied},
-      refused{.state = ReportedApplyState::refused, .reason = request.refusal_reason, .configs = std::move(deletions)};
+      pending{.state = request.refusal_reason.empty() ? ReportedApplyState::applying : ReportedApplyState::refused,
+              .reason = request.refusal_reason,
+              .configs = std::move(deletions)};
   for (const ReleasePtr& release : releases) {
     const std::string hash = release_cursor_hash(*release);
     const contract::ReportedConfig config{.address = release->address_text, .revision = release->revision};
     if (in_use.contains(hash) && !(misses_config && is_own(release))) {
       applied.configs.push_back(config);
     } else if (received.contains(hash) && (is_own(release) || release->revision <= stuck_since)) {
-      refused.configs.push_back(config);
+      pending.configs.push_back(config);
     }
   }
-  for (const contract::InstanceReport* report : {&applied, &refused})
+  for (const contract::InstanceReport* report : {&applied, &pending})
     if (!report->configs.empty()) TRYV(record_instance_report(services, ctx, requester, *report));
   return {};
 }

@@ -39,6 +39,11 @@ class SnapshotPoll {
 
     CO_TRYV(co_await take_snapshot());
     CO_TRYV(service::record_snapshot_apply_report(services_, ctx_, requester(), params_, snapshot_));
+    if (params_.process && params_.process->is_goodbye) {
+      // The goodbye must reach every record of the process, and no new content must be recorded as delivered.
+      track_configs(service::PollRequest::Kind::immediate, service::PollRequest::kStaleRevisionSentinel);
+      co_return http::Response(204);
+    }
     if (client_cursor && wait.count() != 0 && client_cursor->release_hashes == snapshot_.cursor.release_hashes) {
       CO_TRY(const bool has_changed, co_await wait_for_change(*client_cursor, deadline));
       if (!has_changed) co_return http::Response(204);
@@ -48,7 +53,19 @@ class SnapshotPoll {
 
  private:
   service::Requester requester() const {
-    return make_requester(request_, *ctx_.caller, kNativeProtocolName, ctx_.instance);
+    service::Requester requester = make_requester(request_, *ctx_.caller, kNativeProtocolName, ctx_.instance);
+    if (params_.process) requester.process = &*params_.process;
+    return requester;
+  }
+
+  service::InstanceWaitGuard track_configs(service::PollRequest::Kind kind, Revision known_revision) {
+    service::InstanceWaitGuard instance;
+    std::vector<view::WatchKey> configs;
+    for (std::string& address : service::snapshot_addresses(snapshot_))
+      configs.push_back({.address = std::move(address), .after_revision = known_revision});
+    instance.track(services_, requester(), configs, kind);
+    service::track_future_configs(services_, ctx_, requester(), params_, snapshot_, instance);
+    return instance;
   }
 
   Task<Result<>> take_snapshot() {
@@ -69,19 +86,17 @@ class SnapshotPoll {
   Task<Result<bool>> wait_for_change(const service::SnapshotCursor& client_cursor, SteadyTime deadline) {
     deadline =
         request_.start_long_poll(deadline, {"X-Config-Instance", "X-Config-Labels", "User-Agent", "Accept-Encoding"});
-    service::InstanceWaitGuard instance;
-    {
-      std::vector<view::WatchKey> configs;
-      for (std::string& address : service::snapshot_addresses(snapshot_))
-        configs.push_back({.address = std::move(address), .after_revision = snapshot_.view_revision});
-      instance.track(services_, requester(), configs, service::PollRequest::Kind::long_poll);
-      service::track_future_configs(services_, ctx_, requester(), params_, snapshot_, instance);
-    }
+    const SteadyTime started_at = services_.clock.now();
     service::Watch watch(services_, ctx_.session, ctx_.instance,
-                         service::snapshot_watch_keys(services_, ctx_, params_, snapshot_), std::move(instance));
-    deadline = watch.clamp_deadline(deadline);
+                         service::snapshot_watch_keys(services_, ctx_, params_, snapshot_),
+                         track_configs(service::PollRequest::Kind::long_poll, snapshot_.view_revision));
+    // The work that it has reported will be out of date when the wait ends.
+    if (params_.process) params_.process = {.id = params_.process->id, .says_goodbye = params_.process->says_goodbye};
     for (;;) {
       snapshot_ = {};
+      // A rollout that begins during the wait does not wake the instances that it leaves out.
+      if (const auto max_wait = watch.wait_guard().max_wait_duration())
+        deadline = std::min<SteadyTime>(deadline, started_at + *max_wait);
       const SteadyTime next_check = std::min<SteadyTime>(deadline, services_.clock.now() + kNodeStalenessCheckInterval);
       while (watch.arm_if_unchanged(next_check))
         co_await watch.async_wait();

@@ -1,6 +1,7 @@
 #include "server/node/leader/changes/canary_analysis.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <ranges>
 #include <set>
@@ -30,6 +31,9 @@ constexpr Span kLoop = std::chrono::minutes(6);
 constexpr Span kLongGrace = std::chrono::minutes(1);
 // A rollout is judged some hundred times, and a company makes thousands.
 constexpr double kSignificant = 1e-5;
+// Crashes that are certain are judged only when one happens, and no deployment can have caused them.
+constexpr double kSignificantCrashes = 1e-4;
+constexpr Span kCrashHistory = std::chrono::minutes(5);  // as long as the nodes list a lost instance
 constexpr std::size_t kMaxTerminationsPerInstance = 16;
 
 // An upper bound of the chance that at least `hits` of `count` independent events hit, if `expected` hits are expected:
@@ -62,13 +66,15 @@ std::optional<Span> restart_period(const ClientInstance& instance, Timestamp tim
 }  // namespace
 
 struct CanaryAnalysis::Cohort {
+  CohortKey key{};
   std::vector<const Track*> witnesses{}, newcomers{};
 };
 
 struct CanaryAnalysis::Finding {
   std::vector<const ClientInstance*> instances;
   Stop::Kind kind = Stop::Kind::lost;
-  Timestamp from{};  // until then it is only a suspicion
+  Timestamp from{};                               // until then it is only a suspicion
+  double observed_share = 0, expected_share = 0;  // see Stop
 };
 
 // --- following the instances ---
@@ -112,6 +118,7 @@ void CanaryAnalysis::observe(std::span<const ClientInstance> instances, const Ro
   discard_common_silences();
   discard_interrupted_reads();
   admit_successors();
+  observe_work();
   has_trusted_waiter_ = std::ranges::any_of(tracks_ | std::views::values, [](const Track& track) {
     return track.is_witness && track.last.is_watcher && !track.last.is_anonymous;
   });
@@ -123,17 +130,21 @@ CanaryAnalysis::Track CanaryAnalysis::make_track(const ClientInstance& instance)
   track.is_unseen = is_silent && instance.state == InstanceState::unknown;
   track.is_lost = is_silent && track.alive < *started_at_ && instance.content_id != subject_.content_id;
   track.is_witness = instance.first_seen_revision < subject_.since_revision && !track.is_lost;
+  track.past_ends = track.is_lost && !instance.has_left ? 1 : 0;
   track.loop = restart_period(instance, instance.content_id == subject_.content_id ? instance.received_at : round_.now);
   track.started = instance.first_seen_at;
   for (const Timestamp restart : instance.restart_times) {
-    if (restart < *started_at_) track.started = restart;
+    if (restart >= *started_at_) continue;
+    track.started = restart;
+    ++track.past_ends;
   }
   return track;
 }
 
 void CanaryAnalysis::update_track(Track& track, const ClientInstance& instance) const {
   const Timestamp alive = instance.is_waiting ? round_.now : instance.last_alive_at;
-  const bool is_back = instance.is_waiting || alive > track.alive + kJitter;
+  const bool is_back =
+      instance.is_waiting || alive > track.alive + kJitter || (track.last.has_left && !instance.has_left);
   track.is_unseen = alive < track.alive - 2 * kJitter || (track.is_unseen && !is_back);
   record_restarts(track, instance);
   if (track.is_lost && is_back) {
@@ -180,6 +191,10 @@ void CanaryAnalysis::record_silence(Track& track) const {
   track.is_unseen = track.is_unseen || (!track.is_listed && !track.is_lost);
   track.was_unseen = track.was_unseen || track.is_unseen;
   if (track.is_lost || !track.last.is_watcher) return;
+  if (track.last.has_left) {
+    track.is_lost = true;
+    return track.exposed.reset();
+  }
   const Span silence = round_.now - track.alive;
   if (silence <= (track.exposed ? track.last.max_poll_gap : kControlSilence)) return;
   if (round_.now < outage_until_ && silence < kLongGrace) return;
@@ -241,7 +256,7 @@ void CanaryAnalysis::discard_interrupted_reads() {
     std::vector<Timestamp> other_breaks;
     for (const Track* const track : cohort.witnesses) {
       const ClientInstance& instance = track->last;
-      if (!instance.is_watcher || track->is_lost) continue;
+      if (!instance.is_watcher || track->is_lost || !instance.processes.empty()) continue;
       const Termination* const end = track->ends.empty() ? nullptr : &track->ends.back();
       const bool has_restarted =
           end != nullptr && end->is_exposed && !end->is_loss && end->at >= instance.last_disconnect_at;
@@ -296,7 +311,8 @@ void CanaryAnalysis::admit_successors() {
     if (!track.is_witness || !track.last.is_watcher) continue;
     if (track.last.first_seen_revision < subject_.since_revision) owners.insert(track.last.principal_name);
     ++(track.is_lost ? lost : alive);
-    has_lost_control = has_lost_control || (track.is_lost && !track.ends.empty() && !track.ends.back().is_exposed);
+    has_lost_control = has_lost_control || track.last.has_left ||
+                       (track.is_lost && !track.ends.empty() && !track.ends.back().is_exposed);
   }
   replaced_ = std::min(replaced_, lost);
   const bool are_evicted = started_during_warmup_ && round_.is_warming_up;
@@ -310,7 +326,31 @@ void CanaryAnalysis::admit_successors() {
   }
 }
 
+void CanaryAnalysis::observe_work() {
+  const auto reports_work = [](const Track& track) {
+    return std::ranges::any_of(track.last.processes, [](const auto& process) { return !process.samples.empty(); });
+  };
+  if (std::ranges::none_of(tracks_ | std::views::values, reports_work)) return;
+  for (const Cohort& cohort : cohorts()) {
+    std::vector<WorkAnalysis::Input> inputs;
+    for (const auto* const tracks : {&cohort.witnesses, &cohort.newcomers}) {
+      for (const Track* const track : *tracks) {
+        // Anybody can add anonymous instances.
+        if (!reports_work(*track) || has_other_change(*track) || (!track->is_witness && track->last.is_anonymous))
+          continue;
+        inputs.push_back({.instance = &track->last,
+                          .exposed_since = has_content(*track) ? std::optional(track->last.received_at) : std::nullopt,
+                          .is_present = is_present(*track)});
+      }
+    }
+    if (!inputs.empty())
+      work_[cohort.key].observe(inputs, round_.step_duration.value_or(Steps::kDefaultInterval), round_.now);
+  }
+}
+
 void CanaryAnalysis::dismiss_evidence() {
+  for (WorkAnalysis& work : work_ | std::views::values)
+    work.dismiss_evidence();
   for (auto& [id, track] : tracks_) {
     track.is_dismissed = has_content(track) && track.last.reported_state == ReportedApplyState::refused;
     track.loop = restart_period(track.last, round_.now);
@@ -325,12 +365,18 @@ bool CanaryAnalysis::has_other_change(const Track& track) const {
          std::ranges::find(round_.unpublished_contents, track.last.content_id) != round_.unpublished_contents.end();
 }
 
+bool CanaryAnalysis::has_own_key(const Track& track) const {
+  return !subject_.is_shared && !subject_.application.empty() &&
+         track.last.access_key_application == subject_.application;
+}
+
 bool CanaryAnalysis::is_present(const Track& track) const {
   return track.last.is_watcher && !track.is_lost && round_.now - track.alive <= kQuiet;
 }
 
 bool CanaryAnalysis::counts_as_proof(const Track& track) const {
-  return track.is_witness && track.last.is_watcher && !(track.last.is_anonymous && has_trusted_waiter_);
+  return track.is_witness && track.last.is_watcher && !track.last.has_left &&
+         !(track.last.is_anonymous && has_trusted_waiter_);
 }
 
 // Not the whole step: an instance needs a moment to get the content.
@@ -353,15 +399,15 @@ std::vector<CanaryAnalysis::Cohort> CanaryAnalysis::cohorts() const {
   for (const auto& [id, track] : tracks_) {
     const ClientInstance& instance = track.last;
     const std::size_t count = witnesses[instance.principal_name];
-    if (count == 0 && !instance.is_anonymous) continue;
+    if (count == 0 && !instance.is_anonymous && !has_own_key(track)) continue;
     Cohort& cohort = all_cohorts[{instance.is_anonymous,
                                   instance.is_anonymous || count == 1 ? std::string_view() : instance.principal_name}];
     (track.is_witness ? cohort.witnesses : cohort.newcomers).push_back(&track);
   }
   std::vector<Cohort> out;
   out.reserve(all_cohorts.size());
-  for (auto& [name, cohort] : all_cohorts)
-    out.push_back(std::move(cohort));
+  for (auto& [key, cohort] : all_cohorts)
+    out.emplace_back(std::move(cohort)).key = key;
   return out;
 }
 
@@ -424,6 +470,53 @@ std::optional<CanaryAnalysis::Finding> CanaryAnalysis::evaluate_losses(const Coh
   return finding;
 }
 
+// An instance that says goodbye at each planned exit has crashed if it ends. Then a part of the instances is enough,
+// if they crash at a higher rate than without the content, now or before. Given the number of all crashes, that of
+// the exposed ones is binomial: Przyborowski and Wilenski, "Homogeneity of results in testing samples from Poisson
+// series" (1940). The first seconds are also tested alone, because many contents kill at once or not at all.
+std::optional<CanaryAnalysis::Finding> CanaryAnalysis::evaluate_crashes(const Cohort& cohort) const {
+  constexpr std::size_t kMinCrashes = 3;
+  for (const Span horizon : {Span(5'000), Span::max()}) {
+    Finding finding;
+    double count = 0;
+    Span exposed_time{}, all_time{};
+    for (const Track* const track : cohort.newcomers)
+      count += static_cast<double>(track->past_ends);
+    for (const Track* const track : cohort.witnesses) {
+      if (!track->last.says_goodbye) continue;
+      const Span exposure = has_content(*track) ? track->alive - track->last.received_at : track->max_lifetime;
+      exposed_time += std::clamp(exposure, kJitter, horizon) * (has_content(*track) || exposure > Span(0) ? 1 : 0);
+      all_time += std::max(track->alive - std::max(track->last.first_seen_at, *started_at_ - kCrashHistory), kJitter);
+      const auto is_hit = [&](const Termination& end) { return end.is_exposed && end.lifetime <= horizon; };
+      // Several ends of one instance can have one cause.
+      if (std::ranges::any_of(track->ends, is_hit)) finding.instances.push_back(&track->last);
+      count += static_cast<double>(track->past_ends) + (track->ends.empty() ? 0 : 1);
+    }
+    if (finding.instances.size() < kMinCrashes) continue;
+    const double share = static_cast<double>(exposed_time.count()) / static_cast<double>(all_time.count());
+    if (tail_probability(static_cast<double>(finding.instances.size()), count, share * count) <= kSignificantCrashes)
+      return finding;
+  }
+  return std::nullopt;
+}
+
+std::optional<CanaryAnalysis::Finding> CanaryAnalysis::evaluate_work(const Cohort& cohort) const {
+  constexpr std::array kKinds{Stop::Kind::failing, Stop::Kind::slow, Stop::Kind::unhealthy, Stop::Kind::idle};
+  const auto work = work_.find(cohort.key);
+  const auto verdict = work != work_.end() ? work->second.find_verdict() : std::nullopt;
+  if (!verdict) return std::nullopt;
+  Finding finding{.instances = {}, .kind = kKinds.at(std::to_underlying(verdict->symptom))};
+  if (const WorkScore& evidence = verdict->evidence; evidence.completed > 0) {
+    finding.observed_share = evidence.observed / evidence.completed;
+    finding.expected_share = evidence.expected / evidence.completed;
+  }
+  for (const auto* const tracks : {&cohort.witnesses, &cohort.newcomers})
+    for (const Track* const track : *tracks)
+      if (work->second.is_affected(track->last, *verdict)) finding.instances.push_back(&track->last);
+  if (finding.instances.empty()) return std::nullopt;
+  return finding;
+}
+
 // Two deployments, or two restarts of a proxy, also end an instance twice. But they end others as well.
 std::vector<const ClientInstance*> CanaryAnalysis::find_looping(const Cohort& cohort) const {
   std::vector<Termination> all_ends;
@@ -463,13 +556,18 @@ std::vector<const ClientInstance*> CanaryAnalysis::find_looping(const Cohort& co
 
 std::optional<CanaryAnalysis::Finding> CanaryAnalysis::evaluate(const Cohort& cohort) const {
   Finding refusal{.instances = {}, .kind = Stop::Kind::refused};
-  for (const Track* const track : cohort.witnesses) {
-    if (has_content(*track) && track->last.reported_state == ReportedApplyState::refused && !track->is_dismissed)
-      refusal.instances.push_back(&track->last);
+  for (const auto* const tracks : {&cohort.witnesses, &cohort.newcomers}) {
+    for (const Track* const track : *tracks) {
+      if (has_content(*track) && track->last.reported_state == ReportedApplyState::refused && !track->is_dismissed &&
+          (track->is_witness || has_own_key(*track)))
+        refusal.instances.push_back(&track->last);
+    }
   }
   if (!refusal.instances.empty()) return refusal;
   if (auto looping = find_looping(cohort); !looping.empty())
     return Finding{.instances = std::move(looping), .kind = Stop::Kind::restarting};
+  if (auto crashes = evaluate_crashes(cohort)) return crashes;
+  if (auto work = evaluate_work(cohort)) return work;
   return evaluate_losses(cohort, false);
 }
 
@@ -491,7 +589,10 @@ std::optional<CanaryFailure> CanaryAnalysis::find_failure(const TeamLookup& find
       if (!instance->access_key_application.empty()) applications.insert(instance->access_key_application);
     }
     if (failure) continue;
-    failure = {.stop = {.kind = finding->kind, .instance_count = finding->instances.size()},
+    failure = {.stop = {.kind = finding->kind,
+                        .instance_count = finding->instances.size(),
+                        .observed_share = finding->observed_share,
+                        .expected_share = finding->expected_share},
                .witness = finding->instances.front()->program_key()};
     for (const ClientInstance* const instance : finding->instances | std::views::take(Stop::kMaxListedInstances))
       failure->stop.instances.push_back(printable_name(*instance));
@@ -524,6 +625,11 @@ bool CanaryAnalysis::is_observable(const AudienceMatcher& audience) const {
     return counts_as_proof(track) &&
            (audience.matches_selector(track.last.identity) || audience.is_member(track.last.identity));
   });
+}
+
+bool CanaryAnalysis::has_present_witness() const {
+  return std::ranges::any_of(tracks_ | std::views::values,
+                             [&](const Track& track) { return counts_as_proof(track) && is_present(track); });
 }
 
 bool CanaryAnalysis::has_exposed_instances() const {
@@ -559,6 +665,17 @@ std::optional<StepBlocker> CanaryAnalysis::find_blocker(const AudienceMatcher& a
   const std::vector<Cohort> all_cohorts = cohorts();
   if (std::ranges::any_of(all_cohorts, [&](const Cohort& cohort) { return evaluate_losses(cohort, true).has_value(); }))
     return StepBlocker{.text = "instances that got it have stopped waiting", .is_long_running = true};
+  if (std::ranges::any_of(work_ | std::views::values, &WorkAnalysis::is_suspect))
+    return StepBlocker{.text = "instances that got it may be working worse", .is_long_running = true};
+  // A few can be expected in a large fleet.
+  std::size_t exposed = 0, silent = 0;
+  for (const Track& track : tracks_ | std::views::values) {
+    if (!counts_as_proof(track) || !has_content(track) || track.is_lost) continue;
+    ++exposed;
+    silent += track.last.has_silent_process ? 1 : 0;
+  }
+  if (silent > 0 && 4 * silent >= exposed)
+    return StepBlocker{.text = "processes that got it have stopped polling", .is_long_running = true};
   if (is_last_step && std::ranges::any_of(tracks_ | std::views::values, [&](const Track& track) {
         return is_awaited(track) && audience.matches(track.last.identity);
       }))
@@ -600,7 +717,8 @@ CanaryAnalysis::MemberState CanaryAnalysis::member_state(const std::string& name
     if (!track.is_witness) continue;
     const bool ignores_it =
         track.last.is_watcher && !has_content(track) && round_.now - selected_at > 2 * track.last.max_poll_gap;
-    const bool is_gone = track.is_lost || ignores_it;
+    // A job that has ended may be all there is.
+    const bool is_gone = track.last.has_left ? has_present_witness() : track.is_lost || ignores_it;
     // Other credentials can use the same name.
     if (track.is_lost && counts_as_proof(track) && std::ranges::any_of(track.ends, &Termination::is_exposed))
       return MemberState::lost;
@@ -649,6 +767,22 @@ std::vector<std::string> CanaryAnalysis::select_members(const AudienceMatcher& a
   for (const Track* const track : candidates) {
     if (chosen.size() < count && !has_name(chosen, track->last.name_or_ip()))
       chosen.push_back(track->last.name_or_ip());
+  }
+  if (!tried.empty()) return chosen;
+  // Most instances must remain as controls.
+  constexpr std::size_t kMaxKinds = 5;
+  std::vector<const ClientInstance*> instances;
+  for (const Track* const track : candidates)
+    instances.push_back(&track->last);
+  for (const std::uint64_t label : find_kind_labels(instances)) {
+    const auto has_label = [&](const ClientInstance* instance) {
+      return std::ranges::count(instance->identity.labels, label) != 0;
+    };
+    const auto is_chosen = [&](const ClientInstance* instance) {
+      return has_label(instance) && has_name(chosen, instance->name_or_ip());
+    };
+    if (chosen.size() < std::min(kMaxKinds, instances.size() / 3) && std::ranges::none_of(instances, is_chosen))
+      chosen.push_back((*std::ranges::find_if(instances, has_label))->name_or_ip());
   }
   return chosen;
 }

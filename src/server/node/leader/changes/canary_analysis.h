@@ -1,9 +1,10 @@
 // Decides whether a content harms the instances of a config, by comparing those that got it with those that did not,
 // over the same time: docs/decisions/0064-a-bad-config-stops-itself.md. It has no clock and asks nobody.
 //
-//   witness  an instance that was known before the content existed. Only witnesses give evidence
+//   witness  an instance that was known before the content existed. Only witnesses give evidence, except that any
+//            instance with the application's own access key can refuse
 //   exposed  it has had the content since it last started; the others are controls
-//   end      it is lost, or has started again
+//   end      it is lost, or one of its processes has crashed. A goodbye is no end
 //   cohort   the witnesses of one credential. Each is judged alone, so that no other credential can dilute it
 #pragma once
 
@@ -20,6 +21,7 @@
 #include "base/clock.h"
 #include "model/changes/change.h"
 #include "model/instance.h"
+#include "server/node/leader/changes/work_analysis.h"
 
 namespace cc::state {
 class Queries;
@@ -57,6 +59,7 @@ class CanaryAnalysis {
     Revision content_id = 0;      // ClientInstance::content_id of those that have it
     Revision since_revision = 0;  // the revision that introduced it
     bool is_shared = false;       // the config is one of the shared application
+    std::string application{};
   };
   struct Round {
     Timestamp now{};  // before the nodes were asked
@@ -84,6 +87,8 @@ class CanaryAnalysis {
 
   // Whether the audience can select a witness that waits. Otherwise, an end would not be noticed.
   bool is_observable(const AudienceMatcher& audience) const;
+  // Whether any witness is polling now.
+  bool has_present_witness() const;
   // Whether any instance has the content.
   bool has_exposed_instances() const;
   // Whether all who got it are lost, before any has run with it for a step.
@@ -101,7 +106,8 @@ class CanaryAnalysis {
   };
   // `selected_at`: when it became a member.
   MemberState member_state(const std::string& name, Timestamp selected_at) const;
-  // The best `count` further members, or none if `members` has one that can show whether the content works.
+  // The best `count` further members, and in the first choice one of each other kind. None if `members` has one that
+  // can show whether the content works.
   std::vector<std::string> select_members(const AudienceMatcher& audience, std::size_t count,
                                           const std::vector<std::string>& members,
                                           const std::vector<std::string>& tried) const;
@@ -122,13 +128,15 @@ class CanaryAnalysis {
     bool is_listed = true;           // in the last round
     bool is_unseen = false;          // the node that knew most about it does not answer, or has restarted
     bool was_unseen = false;
-    bool is_lost = false;
+    bool is_lost = false;       // also if it has left
+    std::size_t past_ends = 0;  // before the content
     Timestamp alive{}, started{};
     std::optional<Timestamp> exposed{};  // since when, in this life
     double share = 0;                    // Termination::share, from when it was last alive
     Duration max_lifetime{};             // with the content
     std::vector<Termination> ends{};     // oldest first
   };
+  using CohortKey = std::pair<bool, std::string>;  // whether it is anonymous, and its credential if it has only one
   struct Cohort;
   struct Finding;
 
@@ -142,16 +150,20 @@ class CanaryAnalysis {
   void discard_interrupted_reads();
   void update_shares();
   void admit_successors();
+  void observe_work();
 
   bool is_awaited(const Track& track) const;
   bool has_content(const Track& track) const { return track.last.content_id == subject_.content_id; }
   bool has_other_change(const Track& track) const;
+  bool has_own_key(const Track& track) const;
   bool is_present(const Track& track) const;
   bool is_proven(const Cohort& cohort) const;
   bool counts_as_proof(const Track& track) const;
   std::vector<Cohort> cohorts() const;
   // `assumes_worst`: exposed instances that are silent now count as lost.
   std::optional<Finding> evaluate_losses(const Cohort& cohort, bool assumes_worst) const;
+  std::optional<Finding> evaluate_crashes(const Cohort& cohort) const;
+  std::optional<Finding> evaluate_work(const Cohort& cohort) const;
   std::vector<const ClientInstance*> find_looping(const Cohort& cohort) const;
   std::optional<Finding> evaluate(const Cohort& cohort) const;
 
@@ -163,6 +175,7 @@ class CanaryAnalysis {
   bool has_trusted_waiter_ = false;                              // a witness with a credential
   std::map<std::pair<std::string, std::string>, Track> tracks_;  // by ClientInstance::name_or_ip() and sender
   std::map<std::string, Timestamp> first_newcomer_;              // by owner
+  std::map<CohortKey, WorkAnalysis> work_;
   std::size_t replaced_ = 0;  // the witnesses that were lost when successors were last admitted
 };
 

@@ -436,5 +436,130 @@ TEST_F(CanaryAnalysisTest, AControlThatWasOnlyBusyExcusesNoLoss) {
   EXPECT_TRUE(failure_);
 }
 
+TEST_F(CanaryAnalysisTest, ANewInstanceCanRefuseWithTheApplicationsOwnKey) {
+  for (const std::string owner : {"key:shop", "key:other"}) {
+    analysis_ = CanaryAnalysis({.content_id = kNew, .since_revision = kNew, .application = "shop"});
+    has_begun_ = true;
+    fleet_.clear();
+    add(1, owner);
+    give(0);
+    fleet_[0].reported_state = ReportedApplyState::refused;
+    pass(seconds(1));
+    EXPECT_EQ(analysis_.find_failure().has_value(), owner == "key:shop");
+  }
+}
+
+TEST_F(CanaryAnalysisTest, TheFirstStepTakesOneInstanceOfEachKind) {
+  add(9);
+  for (std::size_t i = 0; i < 9; ++i)
+    fleet_[i].identity = make_instance_identity("", (i < 6 ? "version=2,pod=" : "version=1,pod=") + fleet_[i].name, "");
+  pass(seconds(1));
+  EXPECT_THAT(analysis_.select_members(make_audience({}), 1, {}, {}), ElementsAre("shop-0", "shop-6"));
+}
+
+// Instances that name their processes, and report their work each second.
+class ProcessEvidenceTest : public CanaryAnalysisTest {
+ protected:
+  struct Second {
+    RequestCounts requests{.completed = 20};
+    bool is_healthy = true;
+  };
+
+  ProcessEvidenceTest() {
+    add(10);
+    for (ClientInstance& instance : fleet_) {
+      instance.says_goodbye = true;
+      instance.processes = {{.id = 1, .samples = {{now_, true, RequestCounts{}}}}};
+    }
+    work(30, {}, {});
+  }
+  void work(int duration, const Second& exposed, const Second& others) {
+    for (int second = 0; second < duration; ++second) {
+      for (ClientInstance& instance : fleet_) {
+        const Second& done = instance.content_id == kNew ? exposed : others;
+        std::vector<WorkSample>& samples = instance.processes[0].samples;
+        const RequestCounts before = *samples.back().requests;
+        const RequestCounts after{before.completed + done.requests.completed, before.failed + done.requests.failed,
+                                  before.slow + done.requests.slow};
+        if (instance.is_waiting) samples = {samples.back(), {now_ + seconds(1), done.is_healthy, after}};
+      }
+      pass(seconds(1));
+    }
+  }
+  // Gives the content to all, and ends three of them a second later.
+  void end_three(bool says_goodbye, bool has_left) {
+    for (std::size_t i = 0; i < fleet_.size(); ++i)
+      give(i);
+    work(1, {}, {});
+    for (std::size_t i = 0; i < 3; ++i) {
+      end(i);
+      fleet_[i].says_goodbye = says_goodbye;
+      fleet_[i].has_left = has_left;
+    }
+    work(8, {}, {});
+  }
+  std::optional<Stop::Kind> stop_kind(const Second& exposed, const Second& others) {
+    give(0);
+    work(kStep.count(), exposed, others);
+    return failure_ ? std::optional(failure_->stop.kind) : std::nullopt;
+  }
+};
+
+TEST_F(ProcessEvidenceTest, FailedRequestsAreHarmAndTheStopSaysHowMany) {
+  ASSERT_EQ(stop_kind({.requests = {.completed = 20, .failed = 10}}, {}), Stop::Kind::failing);
+  EXPECT_THAT(failure_->stop.instances, ElementsAre("shop-0"));
+  EXPECT_NEAR(failure_->stop.observed_share, 0.5, 0.01);
+  EXPECT_NEAR(failure_->stop.expected_share, 0, 0.01);
+}
+
+TEST_F(ProcessEvidenceTest, SlowRequestsAreHarm) {
+  EXPECT_EQ(stop_kind({.requests = {.completed = 20, .slow = 10}}, {}), Stop::Kind::slow);
+}
+
+TEST_F(ProcessEvidenceTest, BadHealthIsHarm) {
+  EXPECT_EQ(stop_kind({.is_healthy = false}, {}), Stop::Kind::unhealthy);
+}
+
+TEST_F(ProcessEvidenceTest, TrafficThatCeasesIsHarm) {
+  EXPECT_EQ(stop_kind({.requests = {}}, {}), Stop::Kind::idle);
+}
+
+TEST_F(ProcessEvidenceTest, AFailureThatTheOthersShareIsNoHarm) {
+  const Second outage{.requests = {.completed = 2, .failed = 2}, .is_healthy = false};
+  EXPECT_EQ(stop_kind(outage, outage), std::nullopt);
+}
+
+TEST_F(ProcessEvidenceTest, ABurstOfErrorsHoldsUpTheStepUntilItIsOver) {
+  give(0);
+  work(8, {}, {});
+  work(2, {.requests = {.completed = 20, .failed = 20}}, {});
+  EXPECT_TRUE(analysis_.find_blocker(make_audience({"shop-0"}), false));
+  work(10, {}, {});
+  EXPECT_FALSE(analysis_.find_blocker(make_audience({"shop-0"}), false));
+  EXPECT_FALSE(failure_);
+}
+
+TEST_F(ProcessEvidenceTest, WhenAllHaveTheContentTheirPastIsTheControl) {
+  for (std::size_t i = 1; i < fleet_.size(); ++i)
+    give(i);
+  EXPECT_EQ(stop_kind({.requests = {.completed = 20, .failed = 5}}, {}), Stop::Kind::failing);
+}
+
+TEST_F(ProcessEvidenceTest, CrashesOfAPartAreHarm) {
+  end_three(true, false);
+  ASSERT_TRUE(failure_);
+  EXPECT_EQ(failure_->stop.instance_count, 3u);
+}
+
+TEST_F(ProcessEvidenceTest, GoodbyesOfAPartAreNoHarm) {
+  end_three(true, true);
+  EXPECT_FALSE(failure_);
+}
+
+TEST_F(ProcessEvidenceTest, SilenceOfAPartIsNoHarmIfItPromisedNoGoodbye) {
+  end_three(false, false);
+  EXPECT_FALSE(failure_);
+}
+
 }  // namespace
 }  // namespace cc::node

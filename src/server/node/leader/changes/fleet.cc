@@ -4,6 +4,9 @@
 #include <ranges>
 #include <utility>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 namespace cc::node {
 namespace {
 
@@ -13,14 +16,13 @@ constexpr std::chrono::seconds kMaxReconnectTime{40}, kTypicalReconnectTime{5};
 
 }  // namespace
 
-void Fleet::observe(const Change& change, const Dependencies& dependencies) {
-  const Clock& clock = dependencies.clock;
+void Fleet::observe(const Change& change, const Survey& survey) {
   const bool is_resumed = std::exchange(is_paused_, change.state == ChangeState::paused) && !is_paused_;
   audience_ = change.audience;
   first_step_size_ = change.steps ? change.steps->instance_count : 0;
   tried_members_ = change.tried_members;
   const bool has_steps = change.steps && change.step_due_at != Timestamp{};
-  now_ = clock.wall_time();
+  now_ = survey.time;
   if (configs_.empty()) {
     started_at_ = now_;
     has_taken_over_ = !audience_.members.empty() || now_ - change.updated_at > std::chrono::seconds(2);
@@ -32,28 +34,28 @@ void Fleet::observe(const Change& change, const Dependencies& dependencies) {
     const std::string address = edit.address.to_string();
     const CanaryAnalysis::Subject subject{.content_id = edit.content_id,
                                           .since_revision = change.start_revision,
-                                          .is_shared = change.application == dependencies.shared_application};
+                                          .is_shared = change.application == survey.shared_application,
+                                          .application = change.application};
     Config& config = configs_.try_emplace(address, CanaryAnalysis(subject)).first->second;
     CanaryAnalysis& analysis = config.analysis;
-    CanaryAnalysis::Round round{.now = clock.wall_time(),
-                                .unpublished_contents = dependencies.unpublished_contents.at(address)};
+    CanaryAnalysis::Round round{.now = now_, .unpublished_contents = survey.unpublished_contents.at(address)};
     if (has_steps) round.step_duration = std::min(change.steps->interval, change.steps->duration(audience_.share()));
     if (has_steps && !is_paused_) round.observation_window = CanaryAnalysis::Duration::max();
-    service::ConfigInstancesSnapshot fleet = dependencies.query_config_instances(
-        address, !edit.remove && edit.base_release == 0 ? std::optional(edit.format) : std::nullopt);
+    const service::ConfigInstancesSnapshot& fleet = survey.instances.at(address);
+    missing_sites_ = fleet.missing_sites;
     round.is_warming_up = is_early && (fleet.is_warming_up || (has_taken_over_ && fleet.has_missing_nodes));
     round.has_missing_nodes = fleet.has_missing_nodes;
     analysis.observe(fleet.instances, round);
     if (is_resumed) analysis.dismiss_evidence();
-    const bool can_return =
-        fleet.is_warming_up || fleet.has_missing_nodes ||
-        std::ranges::any_of(fleet.instances, [&](const ClientInstance& instance) {
-          return instance.is_watcher && !instance.is_waiting && now_ - instance.last_seen_at < kMaxReconnectTime;
-        });
+    const bool can_return = fleet.is_warming_up || fleet.has_missing_nodes ||
+                            std::ranges::any_of(fleet.instances, [&](const ClientInstance& instance) {
+                              return instance.is_watcher && !instance.is_waiting && !instance.has_left &&
+                                     now_ - instance.last_seen_at < kMaxReconnectTime;
+                            });
     can_return_ = can_return_ || (can_return && is_early);
     is_truncated_ = is_truncated_ || fleet.is_truncated;
     is_empty_ = is_empty_ && fleet.is_known_to_have_no_instances();
-    config.refusal_reasons = std::move(fleet.refusal_reasons);
+    config.refusal_reasons = fleet.refusal_reasons;
   }
   std::map<std::string, Timestamp> chosen;
   for (const std::string& member : audience_.members)
@@ -87,6 +89,12 @@ std::optional<StepBlocker> Fleet::find_blocker(bool is_last_step) const {
     return StepBlocker{.text = "a node does not list all its instances in time", .is_long_running = true};
   const bool is_for_some = audience_.has_selector() || (first_step_size_ == 0 && !selected_at_.empty());
   const AudienceMatcher matcher(audience_);
+  // The instances of a site cannot move to other nodes, and would all get the change at once when the site is back.
+  if (!missing_sites_.empty() && std::ranges::none_of(configs_ | std::views::values, [](const Config& config) {
+        return config.analysis.has_present_witness();
+      }))
+    return StepBlocker{.text = fmt::format("the site {} does not answer, and no instance elsewhere can try it",
+                                           fmt::join(missing_sites_, ", "))};
   for (const auto& [address, config] : configs_) {
     if (config.analysis.is_observable(matcher)) {
       if (auto blocker = config.analysis.find_blocker(matcher, is_last_step)) return blocker;

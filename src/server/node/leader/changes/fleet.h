@@ -17,14 +17,14 @@ namespace cc::node {
 // One CanaryAnalysis for each edit. Not thread-safe.
 class Fleet {
  public:
-  using FleetQuery = std::function<service::ConfigInstancesSnapshot(const std::string& address,
-                                                                    std::optional<ConfigFormat> created_format)>;
+  using FleetQuery = std::function<service::InstancesByConfig(const service::ConfigsToQuery&)>;
 
-  struct Dependencies {
-    const FleetQuery& query_config_instances;
-    const Clock& clock;
-    std::string_view shared_application;
-    const std::map<std::string, std::vector<Revision>>& unpublished_contents;  // of all changes in progress, by address
+  // What the leader has learned about all changes in progress at once.
+  struct Survey {
+    Timestamp time{};  // before the nodes were asked
+    service::InstancesByConfig instances{};
+    std::string_view shared_application{};
+    std::map<std::string, std::vector<Revision>> unpublished_contents{};  // by address
   };
 
   struct Failure {
@@ -32,9 +32,9 @@ class Fleet {
     service::ReportedTextPtr report;  // may be null
   };
 
-  // Asks for the instances of each edit. If a person has resumed the change, earlier evidence no longer counts.
+  // Takes the instances of each edit. If a person has resumed the change, earlier evidence no longer counts.
   // requires: `change` is the same one in each call. All const functions require a call of this one.
-  void observe(const Change& change, const Dependencies& dependencies);
+  void observe(const Change& change, const Survey& survey);
   // In place of observe(), while the change is paused and nothing happens.
   void mark_paused() { is_paused_ = true; }
 
@@ -64,6 +64,7 @@ class Fleet {
   std::uint32_t first_step_size_ = 0;  // Steps::instance_count
   std::vector<std::string> tried_members_{};
   std::map<std::string, Timestamp> selected_at_;  // since when it is known to be a member
+  std::vector<std::string> missing_sites_{};
   Timestamp started_at_{}, now_{};
   bool is_empty_ = false, is_paused_ = false;
   bool is_truncated_ = false;    // see service::ConfigInstancesSnapshot

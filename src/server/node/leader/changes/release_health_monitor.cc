@@ -15,7 +15,6 @@ namespace cc::node {
 namespace {
 
 constexpr std::chrono::seconds kFailurePollInterval{1}, kMarkFailedTimeout{5};
-constexpr std::chrono::milliseconds kCheckTimeBudget{250};  // in a round
 constexpr std::size_t kMaxLookupsPerRound = 1000;
 constexpr std::uint64_t kMaxCachedAnalyses = 100;  // each has memory for every instance
 // A config stays watched this long after a node last reported it: a node may not respond, and a loss takes time to
@@ -33,10 +32,16 @@ void ReleaseHealthMonitor::run_once() {
   std::erase_if(watched_by_address_, [&](const auto& entry) { return entry.second.expires_at < started_at; });
   if (watched_by_address_.empty()) return;
   refresh_releases();
-  const SteadyTime end = dependencies_.clock.now() + kCheckTimeBudget;
-  for (WatchedConfig* const config : select_next_batch()) {
-    if (stop_.stop_requested() || dependencies_.clock.now() > end) break;
-    check_config(*config);
+  const std::vector<WatchedConfig*> batch = select_next_batch();
+  service::ConfigsToQuery configs;
+  for (const WatchedConfig* const config : batch)
+    configs.emplace(config->published.address, config->published.created_format);
+  if (configs.empty()) return;
+  const Timestamp now = dependencies_.clock.wall_time();
+  const service::InstancesByConfig fleets = dependencies_.query_instances(configs);
+  for (WatchedConfig* const config : batch) {
+    if (stop_.stop_requested()) break;
+    check_config(*config, fleets.at(config->published.address), now);
   }
   for (auto& [address, config] : watched_by_address_) {
     if (config.last_check_sequence + kMaxCachedAnalyses <= check_count_) config.analysis.reset();
@@ -95,12 +100,10 @@ std::vector<ReleaseHealthMonitor::WatchedConfig*> ReleaseHealthMonitor::select_n
   return batch;
 }
 
-void ReleaseHealthMonitor::check_config(WatchedConfig& config) {
+void ReleaseHealthMonitor::check_config(WatchedConfig& config, const service::ConfigInstancesSnapshot& fleet,
+                                        Timestamp now) {
   state::PublishedConfigStatus& published = config.published;
   config.last_check_sequence = ++check_count_;
-  const Timestamp now = dependencies_.clock.wall_time();
-  const service::ConfigInstancesSnapshot fleet =
-      dependencies_.query_instances(published.address, published.created_format);
   const bool is_applying = std::ranges::any_of(fleet.instances, [&](const ClientInstance& instance) {
     return instance.content_id == published.content_id && instance.reported_state == ReportedApplyState::applying;
   });
@@ -112,7 +115,8 @@ void ReleaseHealthMonitor::check_config(WatchedConfig& config) {
     config.analysis = std::make_unique<CanaryAnalysis>(CanaryAnalysis::Subject{
         .content_id = published.content_id,
         .since_revision = published.content_id,
-        .is_shared = split_config_address(published.address).application == dependencies_.shared_application});
+        .is_shared = split_config_address(published.address).application == dependencies_.shared_application,
+        .application = std::string(split_config_address(published.address).application)});
   }
   config.analysis->observe(
       fleet.instances,

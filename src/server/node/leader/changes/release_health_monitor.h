@@ -32,7 +32,7 @@ struct ReleaseHealthMonitorDependencies {
 
 class ReleaseHealthMonitor {
  public:
-  // Each check queries all nodes. If more configs have changed, they take turns.
+  // Each check needs all instances of a config. If more configs have changed, they take turns.
   static constexpr std::size_t kMaxChecksPerRound = 10;
   // What happens later is no longer held against a release, even if an instance still applies it.
   static constexpr std::chrono::minutes kMaxMonitoredReleaseAge{30};
@@ -54,7 +54,7 @@ class ReleaseHealthMonitor {
 
   void refresh_releases();
   std::vector<WatchedConfig*> select_next_batch();
-  void check_config(WatchedConfig& config);
+  void check_config(WatchedConfig& config, const service::ConfigInstancesSnapshot& fleet, Timestamp now);
   void mark_failed(state::PublishedConfigStatus& published, Stop stop, const service::ReportedTextPtr& report);
 
   const ReleaseHealthMonitorDependencies& dependencies_;

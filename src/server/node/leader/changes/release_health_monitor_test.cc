@@ -68,12 +68,15 @@ class ReleaseHealthMonitorTest : public testing::Test {
                                                    .shared_application = "application",
                                                    .query_changed_configs = [this] { return changed_; },
                                                    .query_instances =
-                                                       [this](const std::string& key, std::optional<ConfigFormat>) {
-                                                         surveyed_.push_back(key);
-                                                         service::ConfigInstancesSnapshot fleet{};
-                                                         if (instances_.contains(key))
-                                                           fleet.instances.push_back(instances_.at(key));
-                                                         return fleet;
+                                                       [this](const service::ConfigsToQuery& configs) {
+                                                         service::InstancesByConfig fleets;
+                                                         for (const auto& [key, format] : configs) {
+                                                           surveyed_.push_back(key);
+                                                           fleets[key];
+                                                           if (instances_.contains(key))
+                                                             fleets[key].instances.push_back(instances_.at(key));
+                                                         }
+                                                         return fleets;
                                                        }};
   std::optional<ReleaseHealthMonitor> watcher_{std::in_place, watching_, stop_};
 };

@@ -46,14 +46,12 @@ Stepper::Stepper(const StepperDependencies& dependencies, const std::stop_token&
 void Stepper::run_once() {
   const auto changes = dependencies_.queries.list_changes_in_progress();
   if (!changes) return;  // the state is being replaced or cannot be read, which is reported elsewhere
-  std::map<std::string, std::vector<Revision>> unpublished_contents;
+  Fleet::Survey survey{.shared_application = dependencies_.shared_application};
+  service::ConfigsToQuery configs;
+  std::vector<std::pair<const Change*, bool>> watched;  // with whether its steps are running
   for (const Change& change : *changes) {
     for (const Edit& edit : change.edits)
-      unpublished_contents[edit.address.to_string()].push_back(edit.content_id);
-  }
-  std::vector<const Change*> to_query;
-  for (const Change& change : *changes) {
-    if (stop_.stop_requested()) return;
+      survey.unpublished_contents[edit.address.to_string()].push_back(edit.content_id);
     const bool is_paused = change.state == ChangeState::paused;
     const bool has_steps = change.steps && change.step_due_at != Timestamp{} && !is_paused;
     if (!has_steps) steps_.erase(change.number);
@@ -65,12 +63,24 @@ void Stepper::run_once() {
       }
       continue;
     }
-    Fleet& fleet = fleets_[change.number];
-    fleet.observe(change, {.query_config_instances = dependencies_.query_config_instances,
-                           .clock = dependencies_.clock,
-                           .shared_application = dependencies_.shared_application,
-                           .unpublished_contents = unpublished_contents});
-    if (!stop_if_failing(change, fleet) && has_steps && !update(change, fleet)) to_query.push_back(&change);
+    watched.emplace_back(&change, has_steps);
+    for (const Edit& edit : change.edits) {
+      std::optional<ConfigFormat>& created_format = configs[edit.address.to_string()];
+      if (!edit.remove && edit.base_release == 0) created_format = edit.format;
+    }
+  }
+  survey.time = dependencies_.clock.wall_time();
+  if (!configs.empty()) survey.instances = dependencies_.query_config_instances(configs);
+  // Each step waits for a commit, so all stops come first.
+  std::vector<const Change*> healthy, to_query;
+  for (const auto [change, has_steps] : watched) {
+    Fleet& fleet = fleets_[change->number];
+    fleet.observe(*change, survey);
+    if (!stop_if_failing(*change, fleet) && has_steps) healthy.push_back(change);
+  }
+  for (const Change* const change : healthy) {
+    if (stop_.stop_requested()) return;
+    if (!update(*change, fleets_.at(change->number))) to_query.push_back(change);
   }
   const auto is_gone = [&](const auto& entry) {
     return !std::ranges::binary_search(*changes, entry.first, {}, &Change::number);

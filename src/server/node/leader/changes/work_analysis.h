@@ -1,0 +1,69 @@
+// Turns the samples that processes report into the windows of work_verdict.h.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/clock.h"
+#include "model/instance.h"
+#include "server/node/leader/changes/work_verdict.h"
+
+namespace cc::node {
+
+// Returns the labels that tell kinds of instances apart: those that several of them have, but not all. The most common
+// ones come first.
+std::vector<std::uint64_t> find_kind_labels(std::span<const ClientInstance* const> instances);
+
+// The work of the instances that have one credential, under one content. Not thread-safe.
+class WorkAnalysis {
+ public:
+  struct Input {
+    const ClientInstance* instance = nullptr;
+    std::optional<Timestamp> exposed_since{};  // nullopt unless it has the content
+    bool is_present = false;                   // further samples can be expected
+  };
+  // Takes the instances that report their work, as often as the nodes are asked. `step` is the duration of a step.
+  void observe(std::span<const Input> inputs, std::chrono::milliseconds step, Timestamp now);
+
+  std::optional<WorkVerdict> find_verdict() const { return node::find_verdict(scores_); }
+  bool is_suspect() const { return node::find_verdict(scores_, kSuspectScore).has_value(); }
+  // Whether the instance has the content, and belongs to the group that `verdict` is about.
+  bool is_affected(const ClientInstance& instance, const WorkVerdict& verdict) const;
+  void dismiss_evidence() { scores_ = {}; }
+
+ private:
+  // The work of one process between two samples.
+  struct Interval {
+    Timestamp begin{}, end{};
+    Work work{};
+  };
+  struct Series {
+    std::map<std::uint64_t, WorkSample> last_samples{};  // by process
+    std::vector<Interval> intervals{};                   // those that a window or the past still needs
+    Timestamp reported_until{};
+    std::optional<Timestamp> exposed_since{};
+    std::optional<WorkObservation> baseline{};  // without `now`
+    std::uint16_t groups = 1;
+    bool is_present = false;
+  };
+
+  static void add_samples(Series& series, const ClientInstance& instance);
+  static Work sum_work(const Series& series, Timestamp begin, Timestamp end);
+  static WorkObservation measure_past(const Series& series, Timestamp until);
+  void assign_groups(std::span<const Input> inputs);
+  bool is_reported(Timestamp end, Timestamp now) const;
+  void close_window(Timestamp end);
+
+  std::map<std::string, Series> series_;    // by ClientInstance::program_key()
+  std::vector<std::uint64_t> kind_labels_;  // by group, less one
+  std::optional<Timestamp> past_until_{};   // when the first instance got the content
+  Timestamp judged_until_{};
+  WorkScores scores_{};
+};
+
+}  // namespace cc::node
