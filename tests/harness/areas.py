@@ -64,7 +64,7 @@ AREAS = {area.name: area for area in [
     Area("artifacts", "packages, generated files, the Helm chart and the playground", "ci", "services operations helm", PROGRAMS),
     Area("cluster", "real clusters under faults", "ci short stress", "services faults", f"{PROGRAM} disk_faults"),
     Area("services", "with PostgreSQL, Redis, HAProxy and object stores", "ci", "services"),
-    Area("conformance", "our client libraries and the agent", "ci", "libraries"),
+    Area("conformance", "our client libraries and the agent", "ci release", "libraries"),
     Area("integration", "the API and CLI of a node", "short ci stress",
          targets=f"{PROGRAMS} http_load dies_replay"),
     Area("fuzz", "the fuzzers' seeds and their mutations", "ci", targets="fuzz_replays", runner="ctest"),

@@ -1,4 +1,5 @@
 import asyncio
+import ctypes
 import multiprocessing
 import os
 import queue
@@ -66,8 +67,11 @@ def test_close_ends_the_thread_during_a_wait(server):
     server.publish(n=1)
     with config_center.open("prod/shop", dict) as config:
         server.wait_for(applied="1")
-    config._thread.join(TIMEOUT)
-    assert not config._thread.is_alive() and config.value == {"n": 1}
+    for thread in threading.enumerate():
+        if thread.name.startswith("config-center"):
+            thread.join(TIMEOUT)
+            assert not thread.is_alive()
+    assert config.value == {"n": 1}
 
 
 def test_a_slow_listener_blocks_neither_reads_nor_subscriptions(server):
@@ -130,6 +134,21 @@ def test_a_child_follows_on_its_own_connection(server):
         assert process.exitcode == 0
         server.publish(n=3)
         server.wait_for(applied="3", port=parent["port"])
+
+
+def test_a_child_of_a_fork_without_hooks_follows_once_it_reads_the_value(server):
+    server.publish(n=1)
+    changes = queue.SimpleQueue()
+    with config_center.open("prod/shop", dict) as config:
+        config.on_change(changes.put)
+        server.wait_for(applied="1")
+        if not (pid := ctypes.PyDLL(None).fork()):
+            try:
+                os._exit([config.value, *(changes.get(timeout=TIMEOUT) for _ in range(2))][-1]["n"])
+            finally:
+                os._exit(1)
+        server.publish(n=2)
+        assert os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]) == 2
 
 
 @forks

@@ -46,13 +46,7 @@ class Client(Generic[T]):
     thread.
     """
 
-    value: T
-    """The last accepted value, also after `close`. All threads share it, so do not modify or assign it.
-
-    A change replaces the value. Keep it in a variable to read several keys of the same revision.
-    """
-    snapshot: Snapshot[T]
-    """Holds the last accepted value together with its revision."""
+    _snapshot: Snapshot[T]
 
     def __init__(self, decode: Decoder, check: Callable[[T], object] | None, logger: logging.Logger) -> None:
         if inspect.iscoroutinefunction(check):
@@ -65,6 +59,19 @@ class Client(Generic[T]):
         # Single operations of a list are atomic, so subscribing needs no lock. Iterate over a copy.
         self._listeners: list[_Listener[T]] = []
         self._wakeups: list[Callable[[], None]] = []
+
+    @property
+    def value(self) -> T:
+        """The last accepted value, also after `close`. All threads share it, so do not modify it.
+
+        A change replaces the value. Keep it in a variable to read several keys of the same revision.
+        """
+        return self.snapshot.value
+
+    @property
+    def snapshot(self) -> Snapshot[T]:
+        """Holds the last accepted value together with its revision."""
+        return self._snapshot
 
     def on_change(self, listener: Callable[[T], object]) -> Callable[[], None]:
         """Calls the listener with the current value before it returns, and then with each new value.
@@ -142,7 +149,7 @@ class Client(Generic[T]):
         except CALLBACK_ERRORS as error:
             raise RefusedError(refusal_reason(error)) from None  # the cause can quote values
         if not self._closed:
-            self.value, self.snapshot = value, Snapshot(value, raw.revision, raw.sources, raw.secret)
+            self._snapshot = Snapshot(value, raw.revision, raw.sources, raw.secret)
 
     def _log_unused(self, keys: list[str]) -> None:
         if keys := sorted(set(keys) - self._logged_keys):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import _thread
 import asyncio
 import contextlib
 import os
@@ -10,7 +11,8 @@ import time
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
-from ._client import Client, T
+from . import _uwsgi
+from ._client import Client, Snapshot, T
 from ._decode import make_decoder
 from ._transport import CONNECT_TIMEOUT
 from ._snapshot import DiskCopy, RawSnapshot
@@ -21,6 +23,9 @@ from ._values import Decoder
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
+
+# Most children call exec or _exit sooner than this, and the server never hears of them.
+CHILD_DELAY = 0.25
 
 
 def open(
@@ -62,16 +67,33 @@ class RemoteClient(Client[T]):
         self._pool = ServerPool(settings)
         self._report: dict[str, str | None] = {}  # replaced as a whole, so a fork never sees half of it
         self._logged_errors: dict[str, set[str | None]] = {}  # errors by kind, since the last good response
+        self._pid: int | None = os.getpid()  # of the process that follows changes
+        self._claims: dict[int, object] = {}
+        self._ended = threading.Event()
+
+    @property
+    def snapshot(self) -> Snapshot[T]:
+        if self._pid != os.getpid():  # C code can fork without Python's hooks
+            self.after_fork_in_child(0)
+        return self._snapshot
 
     def start(self) -> None:
         # Runs in the caller's thread: a program often opens its client during an import, and a check in another
         # thread would wait for that import's lock.
         try:
+            _uwsgi.require_threads()
             self._settings.headers()  # invalid files fail now, instead of after the start timeout
             if any(url.scheme == "https" for url in self._settings.servers):
                 self._settings.tls_context()
             self._initialize()
-            self._start_thread()
+            _running_clients.add(self)
+            if _uwsgi.is_before_fork():
+                self._pid = None
+                self._ended.set()
+                self._pool.transport.close()
+                _uwsgi.call_after_fork(lambda: self.after_fork_in_child(0))
+            else:
+                threading.Thread(target=self._run, args=[self._pool], name="config-center", daemon=True).start()
         except BaseException:
             self._pool.transport.close()
             raise
@@ -82,8 +104,8 @@ class RemoteClient(Client[T]):
 
     def close(self) -> None:
         self.abort()
-        if self._thread is not threading.current_thread():
-            self._thread.join(1)  # lets it finish the copy before the program ends
+        if self._pid == os.getpid():
+            self._ended.wait(1)  # lets it finish the copy before the program ends
 
     def _initialize(self) -> None:
         copy = self._copy.load()
@@ -143,13 +165,9 @@ class RemoteClient(Client[T]):
         self._logger.warning("%s: starting with the copy on disk, of revision %d", self._application, copy.revision)
         return True
 
-    def _start_thread(self) -> None:
-        self._thread = threading.Thread(target=self._run, args=[self._pool], name="config-center", daemon=True)
-        _running_clients.add(self)
-        self._thread.start()
-
-    def _run(self, pool: ServerPool) -> None:
+    def _run(self, pool: ServerPool, delay: float = 0) -> None:
         try:
+            pool.transport.aborted.wait(delay)
             self._notify()  # a fork can come between a change and its listeners
             while result := pool.poll(self._report, wait=True):
                 self._log_result(result)
@@ -158,6 +176,7 @@ class RemoteClient(Client[T]):
         finally:
             pool.transport.close()
             if self._closed:
+                self._ended.set()
                 _running_clients.discard(self)
 
     def _handle_snapshot(self, snapshot: RawSnapshot) -> None:
@@ -196,15 +215,23 @@ class RemoteClient(Client[T]):
         with contextlib.suppress(RuntimeError):  # not acquired
             self._pool.transport.fork_lock.release()
 
-    def after_fork_in_child(self) -> None:
-        """The child has none of the other threads. Replaces all that they can have locked or be using."""
+    def after_fork_in_child(self, delay: float = CHILD_DELAY) -> None:
+        """The child has none of the other threads. Replaces all that they can have locked or be using.
+
+        It must not wait, not even as Thread.start does: gevent would run the parent's other greenlets in the child.
+        """
+        pid, claim = os.getpid(), object()
+        if _uwsgi.is_before_fork() or self._claims.setdefault(pid, claim) is not claim:  # a lock could be held
+            return
+        self._pid, self._claims, self._ended = pid, {pid: claim}, threading.Event()
         self._pool.transport.close_after_fork()
         self._pool = ServerPool(self._settings)
+        if self._closed:
+            self._pool.transport.abort()
         self._wakeups.clear()  # they would wake the parent's event loops
         for listener in self._listeners:
             listener.lock = threading.RLock()
-        if not self._closed:
-            self._start_thread()
+        _thread.start_new_thread(self._run, (self._pool, delay))
 
 
 _running_clients: set[RemoteClient[Any]] = set()
