@@ -39,7 +39,7 @@ def applicable_subjects(item):
     return [
         subject
         for subject in selected_subjects(item.config)
-        if subject != "agent" or item.originalname not in AGENT_DIFFERS
+        if subject != "agent" or not {item.originalname, item.path.name} & AGENT_DIFFERS.keys()
     ]
 
 

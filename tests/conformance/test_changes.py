@@ -100,17 +100,6 @@ def test_refused_change_keeps_the_old_values_and_is_reported(start, shop, conten
     shop.wait_state(programs, "applied")
 
 
-def test_exception_in_a_listener_ends_nothing(start, shop):
-    shop.publish("hello")
-    programs = start(shop).get("hello")
-    shop.publish("throw in listener")
-    programs.get("throw in listener")
-    shop.wait_state(programs, "applied")
-    shop.publish("bye")
-    for program in programs.get("bye"):
-        assert program.log(), f"{program.name} has not logged the exception"
-
-
 def test_report_reaches_a_node_that_has_restarted(start, make_node):
     node = make_node()
     shop = Application.at(node)

@@ -39,7 +39,7 @@ def test_stale_snapshot_is_used_when_the_start_timeout_ends(start, shop, stub_pr
     stale = response(200, {"cursor": "stale", "values": values("stale")}, X_Config_Stale="true")
     servers = [stub_proxy.respond_with(stale, NO_RESPONSE), f"{stub_proxy.url}/other"]
     for program in start(shop, "--start-timeout", "4", servers=servers).get("stale"):
-        assert stub_proxy.requests(program.name)[1].json() == {"after": "stale"}, (
+        assert stub_proxy.requests(program.name)[1].json()["after"] == "stale", (
             f"{program.name} would take an older one"
         )
 

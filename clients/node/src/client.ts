@@ -1,12 +1,19 @@
-import { BaseConfig, type Config, type Values } from "./config.js";
+import { randomBytes } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { BaseConfig, type Config, type Snapshot, type Values } from "./config.js";
 import { loadDiskCopy, saveDiskCopy } from "./disk-copy.js";
 import { ConfigError, errorMessage, refusedError } from "./error.js";
+import { GOODBYE_TIMEOUT_MS, isSuccess, pendingGoodbyes, seesSigterm } from "./exits.js";
+import { Probes } from "./probes.js";
 import type { RawSnapshot, Report } from "./protocol.js";
 import { ServerPool } from "./server-pool.js";
 import { type Options, type Settings, resolveSettings } from "./settings.js";
-import { Transport } from "./transport.js";
+import { send, Transport } from "./transport.js";
 
 const LONG_POLL_WAIT_SECONDS = 10;
+const APPLYING_WAIT_SECONDS = 1;
+// Listeners that finish within this time cost no request of their own.
+const APPLYING_DELAY_MS = 100;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /**
@@ -38,11 +45,19 @@ class RemoteClient<T> extends BaseConfig<T> {
   readonly #settings: Settings;
   readonly #transport: Transport;
   readonly #pool: ServerPool;
-  readonly #report: Report = {};
+  readonly #probes: Probes;
+  readonly #id = randomBytes(8).toString("hex");
   readonly #closing = new AbortController();
   // No other timer or socket of the client keeps the process alive.
   readonly #keepAlive: NodeJS.Timeout;
+  #state: Pick<Report, "after" | "applied" | "refusal"> = {};
+  #refusedCurrent: { snapshot: Snapshot<T>; reason: string } | undefined;
+  #next: RawSnapshot | undefined; // It waits for the listeners, and a newer one replaces it.
+  #applyLoop: Promise<void> | undefined; // It runs beside the polls, so that a slow listener does not look like a crash.
   #watchLoop: Promise<void> | undefined;
+  #polling: AbortController | undefined;
+  #isApplying = false;
+  #closed: Promise<void> | undefined;
 
   constructor(application: string, options: Options<T>) {
     super(options);
@@ -50,6 +65,7 @@ class RemoteClient<T> extends BaseConfig<T> {
     this.#settings = resolveSettings(application, options);
     this.#transport = new Transport(this.#settings);
     this.#pool = new ServerPool(this.#settings.servers, this.#transport, this.log);
+    this.#probes = new Probes(this.#settings, this.log);
     this.#keepAlive = setInterval(() => {}, MAX_TIMER_MS);
   }
 
@@ -57,20 +73,74 @@ class RemoteClient<T> extends BaseConfig<T> {
     await this.#transport.checkCredentials();
     const { copyPath } = this.#settings;
     const copy = copyPath ? await loadDiskCopy(copyPath) : undefined;
-    this.#report.after = copy?.cursor;
+    this.#state.after = copy?.cursor;
+    const goodbyes = pendingGoodbyes();
 
     const snapshot = await this.#fetchInitialSnapshot();
+    if (snapshot) this.#state.after = snapshot.cursor;
     if (!snapshot || !(await this.#handleSnapshot(snapshot))) await this.#startFromCopy(copy);
     if (!persistent) this.#keepAlive.unref();
-    this.#watchLoop = this.#run();
+    goodbyes.add(this.#goodbye);
+    this.#watchLoop = this.#untilClosed(this.#watch());
   }
 
-  override async close(): Promise<void> {
+  override close(): Promise<void> {
+    return (this.#closed ??= this.#close());
+  }
+
+  protected override reportNow(): void {
+    this.#polling?.abort();
+  }
+
+  protected override refuseCurrent(snapshot: Snapshot<T>, reason: string): void {
+    this.#refusedCurrent = { snapshot, reason };
+    this.reportNow();
+  }
+
+  async #close(): Promise<void> {
+    this.#keepAlive.ref();
     void super.close();
     this.#closing.abort();
-    clearInterval(this.#keepAlive);
-    await this.#watchLoop;
+    this.#polling?.abort();
+    if (this.#watchLoop) {
+      await this.#applyLoop; // It only finishes the copy.
+      const request = isSuccess(process.exitCode) && this.#goodbye();
+      if (request) {
+        const { url, body, ...options } = request;
+        await send(new URL(url), { ...options, agent: false }, body, GOODBYE_TIMEOUT_MS).catch(() => {});
+      }
+      pendingGoodbyes().delete(this.#goodbye);
+      await this.#watchLoop;
+    }
     this.#transport.disconnect();
+    clearInterval(this.#keepAlive);
+  }
+
+  // The probes are not read again: the program may have closed its port already.
+  readonly #goodbye = () => {
+    const server = this.#pool.reachableServer;
+    const report = this.#buildReport();
+    report.process.goodbye = true;
+    return server ? this.#transport.prepare(server, report) : undefined;
+  };
+
+  #buildReport(): Report {
+    const { latest } = this.#probes;
+    const { healthy = latest.healthy, requests = latest.requests } = this.work;
+    const report: Report = {
+      ...this.#state,
+      process: {
+        id: this.#id,
+        says_goodbye: seesSigterm() || undefined,
+        healthy: healthy && latest.healthy !== false,
+        requests,
+      },
+    };
+    if (this.#refusedCurrent && this.#refusedCurrent.snapshot === this.accepted) {
+      report.applied = undefined;
+      report.refusal ??= this.#refusedCurrent.reason;
+    }
+    return this.#isApplying ? { ...report, applying: true, refusal: undefined } : report;
   }
 
   /** Returns nothing if there is no snapshot within the start timeout. */
@@ -83,7 +153,8 @@ class RemoteClient<T> extends BaseConfig<T> {
     let stale: RawSnapshot | undefined;
     try {
       while (!stale || !this.#pool.allTried) {
-        const result = await this.#pool.poll(this.#report, 0, deadline.signal);
+        await this.#pool.pause(deadline.signal);
+        const result = await this.#pool.poll(this.#buildReport(), 0, deadline.signal);
         if (result.kind === "rejection") {
           const hint = "Check CONFIG_CENTER_TOKEN and the name of the application.";
           throw new ConfigError("rejected", `Cannot open ${this.#application}: ${this.#pool.lastError}. ${hint}`);
@@ -91,7 +162,7 @@ class RemoteClient<T> extends BaseConfig<T> {
         if (result.kind !== "snapshot") continue;
         if (!result.stale) return result.snapshot;
         stale = result.snapshot;
-        this.#report.after = stale.cursor; // so that a second stale node cannot replace it with an older one
+        this.#state.after = stale.cursor; // so that a second stale node cannot replace it with an older one
       }
     } catch (error) {
       if (!deadline.signal.aborted || this.#closing.signal.aborted) throw error;
@@ -104,17 +175,17 @@ class RemoteClient<T> extends BaseConfig<T> {
   }
 
   async #startFromCopy(copy: RawSnapshot | undefined): Promise<void> {
-    const { refusal } = this.#report;
+    const { refusal } = this.#state;
     const { servers, startTimeoutMs } = this.#settings;
     const lastError = this.#pool.lastError ?? `${servers.join(", ")}: no response`;
     const cause = refusal ?? `no snapshot within ${startTimeoutMs} ms (${lastError})`;
 
     const copyRefusal = copy && (await this.#applyUnlessClosed(copy));
     if (copy && copyRefusal === undefined) {
-      this.#report.applied = copy.cursor;
+      this.#state.applied = copy.cursor;
       this.log("warn", `${this.#application} starts with the copy on disk of revision ${copy.revision}: ${cause}`);
     } else if (refusal !== undefined) {
-      await this.#pool.sendFinalReport(this.#report, this.#closing.signal);
+      await this.#pool.sendFinalReport(this.#buildReport(), this.#closing.signal);
       throw refusedError(refusal);
     } else {
       const noCopy = copy ? `the copy on disk is refused (${copyRefusal})` : "there is no copy on disk";
@@ -123,26 +194,48 @@ class RemoteClient<T> extends BaseConfig<T> {
     }
   }
 
-  async #run(): Promise<void> {
+  async #watch(): Promise<void> {
     const { signal } = this.#closing;
+    for (;;) {
+      await this.#pool.pause(signal);
+      await this.#probes.read(signal);
+      signal.throwIfAborted();
+      this.#polling = new AbortController();
+      const waitSeconds = this.#isApplying ? APPLYING_WAIT_SECONDS : LONG_POLL_WAIT_SECONDS;
+      const result = await this.#pool.poll(this.#buildReport(), waitSeconds, this.#polling.signal).catch(() => {});
+      this.#polling = undefined;
+      if (result?.kind !== "snapshot") continue;
+      this.#next = result.snapshot;
+      this.#state.after = result.snapshot.cursor;
+      if (!this.#isApplying) this.#applyLoop = this.#untilClosed(this.#applyChanges());
+      await Promise.race([this.#applyLoop, sleep(APPLYING_DELAY_MS, undefined, { ref: false })]);
+    }
+  }
+
+  async #applyChanges(): Promise<void> {
+    this.#isApplying = true;
+    for (let snapshot; (snapshot = this.#next);) {
+      this.#next = undefined;
+      if (await this.#handleSnapshot(snapshot)) continue;
+      const subject = `revision ${snapshot.revision} of ${this.#application}`;
+      this.log("warn", `Refused ${subject}, and kept the old values: ${this.#state.refusal}`);
+    }
+    this.#isApplying = false;
+  }
+
+  async #untilClosed(loop: Promise<void>): Promise<void> {
     try {
-      for (;;) {
-        const result = await this.#pool.poll(this.#report, LONG_POLL_WAIT_SECONDS, signal);
-        if (result.kind !== "snapshot" || (await this.#handleSnapshot(result.snapshot))) continue;
-        const subject = `revision ${result.snapshot.revision} of ${this.#application}`;
-        this.log("warn", `Refused ${subject}, and kept the old values: ${this.#report.refusal}`);
-      }
+      await loop;
     } catch (error) {
-      if (!signal.aborted) throw error;
+      if (!this.#closing.signal.aborted) throw error;
     }
   }
 
   /** Returns whether the snapshot is accepted. */
   async #handleSnapshot(snapshot: RawSnapshot): Promise<boolean> {
-    this.#report.after = snapshot.cursor;
-    this.#report.refusal = await this.#applyUnlessClosed(snapshot);
-    if (this.#report.refusal !== undefined) return false;
-    this.#report.applied = snapshot.cursor;
+    this.#state.refusal = await this.#applyUnlessClosed(snapshot);
+    if (this.#state.refusal !== undefined) return false;
+    this.#state.applied = snapshot.cursor;
     try {
       if (this.#settings.copyPath) await saveDiskCopy(this.#settings.copyPath, snapshot);
     } catch (error) {
@@ -154,7 +247,7 @@ class RemoteClient<T> extends BaseConfig<T> {
     return true;
   }
 
-  // An asynchronous schema or check can take any time, and `close` must not wait for it.
+  // An asynchronous schema, check or listener can take any time, and `close` must not wait for it.
   #applyUnlessClosed(snapshot: RawSnapshot): Promise<string | undefined> {
     const { signal } = this.#closing;
     return new Promise((resolve, reject) => {

@@ -1,7 +1,9 @@
 /// <reference lib="esnext.disposable" preserve="true" />
+import type { ServerResponse } from "node:http";
 import { decode, type DecodeResult, type Frozen, type Schema } from "./decode.js";
 import { ConfigError, errorMessage } from "./error.js";
 import { type LogFunction, type Logger, createLog } from "./log.js";
+import type { Work } from "./protocol.js";
 
 /** Describes the value of a config that was opened without a schema. */
 export type Values = Record<string, unknown>;
@@ -31,6 +33,9 @@ export interface ListenerOptions {
   signal?: AbortSignal;
 }
 
+/** Is a middleware for Express or Connect. With `node:http`, call it first in the handler, without `next`. */
+export type Middleware = (request: unknown, response: ServerResponse, next?: () => void) => void;
+
 /** Gives a program its current config. `open` and `Fake.open` create one, and the caller closes it. */
 export interface Config<T = Values> extends AsyncDisposable {
   /** Returns the last accepted value, deeply frozen. It does no I/O, and still works after `close`. */
@@ -39,20 +44,40 @@ export interface Config<T = Values> extends AsyncDisposable {
   readonly snapshot: Snapshot<T>;
   /**
    * Calls the listener with the current value before it returns, and then with each new value, in order.
-   * An asynchronous listener is not awaited. An exception or a rejection is logged, and the listener stays registered.
-   * Returns a function that removes the listener.
+   * Listeners are awaited one at a time, and later changes wait for them. Returns a function that removes the listener.
+   *
+   * An exception or a rejection refuses the change: the previous value returns, and the listeners that got the new one
+   * are called with it. In the first call, it is reported as a refusal, too, but the value stays.
    */
   onChange(listener: (value: Frozen<T>) => unknown, options?: ListenerOptions): () => void;
-  /** Stops watching for changes, without waiting for a server or a running check. It is idempotent. */
+  /** Counts a finished unit of work. Rollouts compare these counts. */
+  recordRequest(durationMs: number, failed?: boolean): void;
+  /** Reports whether the process can do its work, until the next call. Do not call it for a shutdown. */
+  setHealthy(healthy: boolean): void;
+  /** Returns a middleware that records each request, by the time until its response starts. */
+  middleware(): Middleware;
+  /**
+   * Stops watching for changes, and tells the server that this end is planned, unless `process.exitCode` is an error.
+   * Waits at most a second for the server, and not for a running check or listener. It is idempotent.
+   */
   close(): Promise<void>;
+}
+
+interface Listener<T> {
+  readonly callback: (value: Frozen<T>) => unknown;
+  seen?: Snapshot<T>;
+  firstCall?: Promise<unknown>;
 }
 
 /** What a client and a fake share: decoding, the check, the current snapshot and the listeners. */
 export abstract class BaseConfig<T> implements Config<T> {
   protected readonly log: LogFunction;
+  protected readonly work: Work = {};
+  /** Differs from `snapshot` while listeners run. */
+  protected accepted!: Snapshot<T>;
   readonly #schema: ConfigOptions<T>["schema"];
   readonly #check: ConfigOptions<T>["check"];
-  readonly #listeners = new Set<(value: Frozen<T>) => void>();
+  readonly #listeners = new Set<Listener<T>>();
   readonly #loggedKeys = new Set<string>();
   #snapshot!: Snapshot<T>; // set before the program gets this object
   #closed = false;
@@ -74,24 +99,52 @@ export abstract class BaseConfig<T> implements Config<T> {
     return this.#snapshot;
   }
 
-  onChange(listener: (value: Frozen<T>) => unknown, { signal }: ListenerOptions = {}): () => void {
-    const callListener = async (value: Frozen<T>) => {
-      try {
-        await listener(value);
-      } catch (error) {
-        this.log("error", `A listener has failed: ${(error instanceof Error && error.stack) || errorMessage(error)}`);
-      }
-    };
+  onChange(callback: (value: Frozen<T>) => unknown, { signal }: ListenerOptions = {}): () => void {
+    const listener: Listener<T> = { callback };
     const remove = () => {
-      this.#listeners.delete(callListener);
+      this.#listeners.delete(listener);
       signal?.removeEventListener("abort", remove);
     };
     if (!signal?.aborted) {
-      this.#listeners.add(callListener);
+      const snapshot = this.#snapshot;
+      this.#listeners.add(listener);
       signal?.addEventListener("abort", remove);
-      void callListener(this.value);
+      listener.firstCall = this.#call(listener).then((reason) => reason && this.refuseCurrent(snapshot, reason));
     }
     return remove;
+  }
+
+  recordRequest(durationMs: number, failed = false): void {
+    const counts = this.#startCounting();
+    counts.completed++;
+    if (failed) counts.failed++;
+    if (durationMs > 1000) counts.slow++;
+  }
+
+  setHealthy(healthy: boolean): void {
+    if (this.work.healthy === undefined) this.reportNow();
+    this.work.healthy = Boolean(healthy);
+  }
+
+  middleware(): Middleware {
+    this.#startCounting();
+    return (_, response, next) => {
+      const startedAt = performance.now();
+      const { writeHead } = response;
+      let isRecorded = false;
+      const record = () => {
+        if (!isRecorded) this.recordRequest(performance.now() - startedAt, response.statusCode >= 500);
+        isRecorded = true;
+      };
+      // A response has no event for its header, but each way of sending one calls this method.
+      response.writeHead = function (this: ServerResponse, ...args: unknown[]) {
+        const result: ServerResponse = Reflect.apply(writeHead, this, args);
+        record();
+        return result;
+      };
+      response.once("close", record);
+      next?.();
+    };
   }
 
   async close(): Promise<void> {
@@ -103,15 +156,51 @@ export abstract class BaseConfig<T> implements Config<T> {
     return this.close();
   }
 
+  /** Lets the real client tell the server of news before its wait ends. */
+  protected reportNow(): void {}
+
+  /** Lets the real client report that the first call of a listener has failed. */
+  protected refuseCurrent(_snapshot: Snapshot<T>, _reason: string): void {}
+
   /** Gives the values in `body` to the program, or returns the reason for refusing them. Calls must not overlap. */
   protected async apply({ body, revision }: { body: string; revision: number }): Promise<string | undefined> {
     const decoded = await this.#decodeAndCheck(body);
     if (decoded.refusal !== undefined) return truncateUtf8(decoded.refusal, 300);
     if (this.#closed) return undefined;
     this.#snapshot = Object.freeze({ value: decoded.value, revision });
-    // A listener can add and remove others.
-    for (const callListener of [...this.#listeners]) if (this.#listeners.has(callListener)) callListener(decoded.value);
+    for (const listener of this.#listeners) {
+      const refusal = await this.#catchUp(listener);
+      if (refusal === undefined) continue;
+      this.#snapshot = this.accepted;
+      for (const other of this.#listeners) await this.#catchUp(other);
+      return refusal;
+    }
+    this.accepted = this.#snapshot;
     return undefined;
+  }
+
+  async #catchUp(listener: Listener<T>): Promise<string | undefined> {
+    await listener.firstCall;
+    return listener.seen !== this.#snapshot && this.#listeners.has(listener) ? this.#call(listener) : undefined;
+  }
+
+  /** Returns the reason for a refusal if the listener fails. */
+  async #call(listener: Listener<T>): Promise<string | undefined> {
+    const { callback } = listener;
+    listener.seen = this.#snapshot;
+    try {
+      await callback(this.value);
+      return undefined;
+    } catch (error) {
+      this.log("error", `A listener has failed: ${(error instanceof Error && error.stack) || errorMessage(error)}`);
+      const type = error instanceof Error ? error.constructor.name : typeof error; // The message can quote values.
+      return truncateUtf8(`${callback.name ? `the listener ${callback.name}` : "a listener"} has thrown ${type}`, 300);
+    }
+  }
+
+  #startCounting() {
+    if (!this.work.requests) this.reportNow();
+    return (this.work.requests ??= { completed: 0, failed: 0, slow: 0 });
   }
 
   async #decodeAndCheck(body: string): Promise<DecodeResult<Frozen<T>>> {

@@ -8,7 +8,7 @@ export class ConfigError extends Error {
     /**
      * - `settings`: an option or a variable is invalid.
      * - `rejected`: the server has rejected the request, for example its access key.
-     * - `refused`: the schema or the check has refused the values.
+     * - `refused`: the schema, the check or a listener has refused the values.
      * - `unavailable`: no server has responded in time, and there is no usable copy on disk.
      */
     readonly code: "settings" | "rejected" | "refused" | "unavailable",

@@ -1,5 +1,5 @@
 export { open } from "./client.js";
-export type { Config, ConfigOptions, ListenerOptions, Snapshot, Values } from "./config.js";
+export type { Config, ConfigOptions, ListenerOptions, Middleware, Snapshot, Values } from "./config.js";
 export type { Frozen, Schema } from "./decode.js";
 export { ConfigError } from "./error.js";
 export { Fake, type FakeOptions } from "./fake.js";

@@ -3,7 +3,20 @@
 export interface Report {
   after?: string;
   applied?: string;
+  applying?: true;
   refusal?: string;
+  process: Work & { id: string; says_goodbye?: true; goodbye?: true };
+}
+
+export interface Work {
+  healthy?: boolean;
+  requests?: RequestCounts;
+}
+
+export interface RequestCounts {
+  completed: number;
+  failed: number;
+  slow: number;
 }
 
 /** A snapshot that is not decoded yet. `body` is the JSON text of the response. */

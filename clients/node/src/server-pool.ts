@@ -15,6 +15,7 @@ interface Server {
   notBefore: number; // on the clock of performance.now()
   failures: number; // in a row
   tried: boolean;
+  failed?: boolean; // the last request, also by a rejection
 }
 
 /** Selects the server for each request, and backs off from servers that fail. Calls to `poll` must not overlap. */
@@ -42,15 +43,24 @@ export class ServerPool {
     return this.#servers.every((server) => server.tried);
   }
 
-  /** Sends one request. Rejects only if `signal` is aborted. */
-  async poll(report: Report, waitSeconds: number, signal: AbortSignal): Promise<PollResult> {
+  /** Returns the server for a goodbye, unless it is known to be down. */
+  get reachableServer(): string | undefined {
+    return this.#current.failed ? undefined : this.#current.url;
+  }
+
+  /** Waits out the backoff of the current server. Call it before each `poll`. Rejects only if `signal` is aborted. */
+  async pause(signal: AbortSignal): Promise<void> {
     const server = this.#current;
     const delayMs = Math.max(
       server.notBefore - performance.now(),
       this.#loggedErrors.size > 0 ? MIN_RETRY_DELAY_MS : 0,
     );
     if (delayMs > 0) await sleep(Math.ceil(delayMs), undefined, { signal, ref: false });
+  }
 
+  /** Sends one request. Rejects only if `signal` is aborted. */
+  async poll(report: Report, waitSeconds: number, signal: AbortSignal): Promise<PollResult> {
+    const server = this.#current;
     const startedAt = performance.now();
     let result = await this.#transport.poll(server.url, report, waitSeconds, signal);
     if (result.kind === "unchanged" && !waitSeconds) {
@@ -61,6 +71,7 @@ export class ServerPool {
 
     if (result.kind === "snapshot") this.#lastSnapshotServer = server;
     server.tried = true;
+    server.failed = "message" in result;
     server.failures = result.kind === "failure" ? server.failures + 1 : 0;
     server.notBefore = performance.now() + retryDelayMs(result, server.failures);
     if (result.kind === "unchanged") server.notBefore = Math.max(server.notBefore, startedAt + MIN_POLL_INTERVAL_MS);

@@ -44,6 +44,13 @@ export interface Options<T = Values> extends ConfigOptions<T> {
   /** Makes the server replace placeholders such as ${server.port}. It is off by default. */
   resolve?: boolean;
   /**
+   * Names this process's Prometheus metrics, whose HTTP requests are then reported. It defaults to
+   * CONFIG_CENTER_METRICS_URL.
+   */
+  metricsUrl?: string;
+  /** Names this process's health check, whose result is then reported. It defaults to CONFIG_CENTER_HEALTH_URL. */
+  healthUrl?: string;
+  /**
    * Limits how many milliseconds `open` waits for a server before it falls back to the copy on disk. It defaults to
    * 10,000.
    */
@@ -83,6 +90,8 @@ export function resolveSettings<T>(application: string, options: Options<T>) {
     instance,
     labels,
     startTimeoutMs,
+    metricsUrl: parseProbeUrl("metrics", options.metricsUrl || getEnv("METRICS_URL")),
+    healthUrl: parseProbeUrl("health", options.healthUrl || getEnv("HEALTH_URL")),
     copyPath: copies === "none" ? undefined : resolve(copies, copyName),
     token: options.token || (options.tokenFile ? undefined : getEnv("TOKEN")),
     tokenFile: absolutePath(options.tokenFile || getEnv("TOKEN_FILE")),
@@ -135,6 +144,13 @@ function normalizeServerUrl(server: string): string {
     throwSettingsError(`The server "${redacted}" is invalid. Use a URL such as https://config.example.com:8848.`);
   }
   return url.origin + url.pathname.replace(/\/+$/, "");
+}
+
+function parseProbeUrl(kind: string, text: string | undefined): URL | undefined {
+  if (!text) return undefined;
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  if (url && /^https?:$/.test(url.protocol) && !url.username && !url.password) return url;
+  throwSettingsError(`The ${kind} URL is invalid. Write it as http://HOST:PORT/PATH, without a user.`);
 }
 
 function withDefaultPort(host: string): string {

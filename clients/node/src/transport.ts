@@ -12,10 +12,21 @@ const CONNECT_TIMEOUT_MS = 2000;
 const REQUEST_TIMEOUT_MS = 5000; // in addition to the wait
 const MAX_BODY_BYTES = 256 * 2 ** 20;
 
+/** Holds all that sending a request takes. It can be copied to another thread. */
+export interface PreparedRequest extends TlsFiles {
+  url: string;
+  headers: Record<string, string>;
+  body: string;
+}
+
+type TlsFiles = { ca?: string; cert?: string; key?: string };
+
 /** Sends one request at a time over one connection. Unlike `fetch`, node:http takes certificates and `unref`. */
 export class Transport {
   readonly #settings: Settings;
   #agent: http.Agent | undefined;
+  #token: string | undefined;
+  #tlsFiles: TlsFiles = {};
 
   constructor(settings: Settings) {
     this.#settings = settings;
@@ -29,30 +40,35 @@ export class Transport {
 
   /** Rejects only if `signal` is aborted. Call `disconnect` before asking another server. */
   async poll(server: string, report: Report, waitSeconds: number, signal: AbortSignal): Promise<PollResult> {
-    const { path, selection, instance, labels } = this.#settings;
     try {
-      const url = new URL(server + path);
-      const token = await this.#readToken();
+      await this.#readToken();
       // Each new agent reads the certificates again, so a renewed one is used at the latest after a failure.
-      this.#agent ??=
-        url.protocol === "https:"
-          ? new https.Agent({ keepAlive: true, secureContext: await this.#loadSecureContext() })
-          : new http.Agent({ keepAlive: true });
-      const headers = {
-        "Content-Type": "application/json",
-        "User-Agent": USER_AGENT,
-        "X-Config-Instance": encodeHeaderValue(instance),
-        ...(labels && { "X-Config-Labels": encodeHeaderValue(labels) }),
-        ...(token && { Authorization: `Bearer ${token}` }),
-      };
-      const body = JSON.stringify({ ...selection, ...report, wait: waitSeconds ? `${waitSeconds}s` : undefined });
+      this.#agent ??= server.startsWith("https:")
+        ? new https.Agent({ keepAlive: true, secureContext: await this.#loadSecureContext() })
+        : new http.Agent({ keepAlive: true });
+      const { url, headers, body } = this.prepare(server, report, waitSeconds);
       signal.throwIfAborted();
       const timeoutMs = waitSeconds * 1000 + REQUEST_TIMEOUT_MS;
-      return await post(url, { agent: this.#agent, headers, signal }, body, timeoutMs);
+      const response = await send(new URL(url), { agent: this.#agent, headers, signal }, body, timeoutMs);
+      return parseResponse(response.status, response.headers, response.body);
     } catch (error) {
       signal.throwIfAborted();
       return { kind: "failure", message: errorMessage(error).trim() };
     }
+  }
+
+  /** Does no I/O: it uses the credentials that were read last. */
+  prepare(server: string, report: Report, waitSeconds = 0): PreparedRequest {
+    const { path, selection, instance, labels } = this.#settings;
+    const headers = {
+      "Content-Type": "application/json",
+      "User-Agent": USER_AGENT,
+      "X-Config-Instance": encodeHeaderValue(instance),
+      ...(labels && { "X-Config-Labels": encodeHeaderValue(labels) }),
+      ...(this.#token && { Authorization: `Bearer ${this.#token}` }),
+    };
+    const body = JSON.stringify({ ...selection, ...report, wait: waitSeconds ? `${waitSeconds}s` : undefined });
+    return { url: server + path, headers, body, ...this.#tlsFiles };
   }
 
   disconnect(): void {
@@ -60,14 +76,14 @@ export class Transport {
     this.#agent = undefined;
   }
 
-  async #readToken(): Promise<string | undefined> {
+  async #readToken(): Promise<void> {
     const token = (this.#settings.token ?? (await readSettingFile("token file", this.#settings.tokenFile)))?.trim();
     if (token !== undefined && !/^[!-~]+$/.test(token)) {
       throwSettingsError(
         "The token is empty, or contains spaces or special characters. Check the access key or the token file.",
       );
     }
-    return token;
+    this.#token = token;
   }
 
   async #loadSecureContext(): Promise<SecureContext | undefined> {
@@ -78,6 +94,7 @@ export class Transport {
     if (!cert !== !key) throwSettingsError("The client certificate or its key is missing. Set both files.");
     try {
       if (ca !== undefined) new X509Certificate(ca); // createSecureContext ignores a file without certificates
+      this.#tlsFiles = { ca, cert, key };
       return createSecureContext({ ca, cert, key });
     } catch (error) {
       throwSettingsError(
@@ -87,12 +104,19 @@ export class Transport {
   }
 }
 
-function post(url: URL, options: http.RequestOptions, body: string, timeoutMs: number): Promise<PollResult> {
+interface Response {
+  status: number;
+  headers: http.IncomingHttpHeaders;
+  body: string;
+}
+
+/** Sends POST, or GET without a body. An open connection does not keep the process alive. */
+export function send(url: URL, options: https.RequestOptions, body: string | undefined, timeoutMs: number) {
   const secure = url.protocol === "https:";
-  const request = (secure ? https : http).request(url, { ...options, method: "POST" });
+  const request = (secure ? https : http).request(url, { ...options, method: body ? "POST" : "GET" });
   let connectTimer: NodeJS.Timeout, responseTimer: NodeJS.Timeout;
 
-  return new Promise<PollResult>((resolve, reject) => {
+  return new Promise<Response>((resolve, reject) => {
     const fail = (message: string) => {
       reject(new Error(message));
       request.destroy();
@@ -119,10 +143,10 @@ function post(url: URL, options: http.RequestOptions, body: string, timeoutMs: n
         else chunks.push(chunk);
       });
       response.on("end", () => {
-        resolve(parseResponse(response.statusCode!, response.headers, Buffer.concat(chunks).toString()));
+        resolve({ status: response.statusCode!, headers: response.headers, body: Buffer.concat(chunks).toString() });
       });
     });
-    request.end(Buffer.from(body)); // with a string, Node.js would encode the headers as UTF-8 a second time
+    request.end(Buffer.from(body ?? "")); // with a string, Node.js would encode the headers as UTF-8 a second time
   }).finally(() => {
     clearTimeout(connectTimer);
     clearTimeout(responseTimer);

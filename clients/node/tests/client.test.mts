@@ -5,18 +5,25 @@ import { on, once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { createRequire } from "node:module";
 import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
 import { test, type TestContext } from "node:test";
 import { inspect } from "node:util";
-import { open, type Options } from "config-center";
+import { Fake, open, type Options } from "config-center";
 import { z } from "zod";
 
 const require = createRequire(import.meta.url);
 const logger = { info() {}, warn() {}, error() {} };
 
-/** A server whose requests wait until the test answers them. */
+/** A server whose requests wait until the test answers them. It answers goodbyes by itself. */
 async function serve(t: TestContext) {
-  const server = createServer().listen(0, "127.0.0.1");
-  const requests = on(server, "request");
+  const goodbyes: unknown[] = [];
+  const server = createServer(async (request, response) => {
+    const body = (await json(request).catch(() => {})) as { process: { goodbye?: true } } | undefined;
+    if (!body?.process.goodbye) return body && server.emit("poll", request, response);
+    goodbyes.push(body);
+    response.end();
+  }).listen(0, "127.0.0.1");
+  const requests = on(server, "poll");
   await once(server, "listening");
   t.after(() => server.close().closeAllConnections());
   let revision = 0;
@@ -27,13 +34,13 @@ async function serve(t: TestContext) {
     return request;
   };
   const url = `http://localhost:${(server.address() as AddressInfo).port}`;
-  return { next, respond, options: { servers: [url], copies: "none", startTimeoutMs: Infinity, logger } };
+  return { next, respond, goodbyes, options: { servers: [url], copies: "none", startTimeoutMs: Infinity, logger } };
 }
 
 function run(t: TestContext, options: Options, afterOpen = "") {
   const code = `require(process.argv[1]).open("prod/shop", JSON.parse(process.argv[2])).then((config) => {${afterOpen}})`;
-  const json = JSON.stringify({ ...options, logger: undefined, startTimeoutMs: 600_000 });
-  const child = spawn(process.execPath, ["-e", code, require.resolve("config-center"), json]);
+  const text = JSON.stringify({ ...options, logger: undefined, startTimeoutMs: 600_000 });
+  const child = spawn(process.execPath, ["-e", code, require.resolve("config-center"), text]);
   t.after(() => child.kill());
   return { child, exit: once(child, "exit") };
 }
@@ -133,4 +140,51 @@ test("a persistent client keeps the process alive until close", async (t) => {
   (await next())[1].writeHead(503).end();
   await respond('{"n":2}');
   assert.deepEqual(await exit, [7, null]);
+});
+
+const TERMINATE = "process.kill(process.pid); setTimeout(() => {}, 600_000);";
+// As signal-exit does, it ends the process only if it is the last listener.
+const RAISE_AGAIN = `const timer = setTimeout(() => {}, 600_000);
+  process.on("SIGTERM", function own() {
+    if (process.listenerCount("SIGTERM") > 1) return;
+    clearTimeout(timer);
+    process.off("SIGTERM", own).kill(process.pid);
+  });
+  process.kill(process.pid);`;
+
+for (const [name, code, end, count] of [
+  ["an empty event loop", "", 0, 1],
+  ["exit right after close", "config.close(); process.exit()", 0, 1],
+  ["SIGTERM", TERMINATE, "SIGTERM", 1],
+  ["SIGTERM with a listener", `process.once("SIGTERM", () => setImmediate(process.exit)); ${TERMINATE}`, 0, 1],
+  ["SIGTERM that a listener raises again", RAISE_AGAIN, "SIGTERM", 1],
+  ["close with an error status", "process.exitCode = 2; config.close()", 2, 0],
+  ["an uncaught exception", "throw new Error()", 1, 0],
+] as const) {
+  test(`${name} ends the process as usual, ${count ? "with" : "without"} a goodbye`, async (t) => {
+    const { respond, goodbyes, options } = await serve(t);
+    const { exit } = run(t, options, code);
+    await respond();
+    const [status, signal] = await exit;
+    assert.deepEqual([status ?? signal, goodbyes.length], [end, count]);
+  });
+}
+
+test("the middleware counts a request once, when its response starts", async (t) => {
+  const config = await Fake.open({});
+  const record = t.mock.method(config, "recordRequest");
+  const middleware = config.middleware();
+  const server = createServer((request, response) =>
+    middleware(request, response, () => {
+      response.statusCode = Number(request.url!.slice(1));
+      response.write("the start of a stream");
+    }),
+  ).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  t.after(() => server.close().closeAllConnections());
+  for (const status of [404, 503]) await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/${status}`);
+  assert.deepEqual(
+    record.mock.calls.map((call) => call.arguments[1]),
+    [false, true],
+  );
 });

@@ -89,17 +89,21 @@ test("changes keep their order with an asynchronous schema, and a refusal keeps 
   assert.deepEqual(fake.snapshot, { value: { n: 2 }, revision: 3 });
 });
 
-test("a listener that throws, rejects or hangs affects no other", async (t) => {
+test("a listener that rejects refuses, and those that got the value get the old one", async (t) => {
   const logger = { info() {}, warn() {}, error: t.mock.fn(() => assert.fail("the logger is broken, too")) };
-  const fake = await Fake.open({}, { logger });
-  const last = t.mock.fn();
-  fake.onChange(() => assert.fail());
-  fake.onChange(async () => assert.fail());
-  fake.onChange(() => new Promise(() => {}));
-  fake.onChange(last);
-  await fake.set({});
-  assert.equal(last.mock.callCount(), 2);
-  assert.equal(logger.error.mock.callCount(), 4);
+  const fake = await Fake.open({ n: 1 }, { logger });
+  const seen: string[] = [];
+  fake.onChange(({ n }) => seen.push(`earlier ${n}`));
+  fake.onChange(async function resize({ n }) {
+    seen.push(`own ${n}`);
+    await new Promise(setImmediate);
+    if (n === 2) throw new RangeError("hunter2");
+  });
+  fake.onChange(({ n }) => seen.push(`later ${n}`));
+  assert.equal(await refusalReason(fake.set({ n: 2 })), "the listener resize has thrown RangeError");
+  assert.deepEqual(seen.slice(3), ["earlier 2", "own 2", "earlier 1", "own 1"]);
+  assert.deepEqual(fake.snapshot, { value: { n: 1 }, revision: 1 });
+  assert.equal(logger.error.mock.callCount(), 1);
 });
 
 test("a listener is removed by its function, its signal and await using", async () => {

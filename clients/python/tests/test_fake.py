@@ -31,12 +31,19 @@ def test_listeners_get_accepted_values_until_they_are_removed():
     assert changes[-1] == Shop(3)
 
 
-def test_a_listener_that_fails_is_logged(caplog):
-    fake, changes = Fake(Shop), []
-    fake.on_change(sys.exit)
-    fake.on_change(changes.append)
-    fake.set({"size": 2})
-    assert changes == [Shop(1), Shop(2)] and "A listener failed at revision 2" in caplog.text
+def test_a_listener_that_fails_refuses_and_those_that_got_the_value_get_the_old_one(caplog):
+    def resize(shop):
+        own.append(shop.size)
+        if shop.size == 2:
+            sys.exit("hunter2")
+
+    fake, earlier, own, later = Fake(Shop), [], [], []
+    for listener in (lambda shop: earlier.append(shop.size), resize, lambda shop: later.append(shop.size)):
+        fake.on_change(listener)
+    with pytest.raises(RefusedError, match=r"listener \S+resize raised SystemExit\. "):
+        fake.set({"size": 2})
+    assert (fake.value, earlier, own, later) == (Shop(1), [1, 2, 1], [1, 2, 1], [1])
+    assert "hunter2" in caplog.text
 
 
 def test_a_reason_is_cut_between_characters():

@@ -13,7 +13,7 @@ def imported_modules(file):
     """Also those that are imported in a function, or only for the type checker."""
     for node in ast.walk(ast.parse(file.read_text())):
         if isinstance(node, ast.ImportFrom) and node.level:
-            yield node.module or "__init__"
+            yield from [node.module] if node.module else (alias.name for alias in node.names)
 
 
 def test_there_is_no_import_cycle():

@@ -250,4 +250,4 @@ def test_a_class_with_a_source_follows_changes(server):
         server.publish(greeting="two")
         server.wait_for(applied="2")
         assert config.value.greeting == "two"
-    assert len({request["port"] for request in server.requests}) == 1
+    assert len({request["process"]["id"] for request in server.requests}) == 1

@@ -1,4 +1,4 @@
-"""Books ten orders under gevent, each while a subprocess starts."""
+"""Books ten orders under gevent, each while a subprocess starts, and is terminated while it waits."""
 
 from gevent import monkey
 
@@ -16,3 +16,5 @@ for number in range(10):
     booking = gevent.spawn(os.write, 1, b"%d\n" % number)
     subprocess.run(["true"])
     booking.join()
+subprocess.Popen(f"kill {os.getpid()}", shell=True)
+gevent.sleep(600)

@@ -1,10 +1,11 @@
-"""The tests that run without the agent, because it differs. docs/users/agent.md describes what it does, and
+"""The tests and files that run without the agent, because it differs. docs/users/agent.md describes what it does, and
 tests/integration/test_agent.py tests that. The libraries have no such table: each passes all tests."""
 
 OWN_REQUESTS = "it writes configs of any format, so it reads and watches them one by one, with other requests"
 OWN_COPY = "its file keeps the last accepted content, and its copy has the published one"
 
 AGENT_DIFFERS = {
+    "test_processes.py": "it reports for another program, whose listener is a command",
     "test_requests_carry_the_cursor_and_the_report": OWN_REQUESTS,
     "test_wait_without_a_change_is_repeated_on_the_same_connection": OWN_REQUESTS,
     "test_unknown_members_of_a_snapshot_are_ignored": OWN_REQUESTS,
@@ -16,7 +17,6 @@ AGENT_DIFFERS = {
     "test_copy_has_no_refused_content": OWN_COPY,
     "test_config_of_the_cluster_replaces_that_of_default": "it knows only prefixes, and merges all their configs",
     "test_placeholders_stay_by_default": "it replaces them by default",
-    "test_exception_in_a_listener_ends_nothing": "its listener is a command: if that fails, the config is refused",
     "test_url_of_a_server_can_have_a_path": "it refuses such a URL, as all commands do",
     "test_error_page_of_a_proxy_is_no_rejection": "with --once, it takes any 404 for a wrong URL, and says so",
     "test_retry_after_of_one_server_does_not_delay_the_others": "it has one pause for all servers",

@@ -5,6 +5,7 @@ import contextlib
 import inspect
 import json
 import logging
+import sys
 import threading
 from collections.abc import AsyncGenerator, Callable, Mapping
 from dataclasses import dataclass, field
@@ -13,6 +14,7 @@ from typing import Any, Generic, Literal, TypeVar
 from ._decode import make_decoder, refusal_reason
 from ._snapshot import RawSnapshot
 from ._errors import CALLBACK_ERRORS, RefusedError
+from ._middleware import Application, wrap_asgi, wrap_wsgi
 from ._settings import LOGGER
 from ._values import Decoder, build_node
 
@@ -47,6 +49,7 @@ class Client(Generic[T]):
     """
 
     _snapshot: Snapshot[T]
+    _accepted: Snapshot[T]  # differs from `_snapshot` while listeners run
 
     def __init__(self, decode: Decoder, check: Callable[[T], object] | None, logger: logging.Logger) -> None:
         if inspect.iscoroutinefunction(check):
@@ -59,6 +62,10 @@ class Client(Generic[T]):
         # Single operations of a list are atomic, so subscribing needs no lock. Iterate over a copy.
         self._listeners: list[_Listener[T]] = []
         self._wakeups: list[Callable[[], None]] = []
+        self._decoded: RawSnapshot | None = None
+        self._healthy: bool | None = None
+        self._counts: tuple[int, int, int] | None = None  # replaced as a whole, so that reading needs no lock
+        self._counts_lock = threading.RLock()
 
     @property
     def value(self) -> T:
@@ -71,13 +78,17 @@ class Client(Generic[T]):
     @property
     def snapshot(self) -> Snapshot[T]:
         """Holds the last accepted value together with its revision."""
+        self._check_process()
         return self._snapshot
 
     def on_change(self, listener: Callable[[T], object]) -> Callable[[], None]:
         """Calls the listener with the current value before it returns, and then with each new value.
 
         Later calls come from the client's thread, in order and one at a time. A slow listener delays the next change,
-        but no read. An exception is logged. Returns a function that removes the listener.
+        but no read. Returns a function that removes the listener.
+
+        An exception refuses the change: the previous value returns, and the listeners that got the new one are called
+        with it. In the first call, an exception is reported as a refusal, too, but the value stays.
         """
         if inspect.iscoroutinefunction(listener):
             raise TypeError("The listener is a coroutine function, and would never run. Use `async for` with watch().")
@@ -87,12 +98,36 @@ class Client(Generic[T]):
             with contextlib.suppress(ValueError):
                 self._listeners.remove(entry)
 
+        self._check_process()
         self._listeners.append(entry)
-        self._call_listener(entry)
+        if failure := self._call_listener(entry):
+            self._refuse_current(*failure)
         return remove
+
+    def record_request(self, duration: float, failed: bool = False) -> None:
+        """Counts a finished unit of work that took `duration` seconds. Rollouts compare these counts."""
+        self._count(1, bool(failed), duration > 1)
+
+    def set_healthy(self, healthy: bool) -> None:
+        """Reports whether the process can do its work, until the next call. Do not call it for a shutdown."""
+        self._check_process()
+        is_first, self._healthy = self._healthy is None, bool(healthy)
+        if is_first:
+            self._report_now()
+
+    def wsgi_middleware(self, app: Application) -> Application:
+        """Returns a WSGI application that records the requests of `app`, by the time until each response starts."""
+        self._count(0, 0, 0)
+        return wrap_wsgi(app, self.record_request)
+
+    def asgi_middleware(self, app: Application) -> Application:
+        """Like `wsgi_middleware`, for ASGI. WebSockets pass through, and are not counted."""
+        self._count(0, 0, 0)
+        return wrap_asgi(app, self.record_request)
 
     async def watch(self) -> AsyncGenerator[T, None]:
         """Yields the current value and then each new one, until `close`. A slow consumer skips to the latest."""
+        self._check_process()
         loop, changed = asyncio.get_running_loop(), asyncio.Event()
 
         def wake() -> None:
@@ -103,8 +138,8 @@ class Client(Generic[T]):
         try:
             seen = None
             while not self._closed:
-                if seen is not self.snapshot:
-                    seen = self.snapshot
+                if seen is not self._accepted:
+                    seen = self._accepted
                     yield seen.value
                 else:
                     await changed.wait()
@@ -116,15 +151,14 @@ class Client(Generic[T]):
     def close(self) -> None:
         """Stops following changes. Can be called again, and from a listener.
 
-        Interrupts a request or a retry delay. Waits at most one second for a listener that runs.
+        Interrupts a request or a retry delay. Tells the server that this end is planned, unless an exception is on its
+        way. Waits at most one second for that and for a listener that runs.
         """
-        self._closed = True
-        for wake in self._wakeups.copy():
-            wake()
+        self._close(sys.exc_info()[1])
 
     async def aclose(self) -> None:
         """Closes the client as `close` does, without blocking the event loop."""
-        await asyncio.to_thread(self.close)
+        await asyncio.to_thread(self._close, sys.exc_info()[1])
 
     def __enter__(self: _Self) -> _Self:
         return self
@@ -138,40 +172,77 @@ class Client(Generic[T]):
     async def __aexit__(self, *_: object) -> None:
         await self.aclose()
 
+    def _close(self, error: BaseException | None) -> None:
+        self._closed = True
+        self._wake_watchers()
+
+    def _check_process(self) -> None:
+        """Lets the real client notice a fork."""
+
+    def _report_now(self) -> None:
+        """Lets the real client tell the server of news before its wait ends."""
+
+    def _refuse_current(self, snapshot: Snapshot[T], reason: str) -> None:
+        """Lets the real client report that the first call of a listener has failed."""
+
+    def _count(self, completed: int, failed: int, slow: int) -> None:
+        self._check_process()
+        with self._counts_lock:
+            is_first, old = self._counts is None, self._counts or (0, 0, 0)
+            self._counts = (old[0] + completed, old[1] + failed, old[2] + slow)
+        if is_first:
+            self._report_now()
+
     def _apply(self, raw: RawSnapshot) -> None:
-        """Makes the snapshot the current value, or raises RefusedError."""
+        """Makes the snapshot the current value and calls the listeners, or raises RefusedError."""
+        if raw is not self._decoded:  # A forked child goes on where its parent was, and repeats no listener.
+            snapshot = Snapshot(self._decode_and_check(raw), raw.revision, raw.sources, raw.secret)
+            if self._closed:
+                return
+            self._snapshot, self._decoded = snapshot, raw
+        if failure := next(filter(None, map(self._call_listener, self._listeners.copy())), None):
+            self._snapshot, self._decoded = self._accepted, None
+            for listener in self._listeners.copy():
+                self._call_listener(listener)
+            raise RefusedError(failure[1])
+        self._accepted = self._snapshot
+        self._wake_watchers()
+
+    def _decode_and_check(self, raw: RawSnapshot) -> T:
         unused: list[str] = []
         try:
-            value = self._decode(raw.values, unused)
+            value: T = self._decode(raw.values, unused)
             self._log_unused(unused)
             if self._check and self._check(value) is False:
                 raise ValueError("the check returned False")
         except CALLBACK_ERRORS as error:
             raise RefusedError(refusal_reason(error)) from None  # the cause can quote values
-        if not self._closed:
-            self._snapshot = Snapshot(value, raw.revision, raw.sources, raw.secret)
+        return value
 
     def _log_unused(self, keys: list[str]) -> None:
         if keys := sorted(set(keys) - self._logged_keys):
             self._logged_keys.update(keys)
             self._logger.warning("No field takes these keys, so they have no effect: %s", ", ".join(keys))
 
-    def _notify(self) -> None:
+    def _wake_watchers(self) -> None:
         for wake in self._wakeups.copy():
             wake()
-        for listener in self._listeners.copy():
-            self._call_listener(listener)
 
-    def _call_listener(self, listener: _Listener[T]) -> None:
+    def _call_listener(self, listener: _Listener[T]) -> tuple[Snapshot[T], str] | None:
+        """Calls it unless it has seen the current value. If it fails, returns what it has refused, and the reason."""
         with listener.lock:
-            snapshot = self.snapshot
+            snapshot = self._snapshot
             if listener.seen is snapshot or (self._closed and listener.seen) or listener not in self._listeners:
-                return
+                return None
             listener.seen = snapshot
             try:
                 listener.callback(snapshot.value)
-            except CALLBACK_ERRORS:
+            except CALLBACK_ERRORS as error:
                 self._logger.exception("A listener failed at revision %d", snapshot.revision)
+                # The error's text and the listener's repr can quote values.
+                name = getattr(listener.callback, "__qualname__", type(listener.callback).__name__)
+                return snapshot, RefusedError(f"the listener {name} raised {type(error).__name__}").reason
+            return None
 
 
 class Fake(Client[T]):
@@ -205,4 +276,3 @@ class Fake(Client[T]):
         with self._lock:
             self._revision += 1
             self._apply(RawSnapshot(b"", "", self._revision, (), False, received))
-            self._notify()

@@ -21,7 +21,7 @@ class UnavailableError(Error):
 
 
 class RefusedError(Error):
-    """The values do not fit the type, or the check refused them."""
+    """The values do not fit the type, or the check or a listener refused them."""
 
     def __init__(self, reason: str) -> None:
         self.reason = reason.encode(errors="replace")[:300].decode(errors="ignore")

@@ -13,7 +13,6 @@ from ._snapshot import RawSnapshot, parse_snapshot
 from ._errors import SettingsError
 from ._settings import Settings
 
-LONG_POLL_WAIT = 10
 REQUEST_TIMEOUT = 5  # in addition to the wait
 
 _random = random.SystemRandom()  # independent of the program's random.seed()
@@ -36,6 +35,7 @@ class _Server:
     not_before: float = float("-inf")
     backoff: float = 0
     tried: bool = False
+    failed: bool = False
 
 
 class ServerPool:
@@ -51,23 +51,27 @@ class ServerPool:
     def all_tried(self) -> bool:
         return all(server.tried for server in self._servers)
 
-    def poll(self, report: dict[str, str | None], *, wait: bool, deadline: float = float("inf")) -> PollResult | None:
-        """Waits out the current server's backoff, and sends it one request.
+    def pause(self, deadline: float = float("inf")) -> bool:
+        """Waits out the current server's backoff. Returns False after an abort, or if the deadline passes first."""
+        not_before = self._current.not_before
+        delay = max(0, min(not_before, deadline) - time.monotonic())
+        return not self.transport.aborted.wait(delay) and max(not_before, time.monotonic()) < deadline
 
-        Returns None after an abort, or if the deadline, a time.monotonic() value, passes before the request is sent.
+    def poll(self, report: dict[str, Any], *, wait: int = 0, deadline: float = float("inf")) -> PollResult | None:
+        """Pauses, and sends one request that the server may hold for `wait` seconds.
+
+        Returns None after an abort or an interruption, or if the deadline, a time.monotonic() value, passes before the
+        request is sent.
         """
-        server = self._current
-        delay = max(0, min(server.not_before, deadline) - time.monotonic())
-        if self.transport.aborted.wait(delay) or max(server.not_before, time.monotonic()) >= deadline:
+        if not self.pause(deadline):
             return None
-        started_at = time.monotonic()
-        payload = {**self._settings.selection, **report, "wait": f"{LONG_POLL_WAIT}s" if wait else None}
-        result = self._request(
-            server.url, payload, min(deadline, started_at + REQUEST_TIMEOUT + (LONG_POLL_WAIT if wait else 0))
-        )
-        if self.transport.aborted.is_set():
+        server, started_at = self._current, time.monotonic()
+        payload = {**report, "wait": wait and f"{wait}s"}
+        result = self._request(self.transport, server.url, payload, min(deadline, started_at + REQUEST_TIMEOUT + wait))
+        if self.transport.aborted.is_set() or (result.error and self.transport.interrupted):
             return None
 
+        server.failed = bool(result.error)
         server.tried = True
         server.backoff = min(1, server.backoff * 2 or 0.1) if result.error and not result.rejected else 0
         delay = (5 if result.rejected else server.backoff) * _random.uniform(0.5, 1)
@@ -81,10 +85,17 @@ class ServerPool:
             self._current = min(self._servers, key=lambda other: other.not_before)
         return result
 
-    def _request(self, url: SplitResult, payload: dict[str, Any], deadline: float) -> PollResult:
-        body = json.dumps({name: value for name, value in payload.items() if value}).encode()
+    def send_last(self, report: dict[str, Any], deadline: float) -> None:
+        """Sends a report on a new connection, unless the server is known to be down. Any thread may call it."""
+        if not (server := self._current).failed:
+            with contextlib.closing(Transport(self._settings)) as transport:
+                self._request(transport, server.url, report, deadline)
+
+    def _request(self, transport: Transport, url: SplitResult, payload: dict[str, Any], deadline: float) -> PollResult:
+        members = {**self._settings.selection, **payload}
+        body = json.dumps({name: value for name, value in members.items() if value}).encode()
         try:
-            response, content = self.transport.post(url, body, deadline)
+            response, content = transport.post(url, body, deadline)
         except Exception as error:
             # The text of another error, such as BadStatusLine, can quote the response.
             known = isinstance(error, OSError | SettingsError)
@@ -95,7 +106,7 @@ class ServerPool:
             result.retry_after = float(seconds)
         if response.status == 200:
             result.snapshot = parse_snapshot(content)
-        if not result.snapshot and not (response.status == 204 and payload["wait"]):
+        if not result.snapshot and not (response.status == 204 and payload.get("wait")):
             message = _parse_error_message(content)
             result.rejected = response.status in (400, 401, 403, 404) and message is not None and not result.stale
             result.error = f"{url.geturl()}: status {response.status}: {message or 'not a snapshot'}"

@@ -1,5 +1,6 @@
 """Options and variables, combined and validated."""
 
+import contextlib
 import logging
 import os
 import re
@@ -58,6 +59,13 @@ class Options(TypedDict, total=False):
     """
     resolve: bool
     """Makes the server replace placeholders such as ${server.port}. It is off by default."""
+    metrics_url: str | None
+    """Names this process's Prometheus metrics, whose HTTP requests are then reported.
+
+    It defaults to CONFIG_CENTER_METRICS_URL.
+    """
+    health_url: str | None
+    """Names this process's health check, whose result is then reported. It defaults to CONFIG_CENTER_HEALTH_URL."""
     start_timeout: float
     """Limits how many seconds `open` waits for a server before it falls back to the copy on disk. It defaults to 10."""
     logger: logging.Logger | None
@@ -104,6 +112,8 @@ class Settings:
             "profiles": _parse_list(options.get("profiles")),
             "resolve": bool(options.get("resolve")),
         }
+        self.metrics_url = _parse_probe_url("metrics", setting("metrics_url"))
+        self.health_url = _parse_probe_url("health", setting("health_url"))
         self.start_timeout = options.get("start_timeout", 10)
         if not self.start_timeout > 0:
             raise SettingsError("start_timeout is not positive. Set it to a number of seconds.")
@@ -178,6 +188,16 @@ def _normalize_server_url(server: str) -> SplitResult:
     except ValueError:
         pass
     raise SettingsError(f"The server {server!r} is not a valid URL. Write it as http://HOST:PORT or https://HOST:PORT.")
+
+
+def _parse_probe_url(kind: str, text: str | None) -> SplitResult | None:
+    if not text:
+        return None
+    with contextlib.suppress(ValueError):
+        url = urlsplit(text)
+        if url.scheme in ("http", "https") and url.hostname and url.port != 0 and re.fullmatch(r"[!-?A-~]+", text):
+            return url
+    raise SettingsError(f"The {kind} URL is invalid. Write it as http://HOST:PORT/PATH, without a user.")
 
 
 def _default_copies_dir() -> Path | None:

@@ -10,6 +10,7 @@ import io
 import os
 import queue
 import socket
+import ssl
 import threading
 import time
 from collections.abc import Callable
@@ -25,11 +26,12 @@ MAX_BODY_BYTES = 256 << 20
 class Transport:
     """Sends requests over one connection.
 
-    Only `abort` may be called from another thread. Deadlines are time.monotonic() values.
+    Only `abort` and `interrupt` may be called from another thread. Deadlines are time.monotonic() values.
     """
 
     def __init__(self, settings: Settings) -> None:
         self.aborted = threading.Event()
+        self.interrupted = False
         # Held while the resolver or OpenSSL set up a connection. They take locks that a forked child could not release.
         self.fork_lock = threading.RLock()
         self._settings = settings
@@ -38,9 +40,22 @@ class Transport:
 
     def post(self, url: SplitResult, body: bytes, deadline: float) -> tuple[http.client.HTTPResponse, bytes]:
         """Uses the open connection if there is one: call `close` after an error, and before changing the server."""
-        headers = {"Host": url.netloc, "Content-Length": len(body), **self._settings.headers()}
-        lines = [f"POST {url.path}{self._settings.path} HTTP/1.1", *(f"{k}: {v}" for k, v in headers.items()), "", ""]
-        sock = self._socket or self._connect(url, deadline)
+        headers = {"Content-Length": str(len(body)), **self._settings.headers()}
+        sock = self._socket or self._connect(url, deadline, self._settings.tls_context)
+        return self._send(
+            sock, f"POST {url.path}{self._settings.path}", {"Host": url.netloc, **headers}, body, deadline
+        )
+
+    def get(self, url: SplitResult, deadline: float) -> tuple[http.client.HTTPResponse, bytes]:
+        """Opens a connection, and uses none of the settings' credentials."""
+        sock = self._connect(url, deadline, ssl.create_default_context)
+        target = (url.path or "/") + (url.query and f"?{url.query}")
+        return self._send(sock, f"GET {target}", {"Host": url.netloc, "Connection": "close"}, b"", deadline)
+
+    def _send(
+        self, sock: socket.socket, request: str, headers: dict[str, str], body: bytes, deadline: float
+    ) -> tuple[http.client.HTTPResponse, bytes]:
+        lines = [f"{request} HTTP/1.1", *(f"{name}: {value}" for name, value in headers.items()), "", ""]
         sock.settimeout(self._remaining(deadline))
         sock.sendall("\r\n".join(lines).encode() + body)
 
@@ -66,7 +81,18 @@ class Transport:
     def abort(self) -> None:
         """Makes the current request and all later ones fail."""
         self.aborted.set()
+        self.interrupt()
+
+    def resume(self) -> None:
+        with self._close_lock:
+            if self.interrupted:
+                self.interrupted = False
+                self.close()
+
+    def interrupt(self) -> None:
+        """Makes the current request fail, and later ones until `resume`."""
         with self._close_lock, contextlib.suppress(OSError):
+            self.interrupted = True
             if self._socket:
                 # SSLSocket.shutdown would turn encryption off while the other thread can still send.
                 socket.socket.shutdown(self._socket, socket.SHUT_RDWR)
@@ -83,11 +109,11 @@ class Transport:
 
     def _remaining(self, deadline: float) -> float:
         seconds = deadline - time.monotonic()
-        if seconds <= 0 or self.aborted.is_set():
+        if seconds <= 0 or self.interrupted or self.aborted.is_set():
             raise TimeoutError("timed out")
         return seconds
 
-    def _connect(self, url: SplitResult, deadline: float) -> socket.socket:
+    def _connect(self, url: SplitResult, deadline: float, tls_context: Callable[[], ssl.SSLContext]) -> socket.socket:
         port = url.port or (443 if url.scheme == "https" else 80)
         with self.fork_lock:
             addresses = _resolve(url.hostname, port, self._remaining(deadline))
@@ -106,7 +132,7 @@ class Transport:
         if url.scheme != "https":
             return sock
         with self.fork_lock:
-            context = self._settings.tls_context()
+            context = tls_context()
             self._socket = tls = context.wrap_socket(sock, server_hostname=url.hostname, do_handshake_on_connect=False)
             tls.settimeout(self._remaining(connect_deadline))
             tls.do_handshake()
@@ -141,7 +167,10 @@ def _resolve(host: str | None, port: int, timeout: float) -> list[Any]:
         except OSError as error:
             results.put(error)
 
-    threading.Thread(target=look_up, name="config-center-dns", daemon=True).start()
+    try:
+        threading.Thread(target=look_up, name="config-center-dns", daemon=True).start()
+    except RuntimeError:  # Python 3.12 starts no thread during atexit.
+        look_up()
     try:
         result = results.get(timeout=timeout)
     except queue.Empty:

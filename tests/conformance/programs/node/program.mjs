@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 // The program that ../../README.md describes.
+import { EventEmitter, on } from "node:events";
 import { createInterface } from "node:readline";
 import { setImmediate } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -74,13 +75,21 @@ try {
     resolve: flags.resolve,
     startTimeoutMs: flags["start-timeout"] && flags["start-timeout"] * 1000,
   });
-  const listener = (value) => {
+  const commands = new EventEmitter();
+  const releases = on(commands, "release");
+  const listener = async (value) => {
     print(value);
     if (value.greeting === "throw in listener") throw new Error("the listener has a bug");
+    if (value.greeting === "wait in listener") await releases.next();
   };
   config.onChange(listener);
 
-  for await (const _ of createInterface({ input: process.stdin })) {
+  for await (const line of createInterface({ input: process.stdin })) {
+    const [command, argument, outcome] = line.split(" ");
+    if (command === "request") config.recordRequest(argument * 1000, outcome === "failed");
+    if (command === "healthy") config.setHealthy(argument === "true");
+    if (command === "release") commands.emit("release");
+    if (command === "exit") process.exit(Number(argument));
     const values = await Promise.all([1, 2, 3, 4].map(() => setImmediate().then(() => config.value)));
     print(values.at(-1));
   }

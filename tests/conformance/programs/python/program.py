@@ -25,6 +25,7 @@ class Shop:
 
 
 output_lock = threading.Lock()
+releases = threading.Semaphore(0)
 
 
 def check(shop: Shop) -> None:
@@ -43,6 +44,20 @@ def listener(shop: Shop) -> None:
     show(shop)
     if shop.greeting == "throw in listener":
         raise RuntimeError("the listener failed")
+    if shop.greeting == "wait in listener":
+        releases.acquire()
+
+
+def obey(config: config_center.Client[Shop], command: str) -> None:
+    match command.split():
+        case ["request", seconds, outcome]:
+            config.record_request(float(seconds), outcome == "failed")
+        case ["healthy", healthy]:
+            config.set_healthy(healthy == "true")
+        case ["release"]:
+            releases.release()
+        case ["exit", status]:
+            sys.exit(int(status))
 
 
 @dataclass(frozen=True)
@@ -95,10 +110,12 @@ def main() -> None:
         config = config_center.open(type=Shop, check=check, **vars(parser.parse_args()))
     except config_center.Error as error:
         sys.exit(str(error))
-    with config, ThreadPoolExecutor(4) as threads:
+    with ThreadPoolExecutor(4) as threads:
         config.on_change(listener)
-        for _ in sys.stdin:
+        for command in sys.stdin:
+            obey(config, command)
             show(list(threads.map(lambda _: config.value, range(4)))[-1])
+    config.close()
 
 
 main()

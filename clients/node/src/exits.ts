@@ -1,0 +1,82 @@
+// Tells a planned end of the process from a crash, without changing how the process ends.
+import { isMainThread, Worker } from "node:worker_threads";
+import type { PreparedRequest } from "./transport.js";
+
+export const GOODBYE_TIMEOUT_MS = 1000;
+
+type Goodbye = () => PreparedRequest | undefined;
+
+// The two builds of this package share it. Each would take the other's listener for one of the program.
+const shared = globalThis as { [key: symbol]: Set<Goodbye> | undefined };
+const GOODBYES = Symbol.for("config-center.goodbyes");
+
+// Process 1 ignores a signal without a listener, and a worker thread gets no signals.
+const canHandleSigterm = () => isMainThread && process.pid !== 1 && process.platform !== "win32";
+
+/** Returns the goodbyes that a planned end will send. The first call starts to watch for that end. */
+export function pendingGoodbyes(): Set<Goodbye> {
+  return (shared[GOODBYES] ??= watchExits());
+}
+
+/** Whether an end by SIGTERM will send the goodbyes. A program's own listener is expected to lead to an exit. */
+export function seesSigterm(): boolean {
+  return canHandleSigterm() || (isMainThread && process.listenerCount("SIGTERM") > 0);
+}
+
+export function isSuccess(status: number | string | null | undefined): boolean {
+  return [0, 128 + 15].includes(Number(status ?? 0));
+}
+
+function watchExits(): Set<Goodbye> {
+  const goodbyes = new Set<Goodbye>();
+  const sayGoodbyes = () => {
+    sendSync([...goodbyes].flatMap((goodbye) => goodbye() ?? []));
+    goodbyes.clear();
+  };
+  process.on("exit", (status) => isSuccess(status) && sayGoodbyes());
+  if (!canHandleSigterm()) return goodbyes;
+
+  // This listener stands in for the default action, so it is there only while the program has none. Packages such as
+  // signal-exit count the listeners to decide whether they end the process.
+  let isEnding = false;
+  const onSigterm = () => {
+    isEnding = true;
+    sayGoodbyes();
+    process.off("SIGTERM", onSigterm).kill(process.pid, "SIGTERM");
+  };
+  const update = () => {
+    const count = process.listenerCount("SIGTERM");
+    if (count > 1) process.off("SIGTERM", onSigterm);
+    if (count > 0 || isEnding) return;
+    process.on("SIGTERM", onSigterm);
+    // The program may be about to raise the signal again, and only a running event loop delivers it.
+    setImmediate(() => setImmediate(() => {}));
+  };
+  process.on("newListener", (event) => event === "SIGTERM" && queueMicrotask(update));
+  process.on("removeListener", (event) => event === "SIGTERM" && update());
+  update();
+  return goodbyes;
+}
+
+const SENDER = `
+  const { requests, done } = require("node:worker_threads").workerData;
+  const send = ({ url, body, ...options }) => new Promise((resolve) => {
+    require("node:" + new URL(url).protocol.slice(0, -1))
+      .request(url, { ...options, method: "POST", agent: false }, resolve)
+      .on("error", resolve)
+      .end(Buffer.from(body));
+  });
+  Promise.allSettled(requests.map(send)).then(() => (Atomics.store(done, 0, 1), Atomics.notify(done, 0)));
+`;
+
+// The event loop no longer runs during an exit, so another thread sends the requests.
+function sendSync(requests: PreparedRequest[]): void {
+  if (requests.length === 0) return;
+  try {
+    const done = new Int32Array(new SharedArrayBuffer(4));
+    new Worker(SENDER, { eval: true, execArgv: [], env: {}, workerData: { requests, done } }).unref();
+    Atomics.wait(done, 0, 0, GOODBYE_TIMEOUT_MS);
+  } catch {
+    // The permission model can forbid threads.
+  }
+}

@@ -1,0 +1,153 @@
+"""Tells a planned end of the process from a crash, without changing how the process ends."""
+
+import _thread
+import asyncio
+import atexit
+import builtins
+import dis
+import functools
+import os
+import signal
+import sys
+import threading
+import time
+from collections.abc import Callable
+from types import FrameType
+from typing import Any
+
+from . import _uwsgi
+
+GOODBYE_TIMEOUT = 1.0
+
+_goodbyes: set[Callable[[float], None]] = set()
+_failed_exit: FrameType | None = None  # the main thread's outermost frame, if its last sys.exit had an error status
+_handles_sigterm = False
+_forking = threading.local()
+
+
+def add(goodbye: Callable[[float], None]) -> None:
+    """Calls it at a planned end, with a time.monotonic() deadline."""
+    global _handles_sigterm
+    _goodbyes.add(goodbye)
+    # Process 1 ignores a signal without a handler, and uWSGI has handlers that Python does not see.
+    if _in_main_thread() and _sigterm_handler() == signal.SIG_DFL and os.getpid() != 1 and not _uwsgi.is_host():
+        signal.signal(signal.SIGTERM, _on_sigterm)
+        _handles_sigterm = True
+
+
+def remove(goodbye: Callable[[float], None]) -> None:
+    _goodbyes.discard(goodbye)
+    if not _goodbyes and _in_main_thread() and _sigterm_handler() is _on_sigterm:
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
+
+
+def sees_sigterm() -> bool:
+    """Whether an end by SIGTERM will call the goodbyes. A program's own handler is expected to lead to an exit."""
+    handler = _sigterm_handler()
+    if handler is _on_sigterm:
+        return True
+    if not callable(handler) or _uwsgi.is_host():
+        return False
+    if getattr(handler, "__module__", None) == "uvicorn.server":
+        return _handles_sigterm  # It restores the earlier handler, and raises the signal again.
+    return not {"kill", "raise_signal"} & set(getattr(getattr(handler, "__code__", None), "co_names", ()))
+
+
+def is_failing(error: BaseException | None = None) -> bool:
+    """Whether the process is ending with an error, or would if nothing caught this one."""
+    if isinstance(error, SystemExit):
+        _note_status(error.code)  # It may have been raised without sys.exit.
+        return not _is_success(error.code)
+    if error is not None and not isinstance(error, asyncio.CancelledError | GeneratorExit):
+        return True
+    return not threading.main_thread().is_alive() and _has_failed()
+
+
+def _has_failed() -> bool:
+    """Only meaningful after the main thread has ended."""
+    if hasattr(sys, "last_value"):  # an uncaught exception
+        return True
+    # A frame that has returned has caught its SystemExit.
+    frame = _failed_exit
+    return frame is not None and not dis.opname[frame.f_code.co_code[frame.f_lasti]].startswith("RETURN")
+
+
+def _is_success(status: object) -> bool:
+    return status in (None, 0, 128 + signal.SIGTERM)
+
+
+def _in_main_thread() -> bool:
+    return threading.current_thread() is threading.main_thread()
+
+
+def _sigterm_handler() -> object:
+    return signal.getsignal(signal.SIGTERM)
+
+
+def _say_goodbyes() -> None:
+    deadline = time.monotonic() + GOODBYE_TIMEOUT
+    for goodbye in _goodbyes.copy():
+        goodbye(deadline)
+
+
+def _on_sigterm(number: int, _: object) -> None:
+    if _sigterm_handler() is not _on_sigterm:
+        return  # The program's handler calls the one that it has replaced.
+
+    def run() -> None:
+        _say_goodbyes()
+        done.release()
+
+    signal.signal(number, signal.SIG_DFL)
+    try:
+        # The interrupted code can hold any lock, or be gevent's hub, which must not wait for a socket.
+        original = getattr(sys.modules.get("gevent.monkey"), "get_original", lambda _, name: getattr(_thread, name))
+        done = original("_thread", "allocate_lock")()
+        done.acquire()
+        original("_thread", "start_new_thread")(run, ())
+        done.acquire(timeout=GOODBYE_TIMEOUT)
+    finally:
+        os.kill(os.getpid(), number)
+
+
+def _note_status(status: object = None) -> None:
+    global _failed_exit
+    if _in_main_thread():
+        _failed_exit = None if _is_success(status) else sys._getframe()
+        while _failed_exit and _failed_exit.f_back:
+            _failed_exit = _failed_exit.f_back
+
+
+def _call_before(module: Any, name: str, hook: Callable[..., object]) -> None:
+    if original := getattr(module, name, None):
+
+        @functools.wraps(original)
+        def wrapper(*args: Any, **kwargs: Any) -> Any:
+            try:
+                hook(*[*args, *kwargs.values()][:1])
+            finally:
+                original(*args, **kwargs)
+
+        wrapper.__module__ = module.__name__  # for pickle
+        setattr(module, name, wrapper)
+
+
+def _before_fork() -> None:
+    # Python discards the signals that a child gets before its hooks have run. The kernel keeps a blocked one.
+    if _sigterm_handler() is _on_sigterm:
+        _forking.mask = signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
+
+
+def _after_fork() -> None:
+    if (mask := vars(_forking).pop("mask", None)) is not None:
+        signal.pthread_sigmask(signal.SIG_SETMASK, mask)
+
+
+# atexit does not tell the status, and multiprocessing's children skip it. This cannot wait for `open`, because
+# `sys.exit(main())` looks the function up first.
+_call_before(sys, "exit", _note_status)
+_call_before(builtins, "exit", _note_status)
+_call_before(os, "_exit", lambda status: _say_goodbyes() if _is_success(status) else None)
+atexit.register(lambda: None if _has_failed() else _say_goodbyes())
+if hasattr(os, "register_at_fork"):  # not on Windows
+    os.register_at_fork(before=_before_fork, after_in_parent=_after_fork, after_in_child=_after_fork)

@@ -1,0 +1,87 @@
+"""Which ends of a process say goodbye. Each ends as it would without the library."""
+
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from conftest import TIMEOUT
+
+import config_center
+
+IMPORTS = "import config_center, multiprocessing, os, signal, subprocess, sys, threading, time\n"
+OPEN = "config = config_center.open('prod/shop', dict)\n"
+TERMINATE = "os.kill(os.getpid(), signal.SIGTERM); time.sleep(600)"
+HANDLER = "signal.signal(signal.SIGTERM, lambda *_: sys.exit())\n"
+CHILD = OPEN + "child = multiprocessing.get_context('fork').Process(target=lambda: {}); child.start()\n"
+
+
+def start(server, program):
+    server.publish(n=1)
+    command = [sys.executable, "-c", IMPORTS + program]
+    return subprocess.Popen(command, cwd=Path(config_center.__file__).parents[1], stdin=subprocess.PIPE)
+
+
+def goodbyes(server):
+    return [request["process"]["id"] for request in server.requests if request["process"].get("goodbye")]
+
+
+@pytest.mark.parametrize(
+    "program, status, count",
+    [
+        (OPEN, 0, 1),
+        (OPEN + "sys.exit(0)", 0, 1),
+        (OPEN + "os._exit(0)", 0, 1),
+        (OPEN + "config.close(); config.close()", 0, 1),
+        (OPEN + "try: sys.exit(2)\nexcept SystemExit: pass", 0, 1),
+        (OPEN + "try: 1 / 0\nexcept Exception: config.close()", 0, 1),
+        (OPEN + TERMINATE, -signal.SIGTERM, 1),
+        (HANDLER + OPEN + TERMINATE, 0, 1),
+        (OPEN + HANDLER + "with config: " + TERMINATE, 0, 1),
+        (OPEN + "old = signal.signal(15, lambda *args: (old(*args), sys.exit(3)))\n" + TERMINATE, 3, 0),
+        (OPEN + "sys.exit(2)", 2, 0),
+        (OPEN + "os._exit(1)", 1, 0),
+        (OPEN + "1 / 0", 1, 0),
+        (OPEN + "with config: raise SystemExit('failed')", 1, 0),
+        (OPEN + "try: 1 / 0\nfinally: config.close()", 1, 0),
+        (OPEN + "import atexit; atexit.register(config.close); sys.exit(2)", 2, 0),
+    ],
+)
+def test_only_a_planned_end_says_goodbye(server, program, status, count):
+    assert start(server, program).wait(TIMEOUT) == status
+    assert len(goodbyes(server)) == count and server.requests[0]["process"]["says_goodbye"]
+
+
+@pytest.mark.parametrize(
+    "program",
+    [
+        "threading.Thread(target=config_center.open, args=['prod/shop', dict]).start()",
+        "signal.signal(15, lambda *_: (signal.signal(15, signal.SIG_DFL), os.kill(os.getpid(), 15)))\n" + OPEN,
+    ],
+)
+def test_no_goodbye_is_promised_if_sigterm_would_go_unnoticed(server, program):
+    assert start(server, program).wait(TIMEOUT) == 0
+    assert not any("says_goodbye" in request["process"] for request in server.requests)
+
+
+@pytest.mark.parametrize(
+    "child, end, count",
+    [
+        ("os.read(pipe, 1)", "child.join()", 2),
+        ("time.sleep(600)", "os.read(pipe, 1); child.terminate(); child.join()", 2),
+        ("os.read(pipe, 1) + 1", "child.join()", 1),
+    ],
+)
+def test_a_child_is_a_process_of_its_own(server, child, end, count):
+    process = start(server, "pipe = os.dup(0)\n" + CHILD.format(child) + end)
+    assert len({request["process"]["id"] for request in server.wait_for(2, wait="10s")}) == 2
+    process.communicate(timeout=TIMEOUT)
+    assert len(set(goodbyes(server))) == len(goodbyes(server)) == count
+
+
+def test_a_child_that_ends_at_once_is_never_heard_of(server):
+    program = "config_center._remote.CHILD_DELAY = 600\n" + CHILD.format("time.sleep(600)")
+    program += "child.terminate(); child.join(); subprocess.run('true', preexec_fn=int); os.fork() and os.wait()"
+    assert start(server, program).wait(TIMEOUT) == 0
+    assert len({request["process"]["id"] for request in server.requests}) == len(goodbyes(server)) == 1

@@ -1,0 +1,227 @@
+"""What a process says about itself: its goodbye, its listeners, its health and its requests."""
+
+import http.server
+import re
+import signal
+import threading
+import tomllib
+
+import pytest
+
+from harness import ROOT
+from harness.conformance.stub_proxy import NO_RESPONSE, error, response
+from harness.node import free_port, wait_until
+
+PAGES = tomllib.loads((ROOT / "tests/conformance/metrics_pages.toml").read_text())["pages"]
+ALWAYS_PROMISE = ("python", "node")  # The others cannot see each planned exit without the program's help.
+
+
+class Site(http.server.ThreadingHTTPServer):
+    """Stands for the program's own port, and has one page. With the status None, it never responds."""
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            self.server.headers.append(self.headers)
+            status, text = self.server.page
+            if status:
+                self.wfile.write(response(status, text, Connection="close", Location="/elsewhere"))
+            else:
+                self.rfile.read()
+
+    def __init__(self, status, text=""):
+        super().__init__(("127.0.0.1", 0), self.Handler)
+        self.page, self.headers, self.url = (status, text), [], f"http://127.0.0.1:{self.server_port}/page?a=b"
+        threading.Thread(target=self.serve_forever, args=[0.02], daemon=True).start()
+
+    def close(self):
+        self.shutdown()
+        self.server_close()
+
+
+@pytest.fixture
+def run(start, shop, stub_proxy):
+    """run(**settings) → programs that have reported "hello" through `stub_proxy`."""
+
+    def run(**settings):
+        shop.publish("hello")
+        programs = start(shop, servers=[stub_proxy], **settings).get("hello")
+        shop.wait_state(programs, "applied")
+        return programs
+
+    return run
+
+
+def bodies(stub_proxy, program):
+    return [request.json() for request in stub_proxy.requests(program.name)]
+
+
+def wait_for_body(stub_proxy, program, is_expected):
+    def find():
+        return next(filter(is_expected, bodies(stub_proxy, program)), None)
+
+    try:
+        return wait_until(find, f"{program.name} sends the expected request", 12)
+    except AssertionError as failure:
+        raise AssertionError(f"{failure}; the last ones are {bodies(stub_proxy, program)[-2:]}") from None
+
+
+def wait_for_work(stub_proxy, programs, **work):
+    """Ends all waits at once, as a server does during a rollout, until the programs report exactly this."""
+
+    def has_work(body):
+        return {name: value for name, value in body["process"].items() if name in ("healthy", "requests")} == work
+
+    stub_proxy.respond_with(response(204))
+    for program in programs:
+        wait_for_body(stub_proxy, program, has_work)
+
+
+def goodbyes(stub_proxy, program):
+    return [body for body in bodies(stub_proxy, program) if body["process"].get("goodbye")]
+
+
+def command(programs, *lines):
+    for program in programs:
+        for line in lines:
+            program.send(line)
+            program.line()
+
+
+def test_each_process_has_one_id_from_its_first_request_to_its_goodbye(run, stub_proxy):
+    for _ in range(2):
+        run().close()
+    for program in (programs := run()):
+        ids = [body["process"]["id"] for body in bodies(stub_proxy, program)]
+        assert len(set(ids)) == 3 and all(re.fullmatch("[0-9a-f]{16}", id) for id in ids), program.name
+        assert [body["process"]["id"] for body in goodbyes(stub_proxy, program)] == list(dict.fromkeys(ids))[:2]
+    wait_for_work(stub_proxy, programs)
+
+
+def test_goodbye_has_the_report_and_the_final_counts(run, stub_proxy):
+    programs = run()
+    command(programs, "request 0.1 ok", "request 1.5 ok", "request 0.1 failed", "request 2 failed", "healthy true")
+    programs.close()
+    for program in programs:
+        [body] = goodbyes(stub_proxy, program)
+        assert "wait" not in body and body["applied"] == body["after"], program.name
+        assert body["process"]["requests"] == {"completed": 4, "failed": 2, "slow": 2}, program.name
+        assert body["process"]["healthy"] is True, program.name
+
+
+@pytest.mark.parametrize("status", [0, 3, -signal.SIGTERM])
+def test_promised_goodbye_is_said_at_a_planned_exit_and_never_at_an_error(run, stub_proxy, status):
+    programs = run()
+    programs.is_running = False
+    for program in programs:
+        program.send(f"exit {status}") if status >= 0 else program.process.terminate()
+    for program in programs:
+        program.wait_for_exit(status)
+        has_promised = any(body["process"].get("says_goodbye") for body in bodies(stub_proxy, program))
+        assert has_promised or program.name not in ALWAYS_PROMISE, program.name
+        if status == 3 or has_promised:
+            assert len(goodbyes(stub_proxy, program)) == (status != 3), program.name
+
+
+def test_refused_start_says_no_goodbye(start, shop, stub_proxy):
+    shop.publish("bad", size=0)
+    (programs := start(shop, servers=[stub_proxy])).fail()
+    assert not [program.name for program in programs if goodbyes(stub_proxy, program)]
+
+
+def test_server_that_is_known_to_be_down_gets_no_goodbye(run, stub_proxy):
+    programs = run()
+    stub_proxy.respond_with(error(503), NO_RESPONSE).wait_for(programs, 2)
+    programs.close()
+    assert not [program.name for program in programs if goodbyes(stub_proxy, program)]
+
+
+def test_polls_go_on_while_a_listener_runs_and_the_latest_change_waits_for_it(run, shop, stub_proxy):
+    def applying(program):
+        return [body for body in bodies(stub_proxy, program) if body.get("applying")]
+
+    def wait_for_cursors(count):
+        for program in programs:
+            wait_until(lambda: len({body["after"] for body in applying(program)}) == count, f"{program.name} polls", 12)
+
+    programs = run()
+    shop.publish("wait in listener")
+    programs.get("wait in listener")
+    wait_for_cursors(1)
+    for count, greeting in enumerate(["skipped", "latest"], 2):
+        shop.publish(greeting)
+        wait_for_cursors(count)
+    for program in programs:
+        [(wait, applied)] = {(body["wait"], body["applied"]) for body in applying(program)}
+        assert wait == "1s" and applied not in {body["after"] for body in applying(program)}, program.name
+    for program in programs:
+        program.send("release")
+    shop.wait_state(programs.get("latest"), "applied")
+
+
+def test_exception_in_a_listener_refuses_and_brings_the_old_value_back(run, start, shop, stub_proxy):
+    programs = run()
+    shop.publish("throw in listener")
+    programs.get("throw in listener").get("hello")
+    shop.wait_state(programs, "refused", "listener")
+    for program in programs:
+        assert program.log(), f"{program.name} has not logged the exception"
+    programs.assert_values_unchanged()
+    programs.close()
+    programs = start(shop, "--start-timeout", "1", servers=[stub_proxy.respond_with(error(503))]).get("hello")
+    shop.publish("bye")
+    stub_proxy.forward()
+    shop.wait_state(programs.get("bye"), "applied")
+
+
+def test_exception_in_the_first_call_of_a_listener_is_a_refusal_that_keeps_the_value(start, shop, stub_proxy):
+    shop.publish("throw in listener")
+    programs = start(shop, servers=[stub_proxy]).get("throw in listener")
+    for program in programs:
+        assert "applied" not in wait_for_body(stub_proxy, program, lambda body: body.get("refusal")), program.name
+    programs.assert_values_unchanged()
+    shop.publish("bye")
+    shop.wait_state(programs.get("bye"), "applied")
+
+
+def test_polls_carry_the_health_and_the_counts_of_the_program(run, stub_proxy):
+    programs = run()
+    command(programs, "healthy false", "request 1 failed")
+    wait_for_work(stub_proxy, programs, healthy=False, requests={"completed": 1, "failed": 1, "slow": 0})
+    command(programs, "healthy true", "request 1.1 ok")
+    wait_for_work(stub_proxy, programs, healthy=True, requests={"completed": 2, "failed": 1, "slow": 1})
+
+
+def test_counts_are_read_from_the_metrics_url(run, stub_proxy, closing):
+    site = closing(Site(200))
+    programs = run(metrics_url=site.url)
+    for page in PAGES:
+        print(page["name"])
+        site.page = 200, page["text"]
+        wait_for_work(stub_proxy, programs, **{name: page[name] for name in page.keys() & {"requests"}})
+    for status in (500, None):
+        site.page = 200, PAGES[0]["text"]
+        wait_for_work(stub_proxy, programs, requests=PAGES[0]["requests"])
+        site.page = status, PAGES[0]["text"]
+        wait_for_work(stub_proxy, programs)
+    assert not [headers for headers in site.headers if "Authorization" in headers]
+
+
+def test_health_url_counts_once_it_was_healthy_and_is_not_asked_for_the_goodbye(run, stub_proxy, closing):
+    site = closing(Site(503))
+    programs = run(health_url=site.url)
+    wait_for_work(stub_proxy, programs)
+    for status, healthy in [(200, True), (404, False), (302, True), (None, False), (200, True)]:
+        site.page = status, ""
+        wait_for_work(stub_proxy, programs, healthy=healthy)
+    stub_proxy.respond_with(response(204), NO_RESPONSE, response(204)).wait_for(programs, 2)
+    site.page = 503, ""
+    programs.close()
+    for program in programs:
+        assert [body["process"]["healthy"] for body in goodbyes(stub_proxy, program)] == [True], program.name
+
+
+def test_urls_that_nothing_listens_on_stop_no_change(run, shop):
+    url = f"http://127.0.0.1:{free_port()}/"
+    programs = run(metrics_url=url, health_url=url)
+    shop.publish("bye")
+    programs.get("bye")
