@@ -7,10 +7,11 @@ import pytest
 
 from harness.accounts import make_key
 from harness.client import Client, config_path
+from harness.cluster.members import add_observer
 from harness.fleet import Crash, Fleet, content, run_async
 from harness.fleet_clients import WATCHING_CLIENTS, Agollo, EventStream, LongPoll
 from harness.load_balancer import LoadBalancer
-from harness.node import free_port
+from harness.node import free_port, wait_until
 from harness.stepped_rollout import SteppedRollout
 
 ADDRESS = "prod/shop/default/application.properties"
@@ -130,3 +131,13 @@ def test_steps_for_a_label_that_no_instance_has_end_in_a_pause(make_shop):
     shop = make_shop(3, [LongPoll])
     steps = SteppedRollout(shop.admin, ADDRESS, "new", "1s", labels=["nobody"]).expect("paused", shop.fleet)
     assert "no instance" in steps.reason and not shop.fleet.recipients("new")
+
+
+def test_a_site_that_does_not_answer_is_not_one_without_instances(make_cluster):
+    cluster = make_cluster(1)
+    add_observer(cluster, 2).kill()
+    admin = cluster.client(1)
+    admin.publish(ADDRESS, content("old"))
+    rollout = SteppedRollout(admin, ADDRESS, "new", "1s")
+    wait_until(lambda: rollout.outcome() or rollout.reason, "the steps wait", 60)
+    assert rollout.outcome() is None and "the site far does not answer" in rollout.reason
