@@ -21,18 +21,15 @@ GOODBYE_TIMEOUT = 1.0
 
 _goodbyes: set[Callable[[float], None]] = set()
 _failed_exit: FrameType | None = None  # the main thread's outermost frame, if its last sys.exit had an error status
-_handles_sigterm = False
 _forking = threading.local()
 
 
 def add(goodbye: Callable[[float], None]) -> None:
     """Calls it at a planned end, with a time.monotonic() deadline."""
-    global _handles_sigterm
     _goodbyes.add(goodbye)
     # Process 1 ignores a signal without a handler, and uWSGI has handlers that Python does not see.
     if _in_main_thread() and _sigterm_handler() == signal.SIG_DFL and os.getpid() != 1 and not _uwsgi.is_host():
         signal.signal(signal.SIGTERM, _on_sigterm)
-        _handles_sigterm = True
 
 
 def remove(goodbye: Callable[[float], None]) -> None:
@@ -48,9 +45,8 @@ def sees_sigterm() -> bool:
         return True
     if not callable(handler) or _uwsgi.is_host():
         return False
-    if getattr(handler, "__module__", None) == "uvicorn.server":
-        return _handles_sigterm  # It restores the earlier handler, and raises the signal again.
-    return not {"kill", "raise_signal"} & set(getattr(getattr(handler, "__code__", None), "co_names", ()))
+    # This finds the usual way around an exit: the handler restores the default action, and calls os.kill.
+    return "kill" not in getattr(getattr(handler, "__code__", None), "co_names", ())
 
 
 def is_failing(error: BaseException | None = None) -> bool:
@@ -110,6 +106,12 @@ def _on_sigterm(number: int, _: object) -> None:
         os.kill(os.getpid(), number)
 
 
+def _on_raise_signal(number: int) -> None:
+    # After its shutdown, uvicorn restores the default action, and raises the signal again.
+    if number == signal.SIGTERM and _sigterm_handler() == signal.SIG_DFL:
+        _say_goodbyes()
+
+
 def _note_status(status: object = None) -> None:
     global _failed_exit
     if _in_main_thread():
@@ -148,6 +150,7 @@ def _after_fork() -> None:
 _call_before(sys, "exit", _note_status)
 _call_before(builtins, "exit", _note_status)
 _call_before(os, "_exit", lambda status: _say_goodbyes() if _is_success(status) else None)
+_call_before(signal, "raise_signal", _on_raise_signal)
 atexit.register(lambda: None if _has_failed() else _say_goodbyes())
 if hasattr(os, "register_at_fork"):  # not on Windows
     os.register_at_fork(before=_before_fork, after_in_parent=_after_fork, after_in_child=_after_fork)
