@@ -7,8 +7,8 @@
 //	defer client.Close()
 //	fmt.Println(client.Get().Greeting)
 //
-// Each snapshot is decoded into a fresh value and checked. If that fails, the program keeps its old value, and the
-// server learns the reason.
+// Each snapshot is decoded into a fresh value and checked. If that fails, or a listener panics, the program keeps its
+// old value, and the server learns the reason. With [Client.Middleware], it also learns whether requests fail.
 //
 // # Decoding
 //
@@ -25,6 +25,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"reflect"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -47,6 +49,9 @@ var (
 	ErrUnavailable = errors.New("config-center: no server available")
 )
 
+// errClosed means that Close has kept a snapshot from some listeners, so it is neither applied nor refused.
+var errClosed = errors.New("config-center: the client is closed")
+
 // A Snapshot is the configs of an application at one revision. All readers share what it points to: do not modify it.
 type Snapshot[T any] struct {
 	// Value is the decoded config. It is never nil.
@@ -59,24 +64,30 @@ type Snapshot[T any] struct {
 
 // A Client holds the current config of one application. Its methods are safe for concurrent use.
 type Client[T any] struct {
-	current atomic.Pointer[Snapshot[T]]
+	current atomic.Pointer[version[T]]
 
 	defaults func() T
 	check    func(*T) error
 	log      *slog.Logger
-	stop     func() // ends the background loop, and waits for it
+	watcher  *watcher // nil in a fake
 	closed   atomic.Bool
+	work     work
 
 	loggedKeys sync.Map // the unused keys that have been logged
 
 	mu        sync.Mutex // guards the fields below, and orders the stores of current with changes of listeners
 	listeners []*listener[T]
-	notified  chan struct{} // closed when the listeners have returned for all snapshots so far
+}
+
+type version[T any] struct {
+	Snapshot[T]
+	cursor string
 }
 
 type listener[T any] struct {
-	mu      sync.Mutex // held during a call, because the first call is on another goroutine than the later ones
+	mu      sync.Mutex // guards seen, and is held during a call, because the first call is on another goroutine
 	fn      func(*T)
+	seen    *version[T]
 	removed atomic.Bool
 }
 
@@ -97,30 +108,20 @@ func Open[T any](ctx context.Context, application string, opts *Options[T]) (*Cl
 	}
 	c := newClient(opts)
 	c.log = c.log.With("application", application)
-	w := newWatcher(s, c.apply, c.log)
-	if err := w.start(ctx); err != nil {
-		w.pool.disconnect()
+	c.watcher = newWatcher(s, c.apply, &c.work, c.log)
+	if err := c.watcher.start(ctx); err != nil {
+		c.watcher.pool.disconnect()
 		return nil, err
 	}
-
-	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	done := make(chan struct{})
-	c.stop = func() { cancel(); <-done }
-	go func() {
-		defer close(done)
-		defer w.pool.disconnect()
-		w.run(ctx)
-	}()
+	c.watcher.follow(context.WithoutCancel(ctx))
 	return c, nil
 }
 
 func newClient[T any](opts *Options[T]) *Client[T] {
-	c := &Client[T]{defaults: opts.Defaults, check: opts.Check, log: opts.Logger, stop: func() {}}
+	c := &Client[T]{defaults: opts.Defaults, check: opts.Check, log: opts.Logger}
 	if c.log == nil {
 		c.log = slog.Default()
 	}
-	c.notified = make(chan struct{})
-	close(c.notified)
 	return c
 }
 
@@ -129,12 +130,16 @@ func newClient[T any](opts *Options[T]) *Client[T] {
 func (c *Client[T]) Get() *T { return c.current.Load().Value }
 
 // Snapshot returns the current value with its revision, with one atomic load.
-func (c *Client[T]) Snapshot() Snapshot[T] { return *c.current.Load() }
+func (c *Client[T]) Snapshot() Snapshot[T] { return c.current.Load().Snapshot }
 
-// OnChange calls fn with the current value before it returns, and then with each new value, so fn misses nothing.
+// OnChange calls fn with the current value before it returns, and then with each new value.
 //
-// The later calls are made in the background, in order, and one at a time. A slow listener delays the other listeners,
-// but neither reads nor new values. A panic is logged. A listener may call any method of the client.
+// The later calls are made in the background, in order, and one at a time. A slow listener delays the next value, but
+// not reads. Of the values that arrive meanwhile, only the latest is applied. A listener may call any method of the
+// client.
+//
+// A panic refuses the value: the client goes back to the previous one, and calls the listeners that have seen the
+// refused value with it. A panic in the first call is also reported as a refusal, but the value stays.
 //
 // remove ends the calls. It does not wait for a call that has begun.
 func (c *Client[T]) OnChange(fn func(*T)) (remove func()) {
@@ -144,10 +149,12 @@ func (c *Client[T]) OnChange(fn func(*T)) (remove func()) {
 
 	c.mu.Lock()
 	c.listeners = append(c.listeners, l)
-	value := c.Get()
+	current := c.current.Load()
 	c.mu.Unlock()
 
-	c.callListener(l, value)
+	if err := c.callListener(l, current); err != nil && c.watcher != nil {
+		c.watcher.withdraw(current.cursor, err)
+	}
 	return func() {
 		l.removed.Store(true)
 		c.mu.Lock()
@@ -156,34 +163,59 @@ func (c *Client[T]) OnChange(fn func(*T)) (remove func()) {
 	}
 }
 
-// Close stops following changes, and closes the connection. It waits for a check that is running, but neither for the
-// network nor for a listener. [Client.Get] keeps returning the last value. Close may be called again, and returns nil.
+// Close stops following changes, and tells the server that this is a planned end, unless the calling goroutine is
+// panicking. That takes at most a second. Close does not wait for a slow check or listener. [Client.Get] keeps returning
+// the last value. Close may be called again, and returns nil.
 func (c *Client[T]) Close() error {
 	c.closed.Store(true)
-	c.stop()
+	if c.watcher != nil {
+		c.watcher.close(!isPanicking())
+	}
 	return nil
 }
 
-// apply makes the snapshot current, or returns why the program refuses it.
+// isPanicking reports whether the caller runs in a deferred call of a panic. Asking recover would end the panic.
+func isPanicking() bool {
+	var callers [64]uintptr
+	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers[:])])
+	for {
+		if frame, more := frames.Next(); frame.Function == "runtime.gopanic" || !more {
+			return frame.Function == "runtime.gopanic"
+		}
+	}
+}
+
+// apply makes the snapshot current and calls the listeners, or returns why the program refuses it. Calls must not
+// overlap.
 func (c *Client[T]) apply(snapshot *rawSnapshot) error {
 	value, err := c.decodeAndCheck(snapshot)
 	if err != nil {
 		return err
 	}
+	if c.closed.Load() {
+		return errClosed
+	}
+	previous := c.current.Load()
+	next := &version[T]{Snapshot[T]{value, snapshot.Revision, snapshot.Sources}, snapshot.Cursor}
+	for _, l := range c.store(next) {
+		if err = c.notify(l, next); err != nil {
+			break
+		}
+	}
+	if err != nil && err != errClosed {
+		for _, l := range c.store(previous) {
+			c.notify(l, previous) // There is nothing further to go back to, so a panic is only logged.
+		}
+	}
+	return err
+}
 
+// store makes v current, and returns the listeners that were added before that.
+func (c *Client[T]) store(v *version[T]) []*listener[T] {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.current.Store(&Snapshot[T]{Value: value, Revision: snapshot.Revision, Sources: snapshot.Sources})
-	listeners, previous, done := slices.Clone(c.listeners), c.notified, make(chan struct{})
-	c.notified = done
-	go func() {
-		defer close(done)
-		<-previous
-		for _, l := range listeners {
-			c.notify(l, value)
-		}
-	}()
-	return nil
+	c.current.Store(v)
+	return slices.Clone(c.listeners)
 }
 
 func (c *Client[T]) decodeAndCheck(snapshot *rawSnapshot) (value *T, err error) {
@@ -218,19 +250,29 @@ func (c *Client[T]) logUnusedKeys(keys []string) {
 	}
 }
 
-func (c *Client[T]) notify(l *listener[T], value *T) {
+// notify calls the listener, unless it already has v.
+func (c *Client[T]) notify(l *listener[T], v *version[T]) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !l.removed.Load() && !c.closed.Load() {
-		c.callListener(l, value)
+	if l.removed.Load() || l.seen == v {
+		return nil
 	}
+	if c.closed.Load() {
+		return errClosed
+	}
+	return c.callListener(l, v)
 }
 
-func (c *Client[T]) callListener(l *listener[T], value *T) {
+// callListener returns a panic as an error without its message, which can quote a secret. The caller holds l.mu.
+func (c *Client[T]) callListener(l *listener[T], v *version[T]) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			c.log.Error("config-center: a listener panicked", "panic", p, "stack", string(debug.Stack()))
+			name := runtime.FuncForPC(reflect.ValueOf(l.fn).Pointer()).Name()
+			err = fmt.Errorf("the listener %s panicked with a value of type %T", name, p)
 		}
 	}()
-	l.fn(value)
+	l.seen = v
+	l.fn(v.Value)
+	return nil
 }

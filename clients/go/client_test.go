@@ -78,7 +78,6 @@ func TestEachSnapshotIsFresh(t *testing.T) {
 
 func TestListenerGetsEachValueUntilItIsRemoved(t *testing.T) {
 	fake := newPool()
-	fake.OnChange(func(*pool) { panic("the other listener still runs") })
 	var got []int
 	remove := fake.OnChange(func(p *pool) { got = append(got, p.Size) })
 	fake.Set(size(2))
@@ -90,25 +89,26 @@ func TestListenerGetsEachValueUntilItIsRemoved(t *testing.T) {
 	}
 }
 
-func TestSlowListenerDelaysNoValueAndMissesNone(t *testing.T) {
+func TestPanicInAListenerRestoresThePreviousValueForThoseThatSawTheNewOne(t *testing.T) {
 	fake := newPool()
-	entered, release, got := make(chan bool), make(chan bool), make(chan int, 3)
-	go fake.OnChange(func(p *pool) {
-		if p.Size == 1 {
-			close(entered)
-			<-release
-		}
-		got <- p.Size
-	})
-	<-entered
-	fake.apply(&rawSnapshot{Values: []byte(`{"size":2}`)})
-	fake.apply(&rawSnapshot{Values: []byte(`{"size":3}`)})
-	if fake.Get().Size != 3 {
-		t.Error(fake.Get())
+	var got []string
+	for _, name := range []string{"before", "failing", "after"} {
+		name := name
+		fake.OnChange(func(p *pool) {
+			if got = append(got, fmt.Sprint(name, p.Size)); name == "failing" && p.Size == 2 {
+				fake.OnChange(func(p *pool) { got = append(got, fmt.Sprint("added", p.Size)) })
+				panic(errors.New("secret"))
+			}
+		})
 	}
-	close(release)
-	if got := []int{<-got, <-got, <-got}; !slices.Equal(got, []int{1, 2, 3}) {
-		t.Error(got)
+	got = nil
+	err := fake.Set(size(2))
+	if text := fmt.Sprint(err); !errors.Is(err, ErrRefused) || strings.Contains(text, "secret") ||
+		!strings.Contains(text, t.Name()) || !strings.Contains(text, "*errors.errorString") {
+		t.Error(err)
+	}
+	if fmt.Sprint(got) != "[before2 failing2 added2 before1 failing1 added1]" || fake.Snapshot().Revision != 1 {
+		t.Error(got, fake.Snapshot())
 	}
 }
 
@@ -146,7 +146,10 @@ func sendSize(w io.Writer, n int) { fmt.Fprintf(w, `{"cursor":"%d","values":{"si
 func TestConnectionIsKeptOnlyWhileItsNodeIsHealthy(t *testing.T) {
 	var requests atomic.Int32
 	addresses := make(chan string, 5)
-	opts := serve(t, func(w http.ResponseWriter, r *http.Request, _ report) {
+	opts := serve(t, func(w http.ResponseWriter, r *http.Request, payload report) {
+		if payload.Process.Goodbye {
+			return
+		}
 		if r.ProtoMajor != 1 {
 			t.Error(r.Proto)
 		}
@@ -172,10 +175,10 @@ func TestConnectionIsKeptOnlyWhileItsNodeIsHealthy(t *testing.T) {
 func TestClientOutlivesTheContextAndListenerCanCloseIt(t *testing.T) {
 	publish, closed := make(chan bool), make(chan bool)
 	opts := serve(t, func(w http.ResponseWriter, r *http.Request, payload report) {
-		switch payload.After {
-		case "":
+		switch {
+		case payload.After == "" || payload.Process.Goodbye:
 			sendSize(w, 1)
-		case "1":
+		case payload.After == "1":
 			<-publish
 			sendSize(w, 2)
 		default:
@@ -195,9 +198,90 @@ func TestClientOutlivesTheContextAndListenerCanCloseIt(t *testing.T) {
 	<-closed
 }
 
+// converse opens a client with size 1. Each later request appears in requests, and a wait ends with the size that is
+// sent to responses.
+func converse(t *testing.T) (client *Client[pool], requests chan report, responses chan int) {
+	requests, responses = make(chan report, 100), make(chan int)
+	opts := serve(t, func(w http.ResponseWriter, r *http.Request, payload report) {
+		if payload.After == "" {
+			sendSize(w, 1)
+			return
+		}
+		if requests <- payload; payload.Process.Goodbye {
+			return
+		}
+		select {
+		case n := <-responses:
+			sendSize(w, n)
+		case <-r.Context().Done():
+		}
+	})
+	client = must(Open(context.Background(), "prod/shop", opts))
+	t.Cleanup(func() { client.Close() })
+	<-requests
+	return client, requests, responses
+}
+
+func TestPollingGoesOnDuringASlowListenerAndTheLatestSnapshotWins(t *testing.T) {
+	client, requests, responses := converse(t)
+	seen, release := make(chan int, 4), make(chan bool)
+	client.OnChange(func(p *pool) {
+		if seen <- p.Size; p.Size == 2 {
+			<-release
+		}
+	})
+	<-seen
+	for n := 2; n <= 4; n++ {
+		responses <- n
+		if n == 2 {
+			<-seen
+		}
+		if r := <-requests; r.After != fmt.Sprint(n) || r.Applied != "1" || !r.Applying {
+			t.Errorf("%+v", r)
+		}
+	}
+	close(release)
+	if got := <-seen; got != 4 {
+		t.Error(got)
+	}
+	for r := (report{Applying: true}); r.Applying || r.Applied != "4"; r = <-requests {
+		responses <- 4
+	}
+}
+
+func TestPanicInTheFirstCallEndsTheWaitWithARefusal(t *testing.T) {
+	client, requests, _ := converse(t)
+	client.OnChange(func(*pool) { panic("bug") })
+	if r := <-requests; r.After != "1" || r.Applied != "" || r.Refusal == "" || client.Get().Size != 1 {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestCloseSaysGoodbyeWithTheFinalCounts(t *testing.T) {
+	client, requests, _ := converse(t)
+	client.RecordRequest(0, true)
+	client.SetHealthy(true)
+	client.Close()
+	r := <-requests
+	if p := r.Process; r.Applied != "1" || !p.Goodbye || p.SaysGoodbye || !*p.Healthy || p.Requests.Failed != 1 {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestCloseDuringAPanicSaysNoGoodbyeAndThePanicGoesOn(t *testing.T) {
+	client, requests, _ := converse(t)
+	defer func() {
+		if p := recover(); p != "bug" || len(requests) > 0 {
+			t.Error(p, len(requests))
+		}
+	}()
+	defer client.Close()
+	panic("bug")
+}
+
 func TestDeadlineUsesTheCopyButCancellationDoesNot(t *testing.T) {
 	opts := serve(t, func(w http.ResponseWriter, r *http.Request, payload report) {
-		if payload.After != "" {
+		if payload.After != "" && !payload.Process.Goodbye {
 			<-r.Context().Done()
 			return
 		}

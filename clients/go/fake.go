@@ -29,8 +29,8 @@ func NewFake[T any](values map[string]any, opts *Options[T]) (*Fake[T], error) {
 	return f, nil
 }
 
-// Set replaces all values, as a new revision. Write them as in a config: a duration is "5s". If they are refused, the
-// old value stays, and the error wraps [ErrRefused].
+// Set replaces all values, as a new revision. Write them as in a config: a duration is "5s". If the check or a
+// listener refuses them, the old value stays, and the error wraps [ErrRefused].
 //
 // Set returns after the listeners have returned, so a listener must not call it.
 func (f *Fake[T]) Set(values map[string]any) error {
@@ -44,12 +44,8 @@ func (f *Fake[T]) Set(values map[string]any) error {
 		return errors.New("config-center: the fake is closed")
 	}
 	f.revision++
-	if err := f.apply(&rawSnapshot{Revision: f.revision, Values: encoded}); err != nil {
+	if err := f.apply(&rawSnapshot{Revision: f.revision, Values: encoded}); err != nil && err != errClosed {
 		return fmt.Errorf("%w: %w", ErrRefused, err)
 	}
-	f.mu.Lock()
-	notified := f.notified
-	f.mu.Unlock()
-	<-notified
 	return nil
 }

@@ -33,9 +33,11 @@ type selection struct {
 }
 
 type report struct {
-	After   string `json:"after,omitempty"`
-	Applied string `json:"applied,omitempty"`
-	Refusal string `json:"refusal,omitempty"`
+	After    string        `json:"after,omitempty"`
+	Applied  string        `json:"applied,omitempty"`
+	Refusal  string        `json:"refusal,omitempty"`
+	Applying bool          `json:"applying,omitempty"`
+	Process  processReport `json:"process"`
 }
 
 // A rawSnapshot is a snapshot as a server sends it.
@@ -83,6 +85,7 @@ type server struct {
 	url       string
 	notBefore time.Time
 	backoff   time.Duration // of the last failure in a row, or 0
+	hasFailed bool          // The last request has failed, or was rejected.
 }
 
 // A serverPool sends requests, and chooses the server for each. Only one goroutine at a time may use it.
@@ -113,18 +116,26 @@ func newServerPool(s *settings) *serverPool {
 
 func (p *serverPool) disconnect() { p.transport.CloseIdleConnections() }
 
-// poll waits out the current server's backoff, sends it one request, and selects the server for the next one. It
-// returns an error only if ctx is done; other failures are part of the result.
-func (p *serverPool) poll(ctx context.Context, r report, wait time.Duration) (pollResult, error) {
-	server := p.current
-	timer := time.NewTimer(time.Until(server.notBefore))
+// pause waits out the current server's backoff. It returns an error only if ctx is done.
+func (p *serverPool) pause(ctx context.Context) error {
+	timer := time.NewTimer(time.Until(p.current.notBefore))
 	defer timer.Stop()
 	select {
 	case <-timer.C:
 	case <-ctx.Done():
-		return pollResult{}, ctx.Err()
 	}
+	return ctx.Err()
+}
 
+// isDown reports whether the client is backing off from all servers after errors.
+func (p *serverPool) isDown() bool {
+	return p.current.hasFailed && time.Now().Before(p.current.notBefore)
+}
+
+// poll sends one request to the current server, and selects the server for the next one. It returns an error only if
+// ctx is done; other failures are part of the result.
+func (p *serverPool) poll(ctx context.Context, r report, wait time.Duration) (pollResult, error) {
+	server := p.current
 	startedAt := time.Now()
 	res := p.post(ctx, server, r, wait)
 	if res.health == failed && ctx.Err() != nil {
@@ -144,6 +155,7 @@ func (p *serverPool) poll(ctx context.Context, r report, wait time.Duration) (po
 	if res.health != failed {
 		server.backoff = 0
 	}
+	server.hasFailed = res.health == failed || res.health == rejected
 	server.notBefore = time.Now().Add(max(delay, jitter(res.retryAfter, 1, 1.2)))
 
 	if res.health != healthy {
@@ -215,7 +227,7 @@ func (p *serverPool) roundTrip(
 	if wait > 0 {
 		payload.Wait = wait.String()
 	}
-	encoded, _ := json.Marshal(payload) // strings and booleans cannot fail
+	encoded, _ := json.Marshal(payload) // cannot fail
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, server.url+p.settings.path, bytes.NewReader(encoded))
 	if err != nil {
 		return nil, nil, err

@@ -57,6 +57,16 @@ type Options[T any] struct {
 	// to CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
 	Copies string
 
+	// MetricsURL names a page with the program's HTTP metrics in the Prometheus text format. Its counts of requests
+	// replace those of [Client.RecordRequest]. It defaults to CONFIG_CENTER_METRICS_URL.
+	MetricsURL string
+	// HealthURL names a page that responds with 2xx or 3xx within a second while the program is healthy. It defaults to
+	// CONFIG_CENTER_HEALTH_URL.
+	HealthURL string
+	// ClosesOnSIGTERM promises that the program calls [Client.Close] at each planned exit, including one by SIGTERM. The
+	// server then counts any other end as a crash. The library itself handles no signal.
+	ClosesOnSIGTERM bool
+
 	// StartTimeout limits how long [Open] waits for a server before it falls back to the copy on disk. It defaults to
 	// 10 seconds.
 	StartTimeout time.Duration
@@ -74,6 +84,9 @@ type settings struct {
 	instance, labels string
 	copiesDir        string
 	startTimeout     time.Duration
+
+	metricsURL, healthURL string
+	closesOnSIGTERM       bool
 }
 
 func resolveSettings[T any](application string, o Options[T]) (*settings, error) {
@@ -85,6 +98,15 @@ func resolveSettings[T any](application string, o Options[T]) (*settings, error)
 		labels:       optionOrEnv(strings.Join(o.Labels, ","), "LABELS"),
 		copiesDir:    optionOrEnv(o.Copies, "COPIES"),
 		startTimeout: o.StartTimeout,
+
+		metricsURL:      optionOrEnv(o.MetricsURL, "METRICS_URL"),
+		healthURL:       optionOrEnv(o.HealthURL, "HEALTH_URL"),
+		closesOnSIGTERM: o.ClosesOnSIGTERM,
+	}
+	for _, page := range []string{s.metricsURL, s.healthURL} {
+		if u, err := url.Parse(page); page != "" && (err != nil || !isHTTP(u)) {
+			return nil, errors.New("the metrics URL or the health URL is invalid; write http[s]://host[:port][/path]")
+		}
 	}
 	if s.token == "" && s.tokenFile == "" { // either option has priority over both variables
 		s.token, s.tokenFile = optionOrEnv("", "TOKEN"), optionOrEnv("", "TOKEN_FILE")
@@ -153,6 +175,10 @@ func requestPath(application string) (string, error) {
 	return path, nil
 }
 
+func isHTTP(u *url.URL) bool {
+	return (u.Scheme == "http" || u.Scheme == "https") && u.Hostname() != ""
+}
+
 func parseServers(list string) ([]string, error) {
 	if list == "" {
 		list = "http://127.0.0.1:8848"
@@ -167,8 +193,7 @@ func parseServers(list string) ([]string, error) {
 			server = "http://" + server
 		}
 		u, err := url.Parse(server)
-		if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Hostname() == "" || u.User != nil ||
-			strings.ContainsAny(server, "?#") {
+		if err != nil || !isHTTP(u) || u.User != nil || strings.ContainsAny(server, "?#") {
 			// The URL is not quoted, because it can contain a password.
 			return nil, fmt.Errorf("the URL of server %d is invalid; write http[s]://host[:port][/path]", i+1)
 		}

@@ -7,35 +7,63 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
 const (
 	longPollWait    = 10 * time.Second
+	applyingWait    = time.Second
+	listenerGrace   = 100 * time.Millisecond // Listeners that return within it need no report of their own.
+	goodbyeTimeout  = time.Second
 	maxReasonBytes  = 300
 	maxLoggedErrors = 4 // errors of each kind, in one outage
 )
 
-// A watcher runs the loop of docs/reference/client-protocol.md. Only one goroutine at a time may use it.
+// A watcher runs the loop of docs/reference/client-protocol.md. One goroutine polls, and another applies snapshots, so
+// that the server hears from a program whose listeners are slow.
 type watcher struct {
-	pool         *serverPool
 	copy         diskCopy
 	startTimeout time.Duration
 	apply        func(*rawSnapshot) error // gives a snapshot to the program, or returns why it is refused
 	log          *slog.Logger
 
-	report       report
+	// Only the goroutine that polls uses these.
+	pool         *serverPool
+	process      *process
 	loggedErrors map[health][]string // errors since the last healthy response
+
+	stopPolling func() // ends that goroutine, and waits for it
+	closeOnce   sync.Once
+	saveMu      sync.Mutex // held while the copy is written, so that close can wait for that
+
+	mu                      sync.Mutex // guards the fields below, once follow has been called
+	after, applied, refusal string
+	pending                 *rawSnapshot  // the latest snapshot, while it waits for its turn
+	applying                chan struct{} // nil unless snapshots are being applied, and closed after that
+	interrupt               func()        // ends the open poll
 }
 
-func newWatcher(s *settings, apply func(*rawSnapshot) error, log *slog.Logger) *watcher {
+func newWatcher(s *settings, apply func(*rawSnapshot) error, work *work, log *slog.Logger) *watcher {
 	return &watcher{
-		pool:         newServerPool(s),
 		copy:         newDiskCopy(s, log),
 		startTimeout: s.startTimeout,
 		apply:        apply,
 		log:          log,
+		pool:         newServerPool(s),
+		process:      newProcess(s, work, log),
 		loggedErrors: map[health][]string{},
+		interrupt:    func() {},
+	}
+}
+
+func (w *watcher) report() report {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return report{
+		After: w.after, Applied: w.applied, Refusal: w.refusal,
+		Applying: w.applying != nil && w.refusal == "" && w.applied != w.after,
+		Process:  w.process.report(),
 	}
 }
 
@@ -43,7 +71,7 @@ func newWatcher(s *settings, apply func(*rawSnapshot) error, log *slog.Logger) *
 func (w *watcher) start(ctx context.Context) error {
 	saved := w.copy.load()
 	if saved != nil {
-		w.report.After = saved.Cursor
+		w.after = saved.Cursor
 	}
 
 	res := w.fetchInitialSnapshot(ctx)
@@ -68,11 +96,12 @@ func (w *watcher) start(ctx context.Context) error {
 			ErrUnavailable, res.server.url, res.err, reason)
 	}
 
+	w.after = res.snapshot.Cursor
 	err := w.handleSnapshot(res.snapshot)
-	if err == nil || (saved != nil && w.startFromCopy(saved, errors.New(w.report.Refusal)) == nil) {
+	if err == nil || (saved != nil && w.startFromCopy(saved, errors.New(w.refusal)) == nil) {
 		return nil
 	}
-	w.pool.post(ctx, res.server, w.report, 0) // the refusal stops a rollout, whatever the response is
+	w.pool.post(ctx, res.server, w.report(), 0) // the refusal stops a rollout, whatever the response is
 	return fmt.Errorf("%w: revision %d: %w. Correct the config, or roll it back", ErrRefused, res.snapshot.Revision, err)
 }
 
@@ -82,7 +111,10 @@ func (w *watcher) fetchInitialSnapshot(ctx context.Context) pollResult {
 	defer cancel()
 	var best pollResult
 	for attempts := 1; ; attempts++ {
-		res, err := w.pool.poll(ctx, w.report, 0)
+		res, err := pollResult{}, w.pool.pause(ctx)
+		if err == nil {
+			res, err = w.pool.poll(ctx, w.report(), 0)
+		}
 		if err != nil {
 			if best.server == nil {
 				return pollResult{server: w.pool.current, health: failed, err: errors.New("no response in time")}
@@ -94,7 +126,7 @@ func (w *watcher) fetchInitialSnapshot(ctx context.Context) pollResult {
 		}
 		w.logResult(res)
 		if res.snapshot != nil {
-			w.report.After = res.snapshot.Cursor // so that a second stale node cannot replace it with an older one
+			w.after = res.snapshot.Cursor // so that a second stale node cannot replace it with an older one
 		}
 		if res.snapshot != nil || best.snapshot == nil {
 			best = res
@@ -110,37 +142,151 @@ func (w *watcher) startFromCopy(saved *rawSnapshot, cause error) error {
 	if err := w.apply(saved); err != nil {
 		return err
 	}
-	w.report.Applied = saved.Cursor
+	w.applied = saved.Cursor
 	w.log.Warn("config-center: starting with the copy on disk", "revision", saved.Revision, "error", cause)
 	return nil
 }
 
-// run returns when ctx ends.
-func (w *watcher) run(ctx context.Context) {
-	for {
-		res, err := w.pool.poll(ctx, w.report, longPollWait)
-		if err != nil || ctx.Err() != nil {
-			return
+// follow polls in the background until close.
+func (w *watcher) follow(ctx context.Context) {
+	ctx, cancel := context.WithCancel(ctx)
+	done := make(chan struct{})
+	w.stopPolling = func() { cancel(); <-done }
+	go func() {
+		defer close(done)
+		for w.pool.pause(ctx) == nil {
+			w.process.probe(ctx)
+			if snapshot := w.poll(ctx); snapshot != nil {
+				w.enqueue(snapshot)
+				w.awaitListeners(ctx)
+			}
 		}
-		w.logResult(res)
-		if res.snapshot != nil && w.handleSnapshot(res.snapshot) != nil {
-			w.log.Warn("config-center: config refused; keeping the old values",
-				"revision", res.snapshot.Revision, "reason", w.report.Refusal)
+	}()
+}
+
+// poll sends the report, and returns a new snapshot or nil.
+func (w *watcher) poll(ctx context.Context) *rawSnapshot {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	w.mu.Lock()
+	w.interrupt = cancel
+	w.mu.Unlock()
+
+	r, wait := w.report(), longPollWait
+	if r.Applying {
+		wait = applyingWait
+	}
+	res, err := w.pool.poll(ctx, r, wait)
+	if err != nil || ctx.Err() != nil {
+		return nil
+	}
+	w.logResult(res)
+	return res.snapshot
+}
+
+// enqueue has the snapshot applied in the background. It replaces one that is still waiting.
+func (w *watcher) enqueue(snapshot *rawSnapshot) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.after, w.refusal, w.pending = snapshot.Cursor, "", snapshot
+	if w.applying != nil {
+		return
+	}
+	w.applying = make(chan struct{})
+	go func() {
+		for next := w.dequeue(); next != nil; next = w.dequeue() {
+			if err := w.handleSnapshot(next); err == errClosed {
+				return // A goodbye then says that it was still being applied.
+			} else if err != nil {
+				w.log.Warn("config-center: config refused; keeping the old values",
+					"revision", next.Revision, "reason", refusalReason(err))
+			}
+		}
+	}()
+}
+
+func (w *watcher) dequeue() (next *rawSnapshot) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if next, w.pending = w.pending, nil; next == nil {
+		close(w.applying)
+		w.applying = nil
+	}
+	return next
+}
+
+// awaitListeners waits until all snapshots have been applied, but at most for listenerGrace.
+func (w *watcher) awaitListeners(ctx context.Context) {
+	w.mu.Lock()
+	applying := w.applying
+	w.mu.Unlock()
+	if applying != nil {
+		select {
+		case <-applying:
+		case <-time.After(listenerGrace):
+		case <-ctx.Done():
 		}
 	}
 }
 
 // handleSnapshot offers a snapshot of a server to the program, and records the result for the next request.
 func (w *watcher) handleSnapshot(snapshot *rawSnapshot) error {
-	if err := w.apply(snapshot); err != nil {
-		w.report.After, w.report.Refusal = snapshot.Cursor, refusalReason(err)
+	err := w.apply(snapshot)
+	if err == errClosed {
 		return err
 	}
-	w.report = report{After: snapshot.Cursor, Applied: snapshot.Cursor}
-	if err := w.copy.save(snapshot); err != nil {
-		w.log.Warn("config-center: cannot write the copy on disk; check CONFIG_CENTER_COPIES", "error", err)
+	w.saveMu.Lock()
+	defer w.saveMu.Unlock()
+	if err == nil {
+		if err := w.copy.save(snapshot); err != nil {
+			w.log.Warn("config-center: cannot write the copy on disk; check CONFIG_CENTER_COPIES", "error", err)
+		}
 	}
-	return nil
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	isLatest := w.after == snapshot.Cursor
+	if err != nil && isLatest {
+		w.refusal = refusalReason(err)
+	} else if err == nil && (!isLatest || w.refusal == "") { // A new listener can have refused it meanwhile.
+		w.applied = snapshot.Cursor
+	}
+	return err
+}
+
+// withdraw reports at once that the program refuses a snapshot which it had accepted. A request can only refuse the
+// latest snapshot, so this does nothing for an earlier one.
+func (w *watcher) withdraw(cursor string, reason error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.after != cursor {
+		return
+	}
+	if w.applied == cursor {
+		w.applied = ""
+	}
+	w.refusal = refusalReason(reason)
+	w.interrupt()
+}
+
+// close ends the polling. After a planned end, it sends the last report as a goodbye.
+func (w *watcher) close(isPlanned bool) {
+	w.closeOnce.Do(func() {
+		defer w.pool.disconnect()
+		ctx, cancel := context.WithTimeout(context.Background(), goodbyeTimeout)
+		defer cancel()
+		w.awaitListeners(ctx)
+		w.stopPolling()
+		if isPlanned && !w.pool.isDown() {
+			// The health URL is not read again, because it fails in a program that is shutting down.
+			w.process.probeMetrics(ctx, goodbyeTimeout/4)
+			r := w.report()
+			r.Process.Goodbye = true
+			w.pool.post(ctx, w.pool.current, r, 0)
+		}
+		w.saveMu.Lock()
+		defer w.saveMu.Unlock()
+	})
 }
 
 // logResult logs each different error once, and the recovery. The first error is often only a closed connection, and a

@@ -10,6 +10,8 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -71,14 +73,31 @@ func main() {
 		log.Fatal(err)
 	}
 	defer client.Close()
+	releases := make(chan bool, 100)
 	client.OnChange(func(config *Config) {
 		fmt.Println(encode(config))
 		if config.Greeting == "throw in listener" {
 			panic("the listener has a bug")
 		}
+		if config.Greeting == "wait in listener" {
+			<-releases
+		}
 	})
 
 	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
+		switch command, argument, _ := strings.Cut(input.Text(), " "); command {
+		case "request":
+			seconds, result, _ := strings.Cut(argument, " ")
+			duration, _ := time.ParseDuration(seconds + "s")
+			client.RecordRequest(duration, result == "failed")
+		case "healthy":
+			client.SetHealthy(argument == "true")
+		case "release":
+			releases <- true
+		case "exit":
+			status, _ := strconv.Atoi(argument)
+			os.Exit(status)
+		}
 		var lines [4]string
 		var readers sync.WaitGroup
 		for i := range lines {
