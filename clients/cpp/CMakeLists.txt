@@ -12,7 +12,8 @@ if(NOT TARGET nlohmann_json::nlohmann_json)
   find_package(nlohmann_json 3.11 REQUIRED)
 endif()
 
-add_library(config_center src/files.cc src/settings.cc src/transport.cc src/untyped_text.cc src/watcher.cc)
+add_library(config_center
+  src/files.cc src/metrics.cc src/process.cc src/settings.cc src/transport.cc src/untyped_text.cc src/watcher.cc)
 add_library(config_center::config_center ALIAS config_center)
 target_compile_features(config_center PUBLIC cxx_std_17)
 target_compile_definitions(config_center PRIVATE CONFIG_CENTER_VERSION="${PROJECT_VERSION}")

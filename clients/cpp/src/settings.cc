@@ -85,6 +85,8 @@ Settings resolve_settings(Settings settings) {
   default_from_env(settings.instance, "CONFIG_CENTER_INSTANCE");
   default_from_env(settings.labels, "CONFIG_CENTER_LABELS");
   default_from_env(settings.copies, "CONFIG_CENTER_COPIES");
+  default_from_env(settings.metrics_url, "CONFIG_CENTER_METRICS_URL");
+  default_from_env(settings.health_url, "CONFIG_CENTER_HEALTH_URL");
   settings.copies = resolve_copies_dir(settings.copies);
   for (auto* path :
        {&settings.token_file, &settings.ca_file, &settings.cert_file, &settings.cert_key_file, &settings.copies}) {
@@ -107,6 +109,10 @@ Settings resolve_settings(Settings settings) {
   }
   std::sort(servers.begin(), servers.end());
   servers.erase(std::unique(servers.begin(), servers.end()), servers.end());
+  for (const auto& page : {settings.metrics_url, settings.health_url}) {
+    if (!page.empty() && !is_http_url(page))
+      throw_settings_error("The metrics URL or the health URL is invalid. Write http[s]://HOST[:PORT][/PATH].");
+  }
 
   read_token(settings);
   validate_header_value(settings.instance, "The name of the instance");

@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <new>
 #include <sstream>
+#include <utility>
 
 #include "settings.h"
 
@@ -52,12 +53,38 @@ std::size_t on_header(char* data, std::size_t, std::size_t size, void* context) 
   return size;
 }
 
+using Request = std::unique_ptr<CURL, void (*)(CURL*)>;
+
+// `response` gets the body, and must outlive the request.
+Request make_request(const std::string& url, Clock::time_point deadline, Response& response) {
+  auto request = wrap_unique(curl_easy_init(), curl_easy_cleanup);
+  const auto set = [&](CURLoption option, auto value) { curl_easy_setopt(request.get(), option, value); };
+  const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now());
+  set(CURLOPT_URL, url.c_str());
+  set(CURLOPT_USERAGENT, "config-center-cpp/" CONFIG_CENTER_VERSION);
+  set(CURLOPT_ACCEPT_ENCODING, "");
+  set(CURLOPT_CONNECTTIMEOUT_MS, 2000L);
+  set(CURLOPT_TIMEOUT_MS, std::max(static_cast<long>(timeout.count()), 1L));  // 0 would mean no timeout.
+  set(CURLOPT_NOSIGNAL, 1L);
+  set(CURLOPT_WRITEFUNCTION, on_body);
+  set(CURLOPT_WRITEDATA, &response);
+#if LIBCURL_VERSION_NUM >= 0x075700
+  set(CURLOPT_QUICK_EXIT, 1L);  // Otherwise a timeout and stop() wait for the end of a DNS lookup.
+#endif
+  return request;
+}
+
 }  // namespace
+
+bool is_http_url(const std::string& url) {
+  const std::string scheme = url_part(url, CURLUPART_SCHEME);
+  return scheme == "http" || scheme == "https";
+}
 
 std::string normalize_server_url(const std::string& server) {
   const bool has_scheme = server.find("://") != std::string::npos;
   const std::string url = has_scheme ? server : "http://" + server, scheme = url_part(url, CURLUPART_SCHEME);
-  if ((scheme != "http" && scheme != "https") || url.find_first_of("@?# ") != std::string::npos) return "";
+  if (!is_http_url(url) || url.find_first_of("@?# ") != std::string::npos) return "";
   std::string port = url_part(url, CURLUPART_PORT), path = url_part(url, CURLUPART_PATH);
   if (port.empty() && !has_scheme) port = "8848";  // like the command line
   path.erase(path.find_last_not_of('/') + 1);
@@ -90,25 +117,13 @@ Response Transport::post(const std::string& url, const std::string& body, Clock:
 
   Response response;
   char details[CURL_ERROR_SIZE] = "";
-  const auto request = wrap_unique(curl_easy_init(), curl_easy_cleanup);
+  const auto request = make_request(url, deadline, response);
   const auto set = [&](CURLoption option, auto value) { curl_easy_setopt(request.get(), option, value); };
-  const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now());
-  set(CURLOPT_URL, url.c_str());
   set(CURLOPT_HTTPHEADER, headers.get());
-  set(CURLOPT_USERAGENT, "config-center-cpp/" CONFIG_CENTER_VERSION);
-  set(CURLOPT_ACCEPT_ENCODING, "");
   set(CURLOPT_POSTFIELDS, body.c_str());
-  set(CURLOPT_CONNECTTIMEOUT_MS, 2000L);
-  set(CURLOPT_TIMEOUT_MS, std::max(static_cast<long>(timeout.count()), 1L));  // 0 would mean no timeout.
-  set(CURLOPT_NOSIGNAL, 1L);
   set(CURLOPT_ERRORBUFFER, details);
-  set(CURLOPT_WRITEFUNCTION, on_body);
-  set(CURLOPT_WRITEDATA, &response);
   set(CURLOPT_HEADERFUNCTION, on_header);
   set(CURLOPT_HEADERDATA, &response);
-#if LIBCURL_VERSION_NUM >= 0x075700
-  set(CURLOPT_QUICK_EXIT, 1L);  // Otherwise a timeout and stop() wait for the end of a DNS lookup.
-#endif
   if (is_loopback(url_part(url, CURLUPART_HOST))) set(CURLOPT_PROXY, "");
   if (!settings_.ca_file.empty()) {
     set(CURLOPT_CAINFO, settings_.ca_file.c_str());
@@ -118,7 +133,8 @@ Response Transport::post(const std::string& url, const std::string& body, Clock:
   if (!settings_.cert_key_file.empty()) set(CURLOPT_SSLKEY, settings_.cert_key_file.c_str());
   set(CURLOPT_KEYPASSWD, "");  // Otherwise OpenSSL asks on the terminal for the password of an encrypted key.
 
-  const CURLcode result = perform(request.get());
+  const CURLcode result = perform({request.get()}, true).at(request.get());
+  response.aborted = result == CURLE_ABORTED_BY_CALLBACK;
   if (result == CURLE_OK) {
     curl_easy_getinfo(request.get(), CURLINFO_RESPONSE_CODE, &response.status);
     return response;
@@ -130,23 +146,54 @@ Response Transport::post(const std::string& url, const std::string& body, Clock:
   return response;
 }
 
+std::vector<Response> Transport::get(const std::vector<std::string>& urls, Clock::time_point deadline) {
+  std::vector<Response> responses(urls.size());
+  std::map<std::size_t, Request> requests;
+  std::vector<CURL*> handles;
+  for (std::size_t i = 0; i < urls.size(); ++i) {
+    if (urls[i].empty()) continue;
+    handles.push_back(requests.emplace(i, make_request(urls[i], deadline, responses[i])).first->second.get());
+    curl_easy_setopt(handles.back(), CURLOPT_PROXY, "");
+    curl_easy_setopt(handles.back(), CURLOPT_FORBID_REUSE, 1L);  // An idle connection could occupy the only worker.
+  }
+  const auto results = perform(handles, false);
+  for (const auto& [i, request] : requests) {
+    if (results.at(request.get()) == CURLE_OK)
+      curl_easy_getinfo(request.get(), CURLINFO_RESPONSE_CODE, &responses[i].status);
+  }
+  return responses;
+}
+
 // curl_easy_perform would notice stop() only once a second.
-CURLcode Transport::perform(CURL* request) {
+std::map<CURL*, CURLcode> Transport::perform(const std::vector<CURL*>& requests, bool is_interruptible) {
   // Only this thread replaces the handle, so it stays valid without the lock, which stop() needs meanwhile.
   CURLM* const multi = [this] {
     const MutexLock lock(mutex_);
     return multi_.get();
   }();
-  CURLMcode state = curl_multi_add_handle(multi, request);
-  int running = 1, queued = 0;
-  while (state == CURLM_OK && running && !is_stopped()) {
+  CURLMcode state = CURLM_OK;
+  for (CURL* request : requests) {
+    if (state == CURLM_OK) state = curl_multi_add_handle(multi, request);
+  }
+  int running = static_cast<int>(requests.size()), queued = 0;
+  while (state == CURLM_OK && running && !should_abort(is_interruptible)) {
     state = curl_multi_perform(multi, &running);
     if (state == CURLM_OK && running) state = curl_multi_poll(multi, nullptr, 0, 10'000, nullptr);
   }
-  const CURLMsg* message = curl_multi_info_read(multi, &queued);
-  const CURLcode result = message ? message->data.result : CURLE_FAILED_INIT;
-  curl_multi_remove_handle(multi, request);
-  return result;
+  std::map<CURL*, CURLcode> results;
+  while (const CURLMsg* message = curl_multi_info_read(multi, &queued)) {
+    results[message->easy_handle] = message->data.result;
+  }
+  for (CURL* request : requests) {
+    results.emplace(request, state == CURLM_OK ? CURLE_ABORTED_BY_CALLBACK : CURLE_FAILED_INIT);
+    curl_multi_remove_handle(multi, request);
+  }
+  return results;
+}
+
+bool Transport::should_abort(bool is_interruptible) {
+  const MutexLock lock(mutex_);
+  return stopped_ || (is_interruptible && std::exchange(interrupted_, false));
 }
 
 // The multi handle owns the connection and the DNS cache.
@@ -168,6 +215,12 @@ void Transport::stop() {
   const MutexLock lock(mutex_);
   stopped_ = true;
   stop_cv_.notify_all();
+  curl_multi_wakeup(multi_.get());
+}
+
+void Transport::interrupt() {
+  const MutexLock lock(mutex_);
+  interrupted_ = true;
   curl_multi_wakeup(multi_.get());
 }
 

@@ -2,8 +2,10 @@
 
 #include <chrono>
 #include <condition_variable>
+#include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include <curl/curl.h>
 
@@ -17,6 +19,8 @@ namespace config_center::detail {
 
 using Clock = std::chrono::steady_clock;
 
+bool is_http_url(const std::string& url);
+
 // Returns the URL of a server with a scheme and without a final slash, or "" if it is invalid.
 std::string normalize_server_url(const std::string& server);
 
@@ -28,10 +32,11 @@ struct Response {
   std::string error;  // Why there is no complete response. The status is then 0.
   std::string body;
   bool stale = false;
+  bool aborted = false;  // by stop() or interrupt()
   std::chrono::seconds retry_after{0};
 };
 
-// Sends requests on one connection. Only stop() can be called from another thread.
+// Sends requests on one connection. Only stop() and interrupt() can be called from another thread.
 class Transport {
  public:
   // The settings must come from resolve_settings(), and must outlive this object.
@@ -40,6 +45,9 @@ class Transport {
   // Blocks until the response arrives, the deadline passes or stop() is called. Network failures are returned in
   // Response::error. Throws Error of the kind bad_settings if the token or a certificate is unusable.
   Response post(const std::string& url, const std::string& body, Clock::time_point deadline);
+  // Reads pages of the program itself at the same time, without a proxy, credentials or redirects. The status is 0 for
+  // an empty URL, and for a page that cannot be read before the deadline or stop().
+  std::vector<Response> get(const std::vector<std::string>& urls, Clock::time_point deadline);
   // Closes the connection and clears the DNS cache, so that the next request can reach another node.
   void disconnect();
   // Sleeps until the deadline, and returns true. After stop(), it returns false immediately.
@@ -47,14 +55,19 @@ class Transport {
   // Ends the current request or sleep, and all later ones.
   void stop();
   bool is_stopped();
+  // Ends the current post(), or else the next one.
+  void interrupt();
 
  private:
-  CURLcode perform(CURL* request);
+  // Returns the result of each request, which is CURLE_ABORTED_BY_CALLBACK after stop() or interrupt().
+  std::map<CURL*, CURLcode> perform(const std::vector<CURL*>& requests, bool is_interruptible);
+  bool should_abort(bool is_interruptible);
 
   const Settings& settings_;
   Mutex mutex_;
   std::condition_variable_any stop_cv_;
   bool stopped_ CONFIG_CENTER_GUARDED_BY(mutex_) = false;
+  bool interrupted_ CONFIG_CENTER_GUARDED_BY(mutex_) = false;
   std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> multi_ CONFIG_CENTER_GUARDED_BY(mutex_){nullptr,
                                                                                                 curl_multi_cleanup};
 };

@@ -4,17 +4,27 @@
 #include <signal.h>
 
 #include <algorithm>
+#include <condition_variable>
 #include <cstdio>
+#include <cstdlib>
+#include <exception>
 #include <map>
 #include <optional>
 #include <random>
 #include <set>
+#include <typeinfo>
+#include <utility>
 
+#include <cxxabi.h>
 #include <nlohmann/json.hpp>
 
 #include "files.h"
+#include "process.h"
 #include "settings.h"
 #include "transport.h"
+
+// This include must come last.
+#include "config_center/detail/annotations_def.h"
 
 namespace config_center::detail {
 namespace {
@@ -23,6 +33,9 @@ using namespace std::chrono_literals;
 using Json = nlohmann::json;
 
 constexpr auto kLongPollWait = 10s;
+constexpr auto kApplyingWait = 1s;
+constexpr auto kListenerGrace = 100ms;  // Listeners that return within it need no report of their own.
+constexpr auto kGoodbyeTimeout = 1s;
 constexpr auto kRequestTimeout = 5s;  // in addition to the wait
 constexpr std::chrono::milliseconds kInitialBackoff = 100ms;
 constexpr std::size_t kMaxReasonBytes = 300;
@@ -83,11 +96,13 @@ class ScopedSignalBlocker {
 
 class WatchLoop {
  public:
-  WatchLoop(const std::string& application, const Settings& settings, ApplyCallback apply)
+  WatchLoop(const std::string& application, const Settings& settings, ApplyCallback apply,
+            std::shared_ptr<const Work> work)
       : application_(application),
         path_(request_path(application)),
         settings_(resolve_settings(settings)),
-        apply_(std::move(apply)) {
+        apply_(std::move(apply)),
+        process_(settings_, std::move(work)) {
     for (const auto& url : settings_.servers) {
       servers_.push_back({url});
     }
@@ -101,43 +116,79 @@ class WatchLoop {
   // Returns when the program has its first value, or throws Error.
   void start() {
     const auto copy = parse_snapshot(read_private_file(copy_path_).value_or(""));
-    if (copy) after_ = copy->cursor;
+    if (copy) set_after(copy->cursor);
     const auto snapshot = fetch_initial_snapshot();
-    if (snapshot && handle_snapshot(*snapshot)) return;
+    const std::string refusal = snapshot ? handle_snapshot(*snapshot) : "";
+    if (snapshot && refusal.empty()) return;
 
-    const std::string cause = snapshot ? refusal_message(*snapshot)
+    const std::string cause = snapshot ? refusal_message(*snapshot, refusal)
                                        : "No server gave the configs of " + application_ + " within " +
                                              std::to_string(settings_.start_timeout.count()) + " ms: " + last_error_;
-    if (copy && apply_(*copy).empty()) {
-      applied_ = copy->cursor;
+    if (copy && apply_(*copy) == "") {
       warn(cause + ". Starting with the copy of revision " + std::to_string(copy->revision) + ".");
+      const MutexLock lock(mutex_);
+      report_.applied = copy->cursor;
     } else if (snapshot) {
-      poll(0s, Clock::now() + kRequestTimeout);  // reports the refusal
+      poll(report(), 0s, Clock::now() + kRequestTimeout);  // reports the refusal
       throw Error(Error::Kind::refused, cause + ". Correct the config, or roll it back.");
     } else {
       throw Error(Error::Kind::unavailable, cause + ". Check CONFIG_CENTER_SERVER, and that the servers run.");
     }
   }
 
-  // Returns after stop().
-  void run() {
+  // Runs on the first thread, until stop().
+  void run_polls() {
     while (transport_.sleep_until(servers_[current_].not_before)) {
-      const PollResult result = poll(kLongPollWait, Clock::now() + kLongPollWait + kRequestTimeout);
-      if (transport_.is_stopped()) break;
+      process_.probe(transport_);
+      const Report sent = report();
+      const auto wait = sent.is_applying() ? kApplyingWait : kLongPollWait;
+      PollResult result = poll(sent, wait, Clock::now() + wait + kRequestTimeout);
+      if (result.aborted) continue;
       log_result(result);
-      if (result.snapshot && result.snapshot->cursor != after_ && !handle_snapshot(*result.snapshot)) {
-        warn(refusal_message(*result.snapshot) + ". The program keeps its values.");
+      if (!result.snapshot || result.snapshot->cursor == sent.after) continue;
+      enqueue(std::move(*result.snapshot));
+      await_listeners();
+    }
+    say_goodbye();
+  }
+
+  // Runs on the second thread, until stop().
+  void run_listeners() {
+    while (const auto snapshot = dequeue()) {
+      if (const auto refusal = handle_snapshot(*snapshot); !refusal.empty()) {
+        warn(refusal_message(*snapshot, refusal) + ". The program keeps its values.");
       }
     }
   }
 
-  void stop() { transport_.stop(); }
+  void withdraw(const std::string& cursor, const std::string& reason) {
+    const MutexLock lock(mutex_);
+    if (report_.after != cursor) return;
+    if (report_.applied == cursor) report_.applied.clear();
+    report_.refusal = reason;
+    transport_.interrupt();
+  }
+
+  void stop(bool is_planned) {
+    const MutexLock lock(mutex_);
+    if (!std::exchange(is_stopped_, true)) is_planned_end_ = is_planned;
+    changed_.notify_all();
+    transport_.stop();
+  }
 
  private:
+  struct Report {
+    std::string after, applied, refusal;
+    bool was_enqueued = false;  // It is false at startup, when `after` can be the cursor of the copy.
+
+    bool is_applying() const { return was_enqueued && refusal.empty() && applied != after; }
+  };
+
   struct Server {
     std::string url;
     Clock::time_point not_before = Clock::time_point::min();
     std::chrono::milliseconds backoff = kInitialBackoff;
+    bool has_failed = false;  // The last request has failed, or was rejected.
   };
 
   struct PollResult {
@@ -145,7 +196,7 @@ class WatchLoop {
     std::optional<RawSnapshot> snapshot;
     std::string error;                 // Empty for a snapshot, and for "no change".
     std::optional<Error::Kind> fatal;  // Set if another server would not help.
-    bool stale = false;
+    bool stale = false, aborted = false;
     std::chrono::seconds retry_after{0};
   };
 
@@ -156,7 +207,7 @@ class WatchLoop {
     for (std::size_t requests = 0; !stale || requests < servers_.size(); ++requests) {
       transport_.sleep_until(std::min(servers_[current_].not_before, deadline));
       if (Clock::now() >= deadline) break;
-      PollResult result = poll(0s, std::min(Clock::now() + kRequestTimeout, deadline));
+      PollResult result = poll(report(), 0s, std::min(Clock::now() + kRequestTimeout, deadline));
       if (result.fatal) {
         const char* hint = ". Check CONFIG_CENTER_TOKEN and the name of the application.";
         throw Error(*result.fatal, "Cannot open " + application_ + ": " + result.error +
@@ -165,10 +216,11 @@ class WatchLoop {
       // The timeout of a request that had almost no time says less than the error before it.
       if (!result.error.empty() && requests > 0 && Clock::now() >= deadline) break;
       log_result(result);
+      // This also keeps a second stale node from replacing the snapshot with an older one.
+      if (result.snapshot) set_after(result.snapshot->cursor);
       if (result.snapshot && !result.stale) return result.snapshot;
       if (result.snapshot) {
         stale = std::move(result.snapshot);
-        after_ = stale->cursor;  // A second stale node must not replace it with an older one.
       } else {
         last_error_ = result.error;
       }
@@ -177,24 +229,27 @@ class WatchLoop {
   }
 
   // Sends one request to the current server, and selects the server for the next one.
-  PollResult poll(std::chrono::seconds wait, Clock::time_point deadline) {
+  PollResult poll(const Report& report, std::chrono::seconds wait, Clock::time_point deadline) {
     Server& server = servers_[current_];
     const auto started_at = Clock::now();
     PollResult result;
     try {
-      result = parse_response(server.url, transport_.post(server.url + path_, request_body(wait), deadline), wait);
+      result =
+          parse_response(server.url, transport_.post(server.url + path_, request_body(report, wait), deadline), wait);
     } catch (const Error& error) {
       result.error = error.what();
       result.fatal = error.kind();
     }
+    if (result.aborted) return result;
     result.server = server.url;
+    server.has_failed = !result.error.empty();
 
     Clock::duration delay{0};
     if (result.fatal == Error::Kind::rejected) {
       delay = jitter(5s, 0.5, 1);
     } else if (!result.error.empty()) {
       delay = jitter(server.backoff, 0.5, 1);
-    } else if (!result.snapshot || (wait > 0s && result.snapshot->cursor == after_)) {
+    } else if (!result.snapshot || (wait > 0s && result.snapshot->cursor == report.after)) {
       delay =
           std::max(delay, started_at + 100ms - Clock::now());  // A server that never waits must not cause a busy loop.
     }
@@ -210,14 +265,31 @@ class WatchLoop {
     return result;
   }
 
-  std::string request_body(std::chrono::seconds wait) const {
+  void say_goodbye() {
+    const Server& server = servers_[current_];
+    if (const MutexLock lock(mutex_); !is_planned_end_) return;
+    if (server.has_failed && Clock::now() < server.not_before) return;  // All servers are known to be down.
+    const auto deadline = Clock::now() + kGoodbyeTimeout;
+    await_listeners();
+    Transport transport(settings_);  // The other one has been stopped.
+    process_.prepare_goodbye(transport);
+    try {
+      transport.post(server.url + path_, request_body(report(), 0s), deadline);
+    } catch (const Error& error) {
+      warn(error.what());
+    }
+  }
+
+  std::string request_body(const Report& report, std::chrono::seconds wait) const {
     Json body = Json::object();
     if (!settings_.configs.empty()) body["configs"] = settings_.configs;
     if (!settings_.profiles.empty()) body["profiles"] = settings_.profiles;
     if (settings_.resolve) body["resolve"] = true;
-    if (!after_.empty()) body["after"] = after_;
-    if (!applied_.empty()) body["applied"] = applied_;
-    if (!refusal_.empty()) body["refusal"] = refusal_;
+    if (!report.after.empty()) body["after"] = report.after;
+    if (!report.applied.empty()) body["applied"] = report.applied;
+    if (!report.refusal.empty()) body["refusal"] = report.refusal;
+    if (report.is_applying()) body["applying"] = true;
+    body["process"] = process_.report();
     if (wait > 0s) body["wait"] = std::to_string(wait.count()) + "s";
     return dump_json(body);
   }
@@ -225,6 +297,7 @@ class WatchLoop {
   static PollResult parse_response(const std::string& url, const Response& response, std::chrono::seconds wait) {
     PollResult result;
     result.stale = response.stale;
+    result.aborted = response.aborted;
     result.retry_after = response.retry_after;
     const long status = response.status;
     if (status == 200) result.snapshot = parse_snapshot(response.body);
@@ -239,19 +312,63 @@ class WatchLoop {
     return result;
   }
 
-  // Returns whether the program has accepted the snapshot.
-  bool handle_snapshot(const RawSnapshot& snapshot) {
-    after_ = snapshot.cursor;
-    refusal_ = apply_(snapshot);
-    if (!refusal_.empty()) return false;
-    applied_ = after_;
+  Report report() {
+    const MutexLock lock(mutex_);
+    return report_;
+  }
+
+  void set_after(const std::string& cursor) {
+    const MutexLock lock(mutex_);
+    report_.after = cursor;
+  }
+
+  // Hands the snapshot to the second thread. It replaces one that is still waiting.
+  void enqueue(RawSnapshot snapshot) {
+    const MutexLock lock(mutex_);
+    report_ = {snapshot.cursor, report_.applied, "", true};
+    pending_ = std::move(snapshot);
+    changed_.notify_all();
+  }
+
+  // Returns nothing after stop().
+  std::optional<RawSnapshot> dequeue() {
+    const MutexLock lock(mutex_);
+    while (!pending_ && !is_stopped_) {
+      changed_.wait(mutex_);
+    }
+    return is_stopped_ ? std::nullopt : std::exchange(pending_, std::nullopt);
+  }
+
+  // Waits until the latest snapshot is applied or refused, but at most for kListenerGrace.
+  void await_listeners() {
+    const auto deadline = Clock::now() + kListenerGrace;
+    const MutexLock lock(mutex_);
+    while (report_.is_applying() && Clock::now() < deadline) {
+      changed_.wait_until(mutex_, deadline);
+    }
+  }
+
+  // Offers a snapshot to the program, and records the result for the next request. Returns the reason of a refusal.
+  std::string handle_snapshot(const RawSnapshot& snapshot) {
+    const auto refusal = apply_(snapshot);
+    if (!refusal) return "";
+    if (refusal->empty()) save_copy(snapshot);
+    const MutexLock lock(mutex_);
+    const bool is_latest = report_.after == snapshot.cursor;
+    if (is_latest && !refusal->empty()) report_.refusal = *refusal;
+    // A new listener can have refused it meanwhile.
+    if (refusal->empty() && (!is_latest || report_.refusal.empty())) report_.applied = snapshot.cursor;
+    changed_.notify_all();
+    return *refusal;
+  }
+
+  void save_copy(const RawSnapshot& snapshot) const {
     try {
       if (!copy_path_.empty()) write_private_file(copy_path_, snapshot.body);
     } catch (const std::system_error& error) {
       warn(std::string("Cannot write the copy ") + error.what() +
            ". Set CONFIG_CENTER_COPIES to a writable directory.");
     }
-    return true;
   }
 
   // Logs each different error once, and the recovery. The first error is often only a closed connection, and a later
@@ -271,8 +388,8 @@ class WatchLoop {
     }
   }
 
-  std::string refusal_message(const RawSnapshot& snapshot) const {
-    return "Refused revision " + std::to_string(snapshot.revision) + " of " + application_ + ": " + refusal_;
+  std::string refusal_message(const RawSnapshot& snapshot, const std::string& reason) const {
+    return "Refused revision " + std::to_string(snapshot.revision) + " of " + application_ + ": " + reason;
   }
 
   void warn(const std::string& message) const { log(settings_.logger, Level::warning, message); }
@@ -287,31 +404,54 @@ class WatchLoop {
   const ApplyCallback apply_;
   std::string copy_path_;  // Empty if there are no copies.
   Transport transport_{settings_};
+
+  // After start(), only the first thread uses these.
+  Process process_;
   std::minstd_rand random_{std::random_device()()};
   std::vector<Server> servers_;
   std::size_t current_ = 0;
-  std::string after_, applied_, refusal_;
   std::string last_error_ = "no response";
   std::map<std::string, std::set<std::string>> logged_errors_;  // Errors by kind, since the last good response.
+
+  Mutex mutex_;  // It is never held while user code runs.
+  std::condition_variable_any changed_;
+  Report report_ CONFIG_CENTER_GUARDED_BY(mutex_);
+  std::optional<RawSnapshot> pending_ CONFIG_CENTER_GUARDED_BY(mutex_);
+  bool is_stopped_ CONFIG_CENTER_GUARDED_BY(mutex_) = false;
+  bool is_planned_end_ CONFIG_CENTER_GUARDED_BY(mutex_) = false;
 };
 
-Watcher::Watcher(const std::string& application, const Settings& settings, ApplyCallback apply)
-    : loop_(std::make_shared<WatchLoop>(application, settings, std::move(apply))) {
+Watcher::Watcher(const std::string& application, const Settings& settings, ApplyCallback apply,
+                 std::shared_ptr<const Work> work)
+    : loop_(std::make_shared<WatchLoop>(application, settings, std::move(apply), std::move(work))) {
   loop_->start();
   const ScopedSignalBlocker blocked;
-  thread_ = std::thread([loop = loop_] { loop->run(); });
+  applier_ = std::thread([loop = loop_] { loop->run_listeners(); });
+  try {
+    poller_ = std::thread([loop = loop_] { loop->run_polls(); });
+  } catch (...) {
+    stop();
+    applier_.join();  // Destroying a running thread would end the program.
+    throw;
+  }
+}
+
+void Watcher::withdraw(const std::string& cursor, const std::string& reason) {
+  loop_->withdraw(cursor, reason);
 }
 
 void Watcher::stop() {
-  loop_->stop();
+  loop_->stop(std::uncaught_exceptions() == 0);
 }
 
 Watcher::~Watcher() {
   stop();
-  if (thread_.get_id() == std::this_thread::get_id()) {
-    thread_.detach();
-  } else {
-    thread_.join();
+  for (std::thread* thread : {&poller_, &applier_}) {
+    if (thread->get_id() == std::this_thread::get_id()) {
+      thread->detach();
+    } else {
+      thread->join();
+    }
   }
 }
 
@@ -335,6 +475,14 @@ std::string current_exception_message() {
   } catch (...) {
     return "exception of an unknown type";
   }
+}
+
+std::string current_exception_type() {
+  const std::type_info* type = abi::__cxa_current_exception_type();
+  if (!type) return "a foreign exception";
+  const std::unique_ptr<char, void (*)(void*)> name(abi::__cxa_demangle(type->name(), nullptr, nullptr, nullptr),
+                                                    std::free);
+  return name ? name.get() : type->name();
 }
 
 std::string truncate_reason(const std::string& reason) {

@@ -1,5 +1,6 @@
 // What is particular to C++. tests/conformance tests the protocol.
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -204,15 +205,11 @@ TEST(Fake, RefusalKeepsTheOldValue) {
 }
 
 TEST(Listeners, GetEachValueUntilTheyAreRemoved) {
-  Strings seen, logged;
-  Options<Shop> options;
-  options.logger = [&](Level, const std::string& message) { logged.push_back(message); };
+  Strings seen;
   Subscription outlives_client;
-  Fake<Shop> fake(Shop(), options);
+  Fake<Shop> fake;
   outlives_client = fake.on_change([&](const Shop& shop) {
-    if (shop.greeting != "a") return;
-    outlives_client.remove();
-    throw std::runtime_error("broken");
+    if (shop.greeting == "a") outlives_client.remove();
   });
   {
     const auto subscription = fake.on_change([&](const Shop& shop) { seen.push_back(shop.greeting); });
@@ -222,7 +219,30 @@ TEST(Listeners, GetEachValueUntilTheyAreRemoved) {
   fake.set({{"greeting", "b"}});
   outlives_client = fake.on_change([](const Shop&) {});
   EXPECT_EQ(seen, (Strings{"hello", "a", "a"}));
-  EXPECT_EQ(logged, Strings{"A listener failed: broken"});
+}
+
+TEST(Listeners, ExceptionRestoresThePreviousValueForThoseThatSawTheNewOne) {
+  Strings seen, logged;
+  Options<Shop> options;
+  options.logger = [&](Level, const std::string& message) { logged.push_back(message); };
+  Fake<Shop> fake({{"greeting", "old"}}, options);
+  const auto record = [&](const std::string& name) {
+    return [&seen, name](const Shop& shop) { seen.push_back(name + " " + shop.greeting); };
+  };
+  Subscription added;
+  const auto before = fake.on_change(record("before"));
+  const auto failing = fake.on_change([&](const Shop& shop) {
+    record("failing")(shop);
+    if (shop.greeting == "old") return;
+    added = fake.on_change(record("added"));
+    throw std::runtime_error("secret");
+  });
+  const auto after = fake.on_change(record("after"));
+  seen.clear();
+  EXPECT_EQ(thrown_message([&] { fake.set({{"greeting", "new"}}); }), "listener 2 threw std::runtime_error");
+  EXPECT_EQ(seen, (Strings{"before new", "failing new", "added new", "before old", "failing old", "added old"}));
+  EXPECT_EQ(logged, Strings{"listener 2 threw std::runtime_error: secret"});
+  EXPECT_EQ(fake.get()->greeting, "old");
 }
 
 TEST(Listeners, DoNotBlockReads) {
@@ -271,10 +291,14 @@ class Threads : public testing::Test {
     ::close(listener_);
   }
 
-  void receive() {
-    connection_ = accept(listener_, nullptr, nullptr);
-    for (char c = 0; read(connection_, &c, 1) == 1 && c != '}';) {
+  // Returns the body of the next request.
+  nlohmann::json receive() {
+    ::close(std::exchange(connection_, accept(listener_, nullptr, nullptr)));
+    std::string body;
+    for (char c = 0; !nlohmann::json::accept(body) && read(connection_, &c, 1) == 1;) {
+      if (c == '{' || !body.empty()) body += c;
     }
+    return nlohmann::json::parse(body);
   }
 
   void respond(const std::string& greeting) {
@@ -290,6 +314,7 @@ class Threads : public testing::Test {
 };
 
 TEST_F(Threads, TwoThreadsCloseTheClient) {
+  shutdown(listener_, SHUT_RDWR);  // The goodbye then fails at once.
   std::thread other([&] { client_->close(); });
   client_->close();
   other.join();
@@ -311,12 +336,65 @@ TEST_F(Threads, ListenerDestroysTheClient) {
   const auto ended = std::make_shared<std::promise<void>>();
   const auto subscription = client_->on_change([&](const Shop& shop) {
     if (shop.greeting == "first") return;
+    shutdown(listener_, SHUT_RDWR);
     client_.reset();
     // The thread sanitizer cannot see the synchronization of set_value_at_thread_exit.
     thread_local const std::shared_ptr<void> at_exit(nullptr, [ended](void*) { ended->set_value(); });
   });
   respond("second");
   ended->get_future().wait();
+}
+
+TEST_F(Threads, PollingGoesOnDuringASlowListenerAndTheLatestSnapshotWins) {
+  Strings seen;
+  std::promise<void> entered, release, done;
+  const auto subscription = client_->on_change([&](const Shop& shop) {
+    seen.push_back(shop.greeting);
+    if (shop.greeting == "latest") done.set_value();
+    if (shop.greeting != "slow") return;
+    entered.set_value();
+    release.get_future().wait();
+  });
+  for (const std::string greeting : {"slow", "skipped", "latest"}) {
+    respond(greeting);
+    if (greeting == "slow") entered.get_future().wait();
+    auto request = receive();
+    request.erase("process");
+    EXPECT_EQ(request, (nlohmann::json{{"after", greeting}, {"applied", "first"}, {"applying", true}, {"wait", "1s"}}));
+  }
+  release.set_value();
+  done.get_future().wait();
+  EXPECT_EQ(seen, (Strings{"first", "slow", "latest"}));
+}
+
+TEST_F(Threads, ExceptionInTheFirstCallEndsTheWaitWithARefusal) {
+  const auto subscription = client_->on_change([](const Shop&) { throw 1; });
+  auto request = receive();
+  request.erase("process");
+  EXPECT_EQ(request, (nlohmann::json{{"after", "first"}, {"refusal", "listener 1 threw int"}, {"wait", "10s"}}));
+  EXPECT_EQ(client_->get()->greeting, "first");
+}
+
+TEST_F(Threads, DestructorSaysGoodbyeWithTheFinalCounts) {
+  client_->record_request(std::chrono::seconds(1), true);
+  client_->record_request(std::chrono::milliseconds(1001), true);
+  client_->record_request({}, false);
+  client_->set_healthy(true);
+  const auto destroyed = std::async(std::launch::async, [&] { client_.reset(); });
+  auto request = receive();
+  respond("first");
+  EXPECT_EQ(request["process"].erase("id"), 1U);
+  EXPECT_EQ(request, nlohmann::json::parse(R"({"after": "first", "applied": "first",
+    "process": {"goodbye": true, "healthy": true, "requests": {"completed": 3, "failed": 2, "slow": 1}}})"));
+}
+
+TEST_F(Threads, StackUnwindingSaysNoGoodbye) {
+  thrown_message([&] {
+    const Client<Shop> client = std::move(*client_);
+    throw std::runtime_error("bug");
+  });
+  pollfd waiting{listener_, POLLIN, 0};
+  EXPECT_EQ(poll(&waiting, 1, 0), 0);
 }
 
 TEST(Settings, InvalidSettingsFailImmediately) {
@@ -341,6 +419,7 @@ TEST(Settings, InvalidSettingsFailImmediately) {
   EXPECT_TRUE(is_invalid("prod/shop", [](Settings& s) { s.token_file = "/"; }));
   EXPECT_TRUE(is_invalid("prod/shop", [](Settings& s) { s.ca_file = "/missing"; }));
   EXPECT_TRUE(is_invalid("prod/shop", [](Settings& s) { s.start_timeout = {}; }));
+  EXPECT_TRUE(is_invalid("prod/shop", [](Settings& s) { s.metrics_url = "file:///secret"; }));
 }
 
 }  // namespace

@@ -2,10 +2,12 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <thread>
@@ -67,9 +69,9 @@ class Client;
 template <class T>
 [[nodiscard]] Client<T> open(const std::string& application, const Options<T>& options = {});
 
-// Holds the current value, and updates it from a background thread that it owns. The named methods are thread-safe, and
+// Holds the current value, and updates it from background threads that it owns. The named methods are thread-safe, and
 // a listener may call them. The destructor closes the client, and must not run during on_change(). A moved-from client
-// may only be destroyed or assigned to. A forked child does not inherit the thread, so it must neither use nor destroy
+// may only be destroyed or assigned to. A forked child does not inherit the threads, so it must neither use nor destroy
 // the client.
 template <class T>
 class Client {
@@ -97,9 +99,12 @@ class Client {
     return state_->current;
   }
 
-  // Calls the listener with the current value on this thread, and then with every new value on the client's thread,
+  // Calls the listener with the current value on this thread, and then with every new value on a thread of the client,
   // until the returned Subscription is destroyed. Listeners run one at a time in registration order, so a slow one
-  // delays the next update. Exceptions that they throw are logged.
+  // delays the next value. Of the values that arrive meanwhile, only the latest is applied.
+  //
+  // An exception refuses the value: the client goes back to the previous one, and calls the listeners that have seen
+  // the refused value with it. An exception in the first call is also reported as a refusal, but the value stays.
   Subscription on_change(std::function<void(const T&)> listener) const {
     const detail::MutexLock lock(state_->listeners_mutex);
     const auto id = state_->next_id++;
@@ -109,13 +114,29 @@ class Client {
       if (const auto state = weak.lock()) state->remove_listener(id);
     });
     const auto previous_thread = state_->subscribing_thread.exchange(std::this_thread::get_id());
-    state_->call_listener(*entry, *get());
+    const std::string reason = state_->call_listener(id, *entry, *get());
     state_->subscribing_thread = previous_thread;
+    const detail::MutexLock watcher_lock(state_->mutex);
+    if (!reason.empty() && watcher_) watcher_->withdraw(state_->cursor, reason);
     return subscription;
   }
 
-  // Stops watching for changes; get() keeps returning the last value. This interrupts a pending request or retry delay,
-  // but waits for a check or listener that is running on the client's thread. It is idempotent.
+  // Counts a request or another unit of work, so that a rollout can stop a change that makes it fail or take more than
+  // a second. It takes no lock.
+  void record_request(std::chrono::duration<double> duration, bool failed) const noexcept {
+    ++state_->work.completed;
+    if (failed) ++state_->work.failed;
+    if (duration > std::chrono::seconds(1)) ++state_->work.slow;
+  }
+
+  // Sets the health that the client reports from its next request on.
+  void set_healthy(bool ok) const noexcept {
+    state_->work.health = ok ? detail::Work::Health::healthy : detail::Work::Health::unhealthy;
+  }
+
+  // Stops watching for changes, and tells the server that this is a planned end, unless an exception is unwinding the
+  // stack. That takes at most a second. It also waits for a check or listener that is running on the client's thread.
+  // get() keeps returning the last value. It is idempotent.
   void close() {
     if (!state_) return;
     state_->closed = true;
@@ -141,7 +162,7 @@ class Client {
     explicit State(const Options<T>& options) : check(options.check), logger(options.logger) {}
 
     // See detail::ApplyCallback.
-    std::string apply(const detail::RawSnapshot& raw) {
+    std::optional<std::string> apply(const detail::RawSnapshot& raw) {
       std::shared_ptr<const Snapshot<T>> next;
       try {
         detail::Decoder<T> decoder(raw.body);
@@ -153,16 +174,30 @@ class Client {
         return detail::truncate_reason(detail::current_exception_message());
       }
       const detail::MutexLock lock(listeners_mutex);
-      auto old = next;  // The old value is destroyed after the readers' mutex is released.
-      {
-        const detail::MutexLock readers_lock(mutex);
-        if (!closed) current.swap(old);
-      }
-      // A copy, because a listener can add and remove listeners.
+      if (closed) return std::nullopt;
+      const auto previous = exchange_current(next);
+      const auto previous_cursor = std::exchange(cursor, raw.cursor);
+      const auto first_added_id = next_id;
+      // These loops use copies, because a listener can add and remove listeners.
       for (const auto& [id, listener] : Listeners(listeners)) {
-        if (!closed && listeners.count(id)) call_listener(*listener, next->value);
+        if (!listeners.count(id)) continue;
+        if (closed) return std::nullopt;
+        const std::string reason = call_listener(id, *listener, next->value);
+        if (reason.empty()) continue;
+        exchange_current(previous);
+        cursor = previous_cursor;
+        for (const auto& [other_id, other] : Listeners(listeners)) {
+          const bool has_seen_it = other_id <= id || other_id >= first_added_id;
+          if (has_seen_it && !closed && listeners.count(other_id)) call_listener(other_id, *other, previous->value);
+        }
+        return reason;
       }
       return "";
+    }
+
+    std::shared_ptr<const Snapshot<T>> exchange_current(std::shared_ptr<const Snapshot<T>> next) {
+      const detail::MutexLock lock(mutex);
+      return std::exchange(current, std::move(next));
     }
 
     void log_unused_keys(const std::set<std::string>& keys) {
@@ -177,11 +212,15 @@ class Client {
         detail::log(logger, Level::warning, "No member takes these keys; check their spelling: " + names);
     }
 
-    void call_listener(const Listener& listener, const T& value) const {
+    // Returns "", or the reason of a refusal. That lacks the exception's message, which can quote a secret.
+    std::string call_listener(std::uint64_t id, const Listener& listener, const T& value) const {
       try {
         listener(value);
+        return "";
       } catch (...) {
-        detail::log(logger, Level::warning, "A listener failed: " + detail::current_exception_message());
+        const std::string reason = "listener " + std::to_string(id) + " threw " + detail::current_exception_type();
+        detail::log(logger, Level::warning, reason + ": " + detail::current_exception_message());
+        return detail::truncate_reason(reason);
       }
     }
 
@@ -193,6 +232,7 @@ class Client {
     const std::function<std::string(const T&)> check;
     const Logger logger;
 
+    detail::Work work;
     std::atomic<bool> closed = false;
     // Identifies the thread that is running a listener inside on_change(), if any.
     std::atomic<std::thread::id> subscribing_thread{std::thread::id()};
@@ -204,7 +244,8 @@ class Client {
     using Listeners = std::map<std::uint64_t, std::shared_ptr<Listener>>;
     detail::RecursiveMutex listeners_mutex;  // It is held while listeners run, and is acquired before `mutex`.
     Listeners listeners CONFIG_CENTER_GUARDED_BY(listeners_mutex);
-    std::uint64_t next_id CONFIG_CENTER_GUARDED_BY(listeners_mutex) = 0;
+    std::uint64_t next_id CONFIG_CENTER_GUARDED_BY(listeners_mutex) = 1;
+    std::string cursor CONFIG_CENTER_GUARDED_BY(listeners_mutex);  // of `current`
   };
 
   explicit Client(const Options<T>& options) : state_(std::make_shared<State>(options)) {}
@@ -217,7 +258,8 @@ template <class T>
 Client<T> open(const std::string& application, const Options<T>& options) {
   Client<T> client(options);
   auto watcher = std::make_unique<detail::Watcher>(
-      application, options, [state = client.state_](const auto& raw) { return state->apply(raw); });
+      application, options, [state = client.state_](const auto& raw) { return state->apply(raw); },
+      std::shared_ptr<const detail::Work>(client.state_, &client.state_->work));
   {
     const detail::MutexLock lock(client.state_->mutex);
     client.watcher_ = std::move(watcher);
@@ -246,7 +288,7 @@ class Fake : public Client<T> {
     detail::RawSnapshot raw;
     raw.body = "{\"values\":" + (values.is_null() ? "{}" : values.dump()) + "}";  // set({}) passes null.
     raw.revision = ++revision_;
-    if (const auto reason = state->apply(raw); !reason.empty()) throw Error(Error::Kind::refused, reason);
+    if (const auto reason = state->apply(raw).value_or(""); !reason.empty()) throw Error(Error::Kind::refused, reason);
   }
 
  private:

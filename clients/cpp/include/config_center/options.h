@@ -14,7 +14,7 @@ class Error : public std::runtime_error {
   enum class Kind {
     bad_settings,  // An option, a variable or the name of the application is invalid.
     rejected,      // The server denies the request, for example because the access key is wrong.
-    refused,       // The values do not fit the program's type, or its check refuses them.
+    refused,       // The values do not fit the program's type, or its check or a listener refuses them.
     unavailable,   // No server gave a snapshot within the start timeout, and there is no usable copy.
   };
 
@@ -29,7 +29,7 @@ class Error : public std::runtime_error {
 // Gives the severity of a log message.
 enum class Level { info, warning };
 
-// Receives log messages. It must be thread-safe, because it runs on the client's thread and on threads that call open()
+// Receives log messages. It must be thread-safe, because it runs on the client's threads and on those that call open()
 // or on_change(). Exceptions that it throws are ignored.
 using Logger = std::function<void(Level, const std::string& message)>;
 
@@ -58,6 +58,16 @@ struct Settings {
   // CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
   std::string copies;
 
+  // Names a page with the program's HTTP metrics in the Prometheus text format. Its counts of requests replace those of
+  // record_request(). It defaults to CONFIG_CENTER_METRICS_URL.
+  std::string metrics_url;
+  // Names a page that responds with 2xx or 3xx within a second while the program is healthy. It defaults to
+  // CONFIG_CENTER_HEALTH_URL.
+  std::string health_url;
+  // Promises that the program closes or destroys the client at each planned exit, including one by SIGTERM. The server
+  // then counts any other end as a crash. The library itself handles no signal.
+  bool closes_on_sigterm = false;
+
   // Lists the active profiles. With "eu", order-eu.yaml overrides order.yaml.
   std::vector<std::string> profiles;
   // Lists the configs to merge; later ones override earlier ones. By default, all configs that have keys are merged.
@@ -75,7 +85,7 @@ template <class T>
 struct Options : Settings {
   // Validates a value before any reader sees it. It returns "" to accept the value, and refuses it by returning a
   // reason or throwing. The reason is logged and sent to the server, so it must not contain secrets. The check runs on
-  // the calling thread during open(), and on the client's thread afterwards.
+  // the calling thread during open(), and on the listeners' thread afterwards.
   std::function<std::string(const T&)> check;
 };
 

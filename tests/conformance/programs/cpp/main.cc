@@ -1,5 +1,6 @@
 // The program that ../../README.md describes.
 #include <cstdio>
+#include <cstdlib>
 #include <future>
 #include <iostream>
 #include <iterator>
@@ -7,6 +8,7 @@
 #include <variant>
 
 #include <config_center/client.h>
+#include <semaphore.h>
 
 struct Pool {
   int size = 1;
@@ -120,12 +122,22 @@ int main(int argc, char** argv) try {
     return shop.pool.size < 1 ? "pool.size must be positive" : "";
   };
 
+  static sem_t releases;
+  sem_init(&releases, 0, 0);
   auto config = config_center::open<Shop>(arguments.at(0), options);
   const auto subscription = config.on_change([](const Shop& shop) {
     print(shop);
     if (shop.greeting == "throw in listener") throw std::runtime_error("the listener has thrown");
+    if (shop.greeting == "wait in listener") sem_wait(&releases);
   });
   for (std::string line; std::getline(std::cin, line);) {
+    std::string command, argument, result;
+    std::istringstream(line) >> command >> argument >> result;
+    if (command == "request")
+      config.record_request(std::chrono::duration<double>(std::stod(argument)), result == "failed");
+    if (command == "healthy") config.set_healthy(argument == "true");
+    if (command == "release") sem_post(&releases);
+    if (command == "exit") std::exit(std::stoi(argument));
     std::future<Shop> readers[4];
     for (auto& reader : readers) {
       reader = std::async(std::launch::async, [&] { return *config.get(); });

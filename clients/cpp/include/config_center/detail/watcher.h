@@ -2,9 +2,11 @@
 // of it, or other macros, than the compiled library.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -22,25 +24,39 @@ struct RawSnapshot {
   std::vector<std::string> sources;
 };
 
-// Gives a snapshot to the program. Returns the reason of a refusal, or "" if the program has accepted it.
-using ApplyCallback = std::function<std::string(const RawSnapshot&)>;
+// Gives a snapshot to the program. Returns the reason of a refusal, "" if the program has accepted it, or nothing if
+// the client was closed before all listeners had it.
+using ApplyCallback = std::function<std::optional<std::string>(const RawSnapshot&)>;
+
+// Holds what the program has said about its requests and its health.
+struct Work {
+  enum class Health { unknown, healthy, unhealthy };
+
+  std::atomic<std::uint64_t> completed = 0, failed = 0, slow = 0;
+  std::atomic<Health> health = Health::unknown;
+};
 
 class WatchLoop;
 
-// Runs the client protocol for one application, and owns the thread that long-polls for changes.
+// Runs the client protocol for one application. It owns a thread that polls and another that applies snapshots, so that
+// the server hears from a program whose listeners are slow.
 class Watcher {
  public:
-  // Applies the initial snapshot on the calling thread, and then starts the background thread. Throws Error.
-  Watcher(const std::string& application, const Settings& settings, ApplyCallback apply);
-  // Stops the thread and joins it. When called on that thread, it detaches it instead.
+  // Applies the initial snapshot on the calling thread, and then starts the threads. Throws Error.
+  Watcher(const std::string& application, const Settings& settings, ApplyCallback apply,
+          std::shared_ptr<const Work> work);
+  // Stops the threads and joins them. When called on one of them, it detaches that one instead.
   ~Watcher();
 
-  // Stops the thread, and does not wait for it.
+  // Reports at once that the program refuses a snapshot which it had accepted. A request can only refuse the latest
+  // snapshot, so this does nothing for an earlier one.
+  void withdraw(const std::string& cursor, const std::string& reason);
+  // Stops the threads, and does not wait for them. They say goodbye, unless the first call is during stack unwinding.
   void stop();
 
  private:
   std::shared_ptr<WatchLoop> loop_;
-  std::thread thread_;
+  std::thread poller_, applier_;
 };
 
 // Writes to `logger`, or to standard error if `logger` is empty.
@@ -48,6 +64,9 @@ void log(const Logger& logger, Level level, const std::string& message) noexcept
 
 // Returns a non-empty description of the exception being handled. It must be called from a catch block.
 std::string current_exception_message();
+
+// Returns the name of the type of the exception being handled. It must be called from a catch block.
+std::string current_exception_type();
 
 // Returns valid UTF-8 of at most 300 bytes.
 std::string truncate_reason(const std::string& reason);

@@ -1,0 +1,56 @@
+#include "process.h"
+
+#include <random>
+#include <utility>
+
+#include <nlohmann/json.hpp>
+
+namespace config_center::detail {
+
+using namespace std::chrono_literals;
+
+Process::Process(const Settings& settings, std::shared_ptr<const Work> work)
+    : settings_(settings), work_(std::move(work)) {
+  for (std::random_device random; id_.size() < 16;) {
+    id_ += "0123456789abcdef"[random() % 16];
+  }
+}
+
+void Process::probe(Transport& transport) {
+  const auto pages = transport.get({settings_.metrics_url, settings_.health_url}, Clock::now() + 1s);
+  if (transport.is_stopped()) return;
+  take_counts(pages[0]);
+  // A program that has never been healthy is still starting.
+  if (const bool ok = pages[1].status >= 200 && pages[1].status < 400; ok || probed_health_) probed_health_ = ok;
+}
+
+void Process::prepare_goodbye(Transport& transport) {
+  is_goodbye_ = true;
+  take_counts(transport.get({settings_.metrics_url}, Clock::now() + 250ms)[0]);
+}
+
+void Process::take_counts(const Response& page) {
+  probed_counts_ = page.status == 200 ? parse_metrics(page.body) : std::nullopt;
+  if (page.status == 200 && !probed_counts_ && !std::exchange(has_logged_unknown_metrics_, true)) {
+    log(settings_.logger, Level::warning,
+        "The metrics page has no known HTTP metric yet. Check CONFIG_CENTER_METRICS_URL.");
+  }
+}
+
+nlohmann::json Process::report() const {
+  nlohmann::json report{{"id", id_}};
+  if (settings_.closes_on_sigterm) report["says_goodbye"] = true;
+  if (is_goodbye_) report["goodbye"] = true;
+  if (const Work::Health health = work_->health; health != Work::Health::unknown || probed_health_) {
+    report["healthy"] = health != Work::Health::unhealthy && probed_health_.value_or(true);
+  }
+  auto counts = probed_counts_;
+  // Reading `completed` last keeps it from being less than the others.
+  const std::uint64_t failed = work_->failed, slow = work_->slow, completed = work_->completed;
+  if (settings_.metrics_url.empty() && completed > 0) counts = RequestCounts{completed, failed, slow};
+  if (counts)
+    report["requests"] = {{"completed", counts->completed}, {"failed", counts->failed}, {"slow", counts->slow}};
+  return report;
+}
+
+}  // namespace config_center::detail
