@@ -53,8 +53,8 @@ func (p *process) report() processReport {
 	if r.Healthy = p.work.healthy.Load(); r.Healthy == nil || (*r.Healthy && p.probedHealth != nil) {
 		r.Healthy = p.probedHealth
 	}
-	if r.Requests = p.probedCounts; p.settings.metricsURL == "" {
-		r.Requests = p.work.counts()
+	if r.Requests = p.work.counts(); r.Requests == nil {
+		r.Requests = p.probedCounts
 	}
 	return r
 }

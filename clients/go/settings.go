@@ -57,8 +57,8 @@ type Options[T any] struct {
 	// to CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
 	Copies string
 
-	// MetricsURL names a page with the program's HTTP metrics in the Prometheus text format. Its counts of requests
-	// replace those of [Client.RecordRequest]. It defaults to CONFIG_CENTER_METRICS_URL.
+	// MetricsURL names a page with the program's HTTP metrics in the Prometheus text format. Its counts are reported
+	// unless the program calls [Client.RecordRequest]. It defaults to CONFIG_CENTER_METRICS_URL.
 	MetricsURL string
 	// HealthURL names a page that responds with 2xx or 3xx within a second while the program is healthy. It defaults to
 	// CONFIG_CENTER_HEALTH_URL.

@@ -47,7 +47,7 @@ nlohmann::json Process::report() const {
   auto counts = probed_counts_;
   // Reading `completed` last keeps it from being less than the others.
   const std::uint64_t failed = work_->failed, slow = work_->slow, completed = work_->completed;
-  if (settings_.metrics_url.empty() && completed > 0) counts = RequestCounts{completed, failed, slow};
+  if (completed > 0) counts = RequestCounts{completed, failed, slow};
   if (counts)
     report["requests"] = {{"completed", counts->completed}, {"failed", counts->failed}, {"slow", counts->slow}};
   return report;

@@ -58,8 +58,8 @@ struct Settings {
   // CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
   std::string copies;
 
-  // Names a page with the program's HTTP metrics in the Prometheus text format. Its counts of requests replace those of
-  // record_request(). It defaults to CONFIG_CENTER_METRICS_URL.
+  // Names a page with the program's HTTP metrics in the Prometheus text format. Its counts are reported unless the
+  // program calls record_request(). It defaults to CONFIG_CENTER_METRICS_URL.
   std::string metrics_url;
   // Names a page that responds with 2xx or 3xx within a second while the program is healthy. It defaults to
   // CONFIG_CENTER_HEALTH_URL.
