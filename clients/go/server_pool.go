@@ -127,11 +127,6 @@ func (p *serverPool) pause(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// isDown reports whether the client is backing off from all servers after errors.
-func (p *serverPool) isDown() bool {
-	return p.current.hasFailed && time.Now().Before(p.current.notBefore)
-}
-
 // poll sends one request to the current server, and selects the server for the next one. It returns an error only if
 // ctx is done; other failures are part of the result.
 func (p *serverPool) poll(ctx context.Context, r report, wait time.Duration) (pollResult, error) {
