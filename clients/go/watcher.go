@@ -35,7 +35,9 @@ type watcher struct {
 
 	stopPolling func() // ends that goroutine, and waits for it
 	closeOnce   sync.Once
-	saveMu      sync.Mutex // held while the copy is written, so that close can wait for that
+
+	saveMu   sync.Mutex // held while the copy is written, and guards isClosed
+	isClosed bool       // No copy is written after close has returned.
 
 	mu                      sync.Mutex // guards the fields below, once follow has been called
 	after, applied, refusal string
@@ -237,7 +239,7 @@ func (w *watcher) handleSnapshot(snapshot *rawSnapshot) error {
 	}
 	w.saveMu.Lock()
 	defer w.saveMu.Unlock()
-	if err == nil {
+	if err == nil && !w.isClosed {
 		if err := w.copy.save(snapshot); err != nil {
 			w.log.Warn("config-center: cannot write the copy on disk; check CONFIG_CENTER_COPIES", "error", err)
 		}
@@ -286,6 +288,7 @@ func (w *watcher) close(isPlanned bool) {
 		}
 		w.saveMu.Lock()
 		defer w.saveMu.Unlock()
+		w.isClosed = true
 	})
 }
 
