@@ -35,7 +35,7 @@ def test_lists_one_item_for_each_change(admin, cli, app):
     assert (latest["published_revision"], latest["environment"], latest["edit_count"]) == (revision, "prod", 15)
     summaries = [edit["summary"] for edit in latest["edits"]]
     assert [summary["keys"] for summary in summaries] == [[{"key": "pool.size", "left": "10", "right": "3"}]] * 5
-    none = dict.fromkeys(("applied", "refused", "running", "lost", "unknown"), 0)
+    none = dict.fromkeys(("applied", "refused", "delivered", "running", "lost", "unknown"), 0)
     instances = latest["instances"]
     assert (instances["updated_instances"], instances["total"], instances["states"]) == (1, 1, none | {"unknown": 1})
     assert "instances" not in first

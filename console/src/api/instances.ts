@@ -11,7 +11,7 @@ export type NodeId = Schemas["NodeId"];
 export type InstanceState = Instance["state"];
 export type StateCounts = Schemas["StateCounts"];
 
-export const instanceStates = ["applied", "running", "refused", "lost", "unknown"] as const;
+export const instanceStates = ["applied", "delivered", "running", "refused", "lost", "unknown"] as const;
 
 const buildStateCounts = (count: (state: InstanceState) => number) =>
   Object.fromEntries(instanceStates.map((state) => [state, count(state)])) as StateCounts;

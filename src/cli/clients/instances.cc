@@ -41,6 +41,7 @@ Result<contract::ListInstancesRequest> parse_instance_filter(const std::string& 
 std::string format_state_counts(const InstanceStateCounts& state_counts) {
   std::vector<std::string> parts;
   if (state_counts.applied != 0) parts.push_back(tr("{} applied", state_counts.applied));
+  if (state_counts.delivered != 0) parts.push_back(tr("{} delivered", state_counts.delivered));
   if (state_counts.running != 0) parts.push_back(tr("{} running", state_counts.running));
   if (state_counts.refused != 0) parts.push_back(tr("{} refused", state_counts.refused));
   if (state_counts.lost != 0) parts.push_back(tr("{} lost", state_counts.lost));

@@ -26,7 +26,7 @@ export function Adoption({ change: { instances } }: { change: Change }) {
         {t("live", { updated: instances.updated_instances, count: instances.total })}{" "}
         {instances.incomplete && t("incomplete")}
       </Text>{" "}
-      <StateSummary counts={{ ...instances.states, applied: 0, running: 0, unknown: 0 }} />
+      <StateSummary counts={{ ...instances.states, applied: 0, delivered: 0, running: 0, unknown: 0 }} />
     </>
   );
 }

@@ -1,4 +1,4 @@
-// The five states of instances. Each has a shape, so that none is told by its colour alone.
+// The states of instances. Each has a shape, so that none is told by its colour alone.
 import type { ReactNode } from "react";
 import { Group, Text } from "@mantine/core";
 
@@ -10,11 +10,13 @@ export const stateMessages = defineMessages("instance-states", {
   en: {
     applied: "applied",
     refused: "refused",
+    delivered: "delivered",
     running: "running",
     lost: "lost",
     unknown: "unknown",
     about_applied: "The instance reported that it applied the content.",
     about_refused: "The instance reported that it refused the content.",
+    about_delivered: "The agent passed the content on, and the program has not confirmed it.",
     about_running: "The instance received the content and is still watching for changes.",
     about_lost: "The instance stopped watching for changes, or keeps restarting.",
     about_unknown: "The instance reads without watching, or a node did not respond.",
@@ -22,11 +24,13 @@ export const stateMessages = defineMessages("instance-states", {
   zh: {
     applied: "已应用",
     refused: "已拒绝",
+    delivered: "已送达",
     running: "运行中",
     lost: "已失联",
     unknown: "未知",
     about_applied: "实例上报已应用该内容。",
     about_refused: "实例上报已拒绝该内容。",
+    about_delivered: "agent 已把内容交给程序，但程序没有确认。",
     about_running: "实例收到内容后仍在正常监听变更。",
     about_lost: "实例已停止监听变更，或在反复重启。",
     about_unknown: "实例只读取、不监听，或有节点没有响应。",
@@ -44,6 +48,12 @@ const shapes: Record<InstanceState, ReactNode> = {
     <>
       <rect x="0.5" y="0.5" width="15" height="15" rx="2" />
       <path d="M5 5l6 6M11 5l-6 6" className={classes.sign} />
+    </>
+  ),
+  delivered: (
+    <>
+      <circle cx="8" cy="8" r="6.7" className={classes.ring} />
+      <path d="M5 8.2l2.1 2.1 3.9-4.4" className={classes.ring} />
     </>
   ),
   running: (

@@ -75,7 +75,7 @@ export function InstanceStatus({ address, releaseNumber }: { address: ConfigAddr
           {[...(total > 0 ? parts : []), incomplete].filter(Boolean).join(" · ")}
         </Text>
       </ConfigLink>
-      <StateSummary counts={{ ...states, applied: 0, running: 0, unknown: 0 }} />
+      <StateSummary counts={{ ...states, applied: 0, delivered: 0, running: 0, unknown: 0 }} />
     </>
   );
 }

@@ -194,6 +194,7 @@ void add_instances(monitoring::ExpositionBuilder& page, NodeStats& stats) {
   const MutexLock lock(stats.mutex);
   const InstanceStateCounts counts = stats.program_states;
   for (const auto& [name, count] : {std::pair("applied", counts.applied),
+                                    {"delivered", counts.delivered},
                                     {"running", counts.running},
                                     {"refused", counts.refused},
                                     {"lost", counts.lost},
