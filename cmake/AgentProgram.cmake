@@ -15,7 +15,8 @@ set(names_api_client call delta_read failover token_source watch)
 set(names_agent hook agent atomic_file config_set config_watcher content disk_cache environment_variables
   last_good_config_tracker file_reconciler kubernetes/kubernetes_client kubernetes/managed_kube_object kubernetes/object_data
   kubernetes/object_reconciler kubernetes/pod_template kubernetes/resource kubernetes/workload_status merged_configs
-  apply_status_tracker process_group process_lookup program_runner server_pool settings status_reporter template)
+  apply_status_tracker process_group metrics_page process_lookup program_monitor program_runner server_pool settings
+  status_reporter template)
 set(names_http beast_impl client/client client/url message/dictionary message/request_response message/response_head
   transport/channel_binding transport/static_build)
 set(names_cli address cli clients/agent clients/agent_options clients/run completion completion_engine credential_store

@@ -13,6 +13,7 @@
 #include "agent/kubernetes/kubernetes_client.h"
 #include "agent/kubernetes/object_reconciler.h"
 #include "agent/logger.h"
+#include "agent/program_monitor.h"
 #include "agent/status_reporter.h"
 #include "base/clock.h"
 
@@ -36,15 +37,17 @@ class RetryBackoff {
   milliseconds delay_ = kInitialRetryDelay;
 };
 
-// Manages all of the agent's outputs. `settings` and `reporter` must outlive it. With `run_once`, nothing is retried,
-// or monitored after it has been applied.
+// Manages all of the agent's outputs. `settings`, `cache` and `reporter` must outlive it. With `run_once`, nothing is
+// retried, or monitored after it has been applied.
 class OutputManager {
  public:
-  OutputManager(const AgentSettings& settings, Path marker_dir, StatusReporter& reporter, bool run_once)
+  OutputManager(const AgentSettings& settings, const DiskCache& cache, StatusReporter& reporter, bool run_once)
       : settings_(settings),
         reporter_(reporter),
         once_(run_once),
-        files_(settings, std::move(marker_dir)),
+        cache_(cache),
+        last_good_(cache.load().value_or(ConfigSet{})),
+        files_(settings, cache.directory(), last_good_),
         objects_(settings, run_once ? milliseconds(0) : ObjectReconciler::kProbationPeriod),
         ready_(settings.ready_file.empty() || ready_file_exists(settings.ready_file)) {}
 
@@ -72,7 +75,7 @@ class OutputManager {
     if (signal_targets_due_ && steady_now() >= *signal_targets_due_) {
       signal_targets_due_.reset();
       if (files_.poll_signaled_processes()) signal_targets_due_ = steady_now() + kSignalTargetPollInterval;
-      report_files();
+      settle_files();
     }
     if (objects_due_ && steady_now() >= *objects_due_) update_objects();
     if (files_ok_ && objects_state_.all_written && !ready_) {
@@ -94,7 +97,7 @@ class OutputManager {
   bool is_applied() const {
     return files_ok_ && objects_state_.all_written &&
            std::ranges::all_of(settings_.objects, [&](const KubeObjectSettings& object) {
-             return objects_.object_status(object.resource).state == ApplyState::applied;
+             return objects_.object_status(object.resource).state <= ApplyState::delivered;
            });
   }
 
@@ -105,7 +108,33 @@ class OutputManager {
     if (!ready_) files_.cancel_pending_hooks();
     report_files();  // a refusal does not wait for the commands of other files
     files_ok_ &= files_.run_pending_hooks();
+    settle_files();
+  }
+
+  void settle_files() {
+    report_files();  // a refusal does not wait for the program to go back either
+    files_.end_trials(/*waits_for_signaled_processes=*/!once_);
     report_files();
+    save_last_good();
+  }
+
+  // The configs of a file that is refused, or still may be, stay as they were. Objects keep their own last good content
+  // in the cluster.
+  void save_last_good() {
+    std::vector<std::string> held_back;
+    for (const FileSettings& file : settings_.files)
+      if (!files_.is_good(file)) held_back.insert(held_back.end(), file.selectors.begin(), file.selectors.end());
+    ConfigSet good = configs_;
+    for (const FetchedConfig* config : select_configs(configs_, held_back))
+      good.by_address.erase(config->address);
+    for (const FetchedConfig* config : select_configs(last_good_, held_back))
+      good.by_address.emplace(config->address, *config);
+    const bool is_unchanged =
+        good.by_address == last_good_.by_address && good.position.timeline == last_good_.position.timeline;
+    if (is_unchanged && (is_saved_ || !good.is_timeline_confirmed)) return;
+    last_good_ = std::move(good);
+    is_saved_ = true;
+    save_or_warn(cache_, last_good_);
   }
 
   void report_files() {
@@ -131,6 +160,9 @@ class OutputManager {
   const AgentSettings& settings_;
   StatusReporter& reporter_;
   const bool once_;
+  const DiskCache& cache_;
+  ConfigSet last_good_;
+  bool is_saved_ = false;  // The copy that was loaded can be that of another list of servers.
   FileReconciler files_;
   ObjectReconciler objects_;
   bool ready_;
@@ -150,7 +182,7 @@ bool ready_file_exists(const Path& ready_file) {
 }
 
 Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const DiskCache& cache, bool run_once,
-                       int stop_fd) {
+                       int stop_fd, const std::function<bool()>& is_exiting) {
   if (!settings.objects.empty()) TRYV(KubernetesClient::in_cluster());
   const std::vector<std::string> selectors = settings.all_config_selectors();
   auto initial = load_initial_configs(servers, selectors, cache, settings.start_timeout, stop_fd);
@@ -163,9 +195,9 @@ Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const
     if (is_readable(stop_fd)) return true;
     return fail(std::move(initial).error());
   }
-  if (!initial->is_from_disk_cache) save_or_warn(cache, initial->configs);
-  StatusReporter reporter(servers.options());
-  OutputManager outputs(settings, cache.directory(), reporter, run_once);
+  StatusReporter reporter(servers.options(), /*names_process=*/true);
+  ProgramMonitor monitor(run_once ? ProbeUrls{} : settings.probe_urls, reporter);
+  OutputManager outputs(settings, cache, reporter, run_once);
   outputs.set_configs(initial->configs);
   if (run_once) {
     TRYV(outputs.run_due_tasks());
@@ -175,15 +207,17 @@ Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const
       TRYV(outputs.run_due_tasks());
     }
     if (initial->is_from_disk_cache) reporter.report({});  // do not wait for a server again
+    if (outputs.is_applied()) monitor.say_goodbye();
     return outputs.is_applied();
   }
   // The watcher keeps long-polling while a check or command runs, so that this instance is not considered lost.
-  ConfigWatcher watcher(servers, reporter, selectors, cache, *std::move(initial));
+  ConfigWatcher watcher(servers, reporter, selectors, *std::move(initial));
   do {
     if (auto latest = watcher.take_update()) outputs.set_configs(*std::move(latest));
     TRYV(outputs.run_due_tasks());
     wait_readable({stop_fd, watcher.update_event_fd()}, outputs.time_until_due());
   } while (!is_readable(stop_fd));
+  if (is_exiting()) monitor.say_goodbye();
   return true;
 }
 

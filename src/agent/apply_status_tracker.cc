@@ -35,7 +35,8 @@ void ApplyStatusTracker::set_status(const std::string& destination_id, const std
     for (const std::string& address : changed)
       tracked.applied_hashes.erase(address);
   }
-  if (status.state == ApplyState::applied) {
+  if (status.state <= ApplyState::delivered) {
+    tracked.last_success = status.state;
     tracked.applied_hashes = hashes;
     tracked.affected_addresses.clear();
     if (!changed.empty()) tracked.last_applied_addresses = std::move(changed);
@@ -44,8 +45,8 @@ void ApplyStatusTracker::set_status(const std::string& destination_id, const std
   }
   tracked.reports.clear();
   for (const FetchedConfig* config : used) {
-    ConfigApplyReport& report =
-        tracked.reports.emplace_back(ConfigApplyReport{.address = config->address, .revision = config->revision});
+    ConfigApplyReport& report = tracked.reports.emplace_back(
+        ConfigApplyReport{.address = config->address, .revision = config->revision, .state = tracked.last_success});
     if (!tracked.affected_addresses.contains(config->address)) continue;
     report.state = status.state;
     report.reason = status.details.empty() ? status.reason : fmt::format("{}: {}", status.reason, status.details);

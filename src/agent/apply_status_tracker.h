@@ -11,8 +11,9 @@
 
 namespace cc::agent {
 
-// In ascending precedence: a config with several outputs reports the highest of their states.
-enum class ApplyState : unsigned char { applied, applying, refused };
+// In ascending precedence: a config with several outputs reports the highest of their states. Content is `delivered`
+// if it was passed on to a program that has not confirmed it.
+enum class ApplyState : unsigned char { applied, delivered, applying, refused };
 
 struct ConfigApplyReport {
   std::string address;
@@ -36,8 +37,8 @@ struct ApplyStatus {
 // thread-safe.
 class ApplyStatusTracker {
  public:
-  // Attributes `status` to the configs that changed since the output was last applied; the others stay applied. Until
-  // the first success, it is attributed to all of them.
+  // Attributes `status` to the configs that changed since the output was last applied or delivered; the others
+  // keep that state. Until the first success, it is attributed to all of them.
   void set_status(const std::string& destination_id, const std::vector<std::string>& selectors,
                   const ConfigSet& configs, const ApplyStatus& status);
   // Sets the state to `applying`, unless the output already has a status for these revisions.
@@ -52,6 +53,7 @@ class ApplyStatusTracker {
     std::map<std::string, std::size_t> applied_hashes;  // Hash of each config as last applied, by address.
     std::set<std::string> affected_addresses;           // The configs that the last status was attributed to.
     std::set<std::string> last_applied_addresses;       // The configs in the last applied change.
+    ApplyState last_success = ApplyState::delivered;
     std::vector<ConfigApplyReport> reports;
   };
   std::map<std::string, OutputState> outputs_;

@@ -7,6 +7,7 @@
 
 #include <cerrno>
 #include <charconv>
+#include <cstdlib>
 
 #include <grp.h>
 #include <pwd.h>
@@ -102,8 +103,7 @@ Result<> parse_file_owner(std::string_view text, FilePermissions& permissions) {
 
 Result<AtomicFile> AtomicFile::stage(const Path& path, std::string_view content, const FilePermissions& permissions) {
   const Path target = resolve_symlinks(path);
-  Path temp_path = target.parent_path() / (".new-" + target.filename().string());
-  if (target.extension() != path.extension()) temp_path += path.extension();
+  const Path temp_path = target.parent_path() / ("." + target.filename().string() + ".tmp");
   ::unlink(temp_path.c_str());  // from a process that was killed
   const int fd = ::open(temp_path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
   if (fd < 0) return file_error(errors::AgentFileCreate{}, temp_path, errno);
@@ -129,6 +129,28 @@ Result<> AtomicFile::commit() {
   }
   temp_path_.clear();
   return sync_directory(target_path_.parent_path());
+}
+
+Result<PreviewDirectory> PreviewDirectory::create(const Path& path, std::string_view content) {
+  std::error_code error, ignored;
+  Path parent = std::filesystem::temp_directory_path(error);
+  // This is writable even in a container with a read-only root file system.
+  if (error || ::access(parent.c_str(), W_OK) != 0) parent = "/dev/shm";
+  std::string directory = parent / "config-center-check-XXXXXX";
+  if (::mkdtemp(directory.data()) == nullptr) return file_error(errors::AgentFileCreate{}, directory, errno);
+  PreviewDirectory preview(directory / path.filename());
+  for (std::filesystem::directory_iterator it(path.parent_path(), error), end; !error && it != end;
+       it.increment(error)) {
+    const Path name = it->path().filename();
+    if (name != path.filename()) std::filesystem::create_symlink(it->path(), directory / name, ignored);
+  }
+  TRYV(write_file(preview.file(), content, 0600));
+  return preview;
+}
+
+PreviewDirectory::~PreviewDirectory() {
+  std::error_code ignored;
+  if (!file_.empty()) std::filesystem::remove_all(file_.parent_path(), ignored);
 }
 
 Result<FileBackup> FileBackup::capture(const Path& path) {

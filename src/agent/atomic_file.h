@@ -27,8 +27,8 @@ Result<unsigned> parse_file_mode(std::string_view text);
 // Parses "www-data", "root:www-data" or ":www-data", also with numeric IDs.
 Result<> parse_file_owner(std::string_view text, FilePermissions& permissions);
 
-// Stages new content for `path` in a synced file ".new-NAME" in the same directory. The name keeps its extension,
-// because check commands infer the format from it. Follows symbolic links.
+// Stages new content for `path` in a synced file ".NAME.tmp" in the same directory. Programs that load all files with
+// some extension from that directory do not see it. Follows symbolic links.
 class AtomicFile {
  public:
   static Result<AtomicFile> stage(const Path& path, std::string_view content, const FilePermissions& permissions);
@@ -41,7 +41,6 @@ class AtomicFile {
     return *this;
   }
 
-  const Path& temp_path() const { return temp_path_; }
   Result<> commit();  // Replaces the target. Call at most once.
 
  private:
@@ -49,11 +48,31 @@ class AtomicFile {
   Path target_path_, temp_path_;
 };
 
+// A private temporary directory that stands in for the directory of `path`, so that `content` can be checked
+// where no program watches. It has `content` under the name of `path`, and links to all other entries, so that relative
+// includes work.
+class PreviewDirectory {
+ public:
+  static Result<PreviewDirectory> create(const Path& path, std::string_view content);
+  ~PreviewDirectory();
+  PreviewDirectory(PreviewDirectory&& other) noexcept : file_(std::exchange(other.file_, Path())) {}
+  PreviewDirectory& operator=(PreviewDirectory&&) = delete;
+
+  const Path& file() const { return file_; }
+
+ private:
+  explicit PreviewDirectory(Path file) : file_(std::move(file)) {}
+  Path file_;
+};
+
 // An in-memory copy of a file's content, mode and owner, or a record that the file did not exist.
 class FileBackup {
  public:
   static Result<FileBackup> capture(const Path& path);
   Result<> restore() const;  // Restores the file atomically.
+
+  bool has_content() const { return content_.has_value(); }
+  void set_content(std::string content) { content_ = std::move(content); }
 
  private:
   Path target_path_;

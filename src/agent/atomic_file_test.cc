@@ -31,7 +31,6 @@ TEST_F(AtomicFileTest, KeepsTheOldContentUntilReplaced) {
   auto next = AtomicFile::stage(path_, "new", {});
   ASSERT_TRUE(next) << next.error().message;
   EXPECT_EQ(read_file(path_), "old");
-  EXPECT_EQ(read_file(next->temp_path()), "new");
   ASSERT_TRUE(next->commit());
   EXPECT_EQ(read_file(path_), "new");
   EXPECT_EQ(file_mode(path_), 0640u);
@@ -61,12 +60,22 @@ TEST_F(AtomicFileTest, FollowsSymbolicLinks) {
   EXPECT_EQ(read_file(path_), "new");
 }
 
-TEST_F(AtomicFileTest, KeepsTheExtensionForChecks) {
-  EXPECT_EQ(AtomicFile::stage(path_, "new", {})->temp_path().filename(), ".new-shop.conf");
+TEST_F(AtomicFileTest, APreviewHasTheNewContentAndTheOtherFilesInAnotherDirectory) {
   ASSERT_TRUE(write_file(path_, "old"));
-  const Path link = directory_.path() / "link.yaml";
-  ASSERT_EQ(::symlink("shop.conf", link.c_str()), 0);
-  EXPECT_EQ(AtomicFile::stage(link, "new", {})->temp_path().extension(), ".yaml");
+  ASSERT_TRUE(write_file(directory_.path() / "included", "text"));
+  Path file;
+  {
+    const auto preview = PreviewDirectory::create(path_, "new");
+    file = preview.value().file();
+    EXPECT_EQ(file.filename(), path_.filename());
+    EXPECT_EQ(read_file(file), "new");
+    EXPECT_EQ(read_file(file.parent_path() / "included"), "text");
+    EXPECT_EQ(file_mode(file.parent_path()), 0700u);
+    EXPECT_EQ(files(), 2u);
+  }
+  EXPECT_FALSE(std::filesystem::exists(file.parent_path()));
+  EXPECT_EQ(read_file(path_), "old");
+  EXPECT_EQ(files(), 2u);
 }
 
 TEST_F(AtomicFileTest, RestoresABackup) {

@@ -77,11 +77,10 @@ Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vect
 }
 
 ConfigWatcher::ConfigWatcher(ServerPool& servers, StatusReporter& reporter, std::vector<std::string> selectors,
-                             DiskCache cache, InitialConfigs initial)
+                             InitialConfigs initial)
     : servers_(servers),
       reporter_(reporter),
       selectors_(std::move(selectors)),
-      cache_(std::move(cache)),
       update_event_fd_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
       thread_([this, configs = std::move(initial.configs),
                from_disk = initial.is_from_disk_cache](const std::stop_token& stop) {
@@ -105,7 +104,6 @@ std::optional<ConfigSet> ConfigWatcher::take_update() {
 }
 
 void ConfigWatcher::publish_update(const ConfigSet& configs) {
-  save_or_warn(cache_, configs);
   const MutexLock lock(mutex_);
   latest_ = configs;
   const std::uint64_t increment = 1;

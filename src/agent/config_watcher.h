@@ -28,13 +28,13 @@ Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vect
                                             const DiskCache& cache, std::chrono::milliseconds start_timeout,
                                             int stop_fd);
 
-// Long-polls for changes on its own thread and saves them to the disk cache. Has the reporter resend its reports
-// whenever a node may have lost them. Thread-safe.
+// Long-polls for changes on its own thread. Has the reporter resend its reports whenever a node may have lost them.
+// Thread-safe.
 //
 // `servers` and `reporter` must outlive the watcher, which needs exclusive use of `servers`.
 class ConfigWatcher {
  public:
-  ConfigWatcher(ServerPool& servers, StatusReporter& reporter, std::vector<std::string> selectors, DiskCache cache,
+  ConfigWatcher(ServerPool& servers, StatusReporter& reporter, std::vector<std::string> selectors,
                 InitialConfigs initial);
   ~ConfigWatcher();  // Interrupts `servers` permanently and joins the thread.
   ConfigWatcher(const ConfigWatcher&) = delete;
@@ -52,7 +52,6 @@ class ConfigWatcher {
   ServerPool& servers_;
   StatusReporter& reporter_;
   const std::vector<std::string> selectors_;
-  const DiskCache cache_;
   const int update_event_fd_;
   Mutex mutex_;
   std::optional<ConfigSet> latest_ GUARDED_BY(mutex_);

@@ -113,7 +113,7 @@ DiskCache::DiskCache(Path directory, std::span<const std::string> servers, std::
   file_prefix_ = sha256_hex(identity).substr(0, 32);
 }
 
-DiskCache DiskCache::last_good_cache() const {
+DiskCache DiskCache::for_restarts() const {
   DiskCache other = *this;
   other.file_prefix_ = "good-" + file_prefix_;
   return other;

@@ -1,4 +1,5 @@
-// Caches the last fetched configs in a file that only its owner can read, so that a program can start without a server.
+// Keeps the last good configs in a file that only its owner can read, so that a program can start without a server, and
+// can go back from content that it refuses. Content is saved only once its program has not refused it.
 #pragma once
 
 #include <span>
@@ -21,9 +22,9 @@ class DiskCache {
   DiskCache(Path directory, std::span<const std::string> servers, std::string_view credential,
             std::span<const std::string> selectors);
 
-  // Returns a separate cache for configs that a program has run with successfully. The main cache is unsuitable,
-  // because other commands save everything they fetch there.
-  DiskCache last_good_cache() const;
+  // Returns a separate cache for `run --restart`. What is good for a job that a plain `run` starts before it, such as
+  // a migration, need not be good for its program.
+  DiskCache for_restarts() const;
 
   Result<> save(const ConfigSet& configs) const;
   // Returns the latest entry whose server list overlaps ours. Failing that, returns the latest entry fetched with the

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <csignal>
 #include <list>
+#include <thread>
 #include <utility>
 
 #include <fmt/format.h>
@@ -26,6 +27,7 @@ constexpr std::chrono::seconds kDeliveryGracePeriod{30};
 constexpr std::chrono::seconds kSignalTargetWatchPeriod{10};
 // A pod that is deleted stops its program first, and the sidecar a moment later.
 constexpr std::chrono::seconds kSignalTargetGracePeriod{3};
+constexpr std::chrono::milliseconds kConfirmationPollInterval{250};
 
 bool is_fatal_signal(int signal) {
   return signal == SIGTERM || signal == SIGINT || signal == SIGQUIT || signal == SIGKILL;
@@ -43,8 +45,25 @@ unsigned default_file_mode() {
   return 0666 & ~mask;
 }
 
+bool share_hooks(const FileSettings& file, const FileSettings& other) {
+  return (!file.on_change.empty() && file.on_change == other.on_change) ||
+         (!file.confirm_hook.empty() && file.confirm_hook == other.confirm_hook);
+}
+
+ApplyStatus exit_refusal(const FileSettings& file) {
+  return {.state = ApplyState::refused,
+          .reason = fmt::format("{} was written, but the program ended after the signal", file.path.string()),
+          .is_caused_by_last_change = true};
+}
+
+void restore_files(const std::map<Path, FileBackup>& backups) {
+  for (const auto& [path, backup] : backups)
+    if (const auto restored = backup.restore(); !restored)
+      log.error("cannot restore a file", {{"reason", restored.error()}});
+}
+
 bool must_update_together(const FileSettings& file, const FileSettings& other, const ConfigSet& configs) {
-  if (file.path == other.path || (!file.on_change.empty() && file.on_change == other.on_change)) return true;
+  if (file.path == other.path || share_hooks(file, other)) return true;
   // Files rendered from the same configs are independent, because each contains the whole revision.
   const auto file_configs = select_configs(configs, file.selectors),
              other_configs = select_configs(configs, other.selectors);
@@ -58,12 +77,19 @@ bool must_update_together(const FileSettings& file, const FileSettings& other, c
 
 }  // namespace
 
-FileReconciler::FileReconciler(const AgentSettings& settings, Path pending_hooks_dir)
+FileReconciler::FileReconciler(const AgentSettings& settings, Path pending_hooks_dir, const ConfigSet& last_good)
     : settings_(settings), pending_hooks_dir_(std::move(pending_hooks_dir)), default_mode_(default_file_mode()) {
   if (pending_hooks_dir_.empty()) return;
   std::error_code error;
-  for (const FileSettings& file : settings_.files)
-    if (std::filesystem::exists(marker_path(file), error)) pending_hook_paths_.insert(file.path.string());
+  for (const FileSettings& file : settings_.files) {
+    if (!std::filesystem::exists(marker_path(file), error)) continue;
+    pending_hook_paths_.insert(file.path.string());
+    auto on_disk = read_file(file.path), good = render(file, last_good);
+    auto backup = FileBackup::capture(file.path);
+    if (!on_disk || !good || !backup) continue;
+    backup->set_content(*std::move(good));
+    begin_trial({.contents = {{file.path, *std::move(on_disk)}}, .last_good = {{file.path, *std::move(backup)}}});
+  }
 }
 
 // The name depends only on the path, so that the marker stays valid when the settings change.
@@ -79,7 +105,8 @@ void FileReconciler::save_pending_hooks() const {
     if (!pending_hook_paths_.contains(file.path.string())) {
       std::filesystem::remove(marker, error);
     } else if (!std::filesystem::exists(marker, error)) {
-      const auto saved = write_file(marker, file.path.string() + "\n", 0600);
+      auto saved = make_directories(pending_hooks_dir_, 0700);
+      if (saved) saved = write_file(marker, file.path.string() + "\n", 0600);
       if (!saved) log.debug("cannot save that a command is pending", {{"reason", saved.error()}});
     }
   }
@@ -90,7 +117,7 @@ void FileReconciler::record_refusal(std::map<std::string, ApplyStatus>& failures
                                     std::string reason, const Error& cause) const {
   ApplyStatus status{.state = ApplyState::refused, .reason = std::move(reason), .details = cause.message};
   for (const FileSettings& other : settings_.files) {
-    if (other.path != file.path && (file.on_change.empty() || other.on_change != file.on_change)) continue;
+    if (other.path != file.path && !share_hooks(file, other)) continue;
     if (files_with_env_values_.contains(other.path)) status.details.clear();
   }
   failures.insert_or_assign(file.path.string(), std::move(status));
@@ -103,20 +130,22 @@ ApplyStatus FileReconciler::file_status(const FileSettings& file) const {
     const auto failed = failed_hooks_.find(path);
     return failed != failed_hooks_.end() ? failed->second : ApplyStatus{.state = ApplyState::applying};
   }
+  const auto outcome = outcomes_.find(&file);
+  const bool is_confirmed = outcome != outcomes_.end() && outcome->second == Outcome::confirmed;
+  ApplyStatus success{.state = is_confirmed ? ApplyState::applied : ApplyState::delivered};
   const auto target = signal_targets_.find(&file);
-  if (target == signal_targets_.end()) return {};
-  if (target->second.has_exited) {
-    return {.state = ApplyState::refused,
-            .reason = fmt::format("{} was written, but the program ended after the signal", path),
-            .is_caused_by_last_change = true};
-  }
-  return target->second.missing_since ? ApplyStatus{.state = ApplyState::applying, .is_caused_by_last_change = true}
-                                      : ApplyStatus{};
+  if (target == signal_targets_.end()) return success;
+  if (target->second.has_exited) return exit_refusal(file);
+  if (target->second.missing_since) return {.state = ApplyState::applying, .is_caused_by_last_change = true};
+  return success;
 }
 
-// Returns nullopt if the file is up to date.
-std::optional<FileReconciler::PendingUpdate> FileReconciler::stage_update(const FileSettings& file,
-                                                                          const ConfigSet& configs) {
+bool FileReconciler::is_good(const FileSettings& file) const {
+  return file_status(file).state != ApplyState::refused && !pending_hook_paths_.contains(file.path.string()) &&
+         std::ranges::none_of(trials_, [&](const Trial& trial) { return trial.contents.contains(file.path); });
+}
+
+Result<std::string> FileReconciler::render(const FileSettings& file, const ConfigSet& configs) {
   const auto resolve = [&](const FlatKeyValues& keys) {
     auto resolved = resolve_placeholders_with_env(keys, {});
     const auto plain = resolve_placeholders(keys);
@@ -127,7 +156,13 @@ std::optional<FileReconciler::PendingUpdate> FileReconciler::stage_update(const 
       .profiles = settings_.profiles, .resolve_placeholders = resolve, .on_warning = [&](const std::string& warning) {
         log.warn(warning, {{"file", file.path.string()}});
       }};
-  auto content = render_content(file, configs, options);
+  return render_content(file, configs, options);
+}
+
+// Returns nullopt if the file is up to date.
+std::optional<FileReconciler::PendingUpdate> FileReconciler::prepare_update(const FileSettings& file,
+                                                                            const ConfigSet& configs) {
+  auto content = render(file, configs);
   if (!content) {
     record_refusal(failed_updates_, file, fmt::format("cannot make {}", file.path.string()), content.error());
     return PendingUpdate{&file, fail(std::move(content).error())};
@@ -136,10 +171,11 @@ std::optional<FileReconciler::PendingUpdate> FileReconciler::stage_update(const 
   const auto used = select_configs(configs, file.selectors);
   permissions.default_mode = std::ranges::any_of(used, &FetchedConfig::is_secret) ? 0600 : default_mode_;
   if (is_file_up_to_date(file.path, *content, permissions)) return std::nullopt;
-  auto staged = AtomicFile::stage(file.path, *content, permissions);
-  if (staged && !file.check_hook.empty()) {
+  if (!file.check_hook.empty()) {
+    auto preview = PreviewDirectory::create(file.path, *content);
+    if (!preview) return PendingUpdate{&file, fail(std::move(preview).error())};
     const auto check_result =
-        run_hook(file.check_hook, settings_.command_timeout, {{"CONFIG_CENTER_FILE", staged->temp_path().string()}});
+        run_hook(file.check_hook, settings_.command_timeout, {{"CONFIG_CENTER_FILE", preview->file().string()}});
     if (!check_result) {
       record_refusal(failed_updates_, file, fmt::format("the check of {} failed", file.path.string()),
                      check_result.error());
@@ -147,14 +183,14 @@ std::optional<FileReconciler::PendingUpdate> FileReconciler::stage_update(const 
           &file, fail(errors::AgentCheckRejected{.check = file.check_hook.describe(), .cause = check_result.error()})};
     }
   }
-  return PendingUpdate{&file, std::move(staged)};
+  return PendingUpdate{&file, std::move(content), permissions};
 }
 
 // Requires that at least one of `updates` has failed.
 void FileReconciler::report_failure(const std::vector<PendingUpdate>& updates) {
   std::map<std::string, std::string> reasons;
   for (const PendingUpdate& change : updates)
-    if (!change.staged_file) reasons.emplace(change.file->path.string(), change.staged_file.error().message);
+    if (!change.content) reasons.emplace(change.file->path.string(), change.content.error().message);
   // Errors of the file system quote no content.
   for (const auto& [path, reason] : reasons)
     failed_updates_.emplace(path, ApplyStatus{.state = ApplyState::refused, .reason = reason});
@@ -169,67 +205,171 @@ void FileReconciler::report_failure(const std::vector<PendingUpdate>& updates) {
     failure_log_.record_failure(kUpdateFailedMessage, path, reason);
 }
 
+// Moves the matching rejection from `earlier` to `rejections_`.
+bool FileReconciler::repeats_rejection(const std::vector<PendingUpdate>& updates, std::list<Rejection>& earlier) {
+  Contents contents;
+  for (const PendingUpdate& change : updates)
+    contents.emplace(change.file->path, change.content.value_or(""));
+  const auto rejection = std::ranges::find(earlier, contents, &Rejection::contents);
+  if (rejection == earlier.end()) return false;
+  for (const auto& [path, content] : contents)
+    failed_updates_.insert_or_assign(path.string(), rejection->status);
+  rejections_.splice(rejections_.end(), earlier, rejection);
+  return true;
+}
+
+// Returns the paths of the files that have hooks.
+std::set<std::string> FileReconciler::mark_hooks_pending(const Contents& contents) {
+  std::set<std::string> paths;
+  for (const FileSettings& file : settings_.files)
+    if (contents.contains(file.path) && file.has_hooks_after_change()) paths.insert(file.path.string());
+  pending_hook_paths_.insert(paths.begin(), paths.end());
+  if (!paths.empty()) save_pending_hooks();
+  return paths;
+}
+
 bool FileReconciler::commit_updates(std::vector<PendingUpdate> updates, Revision revision) {
-  if (!std::ranges::all_of(updates, [](const PendingUpdate& change) { return change.staged_file.has_value(); })) {
+  const auto give_up = [&](PendingUpdate& change, const Error& error) {
+    change.content = fail(error);
     report_failure(updates);
     return false;
-  }
-  // Saved first: if the process is killed now, it runs the commands after its restart.
-  const std::set<std::string> before = pending_hook_paths_;
-  for (const PendingUpdate& change : updates)
-    if (!change.file->on_change.empty()) pending_hook_paths_.insert(change.file->path.string());
-  if (pending_hook_paths_ != before) save_pending_hooks();
+  };
+  for (PendingUpdate& change : updates)
+    if (!change.content) return give_up(change, Error(change.content.error()));
   // A retry begins with the file that failed, so that the others are not replaced and restored each time.
   std::ranges::partition(updates,
                          [&](const PendingUpdate& change) { return failed_replacements_.contains(change.file->path); });
-  std::set<Path> replaced;
-  std::vector<FileBackup> backups;
+  Trial trial;
+  std::vector<std::pair<PendingUpdate*, AtomicFile>> staged_files;
   for (PendingUpdate& change : updates) {
     const Path& path = change.file->path;
-    // A file that is listed twice, for two commands, has only one staged file.
-    if (!replaced.insert(path).second) continue;
+    // A file that is listed twice, for two commands, is written only once.
+    if (!trial.contents.emplace(path, *change.content).second) continue;
+    auto staged = AtomicFile::stage(path, *change.content, change.permissions);
+    if (!staged) return give_up(change, staged.error());
+    staged_files.emplace_back(&change, *std::move(staged));
+  }
+  // Saved first: if the process is killed now, it runs the commands after its restart.
+  const std::set<std::string> before = pending_hook_paths_;
+  const bool needs_backups = !mark_hooks_pending(trial.contents).empty() || staged_files.size() > 1;
+  for (auto& [change, staged] : staged_files) {
+    const Path& path = change->file->path;
     const auto done = [&]() -> Result<> {
-      if (updates.size() > 1) {
+      if (needs_backups) {
         TRY(FileBackup backup, FileBackup::capture(path));
-        backups.push_back(std::move(backup));
+        trial.last_good.emplace(path, std::move(backup));
       }
-      return change.staged_file->commit();
+      return staged.commit();
     }();
     if (done) continue;
     failed_replacements_.insert(path);
-    change.staged_file = fail(done.error());
-    report_failure(updates);
-    for (const FileBackup& backup : backups)
-      if (const auto restored = backup.restore(); !restored)
-        log.error("cannot restore a file", {{"reason", restored.error()}});
+    restore_files(trial.last_good);
     pending_hook_paths_ = before;
     save_pending_hooks();
-    return false;
+    return give_up(*change, done.error());
   }
-  for (const Path& path : replaced) {
+  for (const auto& [path, content] : trial.contents) {
     log.info("file replaced", {{"file", path.string()}, {"revision", revision}});
     failure_log_.record_success(path.string());
     failed_replacements_.erase(path);
     failed_hooks_.erase(path.string());
     undelivered_since_.erase(path.string());
   }
+  std::erase_if(outcomes_, [&](const auto& entry) { return trial.contents.contains(entry.first->path); });
+  begin_trial(std::move(trial));
   return true;
 }
 
-void FileReconciler::record_hook_result(const FileSettings& file, const Result<>& result) {
+// Takes over the trials of related files. Their content is not good yet, so their backups win.
+void FileReconciler::begin_trial(Trial trial) {
+  const auto is_related = [&](const Trial& earlier) {
+    for (const FileSettings& file : settings_.files) {
+      if (!trial.contents.contains(file.path)) continue;
+      for (const FileSettings& other : settings_.files)
+        if (earlier.contents.contains(other.path) && (file.path == other.path || share_hooks(file, other))) return true;
+    }
+    return false;
+  };
+  trials_.remove_if([&](Trial& earlier) {
+    if (!is_related(earlier)) return false;
+    trial.contents.merge(earlier.contents);
+    for (auto& [path, backup] : earlier.last_good)
+      trial.last_good.insert_or_assign(path, std::move(backup));
+    return true;
+  });
+  trials_.push_back(std::move(trial));
+}
+
+void FileReconciler::end_trials(bool waits_for_signaled_processes) {
+  trials_.remove_if([&](Trial& trial) { return is_over(trial, waits_for_signaled_processes); });
+}
+
+bool FileReconciler::is_over(Trial& trial, bool waits_for_signaled_processes) {
+  const bool can_go_back =
+      std::ranges::any_of(trial.last_good, [](const auto& entry) { return entry.second.has_content(); });
+  bool is_undecided = false;
+  for (const FileSettings& file : settings_.files) {
+    if (!trial.contents.contains(file.path)) continue;
+    const auto target = signal_targets_.find(&file);
+    const bool is_watched = target != signal_targets_.end() && target->second.must_survive;
+    const auto outcome = outcomes_.find(&file);
+    if (can_go_back && is_watched && target->second.has_exited) return go_back(trial, file, exit_refusal(file));
+    if (can_go_back && outcome != outcomes_.end() && outcome->second >= Outcome::failed)
+      return go_back(trial, file, ApplyStatus(failed_hooks_.at(file.path.string())));
+    is_undecided |= pending_hook_paths_.contains(file.path.string()) || (is_watched && waits_for_signaled_processes);
+  }
+  return !is_undecided;
+}
+
+// Returns false, with the new content back on disk, if the last good content fails in the same way.
+bool FileReconciler::go_back(Trial& trial, const FileSettings& refuser, const ApplyStatus& refusal) {
+  std::map<Path, FileBackup> refused;
+  for (const auto& [path, content] : trial.contents)
+    if (auto backup = FileBackup::capture(path)) refused.emplace(path, *std::move(backup));
+  std::set<std::string> to_notify = mark_hooks_pending(trial.contents);
+  restore_files(trial.last_good);
+  signal_targets_.erase(&refuser);
+  const std::string path = refuser.path.string();
+  if (const Outcome failure = outcomes_[&refuser]; failure >= Outcome::failed) {
+    run_hooks({path});
+    if (outcomes_[&refuser] == failure) {
+      outcomes_.erase(&refuser);  // The next attempt to go back follows the next retry of the hooks.
+      restore_files(refused);
+      failed_hooks_.insert_or_assign(path, refusal);
+      trial.was_program_down = true;
+      return false;
+    }
+  } else {
+    pending_hook_paths_.erase(path);  // The program has exited, and reads the file at its next start.
+    save_pending_hooks();
+  }
+  to_notify.erase(path);
+  run_hooks(to_notify);
+  log.error("the configs are refused; the last good content is back", {{"file", path}, {"reason", refusal.reason}});
+  for (const auto& [restored, content] : trial.contents)
+    failed_updates_.insert_or_assign(restored.string(), refusal);
+  // A program that was down may have come back between the two attempts, so it gets the new content once more.
+  if (!trial.was_program_down) rejections_.push_back({.contents = std::move(trial.contents), .status = refusal});
+  return true;
+}
+
+FileReconciler::Outcome FileReconciler::record_hook_result(const FileSettings& file, const Result<>& result) {
   const SteadyTime now = steady_now();
   const Hook& action = file.on_change;
   if (result || is_process_not_found(result)) {
-    if (action.signal == 0) return;
-    signal_targets_.insert_or_assign(&file, SignalTarget{.watched_until = now + kSignalTargetWatchPeriod,
-                                                         .missing_since = result ? std::nullopt : std::optional(now),
-                                                         .must_survive = result && !is_fatal_signal(action.signal)});
-    return;
+    if (action.signal != 0) {
+      signal_targets_.insert_or_assign(&file, SignalTarget{.watched_until = now + kSignalTargetWatchPeriod,
+                                                           .missing_since = result ? std::nullopt : std::optional(now),
+                                                           .must_survive = result && !is_fatal_signal(action.signal)});
+    }
+    // Only the program itself can answer a request.
+    return action.url.empty() ? Outcome::delivered : Outcome::confirmed;
   }
   const std::string path = file.path.string();
   const bool is_undelivered = action.command.empty() && !result.error().is<errors::AgentRequestFailed>();
-  if (is_undelivered && now < undelivered_since_.try_emplace(path, now).first->second + kDeliveryGracePeriod) return;
-  record_refusal(failed_hooks_, file, fmt::format("{} was written, but the reload failed", path), result.error());
+  if (!is_undelivered || now >= undelivered_since_.try_emplace(path, now).first->second + kDeliveryGracePeriod)
+    record_refusal(failed_hooks_, file, fmt::format("the reload of {} failed", path), result.error());
+  return is_undelivered ? Outcome::undelivered : Outcome::failed;
 }
 
 bool FileReconciler::poll_signaled_processes() {
@@ -249,37 +389,68 @@ bool FileReconciler::poll_signaled_processes() {
   return !signal_targets_.empty();
 }
 
-bool FileReconciler::run_pending_hooks() {
-  bool ok = true;
-  std::vector<std::pair<const Hook*, Result<>>> tried;  // with their results
-  std::set<std::string> remaining;
+Result<> FileReconciler::run_logged(const Hook& action) {
+  if (action.empty()) return {};
+  const std::string subject = action.describe();
+  auto result = run_hook(action, settings_.command_timeout);
+  if (result) {
+    log.info("command succeeded after a change", {{"command", subject}});
+    failure_log_.record_success(subject);
+  } else if (is_process_not_found(result)) {
+    log.warn("no signal was sent after a change", {{"reason", result.error()}});
+  } else {
+    failure_log_.record_failure("command failed", subject, result.error().message);
+  }
+  return result;
+}
+
+Result<> FileReconciler::await_confirmation(const Hook& confirmation) {
+  const SteadyTime deadline = steady_now() + settings_.confirm_timeout;
+  auto result = run_hook(confirmation, settings_.command_timeout);
+  while (!result && steady_now() < deadline) {
+    std::this_thread::sleep_for(kConfirmationPollInterval);
+    result = run_hook(confirmation, settings_.command_timeout);
+  }
+  if (result) {
+    failure_log_.record_success(confirmation.describe());
+  } else {
+    failure_log_.record_failure("the program did not confirm a change", confirmation.describe(),
+                                result.error().message);
+  }
+  return result;
+}
+
+// Runs each distinct hook of these files once. Returns false if any failed; those stay pending.
+bool FileReconciler::run_hooks(const std::set<std::string>& paths) {
+  using Results = std::vector<std::pair<const Hook*, Result<>>>;
+  const auto run_once = [](Results& results, const Hook& hook, const auto& run) {
+    const auto known = std::ranges::find_if(results, [&](const auto& other) { return *other.first == hook; });
+    return known != results.end() ? known->second : results.emplace_back(&hook, run()).second;
+  };
+  Results actions, confirmations;
+  std::set<std::string> failed;
   for (const FileSettings& file : settings_.files) {
-    const Hook& action = file.on_change;
-    if (!pending_hook_paths_.contains(file.path.string()) || action.empty()) continue;
-    auto attempt = std::ranges::find_if(tried, [&](const auto& other) { return *other.first == action; });
-    if (attempt == tried.end()) {
-      const std::string subject = action.describe();
-      const auto result = run_hook(action, settings_.command_timeout);
-      if (result) {
-        log.info("command succeeded after a change", {{"command", subject}});
-        failure_log_.record_success(subject);
-      } else if (is_process_not_found(result)) {
-        log.warn("no signal was sent after a change", {{"reason", result.error()}});
-      } else {
-        failure_log_.record_failure("command failed; retrying later", subject, result.error().message);
-      }
-      attempt = tried.emplace(tried.end(), &action, result);
+    const std::string path = file.path.string();
+    if (!paths.contains(path)) continue;
+    const Result<> result = run_once(actions, file.on_change, [&] { return run_logged(file.on_change); });
+    Outcome outcome = record_hook_result(file, result);
+    if (result && !file.confirm_hook.empty()) {
+      const Result<> confirmed =
+          run_once(confirmations, file.confirm_hook, [&] { return await_confirmation(file.confirm_hook); });
+      outcome = confirmed ? Outcome::confirmed : Outcome::unconfirmed;
+      if (!confirmed)
+        record_refusal(failed_hooks_, file, fmt::format("the program did not confirm {}", path), confirmed.error());
     }
-    record_hook_result(file, attempt->second);
-    if (attempt->second || is_process_not_found(attempt->second)) continue;
-    remaining.insert(file.path.string());
-    ok = false;
+    outcomes_.insert_or_assign(&file, outcome);
+    if (outcome >= Outcome::undelivered) failed.insert(path);
   }
-  if (remaining != pending_hook_paths_) {
-    pending_hook_paths_ = std::move(remaining);
-    save_pending_hooks();
-  }
-  return ok;
+  const auto is_done = [&](const std::string& path) { return paths.contains(path) && !failed.contains(path); };
+  if (std::erase_if(pending_hook_paths_, is_done) != 0) save_pending_hooks();
+  return failed.empty();
+}
+
+bool FileReconciler::run_pending_hooks() {
+  return run_hooks(std::set(pending_hook_paths_));
 }
 
 void FileReconciler::cancel_pending_hooks() {
@@ -289,9 +460,10 @@ void FileReconciler::cancel_pending_hooks() {
 
 bool FileReconciler::sync_files(const ConfigSet& configs) {
   failed_updates_.clear();
+  std::list<Rejection> earlier_rejections = std::exchange(rejections_, {});
   std::list<PendingUpdate> remaining;
   for (const FileSettings& file : settings_.files) {
-    if (auto change = stage_update(file, configs)) {
+    if (auto change = prepare_update(file, configs)) {
       remaining.push_back(*std::move(change));
     } else {
       failure_log_.record_success(file.path.string());
@@ -309,7 +481,7 @@ bool FileReconciler::sync_files(const ConfigSet& configs) {
       for (auto other = remaining.begin(); other != remaining.end();)
         other = must_update_together(*batch[i].file, *other->file, configs) ? take(other) : std::next(other);
     }
-    ok &= commit_updates(std::move(batch), configs.position.revision);
+    ok &= !repeats_rejection(batch, earlier_rejections) && commit_updates(std::move(batch), configs.position.revision);
   }
   return ok;
 }

@@ -1,6 +1,7 @@
 // Local files that are kept up to date with configs.
 #pragma once
 
+#include <list>
 #include <map>
 #include <optional>
 #include <set>
@@ -15,23 +16,32 @@
 
 namespace cc::agent {
 
-// Writes the files and runs their check and `on_change` actions. Methods block while these run. Not thread-safe.
+// Writes the files and runs their hooks. New content is on trial until the program has accepted it, and gives way to
+// the last good content if the program refuses it. Methods block while hooks run. Not thread-safe.
 class FileReconciler {
  public:
   // `pending_hooks_dir` holds a marker for each file whose command has not succeeded yet, so that the command is rerun
-  // after a restart, even with different settings. An empty path disables markers. `settings` must outlive this object.
-  FileReconciler(const AgentSettings& settings, Path pending_hooks_dir);
+  // after a restart, even with different settings. An empty path disables markers. Such a file is on trial, and would
+  // go back to what `last_good` renders. `settings` must outlive this object.
+  FileReconciler(const AgentSettings& settings, Path pending_hooks_dir, const ConfigSet& last_good);
 
   // Atomically replaces each changed file once it passes its check, and marks its command as pending. Files that share
   // a command, or whose configs were published in one revision, are replaced together or not at all. Logs failures and
   // returns false, in which case the caller should retry later.
   bool sync_files(const ConfigSet& configs);
-  // Runs each pending command once. Returns false if any failed; those stay pending.
+  // Runs each pending command once, and waits for its confirmation. Returns false if any failed; those stay pending.
   bool run_pending_hooks();
   void cancel_pending_hooks();
   // Checks that the processes targeted by recent signals are running. Returns true if it should be called again soon.
   bool poll_signaled_processes();
 
+  // Restores the last good content of refused files, and tells their programs. The refused content is not written again
+  // until other content has been offered. It stays on disk only if there is no earlier content, or if that fails in the
+  // same way: then the program is down, and may even need the new content to start.
+  void end_trials(bool waits_for_signaled_processes);
+
+  // Whether the file has its latest content, and that content is no longer on trial.
+  bool is_good(const FileSettings& file) const;
   // Returns the outcome of the file's last update and command. `file` must be an element of `settings.files`.
   ApplyStatus file_status(const FileSettings& file) const;
 
@@ -39,8 +49,23 @@ class FileReconciler {
   // A file that is not up to date.
   struct PendingUpdate {
     const FileSettings* file;
-    Result<AtomicFile> staged_file;  // Holds a value only if the file passed its check.
+    Result<std::string> content;  // Holds a value only if it passed the check.
+    FilePermissions permissions{};
   };
+  using Contents = std::map<Path, std::string>;
+
+  // Files that were replaced together, and that their programs may still refuse.
+  struct Trial {
+    Contents contents{};
+    std::map<Path, FileBackup> last_good{};
+    bool was_program_down = false;
+  };
+  struct Rejection {
+    Contents contents;
+    ApplyStatus status;
+  };
+
+  enum class Outcome { confirmed, delivered, undelivered, failed, unconfirmed };
 
   // Tracks a signaled process until it has survived the change for a while.
   struct SignalTarget {
@@ -49,10 +74,19 @@ class FileReconciler {
     bool must_survive = false, has_exited = false;
   };
 
-  void record_hook_result(const FileSettings& file, const Result<>& result);
-  std::optional<PendingUpdate> stage_update(const FileSettings& file, const ConfigSet& configs);
+  Result<std::string> render(const FileSettings& file, const ConfigSet& configs);
+  std::optional<PendingUpdate> prepare_update(const FileSettings& file, const ConfigSet& configs);
+  bool run_hooks(const std::set<std::string>& paths);
+  Result<> run_logged(const Hook& action);
+  Result<> await_confirmation(const Hook& confirmation);
+  Outcome record_hook_result(const FileSettings& file, const Result<>& result);
+  void begin_trial(Trial trial);
+  bool is_over(Trial& trial, bool waits_for_signaled_processes);
+  bool go_back(Trial& trial, const FileSettings& refuser, const ApplyStatus& refusal);
+  std::set<std::string> mark_hooks_pending(const Contents& contents);
   void record_refusal(std::map<std::string, ApplyStatus>& failures, const FileSettings& file, std::string reason,
                       const Error& cause) const;
+  bool repeats_rejection(const std::vector<PendingUpdate>& updates, std::list<Rejection>& earlier);
   bool commit_updates(std::vector<PendingUpdate> updates, Revision revision);
   void report_failure(const std::vector<PendingUpdate>& updates);
   void save_pending_hooks() const;
@@ -67,6 +101,9 @@ class FileReconciler {
   std::map<std::string, ApplyStatus> failed_updates_, failed_hooks_;  // by path
   std::map<std::string, SteadyTime> undelivered_since_;  // First failed delivery of a signal or request, by path.
   std::map<const FileSettings*, SignalTarget> signal_targets_;
+  std::map<const FileSettings*, Outcome> outcomes_;  // of the hooks, since the file was last replaced
+  std::list<Trial> trials_;
+  std::list<Rejection> rejections_;
   FailureLog failure_log_;
 };
 

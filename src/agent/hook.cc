@@ -21,7 +21,6 @@
 #include "base/clock.h"
 #include "base/system/exec_arguments.h"
 #include "base/text/text.h"
-#include "net/http/client/client.h"
 #include "net/http/client/url.h"
 
 namespace cc::agent {
@@ -30,7 +29,7 @@ namespace {
 constexpr std::size_t kMaxOutputBytes = 2000;  // maximum length of a command's output in a message
 constexpr int kMaxSignals = 64;
 constexpr std::chrono::milliseconds kExitPollInterval{10};  // interval for checking whether a command has exited
-constexpr std::size_t kMaxActionResponseBytes = 1u << 20;
+constexpr std::size_t kMaxResponseBytes = 16u << 20;        // pages of metrics can be large
 
 Result<> signal_process(pid_t process, int signal) {
   if (::kill(process, signal) == 0) return {};
@@ -77,10 +76,7 @@ std::string http_method(const Hook& hook) {
 }
 
 Result<> send_action_request(const Hook& hook, std::chrono::milliseconds timeout) {
-  TRY(const ActionUrl url, parse_action_url(hook.url));
-  TRY(http::Client client,
-      http::Client::create({.url = url.server, .timeout = timeout, .max_body_bytes = kMaxActionResponseBytes}));
-  TRY(const http::ClientResponse response, client.send({.method = http_method(hook), .target = url.target}));
+  TRY(const http::ClientResponse response, send_local_request(http_method(hook), hook.url, timeout));
   if (response.status / 100 == 2) return {};
   return fail(errors::AgentRequestFailed{.status = response.status,
                                          .body = escape_unprintable(response.body, kMaxOutputBytes)});
@@ -134,6 +130,14 @@ Result<pid_t> start_command(const std::vector<std::string>& command, const Envir
 }
 
 }  // namespace
+
+Result<http::ClientResponse> send_local_request(const std::string& method, const std::string& url,
+                                                std::chrono::milliseconds timeout) {
+  TRY(const ActionUrl parts, parse_action_url(url));
+  TRY(http::Client client,
+      http::Client::create({.url = parts.server, .timeout = timeout, .max_body_bytes = kMaxResponseBytes}));
+  return client.send({.method = method, .target = parts.target});
+}
 
 std::vector<std::string> make_shell_argv(std::string command_line) {
   return {"/bin/sh", "-c", std::move(command_line)};

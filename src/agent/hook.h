@@ -8,6 +8,7 @@
 #include "base/result.h"
 #include "base/system/file.h"
 #include "base/system/process.h"
+#include "net/http/client/client.h"
 
 namespace cc::agent {
 
@@ -28,6 +29,10 @@ struct Hook {
 
 // Returns invalid_argument if members are missing or exclude each other.
 Result<> validate_hook(const Hook& hook);
+
+// Sends a request without a body or credentials to `url`, and returns the response, whatever its status.
+Result<http::ClientResponse> send_local_request(const std::string& method, const std::string& url,
+                                                std::chrono::milliseconds timeout);
 
 // Returns the arguments that run `command_line` with sh.
 std::vector<std::string> make_shell_argv(std::string command_line);

@@ -19,6 +19,7 @@
 #include "agent/logger.h"
 #include "agent/merged_configs.h"
 #include "agent/process_group.h"
+#include "agent/program_monitor.h"
 #include "agent/status_reporter.h"
 #include "base/clock.h"
 #include "base/system/exec_arguments.h"
@@ -32,7 +33,8 @@ using EnvMap = LastGoodConfigTracker::EnvMap;
 constexpr int kExitNotFound = 127, kExitCannotExecute = 126;  // the exit statuses of a shell
 constexpr milliseconds kForever{-1};
 constexpr milliseconds kGroupPollInterval{20};  // only the end of a child process causes a signal
-constexpr milliseconds kKillTimeout{5'000};     // a process that waits for a device, or is not reaped, survives SIGKILL
+constexpr milliseconds kStartupPollInterval{200};
+constexpr milliseconds kKillTimeout{5'000};  // a process that waits for a device, or is not reaped, survives SIGKILL
 
 int report_start_failure(const std::string& program, int error) {
   std::string reason = std::system_category().message(error);
@@ -85,7 +87,11 @@ class Supervisor {
  public:
   Supervisor(const ChildProcessSettings& settings, SignalQueue& signals, LastGoodConfigTracker& tracker,
              StatusReporter& reporter)
-      : settings_(settings), signals_(signals), tracker_(tracker), reporter_(reporter) {}
+      : settings_(settings),
+        signals_(signals),
+        tracker_(tracker),
+        reporter_(reporter),
+        monitor_(settings.probe_urls, reporter) {}
 
   int run(ConfigWatcher& watcher) {
     if (const int failed = start(); failed != 0) return failed;
@@ -98,7 +104,7 @@ class Supervisor {
       if (group_.exit_status() && !group_.is_empty()) stop();  // the processes that the program has left
       if (kill_due_ && steady_now() >= *kill_due_) kill();
       if (group_.is_empty() || (give_up_due_ && steady_now() >= *give_up_due_ && group_.exit_status())) {
-        if (!is_restarting_ || is_shutting_down_) return *group_.exit_status();
+        if (!is_restarting_ || is_shutting_down_) return finish(*group_.exit_status());
         if (const int failed = start(); failed != 0) return failed;
       }
       if (const auto due = next_stage_at(); due && steady_now() >= *due) {
@@ -110,12 +116,18 @@ class Supervisor {
   }
 
  private:
+  int finish(int status) {
+    if (status == 0 || (is_shutting_down_ && is_shutdown_signal(status - 128))) monitor_.say_goodbye();
+    return status;
+  }
+
   // Returns 0, or an exit status if the program cannot be started.
   int start() {
     is_restarting_ = has_sent_stop_signal_ = has_handled_exit_ = false;
     change_due_.reset();
     kill_due_.reset();
     give_up_due_.reset();
+    monitor_.program_started();
     for (;;) {
       const EnvMap& variables = tracker_.activate_env(steady_now());
       const auto started = group_.start(settings_.command, build_environ(variables), signals_.original_mask());
@@ -129,14 +141,18 @@ class Supervisor {
   void report() {
     std::vector<ConfigApplyReport> reports = tracker_.apply_reports();
     // A running process keeps its variables, so its survival of a signal says nothing about them.
-    if (settings_.change_mode == ConfigChangeMode::signal)
-      std::erase_if(reports, [](const ConfigApplyReport& entry) { return entry.state != ApplyState::refused; });
+    if (settings_.change_mode == ConfigChangeMode::signal && !tracker_.has_pending_change()) {
+      for (ConfigApplyReport& entry : reports)
+        if (entry.state != ApplyState::refused) entry.state = ApplyState::delivered;
+    }
     reporter_.report(reports);
   }
 
   std::optional<SteadyTime> next_stage_at() const {
     if (is_restarting_ || is_shutting_down_ || group_.exit_status()) return std::nullopt;
-    return tracker_.next_probation_deadline();
+    const std::optional<SteadyTime> deadline = tracker_.next_probation_deadline();
+    if (deadline && monitor_.is_starting()) return steady_now() + kStartupPollInterval;
+    return deadline;
   }
 
   bool try_rollback(int status) {
@@ -154,6 +170,7 @@ class Supervisor {
   }
 
   void send_stop_signal(int signal) {
+    monitor_.program_stopping();
     group_.signal_all(signal);
     group_.signal_all(SIGCONT);  // a suspended process does not handle signals
     has_sent_stop_signal_ |= signal == settings_.stop_signal;
@@ -216,7 +233,7 @@ class Supervisor {
       log.info("configs changed; sending a signal to the program", {{"signal", signal_name(settings_.change_signal)}});
       group_.signal_leader(settings_.change_signal);
       tracker_.activate_env(steady_now());
-      return;
+      return report();
     }
     log.info("configs changed; restarting the program");
     is_restarting_ = true;
@@ -227,6 +244,7 @@ class Supervisor {
   SignalQueue& signals_;
   LastGoodConfigTracker& tracker_;
   StatusReporter& reporter_;
+  ProgramMonitor monitor_;
   ProcessGroup group_;
   bool is_restarting_ = false, is_shutting_down_ = false, has_sent_stop_signal_ = false, has_handled_exit_ = false;
   std::optional<SteadyTime> change_due_, kill_due_, give_up_due_;
@@ -238,7 +256,7 @@ Error refuse_initial_configs(const ChildProcessSettings& settings, const ServerP
   if (initial.is_from_disk_cache) return std::move(error).with_advice(errors::AgentFromLastCopy{});
   LastGoodConfigTracker tracker(settings.selectors, {}, std::nullopt);
   tracker.submit_candidate(initial.configs, fail(error));
-  StatusReporter(servers.options()).report(tracker.apply_reports());
+  StatusReporter(servers.options(), /*names_process=*/true).report(tracker.apply_reports());
   return error;
 }
 
@@ -246,9 +264,9 @@ Error refuse_initial_configs(const ChildProcessSettings& settings, const ServerP
 Result<int> exec_program(const ChildProcessSettings& settings, ServerPool& servers, const DiskCache& cache) {
   TRY(const InitialConfigs initial,
       load_initial_configs(servers, settings.selectors, cache, settings.start_timeout, -1));
-  if (!initial.is_from_disk_cache) save_or_warn(cache, initial.configs);
   const auto variables = build_child_env(settings, initial.configs);
   if (!variables) return fail(refuse_initial_configs(settings, servers, initial, variables.error()));
+  if (!initial.is_from_disk_cache) save_or_warn(cache, initial.configs);
   std::vector<std::string> args = settings.command;
   std::vector<std::string> environment = build_environ(*variables);
   ::execvpe(args.front().c_str(), make_argv(args).data(), make_argv(environment).data());
@@ -303,14 +321,11 @@ Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const Confi
 
 Result<int> supervise_child_process(const ChildProcessSettings& settings, ServerPool& servers, const DiskCache& cache) {
   if (settings.change_mode == ConfigChangeMode::none) return exec_program(settings, servers, cache);
-  // With --restart, only a content with which the program has run is saved. Otherwise, each one is.
   const bool can_roll_back = settings.change_mode == ConfigChangeMode::restart;
-  const DiskCache good_cache = can_roll_back ? cache.last_good_cache() : DiskCache(),
-                  latest_cache = can_roll_back ? DiskCache() : cache;
+  const DiskCache good_cache = can_roll_back ? cache.for_restarts() : cache;
   SignalQueue signals;
   const auto load_initial = [&] {
-    return load_initial_configs(servers, settings.selectors, can_roll_back ? good_cache : latest_cache,
-                                settings.start_timeout, signals.fd());
+    return load_initial_configs(servers, settings.selectors, good_cache, settings.start_timeout, signals.fd());
   };
   auto initial = load_initial();
   while (!initial) {
@@ -321,7 +336,6 @@ Result<int> supervise_child_process(const ChildProcessSettings& settings, Server
     if (is_shutdown_signal(number) || number == SIGHUP || number == SIGUSR1 || number == SIGUSR2) return 128 + number;
     initial = load_initial();
   }
-  if (!initial->is_from_disk_cache) save_or_warn(latest_cache, initial->configs);
   auto variables = build_child_env(settings, initial->configs);
   auto last_good = load_last_good(settings, good_cache, initial->configs, variables);
   if (!variables) {
@@ -331,8 +345,8 @@ Result<int> supervise_child_process(const ChildProcessSettings& settings, Server
   }
   LastGoodConfigTracker tracker(settings.selectors, good_cache, std::move(last_good));
   tracker.submit_candidate(initial->configs, std::move(variables));
-  StatusReporter reporter(servers.options());
-  ConfigWatcher watcher(servers, reporter, settings.selectors, latest_cache, *std::move(initial));
+  StatusReporter reporter(servers.options(), /*names_process=*/true);
+  ConfigWatcher watcher(servers, reporter, settings.selectors, *std::move(initial));
   return Supervisor(settings, signals, tracker, reporter).run(watcher);
 }
 

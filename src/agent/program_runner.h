@@ -24,6 +24,7 @@ struct ChildProcessSettings {
   KeyRenderOptions key_options{};
   bool override_existing_env = false;               // also replace variables that are already set
   std::chrono::milliseconds start_timeout{10'000};  // How long to wait for a server at startup.
+  ProbeUrls probe_urls;                             // Not used with ConfigChangeMode::none.
   ConfigChangeMode change_mode = ConfigChangeMode::none;
   int change_signal = SIGHUP;                      // for ConfigChangeMode::signal
   int stop_signal = SIGTERM;                       // for ConfigChangeMode::restart

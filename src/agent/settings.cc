@@ -76,6 +76,7 @@ Result<> add_file_settings(YamlFieldReader& fields, std::vector<FileSettings>& f
                                            });
   read_command(fields, "check", file.check_hook);
   read_command(fields, "command", file.on_change);
+  read_command(fields, "confirm", file.confirm_hook);
   fields.read_with_parser<int>("signal", file.on_change.signal, parse_signal);
   fields.read("pid_file", file.on_change.pid_file);
   fields.read("process", file.on_change.process_name);
@@ -141,6 +142,9 @@ void read_agent_settings(YamlFieldReader& root, AgentSettings& settings) {
   root.read("ready_file", settings.ready_file);
   root.read("start_timeout", settings.start_timeout);
   root.read("command_timeout", settings.command_timeout);
+  root.read("confirm_timeout", settings.confirm_timeout);
+  root.read("health_url", settings.probe_urls.health);
+  root.read("metrics_url", settings.probe_urls.metrics);
   root.read("resync_interval", settings.resync_interval);
   if (settings.resync_interval < kMinResyncInterval || settings.resync_interval > kMaxResyncInterval)
     root.add_error("resync_interval", errors::AgentIntervalInvalid{});

@@ -35,8 +35,11 @@ struct ContentSettings {
 struct FileSettings : ContentSettings {
   Path path;
   FilePermissions permissions;
-  Hook check_hook;  // must succeed before the file is replaced
-  Hook on_change;   // after the file was replaced
+  Hook check_hook;    // must succeed before the file is replaced
+  Hook on_change;     // after the file was replaced
+  Hook confirm_hook;  // after `on_change`; succeeds once the program uses the file
+
+  bool has_hooks_after_change() const { return !on_change.empty() || !confirm_hook.empty(); }
 };
 
 struct KubeObjectFileSettings : ContentSettings {
@@ -58,6 +61,11 @@ struct KubeObjectSettings {
   std::vector<std::string> all_config_selectors() const;
 };
 
+// Where a program shows how well it works. Each can be empty.
+struct ProbeUrls {
+  std::string health, metrics;
+};
+
 struct AgentSettings {
   // Servers, TLS files and the token file default to the command line if empty.
   std::vector<std::string> servers;
@@ -66,6 +74,8 @@ struct AgentSettings {
   Path cache_dir;                                   // Directory of the DiskCache; empty for the default.
   std::chrono::milliseconds start_timeout{10'000};  // How long to wait for a server at startup.
   std::chrono::milliseconds command_timeout{60'000};
+  std::chrono::milliseconds confirm_timeout{10'000};  // How long a `confirm_hook` is repeated.
+  ProbeUrls probe_urls;
   std::vector<std::string> profiles;  // Spring profiles, which select documents and configs under a prefix.
   std::vector<FileSettings> files;
   std::vector<KubeObjectSettings> objects;

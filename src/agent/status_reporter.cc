@@ -11,6 +11,7 @@
 
 #include "agent/logger.h"
 #include "api_client/call.h"
+#include "base/crypto/crypto.h"
 #include "base/mutex.h"
 #include "contract/cluster/instances.h"
 
@@ -26,6 +27,12 @@ constexpr milliseconds kApplyingReportDelay{200};  // most work is done sooner, 
 constexpr milliseconds kResendDelay{500};
 constexpr milliseconds kReportTimeout{2'000};
 constexpr milliseconds kReportRetryDelay{1'000};
+constexpr milliseconds kGoodbyeTimeout{1'000};
+
+ProcessReport this_process() {
+  static const std::string id = to_hex(random_bytes(8));
+  return {.id = id};
+}
 
 ServerPoolOptions with_report_timeout(ServerPoolOptions options) {
   options.timeout = kReportTimeout;
@@ -34,6 +41,7 @@ ServerPoolOptions with_report_timeout(ServerPoolOptions options) {
 
 ReportedApplyState to_report_state(ApplyState state) {
   if (state == ApplyState::applying) return ReportedApplyState::applying;
+  if (state == ApplyState::delivered) return ReportedApplyState::delivered;
   return state == ApplyState::applied ? ReportedApplyState::applied : ReportedApplyState::refused;
 }
 
@@ -55,16 +63,19 @@ std::string truncate_reason(std::string_view reason) {
 
 }  // namespace
 
-StatusReporter::StatusReporter(ServerPoolOptions options)
-    : servers_(with_report_timeout(std::move(options)), [](bool) {}), thread_([this] { run(); }) {}
+StatusReporter::StatusReporter(ServerPoolOptions options, bool names_process)
+    : servers_(with_report_timeout(std::move(options)), [](bool) {}),
+      process_(names_process ? std::optional(this_process()) : std::nullopt),
+      thread_([this] { run(); }) {}
 
 StatusReporter::~StatusReporter() {
   {
     MutexLock lock(mutex_);
     is_closing_ = true;
     state_changed_.notify_all();
-    state_changed_.wait_for(lock, kReportTimeout,
-                            [this]() REQUIRES(mutex_) { return is_stopped_ || !has_unsent_result(); });
+    state_changed_.wait_for(lock, has_unsent_result() ? kReportTimeout : kGoodbyeTimeout, [this]() REQUIRES(mutex_) {
+      return is_stopped_ || (!has_unsent_result() && !must_say_goodbye());
+    });
   }
   servers_.interrupt();
   thread_.join();
@@ -93,6 +104,26 @@ void StatusReporter::resend_all() {
   state_changed_.notify_all();
 }
 
+void StatusReporter::report_work(std::optional<bool> is_healthy, std::optional<RequestCounts> requests) {
+  const MutexLock lock(mutex_);
+  if (process_->is_goodbye) return;
+  process_->is_healthy = is_healthy;
+  process_->requests = requests;
+  for (auto& [address, entry] : reports_by_address_)
+    entry.due_at = {};
+  state_changed_.notify_all();
+}
+
+void StatusReporter::say_goodbye_at_end(std::optional<bool> is_healthy) {
+  const MutexLock lock(mutex_);
+  process_->is_goodbye = true;
+  process_->is_healthy = is_healthy;
+}
+
+bool StatusReporter::must_say_goodbye() const {
+  return is_closing_ && process_ && process_->is_goodbye && !is_server_down_;
+}
+
 bool StatusReporter::has_unsent_result() const {
   return std::ranges::any_of(reports_by_address_, [](const auto& item) {
     return !item.second.is_sent && item.second.report.state != ApplyState::applying;
@@ -104,25 +135,32 @@ std::vector<ConfigApplyReport> StatusReporter::take_due_reports() {
   std::vector<ConfigApplyReport> due;
   for (auto& [address, entry] : reports_by_address_) {
     const bool is_applying = entry.report.state == ApplyState::applying;
-    if (is_closing_ ? entry.is_sent || is_applying : std::max(entry.due_at, retry_at_) > now) continue;
+    const bool is_due =
+        is_closing_ ? must_say_goodbye() || (!entry.is_sent && !is_applying) : std::max(entry.due_at, retry_at_) <= now;
+    if (!is_due) continue;
     entry.due_at = now + (is_applying ? kApplyingResendInterval : kResultResendInterval);
     due.push_back(entry.report);
   }
   return due;
 }
 
-Result<> StatusReporter::send(const std::vector<ConfigApplyReport>& reports) {
+Result<> StatusReporter::send(const std::vector<ConfigApplyReport>& reports, std::optional<ProcessReport> process) {
   std::map<std::pair<ApplyState, std::string_view>, std::vector<contract::ReportedConfig>> requests;
   for (const ConfigApplyReport& item : reports)
     requests[{item.state, item.reason}].push_back({.address = item.address, .revision = item.revision});
+  const bool is_goodbye = process && process->is_goodbye;
+  std::size_t remaining = reports.size();
   // Refusals go first: they are the urgent ones.
   for (const auto& [status, configs] : std::views::reverse(requests)) {
     constexpr std::size_t kBatchSize = contract::InstanceReport::kMaxConfigs;
     for (std::size_t first = 0; first < configs.size(); first += kBatchSize) {
       const auto batch = std::span(configs).subspan(first, std::min(kBatchSize, configs.size() - first));
+      remaining -= batch.size();
+      if (process) process->is_goodbye = is_goodbye && remaining == 0;
       const contract::InstanceReport body{.state = to_report_state(status.first),
                                           .reason = truncate_reason(status.second),
-                                          .configs = {batch.begin(), batch.end()}};
+                                          .configs = {batch.begin(), batch.end()},
+                                          .process = process};
       TRYV(servers_.send(api_client::make_request(contract::kReportInstanceState, body)));
     }
   }
@@ -142,13 +180,19 @@ void StatusReporter::run() {
       state_changed_.wait_until(lock, std::max(next, retry_at_));
       continue;
     }
+    std::optional<ProcessReport> process = process_;
+    if (process) {
+      process->is_goodbye = must_say_goodbye();
+      process_->requests.reset();  // Counts that are repeated later would look as if the traffic had ceased.
+    }
     lock.unlock();
-    const Result<> sent = send(due);
+    const Result<> sent = send(due, std::move(process));
     // The watcher logs that no server responds.
     const bool should_retry = !sent && is_retryable(sent.error());
     if (!sent && !should_retry && std::exchange(logged, sent.error().message) != sent.error().message)
       log.warn("the server does not accept a report; the work goes on", {{"reason", sent.error()}});
     lock.lock();
+    is_server_down_ = should_retry;
     if (should_retry) retry_at_ = steady_now() + kReportRetryDelay + servers_.retry_after();
     for (const ConfigApplyReport& item : due) {
       const auto entry = reports_by_address_.find(item.address);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "agent/server_pool.h"
 #include "base/clock.h"
 #include "base/mutex.h"
+#include "model/process.h"
 
 namespace cc::agent {
 
@@ -18,7 +20,8 @@ namespace cc::agent {
 // Thread-safe.
 class StatusReporter {
  public:
-  explicit StatusReporter(ServerPoolOptions options);
+  // With `names_process`, the reports carry an ID that is the same for all reporters of this process.
+  explicit StatusReporter(ServerPoolOptions options, bool names_process = false);
   ~StatusReporter();  // Blocks for up to two seconds to deliver unsent results.
   StatusReporter(const StatusReporter&) = delete;
   StatusReporter& operator=(const StatusReporter&) = delete;
@@ -27,6 +30,11 @@ class StatusReporter {
   void report(const std::vector<ConfigApplyReport>& reports);
   // Schedules all reports to be resent soon. Call it when a node may have lost them.
   void resend_all();
+  // Resends all reports now, with the program's work. Later reports repeat `is_healthy`. Requires `names_process`.
+  void report_work(std::optional<bool> is_healthy, std::optional<RequestCounts> requests);
+  // Makes the destructor say that this process ends as planned, which delays it by at most a second. Requires
+  // `names_process`.
+  void say_goodbye_at_end(std::optional<bool> is_healthy);
 
  private:
   struct QueuedReport {
@@ -38,12 +46,15 @@ class StatusReporter {
   void run();
   std::vector<ConfigApplyReport> take_due_reports() REQUIRES(mutex_);
   bool has_unsent_result() const REQUIRES(mutex_);
-  Result<> send(const std::vector<ConfigApplyReport>& reports);
+  bool must_say_goodbye() const REQUIRES(mutex_);
+  Result<> send(const std::vector<ConfigApplyReport>& reports, std::optional<ProcessReport> process);
 
   ServerPool servers_;
   Mutex mutex_;
   std::map<std::string, QueuedReport> reports_by_address_ GUARDED_BY(mutex_);
+  std::optional<ProcessReport> process_ GUARDED_BY(mutex_);
   SteadyTime retry_at_ GUARDED_BY(mutex_){};
+  bool is_server_down_ GUARDED_BY(mutex_) = false;
   bool is_closing_ GUARDED_BY(mutex_) = false;
   bool is_stopped_ GUARDED_BY(mutex_) = false;
   CondVar state_changed_;

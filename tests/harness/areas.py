@@ -55,7 +55,7 @@ AREAS = {area.name: area for area in [
     Area("containers", "the images and Compose files, in Docker", "release stress", "containers", PROGRAMS,
          preset="package", root=True),
     Area("monitoring", "alerts, dashboards and runbooks", "ci release", "services operations"),
-    Area("proxies", "real clients behind nginx, Traefik, Caddy and HAProxy", "release", "services clients proxies"),
+    Area("proxies", "nginx, Traefik, Caddy and HAProxy in front of nodes, and under the agent", "release", "services clients proxies"),
     Area("clients", "public Apollo, Nacos, Spring and Consul clients", "release", "services clients", PROGRAMS),
     Area("backends", "PostgreSQL 18, PgBouncer, Valkey, rclone and SeaweedFS", "release", "services clients backends"),
     Area("differential", "the same requests to real Consul and Spring servers", "release", "clients differential"),

@@ -323,18 +323,14 @@ def test_run_reports_a_program_that_fails_without_a_good_content(reader, admin, 
     assert instance["state"] == "refused"
 
 
-def test_run_with_a_signal_reports_only_refusals(start, admin, address):
+def test_run_with_a_signal_reports_a_content_as_delivered_at_most(start, admin, address):
     admin.publish(address, b"a: 1\n")
     running = start("run", "--signal", "CONT", "--from", address, "--", "sleep", "1000")
-    wait_for_state(running, admin, address, "running")
+    wait_for_state(running, admin, address, "delivered")
     admin.publish(address, b"no keys", format="text")
     wait_for_state(running, admin, address, "refused")
     revision = admin.publish(address, b"a: 2\n", format="yaml")["revision"]
-    # The program of another `run` has started later, and has passed its trial.
-    other = address.replace("application", "other")
-    admin.publish(other, b"a: 1\n")
-    wait_for_state(start("run", "--restart", "--from", other, "--", "sleep", "1000"), admin, other, "applied")
-    wait_for_state(running, admin, address, "running", revision)
+    wait_for_state(running, admin, address, "delivered", revision)
 
 
 def test_run_kills_a_program_that_does_not_stop_for_a_restart(start, admin, address):
@@ -579,21 +575,19 @@ def test_agent_runs_both_commands_of_a_file_that_is_there_twice(reader, admin, a
 
 def test_agent_keeps_good_files_when_new_content_is_invalid(start, admin, address, tmp_path):
     admin.publish(address, b"a: good\n")
-    target = tmp_path / "a.yaml"
+    target, seen = tmp_path / "watched/a.yaml", tmp_path / "seen"
+    target.parent.mkdir()
     running = start(
         "agent",
         "--file",
         f"{address}={target}",
         "--check",
-        'grep good "$CONFIG_CENTER_FILE" || { echo it is bad; exit 9; }',
+        f'ls -A {target.parent} >> {seen}; grep good "$CONFIG_CENTER_FILE" || {{ echo it is bad; exit 9; }}',
     )
     running.wait_for(lambda: target.exists(), "the file is there")
     admin.publish(address, b"a: wrong\n")
     running.wait_for_log("exit status 9: it is bad")
-    # The rejected file is deleted after the message, and exists again during each retry.
-    running.wait_for(
-        lambda: [path.name for path in tmp_path.glob("*a.yaml*")] == ["a.yaml"], "nothing is left beside the file"
-    )
+    assert set(seen.read_text().split()) == {"a.yaml"}, "no unchecked file is ever beside it"
     assert target.read_text() == "a: good\n"
     admin.publish(address, b"a: good again\n")
     running.wait_for(lambda: target.read_text() == "a: good again\n", "the next good one is taken")
@@ -615,7 +609,7 @@ files:
   command: '! grep fatal <folder>/a'
 """
     agent = start("agent", "--config", settings(tmp_path, text, app=app))
-    assert wait_for_state(agent, admin, address, "applied")["instance"] == socket.gethostname().removeprefix(
+    assert wait_for_state(agent, admin, address, "delivered")["instance"] == socket.gethostname().removeprefix(
         "localhost"
     )
     go.unlink()
@@ -623,16 +617,60 @@ files:
     go.touch()
     reason = wait_for_state(agent, admin, address, "refused")["refusal"]["reason"]
     assert "a=invalid" in reason and "a token" not in reason
-    wait_for_state(agent, admin, other, "applied")
-    wait_for_state(agent, admin, address, "applied", admin.publish(address, b"a: 2\n")["revision"])
+    wait_for_state(agent, admin, other, "delivered")
+    wait_for_state(agent, admin, address, "delivered", admin.publish(address, b"a: 2\n")["revision"])
 
     # The output could quote the secret, which the readers of `address` need not know.
-    wait_for_state(agent, admin, other, "applied", admin.publish(other, b"b: 2\n", secret="true")["revision"])
+    wait_for_state(agent, admin, other, "delivered", admin.publish(other, b"b: 2\n", secret="true")["revision"])
     admin.publish(address, b"a: fatal\n")
     reason = wait_for_state(agent, admin, address, "refused")["refusal"]["reason"]
-    assert "reload failed" in reason and "a=fatal" in reason
+    assert "the reload of" in reason and "a=fatal" in reason
     (seen,) = make_user("developer", application=app).items("/v1/instances", address=address)
     assert "reason" not in seen["refusal"]
+
+
+@pytest.mark.parametrize("hook", ["command", "confirm"])
+def test_refused_file_gives_way_to_the_last_good_content_on_disk_and_in_the_copy(
+    start, offline_cli, admin, address, app, tmp_path, hook
+):
+    other, file, tried = f"dev/{app}/default/other.yaml", tmp_path / "a", tmp_path / "tried"
+    admin.publish(address, b"a: good\n")
+    admin.publish(other, b"b: 1\n")
+    text = """
+confirm_timeout: 0s
+files:
+- {path: <folder>/a, config: <key>, <hook>: "cat <folder>/a >> <folder>/tried; grep good <folder>/a"}
+- {path: <folder>/b, config: <other>}
+"""
+    arguments = ["agent", "--config", settings(tmp_path, text, key=address, other=other, hook=hook)]
+    agent = start(*arguments)
+    wait_for_state(agent, admin, address, "applied" if hook == "confirm" else "delivered")
+    admin.publish(address, b"a: bad\n")
+    wait_for_state(agent, admin, address, "refused")
+    wait_for_state(agent, admin, other, "delivered", admin.publish(other, b"b: 2\n")["revision"])
+    wait_for_state(agent, admin, address, "refused")
+    assert file.read_text() == "a: good\n" and tried.read_text() == "a: good\na: bad\na: good\n"
+    agent.end()
+    file.unlink()
+    offline_cli(*arguments, "--once", "--start-timeout=1ms")
+    assert file.read_text() == "a: good\n" and (tmp_path / "b").read_text() == "b: 2\n"
+
+
+def test_agent_goes_back_to_its_copy_if_it_was_killed_during_a_reload(reader, admin, address, tmp_path):
+    agent = ["agent", "--once", "--file", f"{address}={tmp_path}/a", "--command"]
+    admin.publish(address, b"a: good\n")
+    reader(*agent, "true")
+    admin.publish(address, b"a: bad\n")
+    reader(*agent, "kill -KILL $PPID", expect=-signal.SIGKILL)
+    reader(*agent, f"grep good {tmp_path}/a", expect=1)
+    assert (tmp_path / "a").read_text() == "a: good\n"
+
+
+def test_new_content_stays_if_the_program_fails_with_the_old_one_too(reader, admin, address, tmp_path):
+    (tmp_path / "a").write_text("keeps the program from starting")
+    admin.publish(address, b"a: mended\n")
+    reader("agent", "--once", "--file", f"{address}={tmp_path}/a", "--command", "false", expect=1)
+    assert (tmp_path / "a").read_text() == "a: mended\n"
 
 
 def test_agent_reports_again_after_a_restart_of_the_node(make_node, tmp_path, address):
@@ -955,6 +993,7 @@ def test_agent_refuses_a_content_whose_signal_ends_the_program(start, admin, add
         admin.publish(address, b"a: 2\n")
         assert program.wait(60 * TIMEOUT_FACTOR) == -signal.SIGUSR1
     assert "ended after the signal" in wait_for_state(agent, admin, address, "refused")["refusal"]["reason"]
+    agent.wait_for(lambda: (tmp_path / "a").read_text() == "a: 1\n", "the last good content is back")
 
 
 @pytest.mark.parametrize("action", ["url: 'http://127.0.0.1:<port>/'", "signal: HUP, pid_file: <folder>/none"])
@@ -967,7 +1006,7 @@ def test_agent_does_not_refuse_at_once_if_it_cannot_reach_the_program(start, adm
         f"files: [{{path: <folder>/a, config: <key>, {action}}}, {{path: <folder>/b, config: <other>, command: ':'}}]"
     )
     agent = start("agent", "--config", settings(tmp_path, text, key=address, other=other, port=free_port()))
-    wait_for_state(agent, admin, other, "applied")
+    wait_for_state(agent, admin, other, "delivered")
     assert wait_for_state(agent, admin, address, "running").get("refusal") is None and "command failed" in agent.log()
 
 
@@ -985,7 +1024,7 @@ def test_agent_repeats_a_request_until_it_succeeds(start, admin, address, tmp_pa
         threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
         url = f"http://127.0.0.1:{server.server_port}/reload?token=hidden"
         agent = start("agent", "--file", f"{address}={tmp_path}/a", "--url", url)
-        agent.wait_for_log("command succeeded")
+        wait_for_state(agent, admin, address, "applied")
         server.shutdown()
     assert received == [("/reload?token=hidden", None, "a: 1\n")] * 2
     assert "status 503" in agent.log() and "hidden" not in agent.log()

@@ -315,7 +315,7 @@ def test_of_two_agents_for_one_object_the_earlier_one_stops(
     admin.publish(address, b"a: 1\n")
     admin.publish(other, b"a: 2\n")
     first = start_agent({"config_map": "a", "variables": address, "restart": "deployment/not-yet"})
-    wait_for_state(first, admin, address, "applied")
+    wait_for_state(first, admin, address, "delivered")
     second = Command(tmp_path / "second", command.node, **command.variables)
     with contextlib.closing(BackgroundCommand(second, *settings({"config_map": "a", "variables": other}))):
         assert has_reason(

@@ -330,6 +330,10 @@ ApplyStatus ObjectReconciler::object_status(const ResourceRef& resource) const {
   const auto add = [&](ApplyStatus other) {
     if (other.state > worst.state) worst = std::move(other);
   };
+  // Only a rollout shows that pods run with the content.
+  const auto is_rolled_out = [&](const ResourceRef& name) { return !workloads_.at(name).live_object.is_null(); };
+  if (std::ranges::none_of(managed.settings().workloads_to_restart, is_rolled_out))
+    add({.state = ApplyState::delivered});
   // The rollout state below describes the previous content.
   if (managed.has_pending_content()) {
     add({.state = ApplyState::applying});

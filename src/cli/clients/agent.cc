@@ -26,7 +26,7 @@ struct FileAgentOptions {
   AgentOptions agent;
   std::string config;
   std::vector<std::string> files;  // CONFIG=PATH
-  std::string mode, check, command, signal, process, url;
+  std::string mode, check, command, confirm, signal, process, url;
   std::string ready_file, probe_file;
   bool once = false;
 };
@@ -39,6 +39,7 @@ Result<agent::FileSettings> common_file_settings(const FileAgentOptions& options
   }
   if (!options.check.empty()) file.check_hook.command = agent::make_shell_argv(options.check);
   if (!options.command.empty()) file.on_change.command = agent::make_shell_argv(options.command);
+  if (!options.confirm.empty()) file.confirm_hook.command = agent::make_shell_argv(options.confirm);
   if (!options.signal.empty()) {
     TRY(file.on_change.signal, agent::parse_signal(options.signal));
   }
@@ -84,7 +85,7 @@ Result<PreparedAgent> prepare_agent(Session& session, const FileAgentOptions& op
   TRY(agent::AgentSettings settings, load_agent_settings(options));
   if (!options.ready_file.empty()) settings.ready_file = options.ready_file;
   AgentOptions shared = options.agent;
-  TRYV(apply_agent_options(shared, settings.start_timeout));
+  TRYV(apply_agent_options(shared, settings.start_timeout, settings.probe_urls));
   // Options and environment variables override the file, as in other commands. An empty variable is not set.
   const auto is_set = [](const char* variable) {
     const char* const value = std::getenv(variable);
@@ -124,7 +125,8 @@ Result<int> run_file_agent(Session& session, const FileAgentOptions& options) {
   DeferredSignals signals;
   for (;;) {
     agent::ServerPool servers(prepared.servers);
-    auto all_synced = agent::run_agent(prepared.settings, servers, prepared.cache, options.once, signals.wakeup_fd());
+    auto all_synced = agent::run_agent(prepared.settings, servers, prepared.cache, options.once, signals.wakeup_fd(),
+                                       [] { return DeferredSignals::pending_signal() != SIGHUP; });
     const int signal = DeferredSignals::pending_signal();
     if (!all_synced) {  // for example, the access key may not read one of the configs
       if (!previous) return fail(std::move(all_synced).error());
@@ -166,6 +168,12 @@ void add_agent_command(CLI::App& root, Session& session) {
       ->excludes(config)
       ->type_name("COMMAND");
   command->add_option("--command", options->command, "With --file: a command to run once with sh after files change")
+      ->excludes(config)
+      ->type_name("COMMAND");
+  command
+      ->add_option("--confirm", options->confirm,
+                   "With --file: a command that succeeds once the program uses the new file. If it keeps failing, the "
+                   "old file is restored")
       ->excludes(config)
       ->type_name("COMMAND");
   command->add_option("--mode", options->mode, "With --file: the file mode, such as 0640")

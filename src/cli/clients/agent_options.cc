@@ -34,6 +34,14 @@ std::vector<std::pair<std::string, std::string>> headers_with_host_name() {
   return headers;
 }
 
+Result<> override_probe_url(std::string& url, const std::string& option, const char* variable) {
+  const char* const value = std::getenv(variable);
+  if (value != nullptr && *value != '\0') url = value;
+  if (!option.empty()) url = option;
+  if (auto valid = agent::validate_hook({.url = url}); !valid) return usage_error(std::move(valid).error());
+  return {};
+}
+
 }  // namespace
 
 void add_agent_options(CLI::App& command, AgentOptions& options) {
@@ -54,6 +62,14 @@ void add_agent_options(CLI::App& command, AgentOptions& options) {
       ->type_name("DIR");
   command.add_flag("--no-copy", options.no_cache,
                    "Do not save a copy of the configs: the program then cannot start without a server");
+  command
+      .add_option("--health-url", options.probe_urls.health,
+                  "The program's health check, for rollouts to judge by (default: CONFIG_CENTER_HEALTH_URL)")
+      ->type_name("URL");
+  command
+      .add_option("--metrics-url", options.probe_urls.metrics,
+                  "The program's Prometheus metrics, with its counts of requests (default: CONFIG_CENTER_METRICS_URL)")
+      ->type_name("URL");
   command.add_option("--log-format", options.log_format, "text, json, or automatic: text on a terminal")
       ->check(one_of({"automatic", "text", "json"}))
       ->type_name("FORM");
@@ -89,7 +105,10 @@ agent::DiskCache make_config_cache(const AgentOptions& options, const agent::Ser
           pool_options.token_source().value_or(""), selectors};
 }
 
-Result<> apply_agent_options(const AgentOptions& options, std::chrono::milliseconds& start_timeout) {
+Result<> apply_agent_options(const AgentOptions& options, std::chrono::milliseconds& start_timeout,
+                             agent::ProbeUrls& probe_urls) {
+  TRYV(override_probe_url(probe_urls.health, options.probe_urls.health, "CONFIG_CENTER_HEALTH_URL"));
+  TRYV(override_probe_url(probe_urls.metrics, options.probe_urls.metrics, "CONFIG_CENTER_METRICS_URL"));
   if (options.log_format == "text") set_log_format(LogFormat::text);
   if (options.log_format == "json") set_log_format(LogFormat::json);
   if (options.start_timeout.empty()) return {};

@@ -6,12 +6,14 @@
 
 #include "agent/disk_cache.h"
 #include "agent/server_pool.h"
+#include "agent/settings.h"
 #include "cli/session.h"
 
 namespace cc::cli {
 
 struct AgentOptions {
   std::string token_file, cache_dir, log_format;
+  agent::ProbeUrls probe_urls;
   bool no_cache = false;
   std::string start_timeout;  // empty: from the settings file
 };
@@ -24,7 +26,8 @@ Result<agent::ServerPoolOptions> make_server_pool_options(Session& session, cons
                                                           std::chrono::milliseconds timeout);
 agent::DiskCache make_config_cache(const AgentOptions& options, const agent::ServerPoolOptions& pool_options,
                                    const std::vector<std::string>& selectors);
-// Applies --log-format, and overwrites `start_timeout` if that option was given.
-Result<> apply_agent_options(const AgentOptions& options, std::chrono::milliseconds& start_timeout);
+// Applies --log-format, and overwrites `start_timeout` and `probe_urls` with the options and variables that are set.
+Result<> apply_agent_options(const AgentOptions& options, std::chrono::milliseconds& start_timeout,
+                             agent::ProbeUrls& probe_urls);
 
 }  // namespace cc::cli

@@ -43,7 +43,7 @@ Result<int> run_with_configs(Session& session, RunOptions& options) {
   TRYV(parse_signal_option(options.stop_signal, program.stop_signal));
   TRYV(parse_duration_into(options.stop_timeout, program.stop_timeout));
   TRYV(parse_duration_into(options.splay, program.splay));
-  TRYV(apply_agent_options(options.agent, program.start_timeout));
+  TRYV(apply_agent_options(options.agent, program.start_timeout, program.probe_urls));
   TRY(agent::ServerPoolOptions pool_options, make_server_pool_options(session, options.agent, program.start_timeout));
   const agent::DiskCache cache = make_config_cache(options.agent, pool_options, program.selectors);
   agent::ServerPool servers(std::move(pool_options));

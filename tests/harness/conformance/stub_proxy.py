@@ -60,6 +60,11 @@ class StubProxy:
         sent = [request for request in list(self._requests) if request.headers["X-Config-Instance"] == instance]
         return [request for request in sent if "/v1/instances/reports" not in request.line]
 
+    def reports(self, instance):
+        """The bodies of the agent's reports."""
+        sent = [request for request in list(self._requests) if request.headers["X-Config-Instance"] == instance]
+        return [request.json() for request in sent if "/v1/instances/reports" in request.line]
+
     def wait_for(self, programs, count=1):
         """Waits until each program has sent so many requests."""
         for program in programs:

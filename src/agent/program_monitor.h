@@ -1,0 +1,50 @@
+// Reads the health and the counts of requests from a program's own URLs, and has them reported.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <thread>
+
+#include "agent/settings.h"
+#include "agent/status_reporter.h"
+#include "base/clock.h"
+#include "base/mutex.h"
+
+namespace cc::agent {
+
+// Probes every two seconds on its own thread, and does nothing without a URL. The health is unknown until the program
+// has been healthy once. `reporter` must name its process, and outlive the monitor. Thread-safe.
+class ProgramMonitor {
+ public:
+  static constexpr std::chrono::seconds kStartupPeriod{60};
+
+  ProgramMonitor(ProbeUrls urls, StatusReporter& reporter);
+
+  // Call it before the program is stopped on purpose. Nothing is reported about it until program_started().
+  void program_stopping();
+  // The program is not unhealthy while is_starting(). Its counts are added to those of its earlier runs.
+  void program_started();
+  // Whether the program has a health URL, started within kStartupPeriod, and has not been healthy since.
+  bool is_starting() const;
+
+  // Makes the reporter say that this process ends as planned.
+  void say_goodbye();
+
+ private:
+  void run(const std::stop_token& stop);
+  std::optional<RequestCounts> read_counts();
+
+  const ProbeUrls urls_;
+  StatusReporter& reporter_;
+  bool has_warned_ = false;  // Only the thread uses it.
+  mutable Mutex mutex_;
+  int run_number_ GUARDED_BY(mutex_) = 0;  // A probe that overlaps a stop or a start is discarded.
+  bool is_stopping_ GUARDED_BY(mutex_) = false;
+  SteadyTime starting_until_ GUARDED_BY(mutex_){};
+  bool was_healthy_ GUARDED_BY(mutex_) = false;
+  int failed_probes_ GUARDED_BY(mutex_) = 0;  // in a row
+  RequestCounts earlier_runs_ GUARDED_BY(mutex_), total_ GUARDED_BY(mutex_);
+  std::jthread thread_;
+};
+
+}  // namespace cc::agent

@@ -1,0 +1,103 @@
+"""What agent and run report about their process: its program's health and counts of requests, and a planned end."""
+
+import contextlib
+import functools
+import http.server
+import signal
+import threading
+import tomllib
+
+import pytest
+
+from harness import TESTS
+from harness.agent import wait_for_state
+from harness.conformance.stub_proxy import StubProxy
+
+pytestmark = pytest.mark.ci
+
+
+@pytest.fixture
+def proxy(reader, node, admin, address):
+    admin.publish(address, b"a: 1\n")
+    with contextlib.closing(StubProxy(node)) as recorder:
+        reader.node = None
+        reader.variables |= {"CONFIG_CENTER_SERVER": recorder.url, "CONFIG_CENTER_INSTANCE": "one"}
+        yield recorder
+
+
+@pytest.fixture
+def site(tmp_path):
+    """A directory, and the URL at which it is served."""
+    directory = tmp_path / "site"
+    directory.mkdir()
+    handler = functools.partial(http.server.SimpleHTTPRequestHandler, directory=directory)
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
+        threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
+        yield directory, f"http://127.0.0.1:{server.server_port}"
+        server.shutdown()
+
+
+def reported(proxy, member, instance="one"):
+    return [report["process"].get(member) for report in proxy.reports(instance)]
+
+
+def test_agent_counts_the_requests_on_each_page_of_metrics(start, proxy, site, address, tmp_path):
+    directory, url = site
+    pages = tomllib.loads((TESTS / "conformance/metrics_pages.toml").read_text())["pages"]
+    for number, page in enumerate(pages):
+        name = f"page-{number}"
+        (directory / name).write_text(page["text"])
+        variables = {"CONFIG_CENTER_INSTANCE": name, "CONFIG_CENTER_METRICS_URL": f"{url}/{name}"}
+        agent = start("agent", "--file", f"{address}={tmp_path}/{name}", **variables)
+    for number, page in enumerate(pages):
+        counts = functools.partial(reported, proxy, "requests", f"page-{number}")
+        agent.wait_for(lambda counts=counts: len(counts()) >= 3, "the reports are repeated")
+        expected = {name: count for name, count in page.get("requests", {}).items() if count}
+        assert next(filter(None, counts()), {}) == expected, page["name"]
+
+
+def test_agent_reports_the_health_once_its_program_was_healthy(start, proxy, site, address, tmp_path):
+    directory, url = site
+    agent = start("agent", "--file", f"{address}={tmp_path}/a", "--health-url", f"{url}/healthz")
+    agent.wait_for(lambda: len(proxy.reports("one")) >= 2, "the reports are repeated")
+    assert set(reported(proxy, "healthy")) == {None}
+    (directory / "healthz").touch()
+    agent.wait_for(lambda: reported(proxy, "healthy")[-1] is True, "it is healthy")
+    (directory / "healthz").unlink()
+    agent.wait_for(lambda: reported(proxy, "healthy")[-1] is False, "it is unhealthy")
+
+
+def test_agent_is_one_process_until_it_says_goodbye(start, proxy, address, tmp_path):
+    agent = start("agent", "--file", f"{address}={tmp_path}/a")
+    agent.wait_for(lambda: proxy.reports("one"), "the first report")
+    before = len(proxy.reports("one"))
+    agent.process.send_signal(signal.SIGHUP)
+    agent.wait_for_log("settings reloaded")
+    agent.wait_for(lambda: len(proxy.reports("one")) > before, "a report with the new settings")
+    assert agent.end() == 0
+    *earlier, last = (report["process"] for report in proxy.reports("one"))
+    assert earlier == [{"id": last["id"]}] * len(earlier) and last == {"id": last["id"], "goodbye": True}
+
+
+@pytest.mark.parametrize(
+    "end, status, goodbye", [("exit 0", 0, True), ("kill $PPID; sleep 1000", 143, True), ("exit 3", 3, None)]
+)
+def test_run_says_goodbye_only_at_a_planned_end(reader, proxy, address, end, status, goodbye):
+    reader("run", "--restart", "--from", address, "--", "sh", "-c", end, expect=status)
+    assert reported(proxy, "goodbye")[-1] is goodbye
+
+
+def test_restart_by_run_is_not_unhealthy_and_is_applied_once_healthy(start, proxy, site, admin, address):
+    directory, url = site
+    (directory / "healthz").touch()
+    program = f"trap 'rm {directory}/healthz; exit' TERM; echo $A; sleep 1000"
+    running = start("run", "--restart", "--health-url", f"{url}/healthz", "--from", address, "--", "sh", "-c", program)
+    running.wait_for(lambda: running.output() and True in reported(proxy, "healthy"), "it is healthy")
+    revision = admin.publish(address, b"a: 2\n")["revision"]
+    running.wait_for(lambda: running.output().split() == ["1", "2"], "it has restarted")
+    before = len(proxy.reports("one"))
+    running.wait_for(lambda: len(proxy.reports("one")) >= before + 7, "its first five seconds are over")
+    assert proxy.reports("one")[-1]["state"] == "applying"
+    (directory / "healthz").touch()
+    wait_for_state(running, admin, address, "applied", revision)
+    assert False not in reported(proxy, "healthy")
