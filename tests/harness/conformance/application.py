@@ -57,7 +57,9 @@ class Application:
             item = listed.get(name, {})
             if state == "refused":
                 return item.get("state") == state and reason in item["refusal"]["reason"]
-            return item.get("state") == state and not item["behind"]
+            # No program confirms the agent's file.
+            is_delivery = state == "applied" and item.get("client", "").startswith("config-center-agent/")
+            return item.get("state") == ("delivered" if is_delivery else state) and not item["behind"]
 
         def all_have_state():
             listed.update(

@@ -2,7 +2,7 @@
 tests/integration/test_agent.py tests that. The libraries have no such table: each passes all tests."""
 
 OWN_REQUESTS = "it writes configs of any format, so it reads and watches them one by one, with other requests"
-OWN_COPY = "its file keeps the last accepted content, and its copy has the published one"
+
 
 AGENT_DIFFERS = {
     "test_processes.py": "it reports for another program, whose listener is a command",
@@ -13,8 +13,7 @@ AGENT_DIFFERS = {
     "test_stale_snapshot_is_used_when_the_start_timeout_ends": OWN_REQUESTS,
     "test_no_content_is_a_failure_at_the_start": OWN_REQUESTS,
     "test_null_counts_as_a_missing_key": "it writes a file, and decodes nothing",
-    "test_refused_start_uses_the_copy": OWN_COPY,
-    "test_copy_has_no_refused_content": OWN_COPY,
+    "test_refused_start_uses_the_copy": "it keeps its file, and writes none from the copy while a server responds",
     "test_config_of_the_cluster_replaces_that_of_default": "it knows only prefixes, and merges all their configs",
     "test_placeholders_stay_by_default": "it replaces them by default",
     "test_url_of_a_server_can_have_a_path": "it refuses such a URL, as all commands do",
