@@ -191,11 +191,13 @@ void CanaryAnalysis::record_silence(Track& track) const {
   track.is_unseen = track.is_unseen || (!track.is_listed && !track.is_lost);
   track.was_unseen = track.was_unseen || track.is_unseen;
   if (track.is_lost || !track.last.is_watcher) return;
-  if (track.last.has_left) {
-    track.is_lost = true;
-    return track.exposed.reset();
-  }
   const Span silence = round_.now - track.alive;
+  if (track.last.has_left) {
+    // A server that recycles its workers can be without any for a moment.
+    track.is_lost = silence > track.last.max_poll_gap;
+    if (track.is_lost) track.exposed.reset();
+    return;
+  }
   if (silence <= (track.exposed ? track.last.max_poll_gap : kControlSilence)) return;
   if (round_.now < outage_until_ && silence < kLongGrace) return;
   const bool is_inconclusive = track.exposed ? track.is_unseen : track.alive < *started_at_;
@@ -311,7 +313,7 @@ void CanaryAnalysis::admit_successors() {
     if (!track.is_witness || !track.last.is_watcher) continue;
     if (track.last.first_seen_revision < subject_.since_revision) owners.insert(track.last.principal_name);
     ++(track.is_lost ? lost : alive);
-    has_lost_control = has_lost_control || track.last.has_left ||
+    has_lost_control = has_lost_control || (track.is_lost && track.last.has_left) ||
                        (track.is_lost && !track.ends.empty() && !track.ends.back().is_exposed);
   }
   replaced_ = std::min(replaced_, lost);
@@ -718,7 +720,7 @@ CanaryAnalysis::MemberState CanaryAnalysis::member_state(const std::string& name
     const bool ignores_it =
         track.last.is_watcher && !has_content(track) && round_.now - selected_at > 2 * track.last.max_poll_gap;
     // A job that has ended may be all there is.
-    const bool is_gone = track.last.has_left ? has_present_witness() : track.is_lost || ignores_it;
+    const bool is_gone = track.last.has_left ? track.is_lost && has_present_witness() : track.is_lost || ignores_it;
     // Other credentials can use the same name.
     if (track.is_lost && counts_as_proof(track) && std::ranges::any_of(track.ends, &Termination::is_exposed))
       return MemberState::lost;
