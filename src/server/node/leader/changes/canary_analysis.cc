@@ -495,6 +495,10 @@ std::optional<CanaryAnalysis::Finding> CanaryAnalysis::evaluate_crashes(const Co
       count += static_cast<double>(track->past_ends) + (track->ends.empty() ? 0 : 1);
     }
     if (finding.instances.size() < kMinCrashes) continue;
+    // The past is too short to make a late crash significant. But half of a fleet does not crash by chance.
+    if (2 * finding.instances.size() >= cohort.witnesses.size() &&
+        std::cmp_equal(finding.instances.size(), std::lround(count)))
+      return finding;
     const double share = static_cast<double>(exposed_time.count()) / static_cast<double>(all_time.count());
     if (tail_probability(static_cast<double>(finding.instances.size()), count, share * count) <= kSignificantCrashes)
       return finding;

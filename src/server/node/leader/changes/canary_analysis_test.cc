@@ -551,6 +551,18 @@ TEST_F(ProcessEvidenceTest, CrashesOfAPartAreHarm) {
   EXPECT_EQ(failure_->stop.instance_count, 3u);
 }
 
+TEST_F(ProcessEvidenceTest, LateCrashesOfHalfTheFleetAreHarm) {
+  for (std::size_t i = 0; i < fleet_.size(); ++i)
+    give(i);
+  work(100, {}, {});
+  for (std::size_t i = 0; i < 5; ++i) {
+    EXPECT_FALSE(failure_);
+    restart(i);
+    work(3, {}, {});
+  }
+  EXPECT_TRUE(failure_);
+}
+
 TEST_F(ProcessEvidenceTest, GoodbyesOfAPartAreNoHarm) {
   end_three(true, true);
   EXPECT_FALSE(failure_);
