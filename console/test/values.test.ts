@@ -177,7 +177,7 @@ test("the value at the cursor is encrypted, also after characters of several byt
   const page = await console.open("/apps/wide/dev/default/a.json");
   await page.locator(".cm-line").click();
   await page.keyboard.press("End");
-  for (const _ of 'st", "b": "last"}') await page.keyboard.press("ArrowLeft");
+  for (let left = 'st", "b": "last"}'.length; left > 0; left--) await page.keyboard.press("ArrowLeft");
   await page.getByRole("button", { name: "Encrypt this value" }).click();
   assert.equal(await page.getByRole("dialog").getByRole("textbox").inputValue(), "first");
   await page.getByRole("dialog").getByRole("button", { name: "Encrypt", exact: true }).click();

@@ -517,8 +517,8 @@ class CheckedNode::Impl {
             return checked.get({});
           },
       .query_config_instances =
-          [this](const std::string& address, std::optional<ConfigFormat> created_format) {
-            return service::query_config_instances(fan_out_sources(), address, created_format);
+          [this](const service::ConfigsToQuery& configs) {
+            return service::query_config_instances(fan_out_sources(), configs);
           },
       .changed_configs = [this] { return service::query_recently_changed_configs(fan_out_sources()); },
       .shared_application = settings_.security.shared_application};

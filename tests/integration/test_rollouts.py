@@ -182,20 +182,20 @@ def test_steps_go_by_time_if_all_instances_only_read(admin, address, make_fleet)
 # --- evidence that does not count ---
 
 
-def test_key_cannot_refuse_for_the_instance_of_another_key_or_with_new_instances(node, admin, app, address, make_fleet):
+def test_other_credentials_cannot_refuse_for_an_instance_or_with_new_instances(node, admin, app, address, make_fleet):
     fleet = make_fleet(3, [Reporter])
-    other_key, same_key = Client(node, make_key(admin, app)["key"]), Client(node, fleet.token)
+    user = Client(node, admin.token)
     stranger = Client(node, make_key(admin, f"{app}-stranger")["key"])
     steps, numbers = SteppedRollout(admin, address, "new", SHORT), itertools.count()
     member = first_recipient(fleet, "new")
-    other_key.source_address = stranger.source_address = (member.address, 0)
+    user.source_address = stranger.source_address = (member.address, 0)
     refused = set()
 
     def lie():
         report(stranger, address, member.name, "refused", expect=(204, 403))
-        for client, name in ((other_key, member.name), (same_key, f"added-{next(numbers)}")):
-            refused.add(read(client, address, name).text)
-            report(client, address, name, "refused")
+        for name in (member.name, f"added-{next(numbers)}"):
+            refused.add(read(user, address, name).text)
+            report(user, address, name, "refused")
         return steps.outcome()
 
     assert fleet.wait_for(lie, "the steps end") == "published", steps.reason

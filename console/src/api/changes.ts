@@ -29,7 +29,8 @@ export const isRollout = ({ steps, audience }: Change) =>
   Boolean(steps?.then_publish) && !audience?.labels?.length && !audience?.ip_ranges?.length;
 
 // Returns whether instances or a guard gave evidence against the change.
-export const hasFailed = ({ stop }: Change) => ["refused", "restarting", "lost", "failing", "slow", "unhealthy", "idle", "guard"].includes(stop?.kind ?? "");
+export const hasFailed = ({ stop }: Change) =>
+  ["refused", "restarting", "lost", "failing", "slow", "unhealthy", "idle", "guard"].includes(stop?.kind ?? "");
 
 // Returns whether all its configs have been published again since.
 export const isReplaced = ({ state, edits, edit_count }: Change) =>

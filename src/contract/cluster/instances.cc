@@ -160,7 +160,7 @@ RecordDescriptor describe(TypeTag<InstanceCountsResponse> tag) {
   using T = InstanceCountsResponse;
   return make_descriptor(
       tag, {.name = "InstanceCounts", .example = R"({"items": [{"release": 3, "instances": 18,
-          "states": {"applied": 0, "refused": 0, "running": 17, "lost": 1, "unknown": 0}}]})"},
+          "states": {"applied": 0, "refused": 0, "delivered": 0, "running": 17, "lost": 1, "unknown": 0}}]})"},
       member<&T::items>("items"),
       member<&T::applications>("applications", "The same instances by their application").omit_empty(),
       member<&T::missing_nodes>("missing_nodes", kMissingNodesDescription).omit_empty(),

@@ -57,13 +57,13 @@ TEST(ContentPolicy, SchemasApplyToOldVersionsAndEndAtTheDeadline) {
 
 TEST(ContentPolicy, SchemasUseTheReadersThatAreSetAndNotThoseThatANodeHasSeen) {
   state::Schema text;
-  text.content = R"({"properties": {"mode": {"type": "string"}}})";
+  text.content = R"({"properties": {"mode": {"type": "boolean"}}})";
   ContentPolicy rules{.address = ConfigAddress::parse("prod/shop/default/a.yaml").value(),
                       .detected_parsers = {*lint::resolve_parser("js-yaml")},
                       .schemas = {&text}};
-  EXPECT_FALSE(enforce_content_policy(rules, ConfigFormat::yaml, "mode: off\n"));
-  rules.parsers = rules.detected_parsers;
   EXPECT_TRUE(enforce_content_policy(rules, ConfigFormat::yaml, "mode: off\n"));
+  rules.parsers = rules.detected_parsers;
+  EXPECT_FALSE(enforce_content_policy(rules, ConfigFormat::yaml, "mode: off\n"));
 }
 
 TEST(ContentPolicy, ErrorsAfterManyWarningsAreFound) {
