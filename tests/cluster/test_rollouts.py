@@ -134,8 +134,11 @@ def test_steps_for_a_label_that_no_instance_has_end_in_a_pause(make_shop):
 
 
 def test_a_site_that_does_not_answer_is_not_one_without_instances(make_cluster):
-    cluster = make_cluster(1)
-    add_observer(cluster, 2).kill()
+    cluster = make_cluster(1, start=False)
+    secret = {"raft_secret": "the secret of a voter and its observer, in tests"}
+    cluster[1].settings.update(secret)
+    cluster.start()
+    add_observer(cluster, 2, **secret).kill()
     admin = cluster.client(1)
     admin.publish(ADDRESS, content("old"))
     rollout = SteppedRollout(admin, ADDRESS, "new", "1s")
