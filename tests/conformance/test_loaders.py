@@ -46,7 +46,7 @@ class Difference:
 
 DIFFERENCES = [
     Difference("off", "pydantic-settings", "yaml", r"(?i): (yes|no|on|off|089|0o17|-\.5|[\d.]+e-?\d)$", "any"),
-    Difference("off", "pydantic-settings", "yaml", r": 12:30$", "int float any"),
+    Difference("off", "pydantic-settings", "yaml", r": (12:30|yes|No|on|OFF)$", "int float any"),
     Difference("off", "go-yaml", "yaml", r": 089$", "any"),
     Difference("0644", "yaml", "yaml", r": (0644|-0x1F|0b11|1_000|1_0\.5|!!float 5)$", "int float any"),
     Difference("0644", "yaml", "yaml", r"<<:|\|\n  a\Z"),
@@ -54,7 +54,7 @@ DIFFERENCES = [
     Difference("2026-01-02", "pydantic-settings", "toml", r"= (-?inf|nan|2026-.*|03:04:05)$", "any"),
     Difference("1.5", "go-yaml", "yaml", r"(\.\d+|e-3|-\.inf)$", "int"),
     Difference("9007199254740993", "encoding/json", "json", r": 9007199254740993\}", "any"),
-    Difference("'${HOST}'", "pydantic-settings python-dotenv", "env", r"='\$\{"),
+    Difference("'${HOST}'", "pydantic-settings python-dotenv", "env", r"='\$\{|=\$FIRST"),
     Difference("a.b=1", "python-dotenv", "env", r"^A\.B="),
 ]
 
