@@ -36,13 +36,14 @@ CREATE TABLE change (
   supersedes TEXT NOT NULL,
   start_revision INTEGER NOT NULL,
   name TEXT NOT NULL,
-  audience TEXT NOT NULL,  -- JSON, or ''; so are pinned_audience, steps and stop
+  audience TEXT NOT NULL,  -- JSON, or ''; so are pinned_audience, steps, evidence and stop
   pinned_audience TEXT NOT NULL,
   precedence INTEGER NOT NULL,
   steps TEXT NOT NULL,
   tried_members TEXT NOT NULL,
   step_due INTEGER NOT NULL,
   problem TEXT NOT NULL,
+  evidence TEXT NOT NULL,
   stop TEXT NOT NULL,
   report TEXT NOT NULL,  -- encrypted
   rolled_back_by INTEGER NOT NULL,
@@ -54,6 +55,7 @@ CREATE INDEX change_by_revision ON change (state_revision);
 CREATE INDEX change_of_application ON change (environment, application, state_revision);
 CREATE INDEX change_emergencies ON change (state_revision) WHERE emergency <> '';
 CREATE INDEX change_active ON change (environment, application) WHERE active;
+CREATE INDEX change_baking ON change (step_due) WHERE step_due <> 0 AND state = 'published';
 CREATE INDEX change_without_releases ON change (owner, state_revision) WHERE first_release = 0;
 
 -- A change that was made and published at once has no rows here: its edits are its releases.

@@ -95,6 +95,8 @@ struct ClientInstance {
   bool says_goodbye = false;        // All its processes do, so each other end is a crash.
 
   ReportedApplyState reported_state = ReportedApplyState::none;
+  // The hash64() of each key that it will only use after a restart. A hash cannot quote a secret, as a text could.
+  std::vector<std::uint64_t> restart_keys{};
   InstanceState state = InstanceState::unknown;
 
   // Returns the name by which an Audience refers to this instance.

@@ -147,7 +147,7 @@ def test_rollout_of_a_refused_content_is_stopped_and_ends_no_instance(start, clu
         )
         path = change_path(shop.publish(*content, **kwargs)["changes"][0])
         return wait_until(
-            lambda: (now := admin.get(path).json())["state"] not in ("rolling_out", "baking") and now, "it ends"
+            lambda: (now := admin.get(path).json())["state"] != "rolling_out" and now, "it ends"
         )
 
     balancer = closing(LoadBalancer(tmp_path / "haproxy", [node.port for node in cluster])).start()

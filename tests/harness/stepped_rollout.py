@@ -42,14 +42,14 @@ class SteppedRollout:
         response = retry_request(self.client, "GET", change_path(self.number), consistency="strong", brief="true")
         assert response.status == 200, response
         self.last_status = response.json()
-        return self.last_status if self.last_status["state"] in ("rolling_out", "paused", "baking") else None
+        return self.last_status if self.last_status["state"] in ("rolling_out", "paused") else None
 
     def outcome(self):
-        """One of "published", "stopped" and "paused"; None while it runs. A failure while it bakes is a stop too."""
+        """One of "published", "stopped" and "paused"; None while it runs."""
         self.fetch_status()
         state, stop = self.last_status["state"], self.last_status.get("stop")
         self.reason = stop["description"]["message"] if stop else self.last_status.get("problem")
-        return {"rolling_out": None, "baking": None, "rolled_back": "stopped"}.get(state, state)
+        return None if state == "rolling_out" else state
 
     def stop(self):
         retry_request(self.client, "POST", change_path(self.number, "stop"), {})

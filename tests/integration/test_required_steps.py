@@ -57,7 +57,7 @@ class Scope:
         return read(self.admin, number)
 
     def wait_until_ended(self, number):
-        wait_until(lambda: self.status(number)["state"] not in ("open", "rolling_out", "baking"), "the change ends")
+        wait_until(lambda: self.status(number)["state"] not in ("open", "rolling_out"), "the change ends")
         return self.status(number)["state"]
 
     def content(self):

@@ -70,8 +70,12 @@ Result<std::optional<contract::GuardSettings>> build_guard(const StepOptions& op
 void add_step_options(CLI::App& command, StepOptions& options, const std::string& steps_help) {
   command.add_option("--steps", options.steps, steps_help)->delimiter(',')->allow_extra_args(false)->type_name("STEPS");
   command.add_option("--every", options.interval, "Duration of each step; default: 1m")->type_name("DURATION");
-  command.add_option("--bake", options.bake_time, "Duration of the last step, before publishing; default: --every")
+  command
+      .add_option("--bake", options.bake_time,
+                  "How long a published change can still roll itself back; default for a policy: ten steps")
       ->type_name("DURATION");
+  command.add_flag("--no-auto-rollback", options.no_auto_rollback,
+                   "Only raise an alert if a change fails while baking");
   CLI::Option* prometheus = command
                                 .add_option("--guard-prometheus", options.prometheus_url,
                                             "URL of a Prometheus server that is queried before and during each step")
@@ -100,10 +104,12 @@ Result<std::optional<contract::NullableSteps>> build_steps(const StepOptions& op
   TRY(contract::StepsRequest steps, parse_steps_option(is_none ? std::vector<std::string>() : options.steps));
   steps.interval = options.interval;
   steps.bake_time = options.bake_time;
+  if (options.no_auto_rollback) steps.auto_rollback = false;
   steps.then_publish = steps.then_publish || then_publish;
   TRY(steps.guard, build_guard(options));
   if (!is_none && (!steps.percents.empty() || steps.then_publish)) return contract::NullableSteps{std::move(steps)};
-  if (steps.guard || steps.instances != 0 || steps.then_publish || !steps.interval.empty() || !steps.bake_time.empty())
+  if (steps.guard || steps.instances != 0 || steps.then_publish || !steps.interval.empty() ||
+      !steps.bake_time.empty() || options.no_auto_rollback)
     return usage_error(tr("the next steps are missing: --steps default, or --steps 1,25%,100% --every 30m"));
   return is_none ? std::optional(contract::NullableSteps{}) : std::nullopt;
 }

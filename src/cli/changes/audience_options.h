@@ -17,8 +17,9 @@ namespace cc::cli {
 struct StepOptions {
   std::vector<std::string> steps;
   std::string interval, bake_time, prometheus_url, guard_query, webhook_url, token_file, on_failure;
+  bool no_auto_rollback = false;
 };
-// Adds --steps with this help, --every, --bake, --guard-… and --on-failure.
+// Adds --steps with this help, --every, --bake, --no-auto-rollback, --guard-… and --on-failure.
 void add_step_options(CLI::App& command, StepOptions& options, const std::string& steps_help);
 // Returns nullopt without these options, and an empty value for "--steps none".
 Result<std::optional<contract::NullableSteps>> build_steps(const StepOptions& options, bool then_publish);

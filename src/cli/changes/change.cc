@@ -269,9 +269,9 @@ Result<> list_changes(Session& session, const ChangeOptions& options) {
       to_row, filter.state == "active" ? tr("no changes are open or in progress") : tr("no matching changes"));
 }
 
-// Returns true if `change open --from` is worth offering to the caller.
+// Returns true if `change retry` is worth offering to the caller.
 bool can_copy_change(Session& session, const ChangeResponse& change) {
-  if (change.state != ChangeState::stopped && change.state != ChangeState::closed) return false;
+  if (!has_ended(change.state) || change.state == ChangeState::published) return false;
   if (change.hidden_edit_count != 0 || std::ranges::any_of(change.edits, &contract::EditResponse::masked)) return false;
   const auto caller = session.call(contract::kWhoAmI);
   return caller && std::ranges::any_of(caller->grants, [&](const Grant& grant) {
@@ -442,6 +442,39 @@ Result<> publish_change(Session& session, const ChangeOptions& options) {
   });
 }
 
+// A copy that needs approvals stays open, like any other change.
+Result<> retry_change(Session& session, const ChangeOptions& options) {
+  TRY(const auto source, session.call(contract::kReadChange, {.number = options.number}));
+  if (!has_ended(source.state) || source.state == ChangeState::published)
+    return usage_error(tr("only a change that was stopped, rolled back or closed can be retried; change {} is {}",
+                          source.number, format_change_status(source)));
+  TRY(const ParsedChange copy, session.call(contract::kOpenChange, {.from = options.number}));
+  const auto replaces_later_release = [&](const contract::EditResponse& edit) {
+    const auto old = std::ranges::find(source.edits, edit.address, &contract::EditResponse::address);
+    return old != source.edits.end() &&
+           edit.base_release > (source.rolled_back_by != 0 ? old->release_number + 1 : old->base_release);
+  };
+  if (const auto edit = std::ranges::find_if(copy.edits, replaces_later_release); edit != copy.edits.end()) {
+    return fail(Code::conflict, tr("{0} has been published since, so the copy stays open as change {1}\nto see what it "
+                                   "would replace: config-center change show {1}",
+                                   edit->address.to_string(), copy.number));
+  }
+  const bool was_for_all = source.start_revision == 0 ? source.state == ChangeState::rolled_back
+                                                      : source.steps && source.steps->then_publish;
+  if (!was_for_all || (source.steps && !copy.steps)) {
+    return fail(Code::conflict,
+                tr("change {0} was closed, or had an audience or steps of its own, so the copy stays open as change "
+                   "{1}\nto publish it: config-center change publish {1}, with the options that it needs",
+                   source.number, copy.number));
+  }
+  if (copy.approvals_missing != 0) return print_submitted_changes(session, {copy});
+  auto published = session.call(contract::kPublishChange,
+                                {.change = contract::make_change_ref(copy.number, copy.revision), .force = true});
+  if (published) return wait_and_print_change(session, *std::move(published));
+  return fail(std::move(published).error().with_advice(
+      tr("\nchange {0} stays open; to publish it later: config-center change publish {0}", copy.number)));
+}
+
 Result<> pause_change(Session& session, const ChangeOptions& options) {
   TRY(const auto change, session.call(contract::kPauseChange, {options.number, options.text}));
   return session.print(change.json, [&] {
@@ -575,6 +608,12 @@ void add_progress_commands(CLI::App& group, Session& session, const std::shared_
       "config-center change publish 12 --emergency \"the shop is down\"",
   }));
   set_handler(*command, session, [&session, options] { return publish_change(session, *options); });
+
+  command = add_numbered_command(
+      group, "retry", "Publish the edits of a change that was stopped or rolled back again, as a new change", *options);
+  add_no_wait_flag(*command, session);
+  command->footer(format_examples({"config-center change retry 12"}));
+  set_handler(*command, session, [&session, options] { return retry_change(session, *options); });
 
   command =
       add_numbered_command(group, "pause", "Pause the steps of a change, or cancel its scheduled publish", *options);

@@ -134,12 +134,14 @@ std::string format_progress_and_outcome(const contract::ChangeResponse& change) 
     text += change.state == ChangeState::paused    ? tr("paused: {}\n", stop)
             : change.state == ChangeState::stopped ? tr("stopped: {}\n", stop)
                                                    : tr("failed: {}\n", stop);
+    if (change.published_revision != 0) text += format_remedy(change) + "\n";
     if (const std::uint64_t spared = change.stop->spared_count; spared != 0)
       text += tr_plural(spared, "{} instance never got it\n", "{} instances never got it\n", spared);
   }
   if (!change.problem.empty()) text += tr("problem: {}\n", escape_for_terminal(change.problem));
   if (!change.emergency_reason.empty()) text += tr("emergency: {}\n", escape_for_terminal(change.emergency_reason));
   if (change.published_revision != 0) text += tr("published in revision {}\n", change.published_revision);
+  text += format_evidence(change);
   if (change.rolled_back_by != 0) text += tr("rolled back by change {}\n", change.rolled_back_by);
   if (!change.supersedes.empty()) text += tr("also stops these gray releases: {}\n", format_list(change.supersedes));
   if (change.steps) text += tr("steps: {}\n", format_steps(*change.steps));
@@ -200,7 +202,7 @@ std::string format_change_actions(const contract::ChangeResponse& change, bool c
       allowed += fmt::format("  {}{}\n", command, note);
     }
   }
-  if (can_copy) allowed += fmt::format("  config-center change open --from {}\n", change.number);
+  if (can_copy) allowed += fmt::format("  config-center change retry {}\n", change.number);
   return (allowed.empty() ? "" : "\n" + tr("what you can do:\n") + allowed) +
          (refused.empty() ? "" : "\n" + tr("not possible now:\n") + refused);
 }

@@ -12,7 +12,7 @@ std::string format_edits(const contract::ChangeResponse& change);
 // Returns its state, outcome, reviews, steps, instances, edits, comments and timeline.
 std::string format_change_details(const contract::ChangeResponse& change);
 // Returns a command for each action that the server allows, and its reason for each other one.
-// `can_copy` adds `change open --from`.
+// `can_copy` adds `change retry`.
 std::string format_change_actions(const contract::ChangeResponse& change, bool can_copy);
 
 }  // namespace cc::cli

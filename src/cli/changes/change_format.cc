@@ -38,6 +38,7 @@ std::string format_change_status(const contract::ChangeResponse& change) {
                                       : tr("approved, to be published when the freeze ends");
     }
   }
+  if (change.baking_until && !change.stop) return tr("baking until {}", format_display_time(*change.baking_until));
   const bool has_selector = change.audience && !(change.audience->labels.empty() && change.audience->ip_ranges.empty());
   const bool is_rollout = change.steps && change.steps->then_publish && !has_selector;
   if (change.state != ChangeState::rolling_out || is_rollout) return format_change_state(change.state);
@@ -75,6 +76,25 @@ std::string format_stop(const Stop& stop) {
   return stop.text.empty() ? sentence : tr("{}: {}", sentence, escape_for_terminal(stop.text));
 }
 
+std::string format_remedy(const contract::ChangeResponse& change) {
+  return localize_message(describe_remedy(*change.stop, change.number, change.state));
+}
+
+std::string format_evidence(const contract::ChangeResponse& change) {
+  if (!change.evidence || change.published_revision == 0) return "";
+  const Evidence& evidence = *change.evidence;
+  std::vector<std::string> parts;
+  if (evidence.healthy != 0) parts.push_back(tr("{} validated and healthy", evidence.healthy));
+  if (evidence.validated != 0) parts.push_back(tr("{} validated, health not reported", evidence.validated));
+  if (evidence.running != 0) parts.push_back(tr("{} only seen running", evidence.running));
+  if (evidence.unobserved != 0) parts.push_back(tr("{} not observed", evidence.unobserved));
+  std::string text = parts.empty() ? tr("no instance was observed with it\n")
+                                   : tr("instances during its steps: {}\n", fmt::to_string(fmt::join(parts, "; ")));
+  if (!evidence.restart_keys.empty())
+    text += tr("only used after a restart: {}\n", escape_for_terminal(format_list(evidence.restart_keys)));
+  return text;
+}
+
 std::string format_audience(const contract::AudienceResponse& audience) {
   std::vector<std::string> selector;
   selector.reserve(audience.labels.size() + audience.ip_ranges.size());
@@ -96,8 +116,8 @@ std::string format_steps(const contract::StepsResponse& steps) {
     sizes.push_back(format_percent(percent.share) + "%");
   std::vector<std::string> parts;
   if (!sizes.empty()) parts.push_back(tr("{} every {}", fmt::format("{}", fmt::join(sizes, ",")), steps.interval));
-  if (!steps.bake_time.empty() && steps.bake_time != steps.interval)
-    parts.push_back(tr("bake time {}", steps.bake_time));
+  if (!steps.bake_time.empty()) parts.push_back(tr("bake time {}", steps.bake_time));
+  if (!steps.auto_rollback) parts.push_back(tr("no automatic rollback"));
   for (const contract::GuardSettings& guard : steps.guards)
     parts.push_back(tr("guard {}", escape_for_terminal(guard.prometheus_url + guard.webhook_url)));
   return format_list(parts);

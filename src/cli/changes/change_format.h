@@ -24,6 +24,11 @@ std::string format_approver_shortage(const contract::EditResponse& edit);
 // "cart-1 refused pool.size", followed by what the program reported, or by who may read that.
 std::string format_stop(const Stop& stop);
 
+// Says whether a change with releases and a stop was rolled back, and names the command that helps.
+std::string format_remedy(const contract::ChangeResponse& change);
+// Says in whole lines what the outcome of a published change rests on, and which keys need a restart. May be empty.
+std::string format_evidence(const contract::ChangeResponse& change);
+
 // "20% of all instances, and shop-3"
 std::string format_audience(const contract::AudienceResponse& audience);
 // "1,10%,50%,100% every 1m", followed by the bake time and the guards.

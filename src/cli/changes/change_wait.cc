@@ -15,6 +15,7 @@
 #include "cli/changes/change_format.h"
 #include "cli/deferred_signals.h"
 #include "cli/i18n.h"
+#include "cli/table_output.h"
 
 namespace cc::cli {
 namespace {
@@ -163,6 +164,12 @@ Result<PublishedEdits> wait_for_changes(Session& session, std::vector<contract::
       is_stopped = is_stopped || (latest.state != ChangeState::open && latest.state != ChangeState::closed);
       continue;
     }
+    std::string notice = format_evidence(latest);
+    if (latest.baking_until) {
+      notice +=
+          tr("change {} is published, and bakes until {}\n", latest.number, format_display_time(*latest.baking_until));
+    }
+    fmt::print(stderr, "{}", notice);
     published.changes.push_back(latest);
     published.revision = std::max(published.revision, latest.published_revision);
     for (const contract::EditResponse& edit : latest.edits)

@@ -93,7 +93,7 @@ std::vector<std::string> change_labels(const contract::ChangeResponse& change) {
   if (change.kind == ChangeKind::rollback) labels.push_back(tr("rollback"));
   if (change.kind == ChangeKind::import) labels.push_back(tr("import"));
   if (change.kind == ChangeKind::restore) labels.push_back(tr("restore from a backup"));
-  if (change.state != ChangeState::published) labels.push_back(format_change_status(change));
+  if (change.state != ChangeState::published || change.baking_until) labels.push_back(format_change_status(change));
   if (const auto& instances = change.instances) {
     labels.push_back(tr("{} of {} instances", instances->updated_instances, instances->total));
     if (instances->states.total() != 0) labels.push_back(format_state_counts(instances->states));
@@ -115,8 +115,9 @@ std::string format_change_stop(const contract::ChangeResponse& change) {
   const auto is_superseded = [](const contract::EditResponse& edit) {
     return edit.summary && edit.summary->superseded;
   };
-  if (change.state != ChangeState::published || std::ranges::all_of(change.edits, is_superseded)) return text;
-  return text + "  " + tr("to roll it back: config-center rollback --change {}\n", change.number);
+  const bool is_moot = change.state == ChangeState::published && !change.stop->rollback_withheld &&
+                       std::ranges::all_of(change.edits, is_superseded);
+  return is_moot ? text : text + "  " + format_remedy(change) + "\n";
 }
 
 std::string format_recent_change(const contract::ChangeResponse& change) {

@@ -22,6 +22,10 @@ const Codec& get_codec(TypeTag<Stop::Kind>) {
   return lenient_enum_codec<Stop::Kind::restore, Stop::Kind::blocked>();
 }
 
+const Codec& get_codec(TypeTag<Stop::Withheld>) {
+  return lenient_enum_codec<Stop::Withheld::refused, Stop::Withheld::refused>();
+}
+
 RecordDescriptor describe(TypeTag<WireStop> tag) {
   using T = Stop;
   static const RecordDescriptor kStop = make_descriptor(
@@ -38,6 +42,9 @@ RecordDescriptor describe(TypeTag<WireStop> tag) {
       member<&T::text_hidden>("text_hidden", "The text can quote a secret, which the caller may not see").omit_empty(),
       member<&T::inconclusive>("inconclusive", "The evidence comes from callers who can only pause a change")
           .omit_empty(),
+      member<&T::rollback_withheld>("rollback_withheld",
+                                    "Why a change that has failed while baking was not rolled back"),
+      member<&T::persists>("persists", "The instances have not recovered after the automatic rollback").omit_empty(),
       member<&T::superseded_by>("superseded_by", "The change that took its place").omit_empty(),
       member<&T::actor>("actor", "A user, an access key, or system"), member<&T::time>("time"));
   return make_descriptor(
@@ -173,6 +180,31 @@ RecordDescriptor describe(TypeTag<ChangeAdoption> tag) {
       member<&T::states>("states", "The states of the instances that received it, including those that refused it"));
 }
 
+RecordDescriptor describe(TypeTag<RequestWindow> tag) {
+  using T = RequestWindow;
+  return make_descriptor(
+      tag, {.name = "RequestWindow", .description = "The requests that instances have reported for one period"},
+      member<&T::end>("time", "The end of the period"),
+      member<&T::canaries>("canaries", "Of the instances with the change"),
+      member<&T::controls>("controls", "Of the others"));
+}
+
+RecordDescriptor describe(TypeTag<Evidence> tag) {
+  using T = Evidence;
+  return make_descriptor(
+      tag,
+      {.name = "Evidence",
+       .description =
+           "What the outcome of a change rests on. Each program that got it during its steps is in one of the counts"},
+      member<&T::healthy>("healthy", "They applied it, and report their work"),
+      member<&T::validated>("validated", "They applied it"),
+      member<&T::running>("running", "They were only seen running"),
+      member<&T::unobserved>("unobserved", "They only read it"),
+      member<&T::restart_keys>("restart_keys", "The changed keys that a program will only use after a restart")
+          .omit_empty(),
+      member<&T::requests>("requests", "Up to 120 periods, oldest first. Not in lists").omit_empty());
+}
+
 RecordDescriptor describe(TypeTag<ActionResponse> tag) {
   using T = ActionResponse;
   return make_descriptor(
@@ -258,10 +290,11 @@ RecordDescriptor describe(TypeTag<ChangeResponse> tag) {
       member<&T::audience>("audience", "Present once it has started"),
       member<&T::steps>("steps", "Its own or, while it is open, those that it will take"),
       member<&T::step_due_at>("step_due_at", "When the current step ends"),
+      member<&T::baking_until>("baking_until", "It is published, but until then a failure can roll it back"),
       member<&T::tried_members>("tried_members", "The members from which it was taken back").omit_empty(),
       member<&T::problem>("problem", "Why it cannot be published or take the next step, in English").omit_empty(),
       member<&T::instances>("instances", "While it is in progress, or is the latest change of its configs"),
-      member<&T::stop>("stop"),
+      member<&T::evidence>("evidence"), member<&T::stop>("stop"),
       member<&T::rolled_back_by>("rolled_back_by", "The rollback that undid its releases").omit_empty(),
       member<&T::edit_count>("edit_count", "Includes edits that a list omits, but not hidden ones"),
       member<&T::hidden_edit_count>("hidden_edit_count", "Edits of shared configs that the caller may not read")
@@ -417,10 +450,11 @@ RecordDescriptor describe(TypeTag<ListChangesRequest> tag) {
       query_param<&T::author>("author", "Only changes of this user or access key", R"("li")"),
       query_param<&T::config>("config", "Only changes that edit this config",
                               R"("prod/order-service/default/application.yaml")"),
-      query_param<&T::state>("state",
-                             "Only these states, separated by commas. in_progress stands for rolling_out, paused and "
-                             "baking, and active for these and open",
-                             R"("active")"),
+      query_param<&T::state>(
+          "state",
+          "Only these states, separated by commas. in_progress stands for rolling_out and paused, and active for these "
+          "and open. baking selects the published ones that can still roll back",
+          R"("active")"),
       query_param<&T::waiting>(
           "waiting", "true: only open changes that wait for the caller, as a reviewer or because they were sent back",
           "false"),

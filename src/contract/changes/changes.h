@@ -77,6 +77,7 @@ struct ActionResponse {
 RecordDescriptor describe(TypeTag<ActionResponse>);
 
 RecordDescriptor describe(TypeTag<ChangeEvent>);
+RecordDescriptor describe(TypeTag<Evidence>);
 // Adds "description", which encodes describe_stop() like an error, so that clients can show it in their language.
 const Codec& get_codec(TypeTag<Stop>);
 
@@ -105,11 +106,12 @@ struct ChangeResponse {
   std::string name{};
   std::optional<AudienceResponse> audience{};  // Present once it has started.
   std::optional<StepsResponse> steps{};        // Its own or, while it is open, those that it will take.
-  std::optional<Timestamp> step_due_at{};
+  std::optional<Timestamp> step_due_at{}, baking_until{};
   std::vector<std::string> tried_members{};
   std::string problem{};
   std::optional<ChangeAdoption> instances{};  // While it is in progress, or is the latest change of its configs.
 
+  std::optional<Evidence> evidence{};  // Lists omit Evidence::requests.
   std::optional<Stop> stop{};
   ChangeNumber rolled_back_by = 0;
 
@@ -221,8 +223,8 @@ RecordDescriptor describe(TypeTag<StopChangeRequest>);
 struct ListChangesRequest {
   std::string environment{}, application{}, author{};
   std::string config{};  // Only changes that edit the config with this address.
-  // Names of states, separated by commas. "active" stands for open and "in_progress", which stands for rolling_out,
-  // paused and baking. Empty means all.
+  // Names of states, separated by commas. "active" stands for open and "in_progress", which stands for rolling_out
+  // and paused. "baking" selects a part of the published ones. Empty means all.
   std::string state{};
   bool waiting = false;  // Only open changes that wait for the caller.
   bool emergency = false;

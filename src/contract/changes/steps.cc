@@ -52,8 +52,11 @@ RecordDescriptor describe(TypeTag<StepsRequest> tag) {
           .with_schema(R"({"maximum": 100})"),
       member<&T::percents>("percents", "The percentages of the other steps").omit_empty(),
       member<&T::interval>("interval", "The duration of each step: 30m. Default: 1m").formerly("every").omit_empty(),
-      member<&T::bake_time>("bake_time", "The duration of the last step before publishing. Default: `interval`")
+      member<&T::bake_time>("bake_time",
+                            "How long the change is watched after it is published. Default: for required steps ten "
+                            "intervals, at most 1h; otherwise not at all")
           .omit_empty(),
+      member<&T::auto_rollback>("auto_rollback", "false: a failure while baking only raises an alert. Default: true"),
       member<&T::then_publish>("then_publish", "Publish after the last step. Required steps always do").omit_empty(),
       member<&T::guard>("guard"));
 }
@@ -67,6 +70,7 @@ Result<Steps> to_steps(const StepsRequest& request) {
   for (const Percent percent : request.percents)
     steps.shares.push_back(percent.share);
   if (steps.instance_count == 0 && steps.shares.empty() && !steps.publish) steps = Steps::defaults();
+  steps.auto_rollback = request.auto_rollback.value_or(true);
   if (!request.interval.empty()) {
     TRY(steps.interval, parse_duration(request.interval));
   }
@@ -96,8 +100,9 @@ RecordDescriptor describe(TypeTag<StepsResponse> tag) {
       member<&T::instances>("instances", "The number of instances in the first step").omit_empty(),
       member<&T::percents>("percents", "The percentages of the other steps, including those already taken"),
       member<&T::interval>("interval", "The duration of each step"),
-      member<&T::bake_time>("bake_time", "The duration of the last step before publishing; absent: `interval`")
+      member<&T::bake_time>("bake_time", "How long the change is watched after it is published; absent: the default")
           .omit_empty(),
+      member<&T::auto_rollback>("auto_rollback", "false: a failure while baking only raises an alert"),
       member<&T::then_publish>("then_publish", "false: the change keeps the audience of the last step"),
       member<&T::guards>("guards", "An environment, a team and a person can each add one").omit_empty());
 }
@@ -106,6 +111,7 @@ StepsResponse to_steps_response(const Steps& steps) {
   StepsResponse response{.instances = steps.instance_count,
                          .interval = format_duration(steps.interval),
                          .bake_time = steps.bake_time.count() == 0 ? "" : format_duration(steps.bake_time),
+                         .auto_rollback = steps.auto_rollback,
                          .then_publish = steps.publish};
   for (const std::uint32_t share : steps.shares)
     response.percents.push_back({share});

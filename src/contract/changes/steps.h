@@ -30,6 +30,7 @@ struct StepsRequest {
   std::uint64_t instances = 0;
   std::vector<Percent> percents{};
   std::string interval{}, bake_time{};  // Durations such as "30m". Empty means the default.
+  std::optional<bool> auto_rollback{};
   bool then_publish = false;
   std::optional<GuardSettings> guard{};
 };
@@ -48,6 +49,7 @@ struct StepsResponse {
   std::uint64_t instances = 0;
   std::vector<Percent> percents{};  // All steps, including those already taken.
   std::string interval{}, bake_time{};
+  bool auto_rollback = true;
   bool then_publish = false;
   std::vector<GuardSettings> guards{};
 };

@@ -206,6 +206,9 @@ RecordDescriptor describe(TypeTag<InstanceReport> tag) {
                         "delivered: it was passed on to a program that has not confirmed it"),
       member<&T::reason>("reason", "The reason for a refusal. Only the first 300 bytes are kept").omit_empty(),
       member<&T::configs>("configs").with_schema(R"({"minItems": 1, "maxItems": 1000})"),
+      member<&T::restart_keys>("restart_keys",
+                               "The keys that the program will only use after a restart. The server keeps 20")
+          .omit_empty(),
       member<&T::process>("process").omit_empty()));
 }
 

@@ -114,6 +114,7 @@ struct InstanceReport {
   ReportedApplyState state = ReportedApplyState::applied;  // applying, delivered, applied or refused
   std::string reason{};
   std::vector<ReportedConfig> configs{};
+  std::vector<std::string> restart_keys{};  // that the program will only use after a restart
   std::optional<ProcessReport> process{};
 };
 RecordDescriptor describe(TypeTag<InstanceReport>);

@@ -23,6 +23,9 @@ RecordDescriptor describe(TypeTag<ConfigSnapshotRequest> tag) {
           .omit_empty(),
       member<&T::is_applying>("applying", "The program's listeners are still busy with the snapshot named in `after`")
           .omit_empty(),
+      member<&T::restart_keys>(
+          "restart_keys", "The keys of `applied` that the program will only use after a restart. The server keeps 20")
+          .omit_empty(),
       member<&T::process>("process").omit_empty());
 }
 

@@ -16,6 +16,7 @@ struct ConfigSnapshotRequest {
   bool resolve_placeholders = false;
   std::string after_cursor{}, wait_timeout{}, applied_cursor{}, refusal_reason{};
   bool is_applying = false;
+  std::vector<std::string> restart_keys{};
   std::optional<ProcessReport> process{};
 };
 RecordDescriptor describe(TypeTag<ConfigSnapshotRequest>);

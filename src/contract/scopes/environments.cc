@@ -36,7 +36,8 @@ StepsRequest to_steps_request(const StepsResponse& steps) {
   return {.instances = steps.instances,
           .percents = steps.percents,
           .interval = steps.interval,
-          .bake_time = steps.bake_time};
+          .bake_time = steps.bake_time,
+          .auto_rollback = steps.auto_rollback};
 }
 
 Result<Steps> to_required_steps(StepsRequest request) {

@@ -14,12 +14,14 @@
 namespace cc {
 namespace {
 
-constexpr auto kChangeStateNames = std::to_array<std::string_view>(
-    {"open", "rolling_out", "paused", "baking", "published", "stopped", "rolled_back", "closed"});
+constexpr auto kChangeStateNames =
+    std::to_array<std::string_view>({"open", "rolling_out", "paused", "published", "stopped", "rolled_back", "closed"});
 constexpr auto kChangeKindNames = std::to_array<std::string_view>({"publish", "import", "rollback", "restore"});
 constexpr auto kStopKindNames =
     std::to_array<std::string_view>({"refused", "restarting", "lost", "failing", "slow", "unhealthy", "idle", "guard",
                                      "blocked", "manual", "superseded", "restore"});
+constexpr auto kWithheldNames =
+    std::to_array<std::string_view>({"policy", "later_change", "secret", "credential", "refused"});
 
 template <class Enum>
 std::optional<Enum> find_enumerator(const auto& names, std::string_view name) {
@@ -35,6 +37,22 @@ MessageArg describe_stop_instances(const Stop& stop) {
   return errors::InstancesAndMore{.names = names, .count = stop.instance_count - named};
 }
 
+LocalizedMessage describe_withheld(Stop::Withheld reason) {
+  switch (reason) {
+    case Stop::Withheld::policy:
+      return errors::WithheldByPolicy{};
+    case Stop::Withheld::later_change:
+      return errors::WithheldByLaterChange{};
+    case Stop::Withheld::secret:
+      return errors::WithheldBySecret{};
+    case Stop::Withheld::credential:
+      return errors::WithheldByCredential{};
+    case Stop::Withheld::refused:
+      return errors::WithheldByRefusal{};
+  }
+  std::unreachable();
+}
+
 }  // namespace
 
 std::string_view to_string(ChangeState state) {
@@ -45,6 +63,9 @@ std::string_view to_string(ChangeKind kind) {
 }
 std::string_view to_string(Stop::Kind kind) {
   return kStopKindNames.at(std::to_underlying(kind));
+}
+std::string_view to_string(Stop::Withheld reason) {
+  return kWithheldNames.at(std::to_underlying(reason));
 }
 std::optional<ChangeState> parse_change_state(std::string_view name) {
   return find_enumerator<ChangeState>(kChangeStateNames, name);
@@ -63,52 +84,52 @@ bool can_transition(ChangeState from, ChangeState to) {
     case closed:
       return from == open;
     case rolling_out:
-    case baking:
     case published:
       return !has_ended(from);
     case paused:
     case stopped:
       return is_in_progress(from);
     case rolled_back:
-      return from == baking || from == published;
+      return from == published;
   }
   std::unreachable();
 }
 
 std::string serialize(const Stop& stop) {
-  return boost::json::serialize(boost::json::object{{"kind", to_string(stop.kind)},
-                                                    {"instances", boost::json::value_from(stop.instances)},
-                                                    {"instance_count", stop.instance_count},
-                                                    {"spared_count", stop.spared_count},
-                                                    {"config", stop.config},
-                                                    {"key", stop.key},
-                                                    {"observed_share", stop.observed_share},
-                                                    {"expected_share", stop.expected_share},
-                                                    {"text", stop.text},
-                                                    {"inconclusive", stop.inconclusive},
-                                                    {"superseded_by", stop.superseded_by},
-                                                    {"actor", stop.actor},
-                                                    {"time_ms", stop.time.time_since_epoch().count()}});
+  return boost::json::serialize(
+      boost::json::object{{"kind", to_string(stop.kind)},
+                          {"instances", boost::json::value_from(stop.instances)},
+                          {"instance_count", stop.instance_count},
+                          {"spared_count", stop.spared_count},
+                          {"config", stop.config},
+                          {"key", stop.key},
+                          {"observed_share", stop.observed_share},
+                          {"expected_share", stop.expected_share},
+                          {"text", stop.text},
+                          {"inconclusive", stop.inconclusive},
+                          {"rollback_withheld", stop.rollback_withheld ? to_string(*stop.rollback_withheld) : ""},
+                          {"persists", stop.persists},
+                          {"superseded_by", stop.superseded_by},
+                          {"actor", stop.actor},
+                          {"time_ms", stop.time.time_since_epoch().count()}});
 }
 
 Result<Stop> parse_stop(std::string_view text) {
   try {
     const boost::json::value stored = boost::json::parse(text);
     const auto get = [&](const char* member) { return boost::json::value_to<std::string>(stored.at(member)); };
-    const auto get_share = [&](const char* member) {
-      const boost::json::value* const share = stored.as_object().if_contains(member);
-      return share != nullptr ? share->to_number<double>() : 0;
-    };
     return Stop{.kind = parse_stop_kind(get("kind")).value(),
                 .instances = boost::json::value_to<std::vector<std::string>>(stored.at("instances")),
                 .instance_count = stored.at("instance_count").to_number<std::uint64_t>(),
                 .spared_count = stored.at("spared_count").to_number<std::uint64_t>(),
                 .config = get("config"),
                 .key = get("key"),
-                .observed_share = get_share("observed_share"),
-                .expected_share = get_share("expected_share"),
+                .observed_share = stored.at("observed_share").to_number<double>(),
+                .expected_share = stored.at("expected_share").to_number<double>(),
                 .text = get("text"),
                 .inconclusive = stored.at("inconclusive").as_bool(),
+                .rollback_withheld = find_enumerator<Stop::Withheld>(kWithheldNames, get("rollback_withheld")),
+                .persists = stored.at("persists").as_bool(),
                 .superseded_by = stored.at("superseded_by").to_number<ChangeNumber>(),
                 .actor = get("actor"),
                 .time = Timestamp(std::chrono::milliseconds(stored.at("time_ms").to_number<std::int64_t>()))};
@@ -152,6 +173,13 @@ LocalizedMessage describe_stop(const Stop& stop) {
       return errors::StopRestore{};
   }
   std::unreachable();
+}
+
+LocalizedMessage describe_remedy(const Stop& stop, ChangeNumber number, ChangeState state) {
+  if (stop.persists) return errors::RemedyDidNotHelp{.number = number};
+  if (state == ChangeState::rolled_back) return errors::RemedyRolledBack{.number = number};
+  if (!stop.rollback_withheld) return errors::RemedyRollBack{.number = number};
+  return errors::RemedyWithheld{.reason = describe_withheld(*stop.rollback_withheld), .number = number};
 }
 
 const Edit* Change::find_edit(const ConfigAddress& address) const {

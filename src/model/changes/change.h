@@ -11,12 +11,13 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "model/changes/audience.h"
+#include "model/changes/evidence.h"
 #include "model/changes/steps.h"
 #include "model/types.h"
 
 namespace cc {
 
-enum class ChangeState : unsigned char { open, rolling_out, paused, baking, published, stopped, rolled_back, closed };
+enum class ChangeState : unsigned char { open, rolling_out, paused, published, stopped, rolled_back, closed };
 enum class ChangeKind : unsigned char { publish, import, rollback, restore };
 
 // The names are those of the enumerators. They are stored, and part of the API.
@@ -27,7 +28,7 @@ std::optional<ChangeKind> parse_change_kind(std::string_view name);
 
 // Returns true if some instances may read edits of the change that are not published.
 constexpr bool is_in_progress(ChangeState state) {
-  return state == ChangeState::rolling_out || state == ChangeState::paused || state == ChangeState::baking;
+  return state == ChangeState::rolling_out || state == ChangeState::paused;
 }
 constexpr bool has_ended(ChangeState state) {
   return state != ChangeState::open && !is_in_progress(state);
@@ -83,6 +84,14 @@ struct Stop {
     superseded,  // The change `superseded_by` took its place.
     restore,     // The state was restored from a backup.
   };
+  // Why a change that has failed while baking was not rolled back.
+  enum class Withheld : unsigned char {
+    policy,        // Its steps say so.
+    later_change,  // The rollback would undo or stop another change.
+    secret,        // The rollback could bring back a password that no longer works.
+    credential,    // The evidence does not come from the application's own access key. Baking goes on.
+    refused,       // The rollback is not valid, for example under the current schemas.
+  };
   static constexpr std::size_t kMaxListedInstances = 10;
 
   Kind kind = Kind::manual;
@@ -98,18 +107,23 @@ struct Stop {
   bool text_hidden = false;
   // The evidence comes from callers who can only pause a change. See node::CanaryFailure.
   bool inconclusive = false;
+  std::optional<Withheld> rollback_withheld{};
+  bool persists = false;  // The instances have not recovered after the automatic rollback.
   ChangeNumber superseded_by = 0;
   std::string actor{};  // A user, an access key, or "system" for the leader.
   Timestamp time{};
   bool operator==(const Stop&) const = default;
 };
 std::string_view to_string(Stop::Kind kind);
+std::string_view to_string(Stop::Withheld reason);
 std::optional<Stop::Kind> parse_stop_kind(std::string_view name);
 // The stored form, in JSON, which audit records have too. Parsing fails with corrupt data.
 std::string serialize(const Stop& stop);
 Result<Stop> parse_stop(std::string_view text);
 // Returns one sentence for the stop, such as "cart-1 refused pool.size", without the text that a program reported.
 LocalizedMessage describe_stop(const Stop& stop);
+// For a change that has failed after it was published, says whether it was rolled back, and what a person can do.
+LocalizedMessage describe_remedy(const Stop& stop, ChangeNumber number, ChangeState state);
 
 // An entry in the timeline of a change.
 struct ChangeEvent {
@@ -179,10 +193,11 @@ struct Change {
   Revision precedence = 0;  // `start_revision` of the first change with this name.
   std::optional<Steps> steps{};
   std::vector<std::string> tried_members{};  // The members from which the leader has taken the change back.
-  Timestamp step_due_at{};                   // When the current step ends. Zero if no step is running.
+  Timestamp step_due_at{};                   // When the current step or baking ends, or zero.
   std::string problem{};                     // Why the leader cannot publish it or take the next step, in English.
 
   // The outcome.
+  std::optional<Evidence> evidence{};  // Absent until the leader has watched its instances.
   std::optional<Stop> stop{};
   std::string encrypted_report{};   // What an instance said, for `stop`: server/service/changes/stop_report.h.
   ChangeNumber rolled_back_by = 0;  // The rollback that undid its releases, or 0.
@@ -198,6 +213,8 @@ struct Change {
   bool has_steps_ahead() const { return steps && (steps->publish || steps->next_share(audience.share()) != 0); }
   // Returns true if its steps lead to all instances, as required ones do. Other changes in progress are gray releases.
   bool is_rollout() const { return steps && steps->publish && !audience.has_selector(); }
+  // Returns true if it is published, and the leader still watches its instances in order to roll it back.
+  bool is_baking() const { return state == ChangeState::published && step_due_at != Timestamp{}; }
   bool is_pending() const { return state == ChangeState::open && !publisher.empty(); }
   const Edit* find_edit(const ConfigAddress& address) const;
   bool overlaps(const Change& other) const;

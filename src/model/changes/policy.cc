@@ -26,7 +26,7 @@ bool is_possible(ChangeState state, ChangeAction action) {
     case ChangeAction::pause:
       return !has_ended(state);
     case ChangeAction::advance:
-      return state == ChangeState::rolling_out || state == ChangeState::baking;
+      return state == ChangeState::rolling_out;
     case ChangeAction::resume:
       return state == ChangeState::paused;
     case ChangeAction::stop:
@@ -42,7 +42,6 @@ LocalizedMessage describe_change_state(ChangeState state) {
     case ChangeState::open:
       return errors::ChangeIsOpen{};
     case ChangeState::rolling_out:
-    case ChangeState::baking:
       return errors::ChangeIsRollingOut{};
     case ChangeState::paused:
       return errors::ChangeIsPaused{};

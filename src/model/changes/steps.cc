@@ -26,8 +26,7 @@ std::vector<Exposure> step_exposures(const Steps& steps) {
 }
 
 std::chrono::milliseconds total_duration(const Steps& steps) {
-  const auto count = std::ssize(step_exposures(steps));
-  return steps.interval * (count - 1) + steps.duration(kSlotCount);
+  return steps.interval * std::ssize(step_exposures(steps));
 }
 
 }  // namespace
@@ -56,8 +55,10 @@ std::uint32_t Steps::next_share(std::uint32_t share) const {
   return next == shares.end() ? 0 : *next;
 }
 
-std::chrono::milliseconds Steps::duration(std::uint32_t share) const {
-  return bake_time.count() > 0 && next_share(share) == 0 ? bake_time : interval;
+std::chrono::milliseconds Steps::required_bake_time() const {
+  return bake_time.count() > 0
+             ? bake_time
+             : std::min<std::chrono::milliseconds>(kDefaultBakeSteps * interval, std::chrono::hours(1));
 }
 
 bool satisfies_required_steps(const Steps& steps, const Steps& required) {
@@ -87,9 +88,11 @@ Steps merge_required_steps(const Steps& first, const Steps& second) {
         merged.shares.push_back(share);
       }
     }
-    if (const auto bake_time = std::max(first.bake_time, second.bake_time); bake_time > merged.interval)
-      merged.bake_time = bake_time;
   }
+  if (const auto bake_time = std::max(first.required_bake_time(), second.required_bake_time());
+      bake_time > merged.required_bake_time())
+    merged.bake_time = bake_time;
+  merged.auto_rollback = first.auto_rollback && second.auto_rollback;
   add_guards(merged, first);
   add_guards(merged, second);
   return merged;
@@ -125,6 +128,7 @@ std::string serialize(const Steps& steps) {
                                                     {"every_ms", steps.interval.count()},
                                                     {"bake_ms", steps.bake_time.count()},
                                                     {"promote", steps.publish},
+                                                    {"auto_rollback", steps.auto_rollback},
                                                     {"guards", std::move(guards)}});
 }
 
@@ -138,6 +142,7 @@ Result<Steps> parse_steps(std::string_view text) {
     // The rules that 1.1.0 has stored end here.
     if (!stored.contains("guards")) return steps;
     steps.bake_time = std::chrono::milliseconds(stored.at("bake_ms").to_number<std::int64_t>());
+    steps.auto_rollback = stored.at("auto_rollback").as_bool();
     for (const boost::json::value& guard : stored.at("guards").as_array()) {
       const auto get = [&](const char* member) { return boost::json::value_to<std::string>(guard.at(member)); };
       steps.guards.push_back({.prometheus_url = get("prometheus"),

@@ -30,27 +30,30 @@ struct Guard {
 
 struct Steps {
   static constexpr std::chrono::milliseconds kDefaultInterval = std::chrono::minutes(1);
+  static constexpr int kDefaultBakeSteps = 10;
   // One instance, 10 %, 50 % and 100 %, and then the change is published.
   static Steps defaults();
 
   std::uint32_t instance_count = 0;     // The first step is this many instances, chosen by the leader. 0 omits it.
   std::vector<std::uint32_t> shares{};  // All other steps, ascending.
   std::chrono::milliseconds interval{0};
-  std::chrono::milliseconds bake_time{0};  // The duration of the last step before publishing. 0 means `interval`.
+  std::chrono::milliseconds bake_time{0};  // See required_bake_time(). 0 means the default.
   std::vector<Guard> guards{};             // An environment, a team and a person can each add one.
   bool publish = true;                     // Otherwise the change keeps the audience of the last step.
+  bool auto_rollback = true;               // Otherwise a failure while baking only raises an alert.
   bool operator==(const Steps&) const = default;
 
   // Returns the first share above `share`, or 0 if there is none.
   std::uint32_t next_share(std::uint32_t share) const;
-  // Returns how long the step with this share lasts.
-  std::chrono::milliseconds duration(std::uint32_t share) const;
+  // Returns how long the leader watches a change after publishing it, if a policy requires these steps. Steps that a
+  // person has chosen have no default.
+  std::chrono::milliseconds required_bake_time() const;
 };
 
 // Returns true if `steps` never expose more instances than `required` at any time, and do not end earlier. Ignores
-// guards.
+// guards and baking, which a change takes from its policy anyway.
 bool satisfies_required_steps(const Steps& steps, const Steps& required);
-// Returns steps that satisfy both arguments and have the guards of both.
+// Returns steps that satisfy both arguments, with the guards of both and the longer bake time.
 Steps merge_required_steps(const Steps& first, const Steps& second);
 // Adds the guards of `other` that `steps` lacks.
 void add_guards(Steps& steps, const Steps& other);

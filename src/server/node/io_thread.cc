@@ -32,6 +32,8 @@
 #include "server/service/access/user_directory_builder.h"
 #include "server/service/changes/changes.h"
 #include "server/service/cluster/status.h"
+#include "server/service/history/rollback.h"
+#include "store/proto/command.pb.h"
 
 namespace cc::node {
 
@@ -303,15 +305,30 @@ void IoThread::spawn_task(std::string_view name, Task<> task) {
   tasks_->spawn(name, std::move(task));
 }
 
-void IoThread::publish_due_change(ChangeNumber number, std::function<void(Result<>)> on_done) {
-  asio::post(io_, [this, number, on_done = std::move(on_done)] {
+template <class T, class Start>
+void IoThread::post_job(const char* name, Start start, std::function<void(Result<T>)> on_done) {
+  asio::post(io_, [this, name, start = std::move(start), on_done = std::move(on_done)] {
     if (!serving_ || shutdown_tasks_) return on_done(fail(errors::NodeNotReady{}));
-    const auto task = [](service::ServiceContext& services, ChangeNumber change,
-                         std::function<void(Result<>)> done) -> Task<> {
-      done(co_await service::publish_due_change(services, change));
-    };
-    spawn_task("pending change", task(services_, number, on_done));
+    const auto task = [](Start job, std::function<void(Result<T>)> done) -> Task<> { done(co_await job()); };
+    spawn_task(name, task(start, on_done));
   });
+}
+
+void IoThread::publish_due_change(ChangeNumber number, std::function<void(Result<>)> on_done) {
+  post_job(
+      "pending change", [this, number] { return service::publish_due_change(services_, number); }, std::move(on_done));
+}
+
+void IoThread::check_change_step(ChangeNumber number, std::function<void(Result<Revision>)> on_done) {
+  post_job(
+      "step of a change", [this, number] { return service::check_change_step(services_, number); }, std::move(on_done));
+}
+
+void IoThread::roll_back_failed_change(const log::StopChange& failure,
+                                       std::function<void(Result<std::optional<Stop::Withheld>>)> on_done) {
+  post_job(
+      "automatic rollback", [this, failure] { return service::roll_back_failed_change(services_, failure); },
+      std::move(on_done));
 }
 
 void IoThread::post_forwarded_request(const NodeId& observer, std::string request,
@@ -343,17 +360,6 @@ Task<> IoThread::handle_forwarded_request(std::string observer, std::string requ
     respond(fail(Code::internal, exception.what()));
     throw;
   }
-}
-
-void IoThread::check_change_step(ChangeNumber number, std::function<void(Result<Revision>)> on_done) {
-  asio::post(io_, [this, number, on_done = std::move(on_done)] {
-    if (!serving_ || shutdown_tasks_) return on_done(fail(errors::NodeNotReady{}));
-    const auto task = [](service::ServiceContext& services, ChangeNumber change,
-                         std::function<void(Result<Revision>)> done) -> Task<> {
-      done(co_await service::check_change_step(services, change));
-    };
-    spawn_task("step of a change", task(services_, number, on_done));
-  });
 }
 
 // Delays accepting connections, which wait in the kernel, while a restarted node catches up. After a crash it may even

@@ -16,6 +16,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "base/async/task.h"
+#include "model/changes/change.h"
 #include "monitoring/request_stats.h"
 #include "net/grpc/server.h"
 #include "net/http/router.h"
@@ -33,6 +34,10 @@
 #include "server/service/context.h"
 #include "server/service/storage/backup_catalog.h"
 #include "store/view/config_view.h"
+
+namespace cc::log {
+class StopChange;
+}
 
 namespace cc::node {
 
@@ -97,6 +102,9 @@ class IoThread {
   void post_forwarded_request(const NodeId& observer, std::string request, consensus::Log::ResponseCallback respond);
   // Thread-safe. Runs service::check_change_step(); `on_done` is called on this thread, unless it stops.
   void check_change_step(ChangeNumber number, std::function<void(Result<Revision>)> on_done);
+  // Likewise for service::roll_back_failed_change().
+  void roll_back_failed_change(const log::StopChange& failure,
+                               std::function<void(Result<std::optional<Stop::Withheld>>)> on_done);
 
   // Runs the check behind /livez or /readyz. Blocks for up to five seconds, so call it from another thread.
   Result<> check_health(HealthProbe probe);
@@ -134,6 +142,9 @@ class IoThread {
   const monitoring::Histogram& watch_latency() const { return watch_latency_; }
 
  private:
+  // Runs the task that `start` returns on this thread, for a job of the leader.
+  template <class T, class Start>
+  void post_job(const char* name, Start start, std::function<void(Result<T>)> on_done);
   // A separate port that serves one environment of a protocol at its root, for clients that cannot use a path.
   struct ProtocolListener {
     http::Router router;

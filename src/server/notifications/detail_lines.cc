@@ -121,14 +121,16 @@ Lines member_lines(const AuditEvent& change, NotificationLanguage language) {
 Lines failure_lines(const json::object& details, NotificationLanguage language) {
   const bool chinese = language == NotificationLanguage::chinese;
   Lines lines;
-  if (find_stop(details).value_or(Stop()).inconclusive) {
+  const Stop stop = find_stop(details).value_or(Stop());
+  if (stop.inconclusive) {
     lines.emplace_back(chinese ? "证据不充分：它来自匿名调用方，或者仅来自使用该共享配置的一个应用"
                                : "inconclusive: the evidence comes from anonymous callers or, for a shared config, "
                                  "from only one application");
   }
-  const std::string command = "config-center rollback --change " + format_value(details.at("change"), language);
-  lines.push_back(chinese ? "它不会自动回滚。回滚命令：" + command
-                          : "it is not rolled back automatically. To roll it back: " + command);
+  const ChangeState state = details.contains("state") && details.at("state") == "rolled_back" ? ChangeState::rolled_back
+                                                                                              : ChangeState::published;
+  lines.push_back(format_message(describe_remedy(stop, details.at("change").to_number<ChangeNumber>(), state),
+                                 chinese ? MessageLanguage::chinese : MessageLanguage::english));
   return lines;
 }
 

@@ -107,9 +107,9 @@ view::ConfigView::ReleaseFilter Watch::visibility_filter() const {
   };
 }
 
-SteadyTime Watch::clamp_deadline(SteadyTime requested) const {
+SteadyTime Watch::clamp_deadline(SteadyTime requested, std::optional<SteadyTime> started_at) const {
   const auto max_wait = wait_guard_.max_wait_duration();
-  return max_wait ? std::min<SteadyTime>(requested, services_.clock.now() + *max_wait) : requested;
+  return max_wait ? std::min<SteadyTime>(requested, started_at.value_or(services_.clock.now()) + *max_wait) : requested;
 }
 
 bool Watch::arm_if_unchanged(SteadyTime deadline) {

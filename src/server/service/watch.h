@@ -52,7 +52,8 @@ class Watch {
 
   // Returns when a wait that starts now must end with "no change": at `requested`, or earlier if
   // InstanceWaitGuard::max_wait_duration() requires it.
-  SteadyTime clamp_deadline(SteadyTime requested) const;
+  // `started_at` is the start of the wait, and defaults to now.
+  SteadyTime clamp_deadline(SteadyTime requested, std::optional<SteadyTime> started_at = {}) const;
   // Returns true if the caller must await async_wait() and then call this again. Returns false when it is time to
   // respond: there is a change, the deadline has passed, the node is stopping, or error() is set. Permissions are
   // rechecked on each call.

@@ -159,7 +159,7 @@ class Shop:
     def _wait_published(self, rollout, value):
         def poll_finished():
             body = changes.read(self.admin, rollout)
-            return body["state"] not in ("rolling_out", "baking") and body
+            return body["state"] != "rolling_out" and body
 
         end = wait_until(poll_finished, f"the rollout of {value} ends", 60)
         assert end["state"] == "published", end

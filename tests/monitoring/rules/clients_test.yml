@@ -225,6 +225,25 @@ tests:
       - {series: 'config_center_access_keys_expiring{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '1x40 0x40'}
     alert_rule_test:
       - {eval_time: 70m, alertname: ConfigCenterAccessKeyExpiring, exp_alerts: []}
+  - name: 'ConfigCenterChangeFailing fires: at once'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_changes{job="config-center", instance="10.0.0.21:8849", host="app1", environment="prod", state="failing"}', values: '0x4 1x5'}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: ConfigCenterChangeFailing
+        exp_alerts:
+          - exp_labels: {job: 'config-center', environment: 'prod', severity: 'warning'}
+            exp_annotations:
+              summary: 'Instances in prod are failing with a published change'
+              description: 'It was not rolled back automatically. For the change: config-center change list --state baking'
+              runbook_url: '/docs/runbooks.html#configcenterchangefailing'
+  - name: 'ConfigCenterChangeFailing is silent: a change bakes without harm'
+    interval: 1m
+    input_series:
+      - {series: 'config_center_changes{job="config-center", instance="10.0.0.21:8849", host="app1", environment="prod", state="baking"}', values: '1x10'}
+    alert_rule_test:
+      - {eval_time: 6m, alertname: ConfigCenterChangeFailing, exp_alerts: []}
   - name: 'ConfigCenterChangePaused fires: once for all nodes'
     interval: 1m
     input_series:

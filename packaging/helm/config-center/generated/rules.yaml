@@ -132,6 +132,14 @@ groups:
       summary: 'Access keys that expire soon: {{ $value }}'
       description: 'Programs with such an access key lose access when it expires. For the access keys: config-center key list --replace'
       runbook_url: /docs/runbooks.html#configcenteraccesskeyexpiring
+  - alert: ConfigCenterChangeFailing
+    expr: max by (job, environment) (config_center_changes{state="failing"}) > 0
+    labels:
+      severity: warning
+    annotations:
+      summary: Instances in {{ $labels.environment }} are failing with a published change
+      description: 'It was not rolled back automatically. For the change: config-center change list --state baking'
+      runbook_url: /docs/runbooks.html#configcenterchangefailing
   - alert: ConfigCenterChangePaused
     expr: max by (job, environment) (config_center_changes{state="paused"}) > 0
     for: 15m

@@ -46,11 +46,17 @@ void add_change_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
       context.io_thread.check_change_step(number, checked.make_completion_callback());
       return checked.get(stop);
     };
+    const auto roll_back = [&](const log::StopChange& failure) {
+      RaftFuture<std::optional<Stop::Withheld>> withheld;
+      context.io_thread.roll_back_failed_change(failure, withheld.make_completion_callback());
+      return withheld.get(stop);
+    };
     run_stepper({.log = context.log,
                  .queries = context.queries,
                  .clock = context.clock,
                  .query_guard = query_guard,
                  .check_step = check_step,
+                 .roll_back = roll_back,
                  .query_config_instances = query_instances,
                  .changed_configs = query_changed_configs,
                  .shared_application = context.settings.security.shared_application,

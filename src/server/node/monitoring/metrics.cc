@@ -219,7 +219,7 @@ void add_environments(monitoring::ExpositionBuilder& page, const MetricsSources&
       page.add("config_center_changes_total", static_cast<double>(changes.ended[{environment.name, outcome}]),
                {{"environment", environment.name}, {"outcome", outcome}});
     }
-    for (const char* const name : {"open", "rolling_out", "paused", "baking"}) {
+    for (const char* const name : {"open", "rolling_out", "paused", "baking", "failing"}) {
       page.add("config_center_changes", static_cast<double>(changes.active[{environment.name, name}]),
                {{"environment", environment.name}, {"state", name}});
     }

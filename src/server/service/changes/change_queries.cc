@@ -69,20 +69,22 @@ state::ChangeFilter make_change_filter(const ServiceContext& services, const Req
   return filter;
 }
 
-Result<std::set<ChangeState>> parse_state_filter(std::string_view text) {
-  std::set<ChangeState> states;
+Result<> parse_state_filter(std::string_view text, state::ChangeFilter& filter) {
+  std::set<ChangeState>& states = filter.states;
   for (const auto part : std::views::split(text, ',')) {
     const std::string_view name(part.begin(), part.end());
     if (name == "active") states.insert(ChangeState::open);
     if (name == "active" || name == "in_progress") {
-      states.insert({ChangeState::rolling_out, ChangeState::paused, ChangeState::baking});
+      states.insert({ChangeState::rolling_out, ChangeState::paused});
+    } else if (name == "baking") {
+      filter.baking = true;
     } else if (const auto state = parse_change_state(name)) {
       states.insert(*state);
     } else {
       return fail(errors::ChangeStateUnknown{.state = name});
     }
   }
-  return states;
+  return {};
 }
 
 // A change with only the edits that the caller may see.
@@ -111,6 +113,7 @@ ReadableChange restrict_to_caller(const RequestContext& ctx, state::ChangeDetail
   if (change.shows_problems) return change;
   change.problem.clear();
   change.encrypted_report.clear();
+  if (change.evidence) change.evidence->restart_keys.clear();
   if (change.stop) {
     change.stop->config = change.stop->key = "";
     change.stop->text_hidden = !std::exchange(change.stop->text, {}).empty();
@@ -186,6 +189,7 @@ ChangeResponse describe_change(const identity::Caller& caller, const ReadableCha
                           .name = change.name,
                           .tried_members = change.tried_members,
                           .problem = change.problem,
+                          .evidence = change.evidence,
                           .rolled_back_by = change.rolled_back_by,
                           .edit_count = change.edits.size(),
                           .hidden_edit_count = change.hidden_edit_count};
@@ -202,6 +206,7 @@ ChangeResponse describe_change(const identity::Caller& caller, const ReadableCha
     if (!has_permission_for_any(caller, Permission::publish, change)) response.steps->guards.clear();
   }
   if (change.step_due_at != Timestamp{} && is_in_progress(change.state)) response.step_due_at = change.step_due_at;
+  if (change.is_baking()) response.baking_until = change.step_due_at;
   for (const NextAction& next : change.next_actions)
     response.actions.push_back(describe_action(caller, change, next));
   // The most prominent action is one that takes the change forward, and that this caller can take.
@@ -341,6 +346,7 @@ Task<Result<Page<ChangeResponse>>> list_matching_changes(ServiceContext& service
   for (const state::ListedChange& listed : found.items) {
     ReadableChange change = restrict_to_caller(ctx, listed, listed.omits_secrets);
     ChangeResponse& response = responses.items.emplace_back(describe_change(*ctx.caller, change));
+    if (response.evidence) response.evidence->requests.clear();
     response.edit_count = listed.edit_count;
     add_approval_counts(listed, response);
     for (const Edit& edit : change.edits) {
@@ -587,7 +593,7 @@ Task<Result<Page<ChangeResponse>>> list_changes(ServiceContext& services, const 
                                    request.application));
   }
   state::ChangeFilter filter = make_change_filter(services, ctx, request.environment, request.application);
-  CO_TRY(filter.states, parse_state_filter(request.state));
+  CO_TRYV(parse_state_filter(request.state, filter));
   if (request.waiting && ctx.caller->name.empty()) co_return Page<ChangeResponse>{};
   if (request.waiting) filter.waiting_for = ctx.caller->name;
   if (is_unlisted(services, *ctx.caller, request.config)) co_return Page<ChangeResponse>{};

@@ -17,6 +17,7 @@
 #include "documents/merge/source_selection.h"
 #include "model/changes/overlay.h"
 #include "model/migration.h"
+#include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/changes/change_queries.h"
 #include "server/service/changes/changes.h"
@@ -336,7 +337,7 @@ Result<std::vector<state::ListedChange>> list_latest_changes(const state::Querie
   const std::string prefix = rollback_prefix(target);
   const ConfigAddressParts scope = split_config_address(prefix);
   const state::ChangeFilter filter{.scopes = {{std::string(scope.environment), std::string(scope.application)}},
-                                   .states = {rolling_out, paused, baking, published, stopped, rolled_back},
+                                   .states = {rolling_out, paused, published, stopped, rolled_back},
                                    .config = targets_single_config(target) ? target.scope : "",
                                    .exclude_secrets = !can_list_secret_configs(*ctx.caller),
                                    .now = now};
@@ -711,12 +712,14 @@ Result<> check_stops_previewed(const RollbackPlan& plan, std::optional<Revision>
 }
 
 Task<Result<log::Outcome>> propose_rollback(ServiceContext& services, const RequestContext& ctx,
-                                            const contract::RollbackRequest& request, const RollbackPlan& plan) {
+                                            const contract::RollbackRequest& request, const RollbackPlan& plan,
+                                            const log::StopChange* failure = nullptr) {
   const RollbackTarget& target = request.target;
   CO_TRYV(check_stops_previewed(plan, request.preview_revision));
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
   publishing.set_comment(request.comment);
+  if (failure != nullptr) *publishing.mutable_failure() = *failure;
   publishing.set_action(std::string(to_string(AuditAction::config_rollback)));
   const auto require_unchanged = [&](std::string text, bool is_prefix) {
     log::PublishConfigs::ReadCondition& read = *publishing.add_read_conditions();
@@ -932,7 +935,47 @@ Task<Result<PublishResult>> carry_out_rollback(ServiceContext& services, const R
   co_return to_publish_result(services, ctx, std::move(outcome));
 }
 
+Task<Result<std::optional<Stop::Withheld>>> try_automatic_rollback(ServiceContext& services, const RequestContext& ctx,
+                                                                   const log::StopChange& failure) {
+  const contract::RollbackRequest request{
+      .target = {.change = failure.number()},
+      .comment = fmt::format("Roll back change {}, which failed while baking", failure.number())};
+  CO_TRY(const RollbackPlan plan, co_await plan_rollback(services, ctx, request.target, std::nullopt));
+  // Unlike a person's rollback, this one does not follow earlier rollbacks, because it would undo them.
+  const auto is_untouched = [&](const RollbackItem& item) {
+    return item.current->revision == plan.change->state_revision;
+  };
+  if (!plan.stops.empty() || plan.configs.size() != plan.change->edits.size() ||
+      !std::ranges::all_of(plan.configs, is_untouched))
+    co_return Stop::Withheld::later_change;
+  const auto restores_secret = [&](const RollbackItem& item) {
+    return item.restored &&
+           (item.is_secret() || (!item.current->deleted &&
+                                 !collect_restored_password_warnings(ctx, *item.current, *item.restored).empty()));
+  };
+  CO_TRY(const bool has_secret,
+         co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline&) -> Result<bool> {
+           return std::ranges::any_of(plan.configs, restores_secret);
+         }));
+  if (has_secret) co_return Stop::Withheld::secret;
+  CO_TRYV(co_await propose_rollback(services, ctx, request, plan, &failure));
+  co_return std::nullopt;
+}
+
 }  // namespace
+
+Task<Result<std::optional<Stop::Withheld>>> roll_back_failed_change(ServiceContext& services,
+                                                                    const log::StopChange& failure) {
+  CO_TRY(const RequestContext ctx, co_await make_system_context(services));
+  const UrgentScope urgent(ctx);
+  const auto result = co_await try_automatic_rollback(services, ctx, failure);
+  if (result) co_return result;
+  const Error& error = result.error();
+  if (error.code == Code::unavailable || error.code == Code::timeout || error.code == Code::exhausted ||
+      error.is<errors::Outdated>())
+    co_return result;
+  co_return error.code == Code::conflict ? Stop::Withheld::later_change : Stop::Withheld::refused;
+}
 
 Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& services, const RequestContext& ctx,
                                                          RollbackTarget target) {

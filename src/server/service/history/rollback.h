@@ -6,8 +6,13 @@
 
 #include "base/async/task.h"
 #include "contract/configs/rollback.h"
+#include "model/changes/change.h"
 #include "server/service/configs/configs.h"
 #include "server/service/context.h"
+
+namespace cc::log {
+class StopChange;
+}
 
 namespace cc::service {
 
@@ -24,5 +29,10 @@ struct RollbackResult {
 // revision. Concurrent rollbacks of one change undo it once, and all succeed.
 Task<Result<RollbackResult>> roll_back_configs(ServiceContext& services, const RequestContext& ctx,
                                                contract::RollbackRequest request);
+
+// For the leader: undoes all of a change that has failed while baking, and records `failure` in the same commit.
+// Returns the reason if a person must decide instead. Fails only if a later attempt may succeed.
+Task<Result<std::optional<Stop::Withheld>>> roll_back_failed_change(ServiceContext& services,
+                                                                    const log::StopChange& failure);
 
 }  // namespace cc::service

@@ -160,7 +160,8 @@ class InstanceRecordDecoder {
                            .refused_content = content(in.refused()),
                            .refusal_reason = in.has_reason() ? decode_reported_text(in.reason()) : nullptr,
                            .refused_at = time(in.refused_at()),
-                           .process_id = in.process()});
+                           .process_id = in.process(),
+                           .restart_keys = {in.restart_keys().begin(), in.restart_keys().end()}});
     return true;
   }
   DeliveredContentPtr content(std::uint32_t number) const {
@@ -278,6 +279,7 @@ void InstanceRecordEncoder::add(const InstanceRecord& record) {
       encode_reported_text(*reason, *reports.mutable_reason());
     reports.set_refused_at(age(record.reports->refused_at));
     reports.set_process(record.reports->process_id);
+    reports.mutable_restart_keys()->Assign(record.reports->restart_keys.begin(), record.reports->restart_keys.end());
   }
   for (const ProcessRecord& process : record.processes.records)
     encode_process(process, now_, omit_details_, *out.add_processes());

@@ -388,21 +388,21 @@ InstanceRegistry::RecordHandle InstanceRegistry::record_poll(const InstanceDescr
     table_->record_claimed_content(record, *release, poll, is_certain, observed_at.time);
   }
   const ProcessReport* const process = descriptor.process;
-  const std::uint64_t process_id = process != nullptr ? hash_process_id(process->id) : 0;
   if (is_wait) {
     ++record.open_wait_count;
-    record.processes.begin_wait(process_id);
+    record.processes.begin_wait(descriptor.process_id);
   }
   if (entry.handle_count++ == 0) table_->idle.erase(table_->idle.iterator_to(entry));
   return {.entry = &entry,
           .is_waiting = is_wait,
           .reports_work = process != nullptr && (process->is_healthy || process->requests),
-          .process_id = process_id};
+          .process_id = descriptor.process_id};
 }
 
 void InstanceRegistry::record_apply_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
                                            ReportedApplyState apply_state, Revision revision,
-                                           const ReportedTextPtr& reason, TimeAndRevision observed_at) {
+                                           const ReportedTextPtr& reason, std::span<const std::uint64_t> restart_keys,
+                                           TimeAndRevision observed_at) {
   std::string record_key = descriptor_record_key(release.address(), descriptor);
   const MutexLock lock(table_->mutex);
   InstanceRecord& record =
@@ -431,11 +431,11 @@ void InstanceRegistry::record_apply_report(const InstanceDescriptor& descriptor,
     content = table_->intern(revision != 0 || is_unsure ? DeliveredContent{.revision = revision} : current);
 
   // No process can take back the refusal of another one.
-  const std::uint64_t process_id = descriptor.process != nullptr ? hash_process_id(descriptor.process->id) : 0;
-  if (reports.last_state == ReportedApplyState::refused && reports.process_id != process_id &&
+  if (reports.last_state == ReportedApplyState::refused && reports.process_id != descriptor.process_id &&
       apply_state != ReportedApplyState::refused && content->revision <= reports.refused_content->revision)
     return;
-  reports.process_id = process_id;
+  reports.process_id = descriptor.process_id;
+  reports.restart_keys.assign(restart_keys.begin(), restart_keys.end());
   if (apply_state == ReportedApplyState::applied || apply_state == ReportedApplyState::delivered)
     reports.applied_content = content;
   if (apply_state == ReportedApplyState::refused) {
@@ -504,13 +504,14 @@ std::optional<Timestamp> InstanceRegistry::canary_started_at(RecordHandle handle
 }
 
 bool InstanceRegistry::is_work_judged(RecordHandle handle, const view::PackedRelease& release, Timestamp now) {
-  // A gray release can last for months.
+  // A gray release can last for months. This is also the default bake time.
   constexpr std::chrono::minutes kMaxDuration{10};
-  if (!handle.reports_work || release.overlay() == nullptr || release.overlay()->contents().empty()) return false;
+  if (!handle.reports_work || release.overlay() == nullptr) return false;
   const MutexLock lock(table_->mutex);
   Entry& entry = *handle.entry;
   const Revision revision = release.overlay()->last_change_revision();
-  if (std::exchange(entry.overlay_revision, revision) != revision) entry.overlay_seen_at = now;
+  if (std::exchange(entry.overlay_revision, revision) != revision)
+    entry.overlay_seen_at = release.overlay()->contents().empty() ? release.unpack()->published_at : now;
   return now - entry.overlay_seen_at < kMaxDuration;
 }
 

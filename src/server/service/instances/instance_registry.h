@@ -39,6 +39,7 @@ struct InstanceDescriptor {
   // Empty if `credential_id` stands for one application: see kRecordKeyApplicationSeparator.
   std::string shared_application{};
   const ProcessReport* process = nullptr;  // not owned; null if the request names none
+  std::uint64_t process_id = 0;            // hash_process_id(), or 0
   bool is_process_watcher = false;         // see ProcessRecord::is_watcher
 };
 
@@ -103,7 +104,7 @@ class InstanceRegistry {
   // See contract::ReportedConfig for `revision`. `reason` may be null.
   void record_apply_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
                            ReportedApplyState apply_state, Revision revision, const ReportedTextPtr& reason,
-                           TimeAndRevision observed_at);
+                           std::span<const std::uint64_t> restart_keys, TimeAndRevision observed_at);
 
   // The result is valid until the handle is released.
   static std::string_view config_address(RecordHandle handle);

@@ -56,7 +56,8 @@ class ThreeNodeInstanceTest : public testing::Test {
   }
   void report(std::size_t node, ReportedApplyState state, Revision revision, const std::string& reason = {}) {
     nodes.at(node).record_apply_report(sender, *published, state, revision,
-                                       reason.empty() ? nullptr : std::make_shared<const ReportedText>(reason), next());
+                                       reason.empty() ? nullptr : std::make_shared<const ReportedText>(reason), {},
+                                       next());
   }
 
   std::vector<InstanceRecord> records_at(const std::string& position) const {

@@ -1,12 +1,15 @@
 #include "server/service/instances/instance_tracking.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include <boost/container/small_vector.hpp>
 
+#include "base/crypto/crypto.h"
 #include "base/system/ip_address.h"
 #include "base/text/utf8.h"
+#include "model/changes/evidence.h"
 #include "model/name_mappings.h"
 #include "server/identity/ip_address.h"
 #include "server/service/reads/readable_configs.h"
@@ -64,6 +67,7 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
                  .merged_names = requester.merged_names},
       .instance = requester.instance,
       .process = requester.process,
+      .process_id = requester.process != nullptr ? hash_process_id(requester.process->id) : 0,
       .is_process_watcher = requester.process != nullptr};
   descriptor.traits.application = requester.instance.application;
   descriptor.traits.access_key_application = credential_application(requester.caller);
@@ -331,12 +335,18 @@ Result<> record_instance_report(ServiceContext& services, const RequestContext& 
   }
   if (services.instances == nullptr) return {};
   InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
-  if (report.process) descriptor.process = &*report.process;
+  if (report.process) {
+    descriptor.process = &*report.process;
+    descriptor.process_id = hash_process_id(report.process->id);
+  }
+  std::vector<std::uint64_t> restart_keys;
+  for (const std::string& key : report.restart_keys | std::views::take(Evidence::kMaxRestartKeys))
+    restart_keys.push_back(hash64(key));
   const ReportedTextPtr reason = make_reported_text(*ctx.caller, report.reason);
   for (const contract::ReportedConfig& config : report.configs) {
     const view::PackedRelease* const release = services.view.find_packed(config.address);
     if (release == nullptr || !can_read_content(*ctx.caller, *release)) continue;
-    services.instances->record_apply_report(descriptor, *release, report.state, config.revision, reason,
+    services.instances->record_apply_report(descriptor, *release, report.state, config.revision, reason, restart_keys,
                                             request_stamp(services));
   }
   return {};

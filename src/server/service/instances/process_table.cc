@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/crypto/crypto.h"
+
 namespace cc::service {
 namespace {
 
@@ -46,10 +48,7 @@ bool has_outlived(const ProcessRecord& other, const ProcessRecord& silent, milli
 }  // namespace
 
 std::uint64_t hash_process_id(std::string_view id) {
-  std::uint64_t hash = 0xCBF29CE484222325;  // FNV-1a
-  for (const char c : id)
-    hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001B3;
-  return std::max<std::uint64_t>(hash, 1);
+  return std::max<std::uint64_t>(hash64(id), 1);
 }
 
 void ProcessTable::record(const ProcessReport& report, bool is_watcher, bool may_grow, Timestamp now) {

@@ -272,7 +272,7 @@ Result<> record_snapshot_apply_report(ServiceContext& services, const RequestCon
     if (!in_use.empty() && is_own(release) && received.contains(hash) && !in_use.contains(hash))
       stuck_since = std::min(stuck_since, release->revision);
   }
-  contract::InstanceReport applied{.state = ReportedApplyState::applied},
+  contract::InstanceReport applied{.state = ReportedApplyState::applied, .restart_keys = request.restart_keys},
       pending{.state = request.refusal_reason.empty() ? ReportedApplyState::applying : ReportedApplyState::refused,
               .reason = request.refusal_reason,
               .configs = std::move(deletions)};

@@ -190,7 +190,8 @@ Result<> apply(ApplyContext& context, const log::PublishConfigs& op) {
                          .from_compat_protocol = op.from_compat_protocol(),
                          .migration = op.migration(),
                          .targeting = op.has_targeting() ? &op.targeting() : nullptr,
-                         .supersedes = {op.supersedes().begin(), op.supersedes().end()}});
+                         .supersedes = {op.supersedes().begin(), op.supersedes().end()},
+                         .failure = op.has_failure() ? &op.failure() : nullptr});
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteConfig& op) {

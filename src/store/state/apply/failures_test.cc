@@ -318,7 +318,7 @@ TEST_P(UnloadableConfig, FailsAloneByName) {
   EXPECT_THAT(*release->load_error, HasReason("config_unloadable"));
   EXPECT_EQ(release->load_error->values.at("address").as_string(), kTestConfigAddress);
   EXPECT_EQ(find_release(kOtherTestConfigAddress)->content.unchecked_bytes(), "b: 1\n");
-  EXPECT_TRUE(queries.list_changes_in_progress());
+  EXPECT_TRUE(queries.list_watched_changes());
 }
 
 TEST_P(UnloadableConfig, IsRepairedByPublishingTheSameContentWithoutSteps) {

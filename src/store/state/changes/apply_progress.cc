@@ -44,7 +44,9 @@ Commit make_commit(const Change& change) {
 }
 
 // Publishes a change in progress with the contents that its instances already have.
-Result<> publish_edits(ApplyContext& context, const Change& change, Revision schema_revision, bool has_taken_steps) {
+// `last_step` is null if a person publishes it.
+Result<> publish_edits(ApplyContext& context, const Change& change, Revision schema_revision,
+                       const log::AdvanceChange* last_step) {
   TRYV(check_edit_schemas(context, change, schema_revision));
   std::vector<PlannedRelease> plans;
   for (const Edit& edit : change.edits) {
@@ -62,7 +64,8 @@ Result<> publish_edits(ApplyContext& context, const Change& change, Revision sch
     plan.before = find_latest_release(context, release.address_text);
   }
   Commit commit = make_commit(change);
-  commit.has_taken_steps = has_taken_steps;
+  commit.has_taken_steps = last_step != nullptr;
+  commit.may_bake = last_step != nullptr && !last_step->skip_steps();
   return commit_changes(context, plans, commit);
 }
 
@@ -141,13 +144,14 @@ void store_problem(ApplyContext& context, Change& change, const log::AdvanceChan
 }
 
 Result<> advance(ApplyContext& context, Change& change, const log::AdvanceChange& op) {
+  update_evidence(change, op.evidence());
   if (op.has_wait()) {
     store_problem(context, change, op.wait());
     return {};
   }
-  if (op.has_members()) return set_members(context, change, op);
-  if (!change.has_steps_ahead()) {
-    // The guards have watched the last step, and the change keeps its audience.
+  if (op.has_members() && !change.is_baking()) return set_members(context, change, op);
+  if (change.is_baking() || !change.has_steps_ahead()) {
+    // Baking has ended. Or the guards have watched the last step, and the change keeps its audience.
     change.step_due_at = {};
     store_problem(context, change, {});
     return {};
@@ -155,7 +159,7 @@ Result<> advance(ApplyContext& context, Change& change, const log::AdvanceChange
   const std::uint32_t share = change.steps->next_share(change.audience.share());
   if (share == 0 || (op.skip_steps() && change.steps->publish)) {
     context.on_behalf_of = change.publisher;
-    return publish_edits(context, change, op.schema_revision(), true);
+    return publish_edits(context, change, op.schema_revision(), &op);
   }
   TRYV(check_step_allowed(context, change, op));
   if (set_share(change, share, load_changes_in_progress(context.db, change.environment, change.application))) {
@@ -168,6 +172,16 @@ Result<> advance(ApplyContext& context, Change& change, const log::AdvanceChange
                 .text = fmt::format("other gray releases leave too few instances for the next step, {}%",
                                     format_percent(share))});
   return {};
+}
+
+// Returns true if `stop` says more about a change with releases than what is recorded. Anybody can cause inconclusive
+// evidence, so it must not hide better evidence.
+bool outweighs(const Stop& stop, const Change& change) {
+  if (change.state == ChangeState::rolled_back) return stop.persists && change.stop && !change.stop->persists;
+  const auto weight = [](const Stop& each) {
+    return each.inconclusive ? 0 : each.rollback_withheld == Stop::Withheld::credential ? 1 : 2;
+  };
+  return !change.stop || weight(stop) > weight(*change.stop);
 }
 
 }  // namespace
@@ -189,7 +203,7 @@ Result<> apply(ApplyContext& context, const log::PublishChange& op) {
   if (is_running && context.command.emergency_reason().empty() &&
       get_change_policy(context.db, context.apply_state.policies, change).steps)
     return report_no_op(context, change);
-  return publish_edits(context, change, op.schema_revision(), false);
+  return publish_edits(context, change, op.schema_revision(), nullptr);
 }
 
 Result<> apply(ApplyContext& context, const log::ScheduleChange& op) {
@@ -247,13 +261,12 @@ Result<> apply(ApplyContext& context, const log::StopChange& op) {
   }
   TRY(Stop stop, parse_stop(op.stop()));
   const bool is_evidence = stop.kind != Stop::Kind::manual;
-  const bool is_repeated = pauses ? change.state == ChangeState::paused
-                                  : change.state == ChangeState::stopped || change.state == ChangeState::rolled_back;
-  if (is_repeated) return report_no_op(context, change);
-  if (!pauses && is_evidence && change.state == ChangeState::published) {
-    // Anybody can cause inconclusive evidence, so it must not hide better evidence.
-    if (!change.stop || (change.stop->inconclusive && !stop.inconclusive))
-      record_failure(context, change, std::move(stop), op.encrypted_report());
+  update_evidence(change, op.evidence());
+  if (!pauses && is_evidence && change.first_release_id != 0) {
+    if (outweighs(stop, change)) record_failure(context, change, std::move(stop), op.encrypted_report());
+  } else if (pauses ? change.state == ChangeState::paused
+                    : change.state == ChangeState::stopped || change.state == ChangeState::rolled_back) {
+    return report_no_op(context, change);
   } else if (!pauses) {
     TRYV(check_action(context, change, ChangeAction::stop));
     stop_change(context, change, std::move(stop), op.encrypted_report());

@@ -36,10 +36,37 @@ TEST_F(Progress, TakesEachStepOnceAndPublishesInTheNameOfThePublisher) {
     run_ok(repeated);
     EXPECT_EQ(read(change).audience.share(), share);
   }
-  EXPECT_EQ(read(change).state, ChangeState::baking);
+  EXPECT_EQ(read(change).state, ChangeState::rolling_out);
   run_ok(advance(change));
+  EXPECT_TRUE(read(change).is_baking());
+  run_ok(advance(change));
+  EXPECT_FALSE(read(change).is_baking());
   EXPECT_EQ(read(change).state, ChangeState::published);
   EXPECT_EQ(find_release(kTestConfigAddress)->author, "li");
+}
+
+TEST_F(Progress, RollsBackWithoutApprovalsOnlyWhileBakingAndAlone) {
+  const ChangeNumber change = start_rollout(edits);
+  while (!read(change).is_baking())
+    run_ok(advance(change));
+  const auto roll_back = [&] {
+    log::Command command = by("system", publish({{kTestConfigAddress, "a: 1\n"}}));
+    log::PublishConfigs& op = *command.mutable_publish_configs();
+    op.set_action("config.rollback");
+    op.mutable_configs(0)->set_rolled_back_from(1);
+    *op.mutable_failure() = stop(change, "stop", {.kind = Stop::Kind::failing}).stop_change();
+    return command;
+  };
+  const ChangeNumber next = make(publish(other_edits));
+  EXPECT_EQ(read(next).state, ChangeState::rolling_out) << "baking blocks nothing";
+  EXPECT_EQ(refusal(roll_back()), "rollback_meets_other_change");
+  run_ok(stop(next));
+  run_ok(set_policy(1, Steps::defaults()));
+  const ChangeNumber rollback = make(roll_back());
+  EXPECT_EQ(read(change).rolled_back_by, rollback);
+  EXPECT_EQ(read(change).stop.value().kind, Stop::Kind::failing);
+  EXPECT_FALSE(read(rollback).is_baking());
+  EXPECT_EQ(refusal(roll_back()), "rollback_meets_other_change");
 }
 
 TEST_F(Progress, KeepsTheRecordOfAStopAcrossARestart) {

@@ -19,7 +19,6 @@ std::vector<ChangeAction> list_sensible_actions(const Change& change, const Chan
       if (facts.approvals < facts.approvals_needed) return {approve, send_back, publish, target, update, close};
       return {publish, target, approve, send_back, update, close};
     case ChangeState::rolling_out:
-    case ChangeState::baking:
       if (change.step_due_at != Timestamp{}) return {stop, pause, publish, target};
       return {publish, target, stop};
     case ChangeState::paused:

@@ -22,6 +22,7 @@ namespace cc::state {
 struct ChangeFilter {
   ScopeSet scopes{{"", ""}};  // An upper bound on where the caller can see changes.
   std::set<ChangeState> states{};
+  bool baking = false;                        // Counts as one more of `states`.
   std::string config{};                       // The address of a config that it edits.
   std::optional<Timestamp> since{}, until{};  // since <= Change::updated_at < until
   std::string author{};

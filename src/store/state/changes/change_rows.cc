@@ -49,6 +49,11 @@ void ChangeColumnCodec::read(const RowCursor& cursor, int index, std::optional<S
   value = text.empty() ? std::nullopt : std::optional(parse_stop(text).value_or(Stop()));
 }
 
+void ChangeColumnCodec::read(const RowCursor& cursor, int index, std::optional<Evidence>& value) {
+  const std::string_view text = cursor.get_string_view(index);
+  value = text.empty() ? std::nullopt : std::optional(parse_evidence(text).value_or(Evidence()));
+}
+
 std::optional<Change> find_change(Database& db, ChangeNumber number) {
   std::optional<Change> change = find_row<kChangeTable, "WHERE number = ?">(db, number);
   if (change) change->edits = load_edits(db, number);

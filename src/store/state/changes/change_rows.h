@@ -22,6 +22,7 @@ struct ChangeColumnCodec {
   static void read(const RowCursor& cursor, int index, Audience& value);
   static void read(const RowCursor& cursor, int index, std::optional<Audience>& value);
   static void read(const RowCursor& cursor, int index, std::optional<Stop>& value);
+  static void read(const RowCursor& cursor, int index, std::optional<Evidence>& value);
   static std::string write(ChangeState value) { return std::string(to_string(value)); }
   static std::string write(ChangeKind value) { return std::string(to_string(value)); }
   static std::string write(const ConfigAddress& value) { return value.to_string(); }
@@ -51,9 +52,9 @@ inline constexpr auto kChangeTable = make_table<Change, 2>(
     column<ChangeColumnCodec>("pinned_audience", &Change::pinned_audience), column("precedence", &Change::precedence),
     column<StepsCodec>("steps", &Change::steps), column<LineListCodec>("tried_members", &Change::tried_members),
     column("step_due", &Change::step_due_at), column("problem", &Change::problem),
-    column<ChangeColumnCodec>("stop", &Change::stop), column("report", &Change::encrypted_report),
-    column("rolled_back_by", &Change::rolled_back_by), column("first_release", &Change::first_release_id),
-    column("edit_count", &Change::edit_count));
+    column<ChangeColumnCodec>("evidence", &Change::evidence), column<ChangeColumnCodec>("stop", &Change::stop),
+    column("report", &Change::encrypted_report), column("rolled_back_by", &Change::rolled_back_by),
+    column("first_release", &Change::first_release_id), column("edit_count", &Change::edit_count));
 
 // Omits `content` and `approvals_needed`. The table also has the columns `change` and `content`.
 inline constexpr auto kEditTable = make_table<Edit, 2>(

@@ -42,6 +42,7 @@ struct PlannedChange {
   ChangeNumber blocked_by = 0;
   std::vector<Change> superseded{};
   std::set<ChangeNumber> undone{};  // For a rollback, the changes whose releases it replaces.
+  std::chrono::milliseconds bake_time{0};
 };
 using Effect = PlannedChange::Effect;
 
@@ -290,10 +291,29 @@ bool is_plain(const ApplyContext& context, const PlannedChange& planned, const C
     return get_policy(context, plan->release.address).steps ||
            context.apply_state.addresses_with_overlay.contains(plan->release.address_text);
   };
-  if (commit.stored || commit.targeting != nullptr || std::ranges::any_of(planned.plans, may_meet_others)) return false;
+  if (commit.stored || commit.targeting != nullptr || commit.failure != nullptr ||
+      std::ranges::any_of(planned.plans, may_meet_others))
+    return false;
   const ConfigAddress& address = planned.plans.front()->release.address;
   const bool is_ordinary = context.command.pipeline().empty() && !never_waits(context, is_rollback(context, planned));
   return is_ordinary || load_active_changes(context.db, address.environment, address.application).empty();
+}
+
+// Neither approvals nor a freeze time hold it up, because it only restores what was published before.
+Result<> plan_automatic_rollback(ApplyContext& context, PlannedChange& planned, ChangeNumber failed,
+                                 std::vector<Change>& in_progress) {
+  TRYV(plan_immediate_publish(planned, in_progress));
+  const std::optional<Change> change = find_change(context.db, failed);
+  if (change && change->is_baking() && planned.superseded.empty()) return {};
+  return fail(errors::RollbackMeetsOtherChange{.number = failed});
+}
+
+// A change takes baking from the policy at the time of its publish, whoever has chosen its steps.
+void plan_baking(PlannedChange& planned, const Policy& policy) {
+  Steps& steps = *planned.change->steps;
+  if (planned.change->kind == ChangeKind::rollback || !planned.change->emergency_reason.empty()) return;
+  planned.bake_time = policy.steps ? std::max(steps.bake_time, policy.steps->required_bake_time()) : steps.bake_time;
+  if (policy.steps) steps.auto_rollback = steps.auto_rollback && policy.steps->auto_rollback;
 }
 
 // Decides how the change takes effect, and which others end. Writes nothing.
@@ -329,6 +349,7 @@ Result<> plan_change(ApplyContext& context, PlannedChange& planned, const Commit
   supersede_if(others, planned,
                [&](const Change& other) { return is_always_superseded(context, other, planned, commit); });
   std::erase_if(others, [](const Change& other) { return other.state == ChangeState::open; });
+  if (commit.failure != nullptr) return plan_automatic_rollback(context, planned, commit.failure->number(), others);
   if (change.edits.empty() && commit.targeting == nullptr) {
     // A person who asks for the published content must learn that a rollout is about to replace it.
     const auto replaces = [&](const Change& other) {
@@ -352,6 +373,7 @@ Result<> plan_change(ApplyContext& context, PlannedChange& planned, const Commit
         for (PlannedRelease* const plan : planned.plans)
           plan->immediate_reason = plan->repairs ? "" : plan->has_same_text ? "same_content" : "no_instances";
       }
+      if (commit.may_bake) plan_baking(planned, policy);
       return plan_immediate_publish(planned, others);
     case Route::wait:
       planned.effect = Effect::wait;
@@ -479,6 +501,8 @@ void publish_stored_change(ApplyContext& context, PlannedChange& planned) {
   }
   context.db.execute("UPDATE change_edit SET content = NULL WHERE change = ?", change.number);
   set_state(context, change, ChangeState::published);
+  if (planned.bake_time.count() > 0 && change.first_release_id != 0)
+    change.step_due_at = context.now() + planned.bake_time;
   change.publisher = context.author();
   change.problem.clear();
   change.stop.reset();
@@ -558,7 +582,8 @@ void end_superseded(ApplyContext& context, PlannedChange& planned, ChangeNumber 
   }
 }
 
-void mark_rolled_back(ApplyContext& context, const std::set<ChangeNumber>& undone, ChangeNumber rollback) {
+void mark_rolled_back(ApplyContext& context, const std::set<ChangeNumber>& undone, ChangeNumber rollback,
+                      const log::StopChange* failure) {
   for (const ChangeNumber number : undone) {
     std::optional<Change> change = find_change(context.db, number);
     if (!change || change->state != ChangeState::published) continue;
@@ -572,6 +597,10 @@ void mark_rolled_back(ApplyContext& context, const std::set<ChangeNumber>& undon
     if (is_partly_live) continue;
     set_state(context, *change, ChangeState::rolled_back);
     change->rolled_back_by = rollback;
+    if (failure != nullptr && failure->number() == number) {
+      update_evidence(*change, failure->evidence());
+      record_failure(context, *change, parse_stop(failure->stop()).value_or(Stop()), failure->encrypted_report());
+    }
     record_event(context, *change, AuditAction::change_roll_back, std::to_string(rollback), {{"by", rollback}});
   }
 }
@@ -588,7 +617,7 @@ void write_planned_change(ApplyContext& context, PlannedChange& planned, const C
     number = change.number;
   }
   end_superseded(context, planned, number, commit.title);
-  mark_rolled_back(context, planned.undone, number);
+  mark_rolled_back(context, planned.undone, number, commit.failure);
 }
 
 std::vector<PlannedChange> split_by_application(std::span<PlannedRelease> plans) {
@@ -639,6 +668,11 @@ Result<> commit_changes(ApplyContext& context, std::span<PlannedRelease> plans, 
               [&](const auto* a, const auto* b) { return positions.at(a->address()) < positions.at(b->address()); });
   }
   return {};
+}
+
+void update_evidence(Change& change, std::string_view serialized) {
+  if (serialized.empty()) return;
+  if (auto evidence = parse_evidence(serialized)) change.evidence = *std::move(evidence);
 }
 
 Result<> check_open_quota(Database& db, const Change& change) {

@@ -47,11 +47,16 @@ struct Commit {
   std::vector<ChangeNumber> supersedes{};
   // The change that the plans belong to, one for each of its edits. If this is absent, new changes are made.
   std::optional<Change> stored{};
-  bool has_taken_steps = false;  // The leader publishes `stored` after its last step.
+  bool has_taken_steps = false;              // The leader publishes `stored` after its last step.
+  bool may_bake = false;                     // It had instances, so it bakes if its policy or its steps say so.
+  const log::StopChange* failure = nullptr;  // As in log::PublishConfigs.
 };
 
 // Publishes the plans, starts their changes or makes those wait. If the policy refuses one, nothing is written.
 Result<> commit_changes(ApplyContext& context, std::span<PlannedRelease> plans, const Commit& commit);
+
+// Replaces Change::evidence, unless `serialized` is empty or corrupt. Writes nothing.
+void update_evidence(Change& change, std::string_view serialized);
 
 // Fails with exhausted if the change's owner would have too many open changes, or too much content in them.
 Result<> check_open_quota(Database& db, const Change& change);

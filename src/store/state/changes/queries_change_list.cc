@@ -78,8 +78,10 @@ class ChangeLister {
     const bool has_environment = std::ranges::any_of(scopes, [](const auto& item) { return item.second.empty(); });
     if (filter_.number != 0) {
       if (filter_.number <= kMaxChangePosition) add_all(select<"WHERE number = ?6">(before, filter_.number));
+    } else if (filter_.baking && filter_.states.empty()) {
+      add_all(select<"INDEXED BY change_baking WHERE step_due <> 0 AND state = 'published'">(before));
     } else if (!filter_.waiting_for.empty() ||
-               (!filter_.states.empty() && std::ranges::none_of(filter_.states, has_ended))) {
+               (!filter_.baking && !filter_.states.empty() && std::ranges::none_of(filter_.states, has_ended))) {
       // Each open console asks for these often, so changes that have ended are not read.
       add_all(select<"INDEXED BY change_active WHERE active">(before));
     } else if (!filter_.config.empty()) {
@@ -114,7 +116,8 @@ class ChangeLister {
     static constexpr detail::SqlBuffer kSql = [] {
       detail::SqlBuffer sql;
       sql.append(
-          "SELECT state_revision, number, updated < ?3, state, environment, application FROM change ", Source.text,
+          "SELECT state_revision, number, updated < ?3, state, environment, application, step_due FROM change ",
+          Source.text,
           " AND state_revision <= ?1 AND (state_revision < ?1 OR number < ?2) AND (updated < ?3 OR (updated < ?4 "
           "AND (?5 = '' OR author = ?5))) ORDER BY state_revision DESC, number DESC");
       return sql;
@@ -128,7 +131,9 @@ class ChangeLister {
   bool next_candidate(RowCursor& rows) const {
     while (rows.next() && !rows.get_bool(2)) {
       const auto state = parse_change_state(rows.get_string_view(3));
-      if ((filter_.states.empty() || (state && filter_.states.contains(*state))) &&
+      const bool is_baking = state == ChangeState::published && rows.get_uint(6) != 0;
+      if (((filter_.states.empty() && !filter_.baking) || (filter_.baking && is_baking) ||
+           (state && filter_.states.contains(*state))) &&
           is_in_scopes(filter_.scopes, rows.get_string(4), rows.get_string(5)))
         return true;
     }

@@ -144,10 +144,13 @@ Result<std::vector<Change>> Queries::list_active_changes(const std::string& envi
   });
 }
 
-Result<std::vector<Change>> Queries::list_changes_in_progress() const {
+Result<std::vector<Change>> Queries::list_watched_changes() const {
   const auto read = [](Database& db) -> Result<std::vector<Change>> {
-    auto found =
-        load_rows<kChangeTable, "INDEXED BY change_active WHERE active AND state <> 'open' ORDER BY number">(db);
+    auto found = load_rows<kChangeTable, "INDEXED BY change_active WHERE active AND state <> 'open'">(db);
+    std::ranges::move(
+        load_rows<kChangeTable, "INDEXED BY change_baking WHERE step_due <> 0 AND state = 'published'">(db),
+        std::back_inserter(found));
+    std::ranges::sort(found, {}, &Change::number);
     for (Change& change : found)
       change.edits = load_edits(db, change.number);
     return found;

@@ -19,9 +19,8 @@ class ReferenceModel {
   using Edits = std::map<std::string, std::optional<std::string>>;  // nullopt deletes the config.
   using Configs = std::map<std::string, std::string>;
   static constexpr ChangeState open = ChangeState::open, rolling_out = ChangeState::rolling_out,
-                               paused = ChangeState::paused, baking = ChangeState::baking,
-                               stopped = ChangeState::stopped, rolled_back = ChangeState::rolled_back,
-                               closed = ChangeState::closed;
+                               paused = ChangeState::paused, stopped = ChangeState::stopped,
+                               rolled_back = ChangeState::rolled_back, closed = ChangeState::closed;
   static constexpr std::uint32_t kFirstShare = 4000;  // Required steps are this share, and then all instances.
 
   struct Entry {
@@ -100,12 +99,11 @@ class ReferenceModel {
   bool advance(Entry& change) {
     if (!has_steps(change) || change.state == paused) return true;
     if ((requires_approval && !change.approved) || is_outdated(change)) return false;
-    if (change.state == baking) {
+    if (change.share == kSlotCount) {
       supersede_earlier_runs(change, change.edits);
       release(change);
     } else {
       change.share = kSlotCount;
-      change.state = baking;
     }
     return true;
   }
@@ -118,12 +116,12 @@ class ReferenceModel {
 
   bool resume(Entry& change) const {
     if (change.state != paused || (requires_approval && !change.approved)) return false;
-    change.state = change.share == kSlotCount ? baking : rolling_out;
+    change.state = rolling_out;
     return true;
   }
 
   bool stop(Entry& change) {
-    if (is_in_progress(change.state)) change.state = change.state == baking ? rolled_back : stopped;
+    if (is_in_progress(change.state)) change.state = stopped;
     return change.state == stopped || change.state == rolled_back;
   }
 

@@ -123,11 +123,8 @@ void enter_step(ApplyContext& context, Change& change, AuditAction action) {
   const std::uint32_t share = change.audience.share();
   const bool is_timed = change.has_steps_ahead() || (change.steps && !change.steps->guards.empty());
   const bool stays_paused = is_timed && change.state == ChangeState::paused && action != AuditAction::change_resume;
-  set_state(context, change,
-            stays_paused                                 ? ChangeState::paused
-            : change.is_rollout() && share == kSlotCount ? ChangeState::baking
-                                                         : ChangeState::rolling_out);
-  change.step_due_at = is_timed ? context.now() + change.steps->duration(share) : Timestamp{};
+  set_state(context, change, stays_paused ? ChangeState::paused : ChangeState::rolling_out);
+  change.step_due_at = is_timed ? context.now() + change.steps->interval : Timestamp{};
   change.problem.clear();
   if (!stays_paused) {
     change.stop.reset();
@@ -137,8 +134,7 @@ void enter_step(ApplyContext& context, Change& change, AuditAction action) {
 }
 
 void stop_change(ApplyContext& context, Change& change, Stop stop, std::string encrypted_report) {
-  const bool had_everyone = change.state == ChangeState::baking && stop.kind != Stop::Kind::superseded;
-  set_state(context, change, had_everyone ? ChangeState::rolled_back : ChangeState::stopped);
+  set_state(context, change, ChangeState::stopped);
   record_stop(context, change, AuditAction::change_stop, std::move(stop), std::move(encrypted_report));
   purge_old_contents(context.db, change);
 }

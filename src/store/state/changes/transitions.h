@@ -35,11 +35,11 @@ void audit_change_event(ApplyContext& context, const Change& change, AuditAction
 void enter_step(ApplyContext& context, Change& change, AuditAction action);
 
 // These three fill in the actor and the time of `stop`. Their audit records have it as the member "stop".
-// REQUIRES: The change is in progress. It becomes rolled_back if it was baking and is not superseded.
+// REQUIRES: The change is in progress.
 void stop_change(ApplyContext& context, Change& change, Stop stop, std::string encrypted_report = {});
 // REQUIRES: The change is in progress.
 void pause_change(ApplyContext& context, Change& change, Stop stop, std::string encrypted_report = {});
-// REQUIRES: The change is published, and stays so.
+// REQUIRES: The change has releases. Its state stays the same.
 void record_failure(ApplyContext& context, Change& change, Stop stop, std::string encrypted_report);
 
 // REQUIRES: The change is open.

@@ -223,8 +223,9 @@ class Queries {
   // Empty arguments match any.
   Result<std::vector<Change>> list_active_changes(const std::string& environment = {},
                                                   const std::string& application = {}) const;
-  // Like list_active_changes(), without the open ones. The leader polls this, so it flushes only while steps run.
-  Result<std::vector<Change>> list_changes_in_progress() const;
+  // Returns the changes that are in progress or baking, by number. The leader polls this, so it flushes only while one
+  // of them is timed.
+  Result<std::vector<Change>> list_watched_changes() const;
   // Returns the pending changes whose time has come, if they have one, and that wait for no other change, the oldest
   // first. Does not flush, because it is called every second.
   Result<std::vector<DueChange>> list_due_changes(Timestamp now) const;

@@ -560,8 +560,7 @@ class Converter {
       change.stop = make_stop(reason.empty() ? change.publisher : "system", reason, change.updated_at);
       return;
     }
-    const bool is_baking = change.is_rollout() && change.audience.share() == kSlotCount;
-    change.state = is_baking ? ChangeState::baking : ChangeState::rolling_out;
+    change.state = ChangeState::rolling_out;
     change.step_due_at = row.get_timestamp(18);
     change.problem = row.get_string(20);
   }

@@ -95,8 +95,7 @@ class SnapshotPoll {
     for (;;) {
       snapshot_ = {};
       // A rollout that begins during the wait does not wake the instances that it leaves out.
-      if (const auto max_wait = watch.wait_guard().max_wait_duration())
-        deadline = std::min<SteadyTime>(deadline, started_at + *max_wait);
+      deadline = watch.clamp_deadline(deadline, started_at);
       const SteadyTime next_check = std::min<SteadyTime>(deadline, services_.clock.now() + kNodeStalenessCheckInterval);
       while (watch.arm_if_unchanged(next_check))
         co_await watch.async_wait();

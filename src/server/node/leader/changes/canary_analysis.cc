@@ -54,6 +54,19 @@ bool has_name(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
 }
 
+bool reports_work(const ClientInstance& instance) {
+  return std::ranges::any_of(instance.processes, [](const ProcessRecord& process) { return !process.samples.empty(); });
+}
+
+EvidenceLevel find_evidence_level(const ClientInstance& instance) {
+  if (instance.reported_state != ReportedApplyState::applied)
+    return instance.is_watcher ? EvidenceLevel::running : EvidenceLevel::unobserved;
+  const bool is_unhealthy = std::ranges::any_of(instance.processes, [](const ProcessRecord& process) {
+    return process.open_wait_count != 0 && !process.samples.empty() && process.samples.back().is_healthy == false;
+  });
+  return reports_work(instance) && !is_unhealthy ? EvidenceLevel::healthy : EvidenceLevel::validated;
+}
+
 // The time between its restarts, if it was in a loop of them at `time`.
 std::optional<Span> restart_period(const ClientInstance& instance, Timestamp time) {
   const auto end = std::ranges::lower_bound(instance.restart_times, time + kJitter / 10);
@@ -68,6 +81,7 @@ std::optional<Span> restart_period(const ClientInstance& instance, Timestamp tim
 struct CanaryAnalysis::Cohort {
   CohortKey key{};
   std::vector<const Track*> witnesses{}, newcomers{};
+  std::vector<const Track*> all{};  // both together
 };
 
 struct CanaryAnalysis::Finding {
@@ -85,7 +99,7 @@ void CanaryAnalysis::observe(std::span<const ClientInstance> instances, const Ro
     started_at_ = round.now;
     started_during_warmup_ = round.is_warming_up;
     for (const ClientInstance& instance : instances) {
-      if (instance.content_id == subject_.content_id) started_at_ = std::min(*started_at_, instance.received_at);
+      if (has_content(instance)) started_at_ = std::min(*started_at_, instance.received_at);
     }
   }
   for (auto& [id, track] : tracks_)
@@ -100,9 +114,9 @@ void CanaryAnalysis::observe(std::span<const ClientInstance> instances, const Ro
     if (at == tracks_.end()) at = tracks_.emplace(track_id, make_track(instance)).first;
     Track& track = at->second;
     track.is_listed = true;
-    const bool has_got_it = instance.content_id == subject_.content_id && !has_content(track);
+    const bool has_got_it = has_content(instance) && !has_content(track);
     if (has_got_it) track.loop = restart_period(instance, instance.received_at);
-    if (instance.content_id == subject_.content_id && (has_got_it || !track.exposed) && !track.is_lost)
+    if (has_content(instance) && (has_got_it || !track.exposed) && !track.is_lost)
       track.exposed = std::max(instance.received_at, track.started);
     if (instance.first_seen_revision >= subject_.since_revision)
       first_newcomer_.try_emplace(instance.principal_name, instance.first_seen_at);
@@ -128,10 +142,10 @@ CanaryAnalysis::Track CanaryAnalysis::make_track(const ClientInstance& instance)
   Track track{.last = instance, .alive = instance.is_waiting ? round_.now : instance.last_alive_at};
   const bool is_silent = instance.is_watcher && round_.now - track.alive > kQuiet;
   track.is_unseen = is_silent && instance.state == InstanceState::unknown;
-  track.is_lost = is_silent && track.alive < *started_at_ && instance.content_id != subject_.content_id;
+  track.is_lost = is_silent && track.alive < *started_at_ && !has_content(instance);
   track.is_witness = instance.first_seen_revision < subject_.since_revision && !track.is_lost;
   track.past_ends = track.is_lost && !instance.has_left ? 1 : 0;
-  track.loop = restart_period(instance, instance.content_id == subject_.content_id ? instance.received_at : round_.now);
+  track.loop = restart_period(instance, has_content(instance) ? instance.received_at : round_.now);
   track.started = instance.first_seen_at;
   for (const Timestamp restart : instance.restart_times) {
     if (restart >= *started_at_) continue;
@@ -182,8 +196,7 @@ void CanaryAnalysis::record_restarts(Track& track, const ClientInstance& instanc
     if (!track.is_lost && !(is_usual && track.exposed)) add_termination(track, restart, false);
     track.started = restart;
     track.exposed.reset();
-    if (instance.content_id == subject_.content_id && !track.is_lost)
-      track.exposed = std::max(restart, instance.received_at);
+    if (has_content(instance) && !track.is_lost) track.exposed = std::max(restart, instance.received_at);
   }
 }
 
@@ -329,24 +342,20 @@ void CanaryAnalysis::admit_successors() {
 }
 
 void CanaryAnalysis::observe_work() {
-  const auto reports_work = [](const Track& track) {
-    return std::ranges::any_of(track.last.processes, [](const auto& process) { return !process.samples.empty(); });
-  };
-  if (std::ranges::none_of(tracks_ | std::views::values, reports_work)) return;
+  if (std::ranges::none_of(tracks_ | std::views::values, reports_work, &Track::last)) return;
   for (const Cohort& cohort : cohorts()) {
     std::vector<WorkAnalysis::Input> inputs;
-    for (const auto* const tracks : {&cohort.witnesses, &cohort.newcomers}) {
-      for (const Track* const track : *tracks) {
-        // Anybody can add anonymous instances.
-        if (!reports_work(*track) || has_other_change(*track) || (!track->is_witness && track->last.is_anonymous))
-          continue;
-        inputs.push_back({.instance = &track->last,
-                          .exposed_since = has_content(*track) ? std::optional(track->last.received_at) : std::nullopt,
-                          .is_present = is_present(*track)});
-      }
+    for (const Track* const track : cohort.all) {
+      // Anybody can add anonymous instances.
+      if (!reports_work(track->last) || has_other_change(*track) || (!track->is_witness && track->last.is_anonymous))
+        continue;
+      inputs.push_back({.instance = &track->last,
+                        .exposed_since = has_content(*track) ? std::optional(track->last.received_at) : std::nullopt,
+                        .is_present = is_present(*track)});
     }
-    if (!inputs.empty())
-      work_[cohort.key].observe(inputs, round_.step_duration.value_or(Steps::kDefaultInterval), round_.now);
+    if (inputs.empty()) continue;
+    work_[cohort.key].observe(inputs, round_.step_duration.value_or(Steps::kDefaultInterval),
+                              round_.is_published ? kBakingAlarmScore : kAlarmScore, round_.now);
   }
 }
 
@@ -362,14 +371,22 @@ void CanaryAnalysis::dismiss_evidence() {
 
 // --- judging ---
 
-bool CanaryAnalysis::has_other_change(const Track& track) const {
-  return !has_content(track) &&
-         std::ranges::find(round_.unpublished_contents, track.last.content_id) != round_.unpublished_contents.end();
+bool CanaryAnalysis::has_content(const ClientInstance& instance) const {
+  return instance.content_id == subject_.content_id ||
+         (round_.is_published && instance.content_id > subject_.content_id && !is_unpublished(instance.content_id));
 }
 
-bool CanaryAnalysis::has_own_key(const Track& track) const {
+bool CanaryAnalysis::is_unpublished(Revision content_id) const {
+  return std::ranges::count(round_.unpublished_contents, content_id) != 0;
+}
+
+bool CanaryAnalysis::has_other_change(const Track& track) const {
+  return !has_content(track) && is_unpublished(track.last.content_id);
+}
+
+bool CanaryAnalysis::has_own_key(const ClientInstance& instance) const {
   return !subject_.is_shared && !subject_.application.empty() &&
-         track.last.access_key_application == subject_.application;
+         instance.access_key_application == subject_.application;
 }
 
 bool CanaryAnalysis::is_present(const Track& track) const {
@@ -401,10 +418,11 @@ std::vector<CanaryAnalysis::Cohort> CanaryAnalysis::cohorts() const {
   for (const auto& [id, track] : tracks_) {
     const ClientInstance& instance = track.last;
     const std::size_t count = witnesses[instance.principal_name];
-    if (count == 0 && !instance.is_anonymous && !has_own_key(track)) continue;
+    if (count == 0 && !instance.is_anonymous && !has_own_key(instance)) continue;
     Cohort& cohort = all_cohorts[{instance.is_anonymous,
                                   instance.is_anonymous || count == 1 ? std::string_view() : instance.principal_name}];
     (track.is_witness ? cohort.witnesses : cohort.newcomers).push_back(&track);
+    cohort.all.push_back(&track);
   }
   std::vector<Cohort> out;
   out.reserve(all_cohorts.size());
@@ -480,28 +498,37 @@ std::optional<CanaryAnalysis::Finding> CanaryAnalysis::evaluate_crashes(const Co
   constexpr std::size_t kMinCrashes = 3;
   for (const Span horizon : {Span(5'000), Span::max()}) {
     Finding finding;
-    double count = 0;
+    std::size_t all_crashes = 0;
     Span exposed_time{}, all_time{};
+    Timestamp first = Timestamp::max(), last = Timestamp::min();
     for (const Track* const track : cohort.newcomers)
-      count += static_cast<double>(track->past_ends);
+      all_crashes += track->past_ends;
     for (const Track* const track : cohort.witnesses) {
       if (!track->last.says_goodbye) continue;
-      const Span exposure = has_content(*track) ? track->alive - track->last.received_at : track->max_lifetime;
-      exposed_time += std::clamp(exposure, kJitter, horizon) * (has_content(*track) || exposure > Span(0) ? 1 : 0);
+      if (has_content(*track)) {
+        exposed_time +=
+            std::clamp(std::max(track->alive - track->last.received_at, track->max_lifetime), kJitter, horizon);
+      } else if (track->max_lifetime > Span(0)) {
+        exposed_time += std::clamp(track->max_lifetime, kJitter, horizon);
+      }
       all_time += std::max(track->alive - std::max(track->last.first_seen_at, *started_at_ - kCrashHistory), kJitter);
-      const auto is_hit = [&](const Termination& end) { return end.is_exposed && end.lifetime <= horizon; };
       // Several ends of one instance can have one cause.
-      if (std::ranges::any_of(track->ends, is_hit)) finding.instances.push_back(&track->last);
-      count += static_cast<double>(track->past_ends) + (track->ends.empty() ? 0 : 1);
+      all_crashes += track->past_ends + (track->ends.empty() ? 0 : 1);
+      const auto hit = std::ranges::find_if(
+          track->ends, [&](const Termination& end) { return end.is_exposed && end.lifetime <= horizon; });
+      if (hit == track->ends.end()) continue;
+      finding.instances.push_back(&track->last);
+      first = std::min(first, hit->at);
+      last = std::max(last, hit->at);
     }
-    if (finding.instances.size() < kMinCrashes) continue;
-    // The past is too short to make a late crash significant. But half of a fleet does not crash by chance.
-    if (2 * finding.instances.size() >= cohort.witnesses.size() &&
-        std::cmp_equal(finding.instances.size(), std::lround(count)))
-      return finding;
+    const std::size_t hits = finding.instances.size();
+    if (hits < kMinCrashes) continue;
+    // The past is too short to make a late crash significant. But half of a fleet does not crash by chance, unless it
+    // does so at one moment, as when a machine fails.
+    if (2 * hits >= cohort.witnesses.size() && hits == all_crashes && last - first > kQuiet) return finding;
     const double share = static_cast<double>(exposed_time.count()) / static_cast<double>(all_time.count());
-    if (tail_probability(static_cast<double>(finding.instances.size()), count, share * count) <= kSignificantCrashes)
-      return finding;
+    const auto count = static_cast<double>(all_crashes);
+    if (tail_probability(static_cast<double>(hits), count, share * count) <= kSignificantCrashes) return finding;
   }
   return std::nullopt;
 }
@@ -516,9 +543,8 @@ std::optional<CanaryAnalysis::Finding> CanaryAnalysis::evaluate_work(const Cohor
     finding.observed_share = evidence.observed / evidence.completed;
     finding.expected_share = evidence.expected / evidence.completed;
   }
-  for (const auto* const tracks : {&cohort.witnesses, &cohort.newcomers})
-    for (const Track* const track : *tracks)
-      if (work->second.is_affected(track->last, *verdict)) finding.instances.push_back(&track->last);
+  for (const Track* const track : cohort.all)
+    if (work->second.is_affected(track->last, *verdict)) finding.instances.push_back(&track->last);
   if (finding.instances.empty()) return std::nullopt;
   return finding;
 }
@@ -562,12 +588,10 @@ std::vector<const ClientInstance*> CanaryAnalysis::find_looping(const Cohort& co
 
 std::optional<CanaryAnalysis::Finding> CanaryAnalysis::evaluate(const Cohort& cohort) const {
   Finding refusal{.instances = {}, .kind = Stop::Kind::refused};
-  for (const auto* const tracks : {&cohort.witnesses, &cohort.newcomers}) {
-    for (const Track* const track : *tracks) {
-      if (has_content(*track) && track->last.reported_state == ReportedApplyState::refused && !track->is_dismissed &&
-          (track->is_witness || has_own_key(*track)))
-        refusal.instances.push_back(&track->last);
-    }
+  for (const Track* const track : cohort.all) {
+    if (track->last.content_id == subject_.content_id && track->last.reported_state == ReportedApplyState::refused &&
+        !track->is_dismissed && (track->is_witness || has_own_key(track->last)))
+      refusal.instances.push_back(&track->last);
   }
   if (!refusal.instances.empty()) return refusal;
   if (auto looping = find_looping(cohort); !looping.empty())
@@ -594,12 +618,15 @@ std::optional<CanaryFailure> CanaryAnalysis::find_failure(const TeamLookup& find
       has_credential = has_credential || !instance->is_anonymous;
       if (!instance->access_key_application.empty()) applications.insert(instance->access_key_application);
     }
-    if (failure) continue;
+    const bool is_own =
+        std::ranges::any_of(finding->instances, [&](const ClientInstance* instance) { return has_own_key(*instance); });
+    if (failure && (failure->has_own_key || !is_own)) continue;
     failure = {.stop = {.kind = finding->kind,
                         .instance_count = finding->instances.size(),
                         .observed_share = finding->observed_share,
                         .expected_share = finding->expected_share},
-               .witness = finding->instances.front()->program_key()};
+               .witness = finding->instances.front()->program_key(),
+               .has_own_key = is_own};
     for (const ClientInstance* const instance : finding->instances | std::views::take(Stop::kMaxListedInstances))
       failure->stop.instances.push_back(printable_name(*instance));
   }
@@ -611,6 +638,38 @@ std::optional<CanaryFailure> CanaryAnalysis::find_failure(const TeamLookup& find
   };
   if (failure) failure->stop.inconclusive = !(subject_.is_shared ? has_two_teams() : has_credential);
   return failure;
+}
+
+std::size_t CanaryAnalysis::count_missing() const {
+  const auto tracks = tracks_ | std::views::values;
+  const auto expected = std::ranges::count_if(tracks, [&](const Track& track) {
+    return counts_as_proof(track) && track.last.first_seen_revision < subject_.since_revision;
+  });
+  const auto present = std::ranges::count_if(tracks, [&](const Track& track) { return is_present(track); });
+  return static_cast<std::size_t>(std::max(expected, present) - present);
+}
+
+void CanaryAnalysis::collect_evidence(std::map<std::string, EvidenceLevel>& levels,
+                                      std::set<std::uint64_t>& restart_keys) const {
+  for (const Track& track : tracks_ | std::views::values) {
+    if (!has_content(track) || track.is_lost) continue;
+    EvidenceLevel& level = levels.try_emplace(track.last.program_key(), EvidenceLevel::healthy).first->second;
+    level = std::min(level, find_evidence_level(track.last));
+    restart_keys.insert(track.last.restart_keys.begin(), track.last.restart_keys.end());
+  }
+}
+
+void CanaryAnalysis::collect_requests(std::span<const RequestWindow>& windows) const {
+  const auto weigh = [](std::span<const RequestWindow> some) {
+    std::uint64_t completed = 0;
+    for (const RequestWindow& window : some)
+      completed += window.canaries.completed + window.controls.completed + 1;
+    return completed;
+  };
+  for (const auto& [key, work] : work_) {
+    // Anybody can add anonymous instances.
+    if (!(key.first && has_trusted_waiter_) && weigh(work.requests()) > weigh(windows)) windows = work.requests();
+  }
 }
 
 void CanaryAnalysis::collect_exposure(std::map<std::string, bool>& exposed) const {

@@ -13,6 +13,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -39,8 +40,12 @@ struct CanaryFailure {
   // Has the kind and the instances. It is inconclusive if it comes from anonymous callers, or if it is about a shared
   // config and does not come from the access keys of two teams. An application without a team counts as one.
   Stop stop;
-  std::string witness;  // ClientInstance::program_key() of the first instance
+  std::string witness;       // ClientInstance::program_key() of the first instance
+  bool has_own_key = false;  // One of its instances has the application's own access key.
 };
+
+// How much is known about a program that has a content, the least first. See Evidence.
+enum class EvidenceLevel : unsigned char { unobserved, running, validated, healthy };
 
 // Why the instances do not allow the next step yet.
 struct StepBlocker {
@@ -59,7 +64,7 @@ class CanaryAnalysis {
     Revision content_id = 0;      // ClientInstance::content_id of those that have it
     Revision since_revision = 0;  // the revision that introduced it
     bool is_shared = false;       // the config is one of the shared application
-    std::string application{};
+    std::string application{};    // of the config
   };
   struct Round {
     Timestamp now{};  // before the nodes were asked
@@ -67,6 +72,7 @@ class CanaryAnalysis {
     std::optional<Duration> step_duration{};  // the duration of a step, if steps are running
     bool is_warming_up = false;  // the nodes may have forgotten since when they know the instances that come now
     bool has_missing_nodes = false;
+    bool is_published = false;                     // then each later release counts as the content too
     std::vector<Revision> unpublished_contents{};  // of all changes in progress that edit the config
   };
 
@@ -80,6 +86,14 @@ class CanaryAnalysis {
   // A person has decided to go on: what has happened so far is no evidence any more.
   void dismiss_evidence();
 
+  // How many fewer instances are polling than before the content, apart from those that have said goodbye.
+  std::size_t count_missing() const;
+
+  // Lowers `levels`, by ClientInstance::program_key(), for the programs that run with the content, and adds their
+  // ClientInstance::restart_keys.
+  void collect_evidence(std::map<std::string, EvidenceLevel>& levels, std::set<std::uint64_t>& restart_keys) const;
+  // Replaces `windows` with those of a credential that has had more requests.
+  void collect_requests(std::span<const RequestWindow>& windows) const;
   // Sets `exposed`, by ClientInstance::program_key(), for the programs that run or have had the content. Keeps `true`.
   void collect_exposure(std::map<std::string, bool>& exposed) const;
 
@@ -153,9 +167,11 @@ class CanaryAnalysis {
   void observe_work();
 
   bool is_awaited(const Track& track) const;
-  bool has_content(const Track& track) const { return track.last.content_id == subject_.content_id; }
+  bool has_content(const ClientInstance& instance) const;
+  bool has_content(const Track& track) const { return has_content(track.last); }
+  bool is_unpublished(Revision content_id) const;
   bool has_other_change(const Track& track) const;
-  bool has_own_key(const Track& track) const;
+  bool has_own_key(const ClientInstance& instance) const;
   bool is_present(const Track& track) const;
   bool is_proven(const Cohort& cohort) const;
   bool counts_as_proof(const Track& track) const;

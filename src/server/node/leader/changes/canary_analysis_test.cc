@@ -56,7 +56,10 @@ class CanaryAnalysisTest : public testing::Test {
     has_begun_ = true;
     for (const Timestamp until = now_ + time; now_ < until;) {
       now_ += milliseconds(250);
-      analysis_.observe(fleet_, {.now = now_, .step_duration = kStep, .has_missing_nodes = has_missing_nodes_});
+      analysis_.observe(fleet_, {.now = now_,
+                                 .step_duration = kStep,
+                                 .has_missing_nodes = has_missing_nodes_,
+                                 .is_published = is_published_});
       if (!failure_) failure_ = analysis_.find_failure();
     }
   }
@@ -86,7 +89,7 @@ class CanaryAnalysisTest : public testing::Test {
   }
 
   Timestamp now_{std::chrono::hours(1000)};
-  bool has_begun_ = false, has_missing_nodes_ = false;
+  bool has_begun_ = false, has_missing_nodes_ = false, is_published_ = false;
   std::vector<ClientInstance> fleet_;
   CanaryAnalysis analysis_{{.content_id = kNew, .since_revision = kNew}};
   std::optional<CanaryFailure> failure_;
@@ -476,7 +479,7 @@ class ProcessEvidenceTest : public CanaryAnalysisTest {
   void work(int duration, const Second& exposed, const Second& others) {
     for (int second = 0; second < duration; ++second) {
       for (ClientInstance& instance : fleet_) {
-        const Second& done = instance.content_id == kNew ? exposed : others;
+        const Second& done = instance.content_id >= kNew ? exposed : others;
         std::vector<WorkSample>& samples = instance.processes[0].samples;
         const RequestCounts before = *samples.back().requests;
         const RequestCounts after{before.completed + done.requests.completed, before.failed + done.requests.failed,
@@ -560,6 +563,43 @@ TEST_F(ProcessEvidenceTest, LateCrashesOfHalfTheFleetAreHarm) {
     restart(i);
     work(3, {}, {});
   }
+  EXPECT_TRUE(failure_);
+}
+
+TEST_F(ProcessEvidenceTest, AMachineThatFailsWithHalfTheFleetIsNoHarm) {
+  for (std::size_t i = 0; i < fleet_.size(); ++i)
+    give(i);
+  work(100, {}, {});
+  for (std::size_t i = 0; i < 5; ++i)
+    end(i);
+  work(30, {}, {});
+  EXPECT_FALSE(failure_);
+}
+
+TEST_F(ProcessEvidenceTest, AGoodbyeDoesNotEraseTheCrashesOfItsPredecessors) {
+  give(0);
+  for (int crash = 0; crash < 2; ++crash) {
+    now_ += seconds(1);
+    fleet_[0].restart_times.push_back(now_);
+  }
+  end(0);
+  fleet_[0].has_left = true;
+  work(2, {}, {});
+  ASSERT_TRUE(failure_);
+  EXPECT_EQ(failure_->stop.kind, Stop::Kind::restarting);
+}
+
+TEST_F(ProcessEvidenceTest, WhileBakingHarmMustLastLongerAndOutlivesLaterReleases) {
+  const Second outage{.requests = {.completed = 20, .failed = 20}};
+  for (std::size_t i = 0; i < fleet_.size(); ++i)
+    give(i);
+  is_published_ = true;
+  work(6, outage, {});
+  work(30, {}, {});
+  EXPECT_FALSE(failure_);
+  for (ClientInstance& instance : fleet_)
+    instance.content_id = kNew + 1;
+  work(12, outage, {});
   EXPECT_TRUE(failure_);
 }
 

@@ -39,7 +39,9 @@ void Fleet::observe(const Change& change, const Survey& survey) {
     Config& config = configs_.try_emplace(address, CanaryAnalysis(subject)).first->second;
     CanaryAnalysis& analysis = config.analysis;
     CanaryAnalysis::Round round{.now = now_, .unpublished_contents = survey.unpublished_contents.at(address)};
-    if (has_steps) round.step_duration = std::min(change.steps->interval, change.steps->duration(audience_.share()));
+    round.is_published = has_ended(change.state);
+    config.is_deleted = round.is_published && edit.remove;
+    if (has_steps) round.step_duration = change.steps->interval;
     if (has_steps && !is_paused_) round.observation_window = CanaryAnalysis::Duration::max();
     const service::ConfigInstancesSnapshot& fleet = survey.instances.at(address);
     missing_sites_ = fleet.missing_sites;
@@ -67,13 +69,51 @@ std::optional<Fleet::Failure> Fleet::find_failure(const TeamLookup& find_team) c
   std::optional<Failure> found;
   for (const auto& [address, config] : configs_) {
     auto failure = config.analysis.find_failure(find_team);
-    if (!failure || (found && (!found->stop.inconclusive || failure->stop.inconclusive))) continue;
+    // Healthy programs stop watching a deleted config too.
+    if (!failure || (config.is_deleted && failure->stop.kind == Stop::Kind::lost)) continue;
+    const auto weight = [](const auto& each) { return std::pair(!each.stop.inconclusive, each.has_own_key); };
+    if (found && weight(*found) >= weight(*failure)) continue;
     const auto reason = config.refusal_reasons.find(failure->witness);
-    found = {std::move(failure->stop), reason != config.refusal_reasons.end() ? reason->second : nullptr};
+    found = {std::move(failure->stop), reason != config.refusal_reasons.end() ? reason->second : nullptr,
+             failure->has_own_key};
     found->stop.config = address;
   }
   if (found) found->stop.spared_count = count_spared();
   return found;
+}
+
+void Fleet::dismiss_evidence() {
+  for (Config& config : configs_ | std::views::values)
+    config.analysis.dismiss_evidence();
+}
+
+std::size_t Fleet::count_missing() const {
+  std::size_t missing = 0;
+  for (const Config& config : configs_ | std::views::values)
+    missing = std::max(missing, config.is_deleted ? 0 : config.analysis.count_missing());
+  return missing;
+}
+
+std::set<std::uint64_t> Fleet::count_programs(Evidence& evidence) const {
+  std::map<std::string, EvidenceLevel> levels;
+  std::set<std::uint64_t> restart_keys;
+  for (const Config& config : configs_ | std::views::values)
+    config.analysis.collect_evidence(levels, restart_keys);
+  const auto count = [&](EvidenceLevel level) {
+    return static_cast<std::uint64_t>(std::ranges::count(levels | std::views::values, level));
+  };
+  evidence.healthy = count(EvidenceLevel::healthy);
+  evidence.validated = count(EvidenceLevel::validated);
+  evidence.running = count(EvidenceLevel::running);
+  evidence.unobserved = count(EvidenceLevel::unobserved);
+  return restart_keys;
+}
+
+std::span<const RequestWindow> Fleet::requests() const {
+  std::span<const RequestWindow> windows;
+  for (const Config& config : configs_ | std::views::values)
+    config.analysis.collect_requests(windows);
+  return windows;
 }
 
 std::uint64_t Fleet::count_spared() const {

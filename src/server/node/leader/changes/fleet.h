@@ -1,9 +1,11 @@
-// What the instances say about a change in progress.
+// What the instances say about a change that is in progress or baking, or has just rolled itself back.
 #pragma once
 
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -30,6 +32,7 @@ class Fleet {
   struct Failure {
     Stop stop;
     service::ReportedTextPtr report;  // may be null
+    bool has_own_key = false;         // see CanaryFailure
   };
 
   // Takes the instances of each edit. If a person has resumed the change, earlier evidence no longer counts.
@@ -39,6 +42,14 @@ class Fleet {
   void mark_paused() { is_paused_ = true; }
 
   std::optional<Failure> find_failure(const TeamLookup& find_team) const;
+  // What has happened so far is no evidence any more.
+  void dismiss_evidence();
+  // See CanaryAnalysis::count_missing().
+  std::size_t count_missing() const;
+  // Replaces the counts of `evidence`, and returns the ClientInstance::restart_keys of those programs.
+  std::set<std::uint64_t> count_programs(Evidence& evidence) const;
+  // The requests of its busiest credential. They are valid until the next observe().
+  std::span<const RequestWindow> requests() const;
   // Returns how many running programs have never had the change.
   std::uint64_t count_spared() const;
   // Whether none of the configs has an instance, for certain.
@@ -56,6 +67,7 @@ class Fleet {
   struct Config {
     CanaryAnalysis analysis;
     std::map<std::string, service::ReportedTextPtr> refusal_reasons{};  // see service::ConfigInstancesSnapshot
+    bool is_deleted = false;                                            // and published so
   };
   bool should_keep(const std::string& member) const;
 

@@ -1,5 +1,6 @@
 // Watches the instances after a publish, and records a Stop for the change if it breaks them (docs/users/changes.md).
-// Rolls nothing back. The record is in the state, so a new leader does not repeat it.
+// It leaves baking changes to the Stepper, and rolls nothing back. The record is in the state, so a new leader does not
+// repeat it.
 #pragma once
 
 #include <chrono>

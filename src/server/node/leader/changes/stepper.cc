@@ -1,6 +1,7 @@
 #include "server/node/leader/changes/stepper.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include <fmt/format.h>
@@ -26,6 +27,25 @@ constexpr std::size_t kMaxRetries = 10;       // with other members, in a first 
 // steps have passed.
 constexpr std::chrono::milliseconds kBlockerReportDelay{5'000}, kBlockedTimeout{30'000},
     kLongBlockedTimeout = std::chrono::minutes(15);
+// Instances get a step, and at least this long, to recover from a change that was taken back. Reports are that late.
+constexpr std::chrono::milliseconds kMinRecoveryTime{15'000};
+constexpr std::chrono::minutes kRecoveryWatchTime{5};
+
+std::chrono::milliseconds recovery_time(const Change& change) {
+  return std::clamp<std::chrono::milliseconds>(change.steps->interval, kMinRecoveryTime, Steps::kDefaultInterval);
+}
+
+// Whether a baking change has failed for good. Other credentials cannot end its watch.
+bool is_blamed(const Change& change) {
+  return change.is_baking() && change.stop && change.stop->rollback_withheld != Stop::Withheld::credential;
+}
+
+// After a rollback, the configs that the change created are gone, and those that it deleted are back.
+Change invert_deletions(Change change) {
+  for (Edit& edit : change.edits)
+    edit.remove = !edit.remove && edit.base_release == 0;
+  return change;
+}
 
 log::AdvanceChange with_members(const std::vector<std::string>& names) {
   log::AdvanceChange operation;
@@ -44,14 +64,24 @@ Stepper::Stepper(const StepperDependencies& dependencies, const std::stop_token&
     : dependencies_(dependencies), stop_(stop) {}
 
 void Stepper::run_once() {
-  const auto changes = dependencies_.queries.list_changes_in_progress();
+  const auto changes = dependencies_.queries.list_watched_changes();
   if (!changes) return;  // the state is being replaced or cannot be read, which is reported elsewhere
   Fleet::Survey survey{.shared_application = dependencies_.shared_application};
   service::ConfigsToQuery configs;
+  const auto add_configs = [&](const Change& change) {
+    for (const Edit& edit : change.edits) {
+      survey.unpublished_contents.try_emplace(edit.address.to_string());
+      std::optional<ConfigFormat>& created_format = configs[edit.address.to_string()];
+      if (!edit.remove && edit.base_release == 0) created_format = edit.format;
+    }
+  };
   std::vector<std::pair<const Change*, bool>> watched;  // with whether its steps are running
   for (const Change& change : *changes) {
-    for (const Edit& edit : change.edits)
-      survey.unpublished_contents[edit.address.to_string()].push_back(edit.content_id);
+    if (recoveries_.contains(change.number)) continue;
+    for (const Edit& edit : change.edits) {
+      if (is_in_progress(change.state))
+        survey.unpublished_contents[edit.address.to_string()].push_back(edit.content_id);
+    }
     const bool is_paused = change.state == ChangeState::paused;
     const bool has_steps = change.steps && change.step_due_at != Timestamp{} && !is_paused;
     if (!has_steps) steps_.erase(change.number);
@@ -64,26 +94,33 @@ void Stepper::run_once() {
       continue;
     }
     watched.emplace_back(&change, has_steps);
-    for (const Edit& edit : change.edits) {
-      std::optional<ConfigFormat>& created_format = configs[edit.address.to_string()];
-      if (!edit.remove && edit.base_release == 0) created_format = edit.format;
-    }
+    add_configs(change);
   }
+  for (const Recovery& recovery : recoveries_ | std::views::values)
+    add_configs(recovery.change);
   survey.time = dependencies_.clock.wall_time();
   if (!configs.empty()) survey.instances = dependencies_.query_config_instances(configs);
+  std::erase_if(recoveries_, [&](const auto& entry) {
+    Fleet& fleet = fleets_.at(entry.first);
+    fleet.observe(entry.second.change, survey);
+    return check_recovery(entry.second, fleet);
+  });
   // Each step waits for a commit, so all stops come first.
   std::vector<const Change*> healthy, to_query;
   for (const auto [change, has_steps] : watched) {
     Fleet& fleet = fleets_[change->number];
     fleet.observe(*change, survey);
-    if (!stop_if_failing(*change, fleet) && has_steps) healthy.push_back(change);
+    const bool is_failing =
+        change->is_baking() ? roll_back_if_failing(*change, fleet, *changes) : stop_if_failing(*change, fleet);
+    if (!is_failing && has_steps) healthy.push_back(change);
   }
   for (const Change* const change : healthy) {
     if (stop_.stop_requested()) return;
     if (!update(*change, fleets_.at(change->number))) to_query.push_back(change);
   }
   const auto is_gone = [&](const auto& entry) {
-    return !std::ranges::binary_search(*changes, entry.first, {}, &Change::number);
+    return !std::ranges::binary_search(*changes, entry.first, {}, &Change::number) &&
+           !recoveries_.contains(entry.first);
   };
   std::erase_if(steps_, is_gone);
   std::erase_if(fleets_, is_gone);
@@ -119,8 +156,110 @@ bool Stepper::stop_if_failing(const Change& change, const Fleet& fleet) {
                                               failure->stop, failure->report, dependencies_.clock.wall_time());
   // If it has been published meanwhile, the monitor of releases takes over.
   command.mutable_stop_change()->set_state_revision(change.state_revision);
+  command.mutable_stop_change()->set_evidence(collect_evidence(change));
   static_cast<void>(check_and_propose(command));
   return true;
+}
+
+// All changes of an application meet the same instances, so the latest one is suspected first. An earlier one is only
+// blamed if the harm outlasts that.
+bool Stepper::roll_back_if_failing(const Change& change, Fleet& fleet, std::span<const Change> all) {
+  StepState& step = find_step(change);
+  const Timestamp now = dependencies_.clock.wall_time();
+  std::vector<ChangeNumber> later;
+  bool is_excused = false;
+  for (const Change& other : all) {
+    const bool meets = other.application == change.application || other.application == dependencies_.shared_application;
+    const bool is_later = other.is_baking() ? other.state_revision > change.state_revision
+                                            : other.has_steps_ahead() || other.start_revision > change.state_revision;
+    if (other.environment != change.environment || !meets || !is_later) continue;
+    later.push_back(other.number);
+    is_excused = is_excused || is_blamed(other);
+  }
+  if (is_excused || !std::ranges::includes(later, step.later_changes)) step.excused_until = now + recovery_time(change);
+  step.later_changes = std::move(later);
+  if (now < step.excused_until) fleet.dismiss_evidence();
+
+  auto failure = is_blamed(change) ? std::nullopt : fleet.find_failure(make_team_lookup(dependencies_.queries));
+  if (!failure) {
+    step.failing_since.reset();
+    return false;
+  }
+  if (!step.failing_since) step.failing_since = now;
+  const bool is_certain = step.later_changes.empty() || failure->stop.kind == Stop::Kind::refused;
+  if (!is_certain && now < *step.failing_since + recovery_time(change)) return true;
+  if (!failure->has_own_key && change.stop && (failure->stop.inconclusive || !change.stop->inconclusive)) return false;
+  fail_baking_change(change, *std::move(failure));
+  return true;
+}
+
+// If a proposal fails, the next round repeats it.
+void Stepper::fail_baking_change(const Change& change, Fleet::Failure failure) {
+  const Timestamp now = dependencies_.clock.wall_time();
+  Stop& stop = failure.stop;
+  stop.spared_count = 0;
+  const auto make_command = [&] {
+    log::Command command = make_failure_command(dependencies_.queries, dependencies_.get_keyring().get(), change, stop,
+                                                failure.report, now);
+    command.mutable_stop_change()->set_evidence(collect_evidence(change));
+    return command;
+  };
+  if (!failure.has_own_key) {
+    stop.rollback_withheld = Stop::Withheld::credential;
+  } else if (!change.steps->auto_rollback) {
+    stop.rollback_withheld = Stop::Withheld::policy;
+  } else {
+    const log::StopChange operation = make_command().stop_change();
+    const auto withheld = dependencies_.roll_back(operation);
+    if (!withheld) return;
+    stop.rollback_withheld = *withheld;
+    if (!*withheld) recoveries_.insert({change.number, {invert_deletions(change), operation, now}});
+  }
+  if (stop.rollback_withheld && !check_and_propose(make_command())) return;
+  kLog.warn("a change harms its instances while baking", {{"change", change.number},
+                                                          {"key", stop.config},
+                                                          {"reason", to_string(stop.kind)},
+                                                          {"rollback", stop.rollback_withheld ? "withheld" : "done"}});
+}
+
+// The instances are compared with the same past as before.
+bool Stepper::check_recovery(const Recovery& recovery, Fleet& fleet) {
+  const Timestamp now = dependencies_.clock.wall_time();
+  const std::chrono::milliseconds elapsed = now - recovery.rolled_back_at, allowed = recovery_time(recovery.change);
+  Result<Stop> stop = parse_stop(recovery.failure.stop());
+  if (!stop || stop->kind == Stop::Kind::refused) return true;
+  if (elapsed < allowed) {
+    fleet.dismiss_evidence();
+    return false;
+  }
+  const auto failure = fleet.find_failure(make_team_lookup(dependencies_.queries));
+  // A supervisor waits longer and longer before it restarts a program.
+  const bool are_missing = elapsed >= 2 * allowed && 2 * fleet.count_missing() > stop->instance_count;
+  if (!are_missing && !(failure && failure->has_own_key)) return elapsed >= kRecoveryWatchTime;
+  stop->persists = true;
+  log::Command command = make_system_command(now);
+  *command.mutable_stop_change() = recovery.failure;
+  command.mutable_stop_change()->set_stop(serialize(*stop));
+  command.mutable_stop_change()->set_evidence(collect_evidence(recovery.change));
+  const Result<> proposed = check_and_propose(command);
+  return proposed || is_rejection(proposed.error());
+}
+
+Stepper::StepState& Stepper::find_step(const Change& change) {
+  StepState& step = steps_[change.number];
+  if (step.revision != change.state_revision || step.due != change.step_due_at)
+    step = {.revision = change.state_revision, .due = change.step_due_at};
+  return step;
+}
+
+std::string Stepper::collect_evidence(const Change& change) {
+  const Fleet& fleet = fleets_.at(change.number);
+  Evidence evidence = change.evidence.value_or(Evidence());
+  // Later, the instances may report on other changes.
+  if (is_in_progress(change.state))
+    evidence.restart_keys = find_restart_keys(dependencies_.queries, change, fleet.count_programs(evidence));
+  evidence.add_requests(fleet.requests());
+  return serialize(evidence);
 }
 
 bool Stepper::adjust_members(const Change& change, const Fleet& fleet, StepState& step) {
@@ -151,12 +290,15 @@ bool Stepper::adjust_members(const Change& change, const Fleet& fleet, StepState
 }
 
 bool Stepper::update(const Change& change, const Fleet& fleet) {
-  StepState& step = steps_[change.number];
-  if (step.revision != change.state_revision || step.due != change.step_due_at)
-    step = {.revision = change.state_revision, .due = change.step_due_at};
-  if (adjust_members(change, fleet, step)) return true;
+  StepState& step = find_step(change);
+  if (change.is_baking() && change.step_due_at <= dependencies_.clock.wall_time()) {
+    static_cast<void>(propose_advance(change, {}));
+    return true;
+  }
+  if (!change.is_baking() && adjust_members(change, fleet, step)) return true;
   const SteadyTime now = dependencies_.clock.now();
-  const bool is_due = change.step_due_at <= dependencies_.clock.wall_time() && !is_blocked(change, fleet, step);
+  const bool is_due =
+      !change.is_baking() && change.step_due_at <= dependencies_.clock.wall_time() && !is_blocked(change, fleet, step);
   const bool tries = is_due && (!step.last_attempt_at || now - *step.last_attempt_at >= kStepRetryDelay);
   if (!change.steps->guards.empty()) {
     poll_guard_response(change, step);
@@ -172,7 +314,7 @@ bool Stepper::update(const Change& change, const Fleet& fleet) {
     }
     take_step(change, step);
   }
-  store_problem(change, step);
+  store_problem(change, fleet, step);
   return true;
 }
 
@@ -202,12 +344,17 @@ bool Stepper::is_blocked(const Change& change, const Fleet& fleet, StepState& st
   return true;
 }
 
-void Stepper::store_problem(const Change& change, StepState& step) {
+void Stepper::store_problem(const Change& change, const Fleet& fleet, StepState& step) {
   const std::string cause = !step.guard_problem.empty() ? "guard" : !step.step_problem.empty() ? "checks" : "";
   const std::string& problem = cause == "guard"    ? step.guard_problem
                                : cause == "checks" ? step.step_problem
                                                    : step.fleet_problem;
-  if (change.problem == problem) return;
+  const SteadyTime now = dependencies_.clock.now();
+  if (!step.evidence_stored_at) step.evidence_stored_at = now;
+  const bool is_evidence_due =
+      now - *step.evidence_stored_at >= std::min(change.steps->interval, Steps::kDefaultInterval) / 2;
+  if (change.problem == problem && (!is_evidence_due || fleet.requests().empty())) return;
+  step.evidence_stored_at = now;
   const bool is_new = !cause.empty() && !step.reported.contains(cause);
   log::AdvanceChange operation;
   operation.mutable_wait()->set_problem(problem);
@@ -239,7 +386,7 @@ void Stepper::poll_guard_response(const Change& change, StepState& step) {
   step.guard_passed = verdict && !verdict->unhealthy;
   step.guard_problem =
       verdict ? "" : fmt::format("waiting: no valid response from the guard: {}", verdict.error().message);
-  if (!verdict || !verdict->unhealthy) return;
+  if (!verdict || !verdict->unhealthy || (change.is_baking() && change.stop && !change.stop->inconclusive)) return;
   kLog.warn("the guard of a change reports a problem", {{"change", change.number}, {"reason", verdict->reason}});
   static_cast<void>(propose_stop(change, Stop::Kind::guard, verdict->reason, !verdict->stops));
 }
@@ -268,13 +415,17 @@ Result<> Stepper::propose_advance(const Change& change, log::AdvanceChange opera
   log::Command command = make_system_command(dependencies_.clock.wall_time());
   operation.set_number(change.number);
   operation.set_state_revision(change.state_revision);
+  operation.set_evidence(collect_evidence(change));
   *command.mutable_advance_change() = std::move(operation);
   return check_and_propose(command);
 }
 
 Result<> Stepper::propose_stop(const Change& change, Stop::Kind kind, std::string text, bool pauses) {
-  const Stop stop{.kind = kind, .spared_count = fleets_.at(change.number).count_spared(), .text = std::move(text)};
-  log::Command command = make_stop_command(change.number, stop, pauses, dependencies_.clock.wall_time());
+  Stop stop{.kind = kind, .spared_count = fleets_.at(change.number).count_spared(), .text = std::move(text)};
+  if (change.is_baking()) stop.rollback_withheld = Stop::Withheld::credential;
+  log::Command command =
+      make_stop_command(change.number, stop, pauses && !change.is_baking(), dependencies_.clock.wall_time());
+  command.mutable_stop_change()->set_evidence(collect_evidence(change));
   command.mutable_stop_change()->set_state_revision(change.state_revision);
   return check_and_propose(command);
 }

@@ -1,5 +1,6 @@
-// Stops the changes in progress that harm their instances, and takes the steps of the others (docs/users/changes.md).
-// The members, the current step and its end are in the state, so the next leader continues.
+// Stops the changes in progress that harm their instances, and takes the steps of the others. Rolls back those that do
+// harm while they bake (docs/users/changes.md). The members, the current step and its end are in the state, so the next
+// leader continues.
 #pragma once
 
 #include <chrono>
@@ -8,6 +9,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -31,6 +33,8 @@ struct StepperDependencies {
   std::function<Result<GuardVerdict>(const Change&)> query_guard;
   // service::check_change_step(). Blocks.
   std::function<Result<Revision>(ChangeNumber)> check_step;
+  // service::roll_back_failed_change(). Blocks.
+  std::function<Result<std::optional<Stop::Withheld>>(const log::StopChange&)> roll_back;
   Fleet::FleetQuery query_config_instances;                   // service::query_config_instances()
   std::function<std::vector<std::string>()> changed_configs;  // service::query_recently_changed_configs()
   std::string shared_application{};
@@ -68,6 +72,18 @@ class Stepper {
     std::string public_step_problem{};  // `step_problem` without values of the config
     // Values of AdvanceChange::Wait::cause: a guard that comes and goes is reported once a step.
     std::set<std::string> reported{};
+    std::optional<SteadyTime> evidence_stored_at{};
+
+    // While it bakes.
+    std::vector<ChangeNumber> later_changes{};  // that reach the same instances, and are being watched
+    Timestamp excused_until{};                  // the harm of another change may last until then
+    std::optional<Timestamp> failing_since{};
+  };
+  // A change that this leader has rolled back, and whose instances should now recover.
+  struct Recovery {
+    Change change;
+    log::StopChange failure;
+    Timestamp rolled_back_at{};
   };
   // A request to a guard.
   struct GuardQuery {
@@ -82,13 +98,21 @@ class Stepper {
   bool has_recent_activity(const Change& change);
   // Returns whether the instances give evidence against the change.
   bool stop_if_failing(const Change& change, const Fleet& fleet);
+  // Rolls the change back or records its failure. Returns whether it may be failing. `all` has the watched changes.
+  bool roll_back_if_failing(const Change& change, Fleet& fleet, std::span<const Change> all);
+  void fail_baking_change(const Change& change, Fleet::Failure failure);
+  // Returns whether it is known if the rollback has helped.
+  bool check_recovery(const Recovery& recovery, Fleet& fleet);
+  StepState& find_step(const Change& change);
+  std::string collect_evidence(const Change& change);
   // Returns whether it has other members now, or needs none.
   bool adjust_members(const Change& change, const Fleet& fleet, StepState& step);
   // Returns false if the guards must be asked first.
   bool update(const Change& change, const Fleet& fleet);
   // Returns whether a step that is due must wait. Pauses the steps if it has waited too long.
   bool is_blocked(const Change& change, const Fleet& fleet, StepState& step);
-  void store_problem(const Change& change, StepState& step);
+  // Also stores new windows of requests, twice a step.
+  void store_problem(const Change& change, const Fleet& fleet, StepState& step);
   void poll_guard_response(const Change& change, StepState& step);
   void query_guards(std::vector<const Change*> changes);
   // Proposes `operation` after the checks of a manual step.
@@ -102,6 +126,7 @@ class Stepper {
   std::map<ChangeNumber, StepState> steps_;
   std::map<ChangeNumber, GuardQuery> guard_queries_;
   std::map<ChangeNumber, Fleet> fleets_;
+  std::map<ChangeNumber, Recovery> recoveries_;
   std::set<std::string> changed_;  // StepperDependencies::changed_configs
   std::optional<SteadyTime> changed_at_;
 };

@@ -102,25 +102,26 @@ class StepperTest : public testing::Test {
   std::promise<void> responds_;  // the guard http://hangs/ responds then
   std::shared_future<void> responded_ = responds_.get_future().share();
   std::stop_token stop_;
-  const StepperDependencies stepping_{.log = *log_,
-                                      .queries = queries_,
-                                      .clock = clock_,
-                                      .query_guard =
-                                          [this](const Change& change) {
-                                            if (change.steps->guards.at(0).webhook_url == "http://hangs/")
-                                              responded_.wait();
-                                            ++guard_calls_;
-                                            return verdict_;
-                                          },
-                                      .check_step = [this](ChangeNumber) { return checked_; },
-                                      .query_config_instances =
-                                          [this](const service::ConfigsToQuery& configs) {
-                                            service::InstancesByConfig fleets;
-                                            for (const auto& [address, format] : configs)
-                                              fleets[address] = fleet_;
-                                            return fleets;
-                                          },
-                                      .changed_configs = [] { return std::vector<std::string>(); }};
+  const StepperDependencies stepping_{
+      .log = *log_,
+      .queries = queries_,
+      .clock = clock_,
+      .query_guard =
+          [this](const Change& change) {
+            if (change.steps->guards.at(0).webhook_url == "http://hangs/") responded_.wait();
+            ++guard_calls_;
+            return verdict_;
+          },
+      .check_step = [this](ChangeNumber) { return checked_; },
+      .roll_back = [](const log::StopChange&) { return std::optional(Stop::Withheld::refused); },
+      .query_config_instances =
+          [this](const service::ConfigsToQuery& configs) {
+            service::InstancesByConfig fleets;
+            for (const auto& [address, format] : configs)
+              fleets[address] = fleet_;
+            return fleets;
+          },
+      .changed_configs = [] { return std::vector<std::string>(); }};
   Stepper stepper_{stepping_, stop_};
 };
 

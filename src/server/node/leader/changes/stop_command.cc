@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/crypto/crypto.h"
 #include "documents/diff/key_diff.h"
 #include "model/encrypted_content.h"
 #include "server/node/raft_future.h"
@@ -13,6 +14,9 @@
 
 namespace cc::node {
 namespace {
+
+constexpr std::size_t kMaxKeyBytes = 200;
+constexpr std::chrono::milliseconds kKeySearchTimeout{500};
 
 // Returns nullopt if the keys are secret or not known.
 std::optional<std::vector<ChangedKey>> find_edited_keys(const state::Queries& queries, ChangeNumber number,
@@ -39,9 +43,9 @@ std::optional<std::vector<ChangedKey>> find_edited_keys(const state::Queries& qu
 
 // A library refuses all edits of a change together, so the key can be in another config than the evidence.
 void add_refused_key(const state::Queries& queries, const Change& change, std::string_view text, Stop& stop) {
-  constexpr std::size_t kMaxEdits = 20, kMaxKeyBytes = 200;
+  constexpr std::size_t kMaxEdits = 20;
   const SystemClock clock;
-  const Deadline deadline(clock, clock.now() + std::chrono::milliseconds(500));
+  const Deadline deadline(clock, clock.now() + kKeySearchTimeout);
   std::vector<std::pair<std::string, std::string>> edited;  // Pairs of a config and a key.
   bool is_complete = change.edits.size() <= kMaxEdits;
   for (const Edit& edit : change.edits) {
@@ -62,6 +66,27 @@ void add_refused_key(const state::Queries& queries, const Change& change, std::s
 }
 
 }  // namespace
+
+std::vector<std::string> find_restart_keys(const state::Queries& queries, const Change& change,
+                                           const std::set<std::uint64_t>& hashes) {
+  const auto is_reported = [&](std::string_view key) {
+    for (std::size_t end = key.size(); end != std::string_view::npos && end != 0; end = key.find_last_of(".[", end - 1))
+      if (hashes.contains(hash64(key.substr(0, end)))) return true;
+    return false;
+  };
+  const SystemClock clock;
+  const Deadline deadline(clock, clock.now() + kKeySearchTimeout);
+  std::set<std::string> keys;
+  for (const Edit& edit : change.edits) {
+    if (hashes.empty() || deadline.is_expired()) break;
+    for (const ChangedKey& changed :
+         find_edited_keys(queries, change.number, edit, deadline).value_or(std::vector<ChangedKey>())) {
+      if (keys.size() < Evidence::kMaxRestartKeys && changed.key.size() <= kMaxKeyBytes && is_reported(changed.key))
+        keys.insert(changed.key);
+    }
+  }
+  return {keys.begin(), keys.end()};
+}
 
 bool mentions_key(std::string_view text, std::string_view key) {
   const auto is_word = [&](std::size_t at) {

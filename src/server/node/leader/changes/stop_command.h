@@ -1,7 +1,11 @@
 // Turns the leader's evidence against a change into the command that records it.
 #pragma once
 
+#include <cstdint>
+#include <set>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "model/changes/change.h"
 #include "server/service/instances/reported_text.h"
@@ -20,6 +24,11 @@ log::Command make_stop_command(ChangeNumber number, const Stop& stop, bool pause
 log::Command make_failure_command(const state::Queries& queries, const encryption::Keyring* keyring,
                                   const Change& change, Stop stop, const service::ReportedTextPtr& report,
                                   Timestamp now);
+
+// Returns the keys that the change edits, and that are among `hashes` or lie under one that is, for
+// Evidence::restart_keys. Keys that are secret or cannot be read are left out. Blocks.
+std::vector<std::string> find_restart_keys(const state::Queries& queries, const Change& change,
+                                           const std::set<std::uint64_t>& hashes);
 
 // Returns true if `text` has `key` other than as a part of a longer word or key.
 bool mentions_key(std::string_view text, std::string_view key);

@@ -1,6 +1,7 @@
 #include "server/node/leader/changes/work_analysis.h"
 
 #include <algorithm>
+#include <cmath>
 #include <limits>
 #include <ranges>
 #include <utility>
@@ -36,6 +37,11 @@ Work work_between(const WorkSample& before, const WorkSample& after) {
   return work;
 }
 
+RequestCounts to_request_counts(const Work& work) {
+  const auto round = [](double count) { return static_cast<std::uint64_t>(std::llround(count)); };
+  return {round(work.completed), round(work.failed), round(work.slow)};
+}
+
 }  // namespace
 
 std::vector<std::uint64_t> find_kind_labels(std::span<const ClientInstance* const> instances) {
@@ -50,8 +56,8 @@ std::vector<std::uint64_t> find_kind_labels(std::span<const ClientInstance* cons
   return labels;
 }
 
-void WorkAnalysis::observe(std::span<const Input> inputs, milliseconds step, Timestamp now) {
-  const milliseconds window = std::clamp(step / kWindowsPerStep, kMinWindow, kMaxWindow);
+void WorkAnalysis::observe(std::span<const Input> inputs, milliseconds step, double alarm_score, Timestamp now) {
+  alarm_score_ = alarm_score;
   for (Series& series : series_ | std::views::values)
     series.is_present = false;
   Timestamp first_exposure = Timestamp::max();
@@ -65,6 +71,7 @@ void WorkAnalysis::observe(std::span<const Input> inputs, milliseconds step, Tim
   assign_groups(inputs);
   if (!past_until_ && first_exposure != Timestamp::max()) past_until_ = judged_until_ = first_exposure;
   if (past_until_) {
+    const milliseconds window = choose_window(step);
     // After a pause, or under a new leader, only the recent samples are close enough to each other.
     judged_until_ = std::max(judged_until_, now - window - 2 * kMaxReportDelay);
     while (is_reported(judged_until_ + window, now))
@@ -88,6 +95,7 @@ void WorkAnalysis::add_samples(Series& series, const ClientInstance& instance) {
     for (const WorkSample& sample : process.samples) {
       if (sample.time - last.time < kSameSample) continue;
       series.intervals.push_back({last.time, sample.time, work_between(last, sample)});
+      series.report_interval = sample.time - last.time;
       last = sample;
     }
     series.reported_until = std::max(series.reported_until, last.time);
@@ -109,6 +117,17 @@ void WorkAnalysis::assign_groups(std::span<const Input> inputs) {
       if (std::ranges::count(instance->identity.labels, kind_labels_[i]) != 0)
         groups |= static_cast<std::uint16_t>(2u << i);
   }
+}
+
+// Nodes shorten the polls for only ten minutes. After that, each report would spread a moment's errors over several
+// windows.
+milliseconds WorkAnalysis::choose_window(milliseconds step) const {
+  const auto all = series_ | std::views::values;
+  const auto is_rare = [](const Series& series) {
+    return series.is_present && series.report_interval > kMaxWindow * 3 / 4;
+  };
+  if (2 * std::ranges::count_if(all, is_rare) > std::ranges::count_if(all, &Series::is_present)) return 2 * kMaxWindow;
+  return std::clamp(step / kWindowsPerStep, kMinWindow, kMaxWindow);
 }
 
 // The controls must have had their say, or else a failure that they share would be blamed on the content.
@@ -157,6 +176,7 @@ WorkObservation WorkAnalysis::measure_past(const Series& series, Timestamp until
 
 void WorkAnalysis::close_window(Timestamp end) {
   std::vector<WorkObservation> observations;
+  Work canaries, controls;
   for (Series& series : series_ | std::views::values) {
     if (!series.baseline) series.baseline = measure_past(series, *past_until_);
     WorkObservation& observation = observations.emplace_back(*series.baseline);
@@ -164,6 +184,11 @@ void WorkAnalysis::close_window(Timestamp end) {
     observation.groups = series.groups;
     observation.now =
         sum_work(series, observation.has_change ? std::max(judged_until_, *series.exposed_since) : judged_until_, end);
+    (observation.has_change ? canaries : controls) += observation.now;
+  }
+  if (canaries.counted_seconds + controls.counted_seconds > 0) {
+    if (requests_.size() == Evidence::kMaxWindows) requests_.erase(requests_.begin());
+    requests_.push_back({end, to_request_counts(canaries), to_request_counts(controls)});
   }
   // An alarm stands until a person dismisses it.
   if (!find_verdict()) scores_ = weigh_window(scores_, observations);

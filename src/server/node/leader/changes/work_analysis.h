@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "model/changes/evidence.h"
 #include "model/instance.h"
 #include "server/node/leader/changes/work_verdict.h"
 
@@ -28,13 +29,15 @@ class WorkAnalysis {
     bool is_present = false;                   // further samples can be expected
   };
   // Takes the instances that report their work, as often as the nodes are asked. `step` is the duration of a step.
-  void observe(std::span<const Input> inputs, std::chrono::milliseconds step, Timestamp now);
+  void observe(std::span<const Input> inputs, std::chrono::milliseconds step, double alarm_score, Timestamp now);
 
-  std::optional<WorkVerdict> find_verdict() const { return node::find_verdict(scores_); }
+  std::optional<WorkVerdict> find_verdict() const { return node::find_verdict(scores_, alarm_score_); }
   bool is_suspect() const { return node::find_verdict(scores_, kSuspectScore).has_value(); }
   // Whether the instance has the content, and belongs to the group that `verdict` is about.
   bool is_affected(const ClientInstance& instance, const WorkVerdict& verdict) const;
   void dismiss_evidence() { scores_ = {}; }
+  // The latest windows that had counts of requests, oldest first.
+  const std::vector<RequestWindow>& requests() const { return requests_; }
 
  private:
   // The work of one process between two samples.
@@ -46,6 +49,7 @@ class WorkAnalysis {
     std::map<std::uint64_t, WorkSample> last_samples{};  // by process
     std::vector<Interval> intervals{};                   // those that a window or the past still needs
     Timestamp reported_until{};
+    std::chrono::milliseconds report_interval{};  // the latest
     std::optional<Timestamp> exposed_since{};
     std::optional<WorkObservation> baseline{};  // without `now`
     std::uint16_t groups = 1;
@@ -56,6 +60,7 @@ class WorkAnalysis {
   static Work sum_work(const Series& series, Timestamp begin, Timestamp end);
   static WorkObservation measure_past(const Series& series, Timestamp until);
   void assign_groups(std::span<const Input> inputs);
+  std::chrono::milliseconds choose_window(std::chrono::milliseconds step) const;
   bool is_reported(Timestamp end, Timestamp now) const;
   void close_window(Timestamp end);
 
@@ -64,6 +69,8 @@ class WorkAnalysis {
   std::optional<Timestamp> past_until_{};   // when the first instance got the content
   Timestamp judged_until_{};
   WorkScores scores_{};
+  double alarm_score_ = kAlarmScore;
+  std::vector<RequestWindow> requests_;
 };
 
 }  // namespace cc::node

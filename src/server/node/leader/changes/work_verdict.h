@@ -51,6 +51,8 @@ struct WorkScore {
 using WorkScores = std::array<std::array<WorkScore, kSymptomCount>, kMaxGroups>;
 
 inline constexpr double kAlarmScore = 8.5;
+// A change bakes without controls, which would excuse a short outage of a dependency. So it takes six windows.
+inline constexpr double kBakingAlarmScore = 2 * kAlarmScore;
 inline constexpr double kSuspectScore = 2;  // no step may pass until the test has decided
 
 // Returns `scores` after one more window. `instances` has both those with the change and the others.

@@ -63,11 +63,11 @@ Work draw_work(Random& random, double seconds, double rate, double failing, doub
           .checked_seconds = seconds};
 }
 
-// The default steps, and five more minutes at 100 %. Each instance has its own rate of requests and of errors, and an
+// The default steps, and the default bake time. Each instance has its own rate of requests and of errors, and an
 // hourly burst of errors. Twice a day all fail together. Traffic follows a day that is compressed to six hours. In a
 // fifth of the rollouts, a deployment drains each instance for up to 30 s, and replaces it with one that starts slowly.
 bool is_harmless_change_stopped(Random& random, std::size_t size) {
-  constexpr double kDuration = 4 * kStep + 300, kHour = 3600;
+  constexpr double kDuration = 4 * kStep + 600, kHour = 3600;
   struct Instance {
     double rate, failing, exposed_at, replaced_at;
     Bursts bursts;
@@ -121,7 +121,7 @@ bool is_harmless_change_stopped(Random& random, std::size_t size) {
         observation = {.has_change = observation.has_change, .groups = observation.groups, .now = observation.now};
     }
     scores = weigh_window(scores, observations);
-    if (find_verdict(scores)) return true;
+    if (find_verdict(scores, time < 4 * kStep ? kAlarmScore : kBakingAlarmScore)) return true;
   }
   return false;
 }
@@ -135,7 +135,7 @@ TEST(WorkVerdictLarge, StopsAtMostOneOf200HarmlessChanges) {
     const double size = change % 100 == 0 ? random.log_uniform(100, 1001) : random.log_uniform(3, 50);
     stopped += is_harmless_change_stopped(random, static_cast<std::size_t>(size)) ? 1 : 0;
   }
-  std::cout << stopped << " of " << kChanges << " harmless changes were stopped\n";
+  std::cout << stopped << " of " << kChanges << " harmless changes were stopped or rolled back\n";
   EXPECT_LE(stopped, kChanges / 200);
 }
 

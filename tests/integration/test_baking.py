@@ -1,0 +1,233 @@
+"""Where steps are required, a published change bakes, and rolls itself back if it does harm: docs/users/changes.md."""
+
+import contextlib
+import datetime
+import secrets
+import subprocess
+import threading
+
+import pytest
+
+from harness.accounts import make_key
+from harness.changes import CHANGES, read, start_gray
+from harness.client import Client
+from harness.command import Command
+from harness.node import Node, wait_until
+from harness.receivers import WebhookReceiver
+
+pytestmark = [pytest.mark.ci, pytest.mark.long]
+STEPS = {"percents": [100], "interval": "1s", "bake_time": "1h"}
+OLD, NEW = "pool: 1\nport: 80\npassword: first-one\n", "pool: 2\nport: 80\npassword: first-one\n"
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    settings = {"notifications_receivers": "any", "security_encryption_key": "an encryption key that is long enough"}
+    node = Node(tmp_path_factory.mktemp("baking"), **settings).start()
+    yield node
+    node.stop()
+    node.check_log()
+
+
+class Program(threading.Thread):
+    """Follows the client protocol, serves 20 requests for each poll, and only reads `port` at its start."""
+
+    def __init__(self, shop, name, token):
+        super().__init__(daemon=True)
+        self.shop, self.client, self.name = shop, Client(shop.node, token, validate=False), name
+        self.values, self.poll_count, self.is_stopping = None, 0, False
+        self.start()
+
+    def run(self):
+        counts, report, port = {"completed": 0, "failed": 0, "slow": 0}, {}, None
+        process = {"id": secrets.token_hex(8), "says_goodbye": True, "requests": counts}
+        path, headers = f"/v1/merged/{self.shop.scope}/default", {"X-Config-Instance": self.name}
+        while not self.is_stopping:
+            response = self.client.post(path, {**report, "process": process}, headers=headers, expect=(200, 204))
+            if response.status == 200:
+                snapshot = response.json()
+                report |= {"after": snapshot["cursor"], "wait": "1s", "refusal": "no"}
+                if not self.shop.refuses(self, snapshot["values"]):
+                    self.values, port = snapshot["values"], port or snapshot["values"]["port"]
+                    keys = ["port"] * (self.values["port"] != port)
+                    report |= {"applied": snapshot["cursor"], "refusal": "", "restart_keys": keys}
+            counts["completed"] += 20
+            counts["failed"] += 10 if self.shop.fails(self.values) else 0
+            self.poll_count += 1
+
+
+class Shop:
+    """An application in an environment of its own, with three programs that have a past."""
+
+    def __init__(self, node, admin, name):
+        self.node, self.admin, self.name, self.scope = node, admin, name, f"{name}/{name}"
+        self.address = f"{self.scope}/default/application.yaml"
+        self.fails, self.refuses = lambda values: False, lambda program, values: False
+        admin.put(f"/v1/environments/{name}", {}, expect=201)
+        admin.publish(self.address, OLD)
+        self.token = make_key(admin, name, environment=name)["key"]
+        self.programs = [Program(self, f"shop-{number}", self.token) for number in range(3)]
+        wait_until(lambda: all(program.poll_count >= 3 for program in self.programs), "the programs have a past")
+        self.set_policy(steps=STEPS)
+
+    def set_policy(self, **policy):
+        self.admin.put(f"/v1/environments/{self.name}", policy, expect=200)
+
+    def wait_for(self, number, predicate, description):
+        return wait_until(lambda: predicate(change := read(self.admin, number)) and change, description, 120)
+
+    def publish(self, content=NEW, address=None, **query):
+        """Returns the number of the change, once it is baking."""
+        number = self.admin.publish(address or self.address, content, expect=202, **query)["changes"][0]["number"]
+        self.wait_for(number, lambda change: "baking_until" in change, "the change bakes")
+        return number
+
+    def start_refusing_program(self, token=None):
+        self.refuses = lambda program, values: program.name == "new" and values["pool"] != 1
+        self.programs.append(Program(self, "new", token or self.token))
+
+    def wait_for_stop(self, number):
+        return self.wait_for(number, lambda change: "stop" in change, "the change fails")
+
+    def content(self):
+        return self.admin.read(self.address).body.decode()
+
+
+@pytest.fixture
+def shop(node, admin, app):
+    shop = Shop(node, admin, app)
+    yield shop
+    for program in shop.programs:
+        program.is_stopping = True
+    for program in shop.programs:
+        program.join()
+
+
+@pytest.fixture
+def await_message(admin, app, shop):
+    with contextlib.closing(WebhookReceiver()) as hook:
+        subscription = {"address": hook.at("/"), "application": app, "form": "slack"}
+        admin.put(f"/v1/notifications/subscriptions/{app}", subscription, expect=201)
+        yield lambda text: wait_until(lambda: any(text in str(each.json()) for each in list(hook.received)), text)
+
+
+def test_the_outcome_says_what_it_rests_on_and_baking_ends_by_itself(shop, admin, cli):
+    shop.set_policy(steps={**STEPS, "bake_time": "5s"})
+    said = cli("set", shop.address, "port=81", "pool=2", "--yes").stderr
+    assert "3 validated and healthy" in said and "only used after a restart: port\n" in said and "bakes until" in said
+    number = admin.items(CHANGES, application=shop.name)[0]["number"]
+    change = shop.wait_for(number, lambda change: "baking_until" not in change, "baking ends")
+    assert (change["state"], change["evidence"]["restart_keys"]) == ("published", ["port"])
+    assert admin.items(CHANGES, application=shop.name, state="baking") == []
+
+
+def test_late_harm_is_rolled_back_in_a_freeze_and_the_pipeline_reports_it(shop, node, admin, cli, tmp_path, await_message):
+    files = tmp_path / shop.name / shop.name / "default"
+    files.mkdir(parents=True)
+    (files / "application.yaml").write_text(NEW)
+    (files / "extra.yaml").write_text("extra: 1\n")
+    git = ["git", "-C", tmp_path / shop.name, "-c", "user.name=li", "-c", "user.email=li@example.com"]
+    for words in "init -q", "remote add origin https://git.example/configs.git", "add -A", "commit -qm Raise":
+        subprocess.run([*git, *words.split()], check=True)
+    key = admin.post("/v1/keys", {"environment": shop.name, "role": "publisher", "name": shop.name}, expect=201).json()
+    job = Command(tmp_path / "job", node, CONFIG_CENTER_TOKEN=key["key"], CI="true")
+    job("apply", tmp_path / shop.name, "--yes")
+    [change] = admin.items(CHANGES, application=shop.name, state="baking")
+    number, now = change["number"], datetime.datetime.now(datetime.timezone.utc)
+
+    freeze = f"{now - datetime.timedelta(hours=1):%FT%TZ}/{now + datetime.timedelta(hours=1):%FT%TZ}"
+    cli("env", "set", shop.name, "--freeze", freeze, "--approvals", "1")
+    shop.fails = lambda values: values["pool"] == 2
+    change = shop.wait_for_stop(number)
+    assert (change["state"], change["stop"]["kind"], shop.content()) == ("rolled_back", "failing", OLD)
+    assert change["evidence"]["requests"][-1]["canaries"]["failed"] > 0
+    wait_until(lambda: all("extra" not in program.values for program in shop.programs), "all of it is undone")
+    assert "baking_until" not in read(admin, change["rolled_back_by"])
+    await_message(f"config-center change retry {number}")
+
+    shop.fails = lambda values: False
+    cli("env", "set", shop.name, "--no-freezes", "--approvals", "0")
+    assert "system rolled it back" in job("apply", tmp_path / shop.name, "--yes", expect=1).stderr
+    cli("change", "retry", str(number))
+    assert shop.content() == NEW
+    job("apply", tmp_path / shop.name, "--yes")
+
+
+def test_it_says_so_if_going_back_does_not_help(shop, await_message):
+    number = shop.publish()
+    shop.fails = lambda values: True
+    assert shop.wait_for(number, lambda change: change.get("stop", {}).get("persists"), "the harm persists")
+    await_message("the instances have not recovered")
+
+
+def test_of_two_baking_changes_only_the_harmful_one_is_rolled_back(shop, admin):
+    first = shop.publish()
+    second = shop.publish("extra: 1\n", f"{shop.scope}/default/extra.yaml")
+    shop.fails = lambda values: "extra" in values
+    assert shop.wait_for_stop(second)["state"] == "rolled_back"
+    polls = shop.programs[0].poll_count
+    wait_until(lambda: shop.programs[0].poll_count > polls + 20, "the first change has had its turn")
+    assert "stop" not in read(admin, first) and shop.content() == NEW
+
+
+def test_a_new_instance_that_refuses_rolls_it_back(shop):
+    number = shop.publish()
+    shop.start_refusing_program()
+    change = shop.wait_for_stop(number)
+    assert (change["state"], change["stop"]["key"], shop.content()) == ("rolled_back", "pool", OLD)
+
+
+@pytest.mark.parametrize(
+    "reason, content, policy",
+    [("policy", NEW, {"auto_rollback": False}), ("secret", NEW.replace("first-one", "second-one"), {})],
+)
+def test_it_only_alerts_and_offers_the_command(shop, cli, await_message, reason, content, policy):
+    shop.set_policy(steps=STEPS | policy)
+    number = shop.publish(content)
+    shop.start_refusing_program()
+    assert (shop.wait_for_stop(number)["stop"]["rollback_withheld"], shop.content()) == (reason, content)
+    command = f"config-center rollback --change {number}"
+    await_message(command)
+    assert command in cli("change", "show", str(number)).stdout
+    cli(*command.split()[1:], "--yes")
+    assert shop.content() == OLD
+
+
+def test_it_does_not_undo_a_later_emergency(shop, admin):
+    number = shop.publish()
+    admin.publish(shop.address, NEW + "urgent: 1\n", headers={"X-Config-Emergency": "test"})
+    shop.fails = lambda values: True
+    assert shop.wait_for_stop(number)["stop"]["rollback_withheld"] == "later_change"
+    assert "urgent" in shop.content()
+
+
+def test_another_credential_can_neither_roll_it_back_nor_end_its_watch(shop, admin):
+    reader = admin.post("/v1/keys", {"environment": shop.name, "role": "viewer", "name": shop.name}, expect=201).json()
+    shop.programs.append(other := Program(shop, "other", reader["key"]))
+    wait_until(lambda: other.poll_count >= 2, "it is a witness")
+    number = shop.publish()
+    body = {"state": "refused", "configs": [{"address": shop.address}]}
+    other.is_stopping = True
+    other.join()
+    other.client.post("/v1/instances/reports", body, headers={"X-Config-Instance": "other"}, expect=204)
+    assert (shop.wait_for_stop(number)["stop"]["rollback_withheld"], shop.content()) == ("credential", NEW)
+    shop.start_refusing_program()
+    shop.wait_for(number, lambda change: change["state"] == "rolled_back", "the change is rolled back")
+
+
+def test_a_harmless_deletion_stays(shop, admin, cli):
+    extra = f"{shop.scope}/default/extra.yaml"
+    shop.publish("extra: 1\n", extra)
+    shop.set_policy(steps={**STEPS, "bake_time": "20s"})
+    cli("delete", extra, "--yes")
+    number = admin.items(CHANGES, application=shop.name)[0]["number"]
+    change = shop.wait_for(number, lambda change: "baking_until" not in change, "baking ends")
+    assert change["state"] == "published" and "stop" not in change
+
+
+def test_a_retry_does_not_give_a_gray_release_to_everyone(shop, admin, cli):
+    shop.set_policy(steps=None)
+    number = start_gray(admin, shop.address, NEW, members=["shop-0"])["number"]
+    cli("change", "stop", str(number), "--yes")
+    assert "stays open" in cli("change", "retry", str(number), expect=1).stderr
+    assert shop.content() == OLD
