@@ -74,7 +74,7 @@ class Shop:
         self.admin.put(f"/v1/environments/{self.name}", policy, expect=200)
 
     def wait_for(self, number, predicate, description):
-        return wait_until(lambda: predicate(change := read(self.admin, number)) and change, description, 120)
+        return wait_until(lambda: predicate(change := read(self.admin, number)) and change, description)
 
     def publish(self, content=NEW, address=None, **query):
         """Returns the number of the change, once it is baking."""
@@ -228,6 +228,6 @@ def test_a_harmless_deletion_stays(shop, admin, cli):
 def test_a_retry_does_not_give_a_gray_release_to_everyone(shop, admin, cli):
     shop.set_policy(steps=None)
     number = start_gray(admin, shop.address, NEW, members=["shop-0"])["number"]
-    cli("change", "stop", str(number), "--yes")
+    cli("change", "stop", str(number))
     assert "stays open" in cli("change", "retry", str(number), expect=1).stderr
     assert shop.content() == OLD

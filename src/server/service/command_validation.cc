@@ -39,6 +39,8 @@ std::vector<const FieldDescriptor*> find_opaque_fields() {
            "ReviewChange.text",
            "SaveDraft.content",
            "SetPassword.password_hash",
+           "StopChange.encrypted_report",
+           "StopChange.evidence",
        }) {
     fields.push_back(log::Command::descriptor()->file()->pool()->FindFieldByName("cc.log." + name));
     CHECK(fields.back() != nullptr, name);

@@ -346,7 +346,7 @@ Task<Result<Page<ChangeResponse>>> list_matching_changes(ServiceContext& service
   for (const state::ListedChange& listed : found.items) {
     ReadableChange change = restrict_to_caller(ctx, listed, listed.omits_secrets);
     ChangeResponse& response = responses.items.emplace_back(describe_change(*ctx.caller, change));
-    if (response.evidence) response.evidence->requests.clear();
+    if (response.evidence && filter.number == 0) response.evidence->requests.clear();
     response.edit_count = listed.edit_count;
     add_approval_counts(listed, response);
     for (const Edit& edit : change.edits) {

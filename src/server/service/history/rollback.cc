@@ -935,8 +935,12 @@ Task<Result<PublishResult>> carry_out_rollback(ServiceContext& services, const R
   co_return to_publish_result(services, ctx, std::move(outcome));
 }
 
-Task<Result<std::optional<Stop::Withheld>>> try_automatic_rollback(ServiceContext& services, const RequestContext& ctx,
-                                                                   const log::StopChange& failure) {
+}  // namespace
+
+Task<Result<std::optional<Stop::Withheld>>> roll_back_failed_change(ServiceContext& services,
+                                                                    const log::StopChange& failure) {
+  CO_TRY(const RequestContext ctx, co_await make_system_context(services));
+  const UrgentScope urgent(ctx);
   const contract::RollbackRequest request{
       .target = {.change = failure.number()},
       .comment = fmt::format("Roll back change {}, which failed while baking", failure.number())};
@@ -960,21 +964,6 @@ Task<Result<std::optional<Stop::Withheld>>> try_automatic_rollback(ServiceContex
   if (has_secret) co_return Stop::Withheld::secret;
   CO_TRYV(co_await propose_rollback(services, ctx, request, plan, &failure));
   co_return std::nullopt;
-}
-
-}  // namespace
-
-Task<Result<std::optional<Stop::Withheld>>> roll_back_failed_change(ServiceContext& services,
-                                                                    const log::StopChange& failure) {
-  CO_TRY(const RequestContext ctx, co_await make_system_context(services));
-  const UrgentScope urgent(ctx);
-  const auto result = co_await try_automatic_rollback(services, ctx, failure);
-  if (result) co_return result;
-  const Error& error = result.error();
-  if (error.code == Code::unavailable || error.code == Code::timeout || error.code == Code::exhausted ||
-      error.is<errors::Outdated>())
-    co_return result;
-  co_return error.code == Code::conflict ? Stop::Withheld::later_change : Stop::Withheld::refused;
 }
 
 Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& services, const RequestContext& ctx,

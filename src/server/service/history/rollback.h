@@ -31,7 +31,7 @@ Task<Result<RollbackResult>> roll_back_configs(ServiceContext& services, const R
                                                contract::RollbackRequest request);
 
 // For the leader: undoes all of a change that has failed while baking, and records `failure` in the same commit.
-// Returns the reason if a person must decide instead. Fails only if a later attempt may succeed.
+// Returns the reason if a person must decide instead. Otherwise it fails like roll_back_configs().
 Task<Result<std::optional<Stop::Withheld>>> roll_back_failed_change(ServiceContext& services,
                                                                     const log::StopChange& failure);
 

@@ -138,8 +138,8 @@ void ReleaseHealthMonitor::mark_failed(state::PublishedConfigStatus& published, 
   const Timestamp now = dependencies_.clock.wall_time();
   const auto change = dependencies_.queries.get_change(published.change, now);
   if (!change || change->state != ChangeState::published) return;
-  // The stepper has judged it for longer, and better.
-  if (change->is_baking()) return;
+  // The stepper judges these, and also says whether its own rollback has helped.
+  if (change->is_baking() || (change->kind == ChangeKind::rollback && change->author == "system")) return;
   if (change->stop && (stop.inconclusive || !change->stop->inconclusive)) {
     published.stop = change->stop;  // Another of its configs has failed first.
     return;

@@ -12,6 +12,7 @@
 #include "server/node/logger.h"
 #include "server/node/raft_future.h"
 #include "server/service/checks/public_error_message.h"
+#include "store/state/errors.h"
 
 namespace cc::node {
 namespace {
@@ -211,9 +212,16 @@ void Stepper::fail_baking_change(const Change& change, Fleet::Failure failure) {
   } else {
     const log::StopChange operation = make_command().stop_change();
     const auto withheld = dependencies_.roll_back(operation);
-    if (!withheld) return;
-    stop.rollback_withheld = *withheld;
-    if (!*withheld) recoveries_.insert({change.number, {invert_deletions(change), operation, now}});
+    if (withheld) {
+      stop.rollback_withheld = *withheld;
+    } else {
+      const Error& error = withheld.error();
+      if (!is_rejection(error) || error.code == Code::exhausted || error.is<errors::Outdated>()) return;
+      kLog.warn("an automatic rollback was refused",
+                {{"change", change.number}, {"reason", service::public_error_message(error)}});
+      stop.rollback_withheld = error.code == Code::conflict ? Stop::Withheld::later_change : Stop::Withheld::refused;
+    }
+    if (!stop.rollback_withheld) recoveries_.insert({change.number, {invert_deletions(change), operation, now}});
   }
   if (stop.rollback_withheld && !check_and_propose(make_command())) return;
   kLog.warn("a change harms its instances while baking", {{"change", change.number},
@@ -240,7 +248,6 @@ bool Stepper::check_recovery(const Recovery& recovery, Fleet& fleet) {
   log::Command command = make_system_command(now);
   *command.mutable_stop_change() = recovery.failure;
   command.mutable_stop_change()->set_stop(serialize(*stop));
-  command.mutable_stop_change()->set_evidence(collect_evidence(recovery.change));
   const Result<> proposed = check_and_propose(command);
   return proposed || is_rejection(proposed.error());
 }
