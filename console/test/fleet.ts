@@ -8,6 +8,9 @@ export class Fleet {
   private readonly stopped = new AbortController();
   private readonly running: Promise<void>[] = [];
   private accessKey = "";
+  private readonly requests = new Map<string, { completed: number; failed: number; slow: number }>();
+  // If it is set before start(), the instances report their requests. All of those fail while it returns true.
+  failsWith?: (content: string) => boolean;
 
   constructor(
     private readonly node: Server,
@@ -42,17 +45,30 @@ export class Fleet {
   async fetchAndReport(name: string) {
     const config = await this.send(name, `configs/${this.key}`);
     const revision = Number(config.headers.get("X-Config-Revision"));
-    const verdict = (await config.text()).includes("pool: 0")
-      ? { state: "refused", reason: refusalReason }
-      : { state: "applied" };
-    await this.send(name, "instances/reports", { ...verdict, configs: [{ address: this.key, revision }] });
+    const content = await config.text();
+    const verdict = content.includes("pool: 0") ? { state: "refused", reason: refusalReason } : { state: "applied" };
+    await this.send(name, "instances/reports", {
+      ...verdict,
+      process: this.serveRequests(name, content),
+      configs: [{ address: this.key, revision }],
+    });
     return revision;
   }
 
+  private serveRequests(name: string, content: string) {
+    if (!this.failsWith) return undefined;
+    const requests = this.requests.get(name) ?? { completed: 0, failed: 0, slow: 0 };
+    requests.completed += 100;
+    if (this.failsWith(content)) requests.failed += 100;
+    this.requests.set(name, requests);
+    return { id: name, requests };
+  }
+
   private async watch(name: string, revision: number) {
+    const wait = this.failsWith ? "1s" : "30s";
     try {
       for (;;) {
-        await (await this.send(name, "watch", { wait: "30s", items: [{ address: this.key, revision }] })).text();
+        await (await this.send(name, "watch", { wait, items: [{ address: this.key, revision }] })).text();
         revision = await this.fetchAndReport(name);
       }
     } catch (error) {

@@ -20,11 +20,12 @@ async function running(
   environment: string,
   app: string,
   count: number,
-  { waits = true, name = "a.yaml" } = {},
+  { waits = true, name = "a.yaml", failsWith = undefined as Fleet["failsWith"] } = {},
 ) {
   const key = `${environment}/${app}/default/${name}`;
   await node.publish(key, "pool: 5\n");
   const fleet = new Fleet(node, key);
+  fleet.failsWith = failsWith;
   t.after(() => fleet.stop());
   await fleet.start(count, { waits });
   return { key, fleet, path: `/apps/${app}/${environment}/default/${name}` };
@@ -57,7 +58,7 @@ test("Publish leads to the picture of the steps, with the instance that has the 
   const all = await steps.getByRole("listitem").allTextContents();
   assert.deepEqual(
     all.slice(1).map((text) => text.trim()),
-    ["10%", "50%", "100%", "Publish"],
+    ["10%", "50%", "100%", "Publish", "Baking"],
   );
   assert.equal(await page.getByRole("button", { name: "Edit" }).count(), 0);
   assert.deepEqual(await findViolations(page), []);
@@ -138,11 +139,51 @@ test("a bad text stops by itself, the pages say why, and the mended text reaches
   await page.getByText("These are your earlier edits").waitFor();
   await page.locator(".cm-line", { hasText: "pool: 0" }).waitFor();
   await publish(page, 7);
-  await page.getByText("Published", { exact: true }).waitFor();
   await page.getByText("Live on 3 of 3 instances").waitFor();
   await page.goBack();
   await page.getByText("Release 2", { exact: false }).first().waitFor();
   await page.getByText(/^Stopped: /).waitFor({ state: "detached" });
+});
+
+// Publishes "pool: 6" in two short steps, and opens the page of the change when it has begun to bake for an hour.
+async function openBaking(key: string, steps: object = {}) {
+  const required = { instances: 1, percents: [100], interval: "1s", bake_time: "1h", ...steps };
+  await node.request("PUT", "environments/staging", { steps: required });
+  const { changes } = await node.request<{ changes: { number: number }[] }>("PUT", `configs/${key}`, "pool: 6\n");
+  const page = await console.open(`/changes/${changes[0]?.number}`);
+  await page.getByText(/^Baking · [\d:]+ left$/).waitFor();
+  return page;
+}
+
+test("a baking change says what it rests on, and is shown as published when the time has passed", async (t) => {
+  const page = await openBaking((await running(t, "staging", "oven", 3)).key);
+  await page.locator("[aria-current=step]", { hasText: /^Baking [\d:]+ left$/ }).waitFor();
+  await page.getByText("3 instances validated it").waitFor();
+  await page.getByText("No requests were reported.").waitFor();
+  await page.clock.setFixedTime(Date.now() + 2 * 3_600_000);
+  await page.getByText("Published", { exact: true }).waitFor();
+});
+
+test("a change that fails while baking rolls itself back, plots the errors, and says if that did not help", async (t) => {
+  let isBroken = false;
+  const page = await openBaking((await running(t, "staging", "kiln", 3, { failsWith: () => isBroken })).key);
+  await page.getByText("3 instances validated it and stayed healthy").waitFor();
+  isBroken = true;
+  const outcome = page.getByRole("status").filter({ hasText: /^Rolled back: / });
+  await outcome.getByRole("link", { name: /^Rolled back by change #\d+$/ }).waitFor();
+  await page.getByRole("img", { name: /^Error rate\. Canaries \(with this change\): [1-9]\d* of \d+/ }).waitFor();
+  await page.getByRole("button", { name: "Try again" }).waitFor();
+  assert.deepEqual(await findViolations(page), []);
+  await outcome.getByText("The rollback did not help").waitFor();
+});
+
+test("a failing change that was not rolled back says why, and offers the rollback", async (t) => {
+  let isBroken = false;
+  const { key } = await running(t, "staging", "stove", 3, { failsWith: () => isBroken });
+  const page = await openBaking(key, { auto_rollback: false });
+  isBroken = true;
+  await page.getByText("It was not rolled back, because automatic rollback is turned off.").waitFor();
+  await page.getByRole("button", { name: /^Roll back/ }).waitFor();
 });
 
 test("drafts and open changes are rolled out too, and lead to the picture", async (t) => {
@@ -294,7 +335,8 @@ test("the form of an environment sets the steps, the guard and the exempt applic
   await dialog.getByRole("combobox", { name: "Exempt applications" }).fill("legacy");
   await page.getByRole("option", { name: "legacy" }).click();
   await dialog.getByRole("textbox", { name: "Time per step" }).fill("5m");
-  await dialog.getByRole("textbox", { name: "Bake time" }).fill("30m");
+  await dialog.getByRole("textbox", { name: "Bake time" }).and(page.getByPlaceholder("50m")).fill("30m");
+  await dialog.getByRole("switch", { name: "Roll back automatically" }).uncheck();
   await dialog.getByRole("combobox", { name: "Guard" }).selectOption("webhook");
   await dialog.getByRole("textbox", { name: "Webhook URL" }).fill("http://127.0.0.1:1");
   await dialog.getByRole("button", { name: "Save" }).click();
@@ -304,6 +346,7 @@ test("the form of an environment sets the steps, the guard and the exempt applic
       percents: [10, 50, 100],
       interval: "5m",
       bake_time: "30m",
+      auto_rollback: false,
       then_publish: true,
       guards: [{ webhook_url: "http://127.0.0.1:1", on_failure: "pause" }],
     },

@@ -21,7 +21,7 @@ type Body<Operation extends { requestBody?: { content: { "application/json": unk
 export type NewChange = Body<paths["/v1/changes"]["post"]>;
 export type Review = Body<paths["/v1/changes/{number}/reviews"]["post"]>;
 
-export const isInProgress = ({ state }: Change) => state === "rolling_out" || state === "paused" || state === "baking";
+export const isInProgress = ({ state }: Change) => state === "rolling_out" || state === "paused";
 export const isActive = (change: Change) => change.state === "open" || isInProgress(change);
 
 // Returns whether its steps lead to all instances. Other changes in progress are gray releases.

@@ -39,10 +39,10 @@ function formatTimeZone(time: Date) {
 export const formatDate = (time: Date) =>
   `${time.getFullYear()}-${padTwoDigits(time.getMonth() + 1)}-${padTwoDigits(time.getDate())}`;
 export const formatHourMinute = (time: Date) => `${padTwoDigits(time.getHours())}:${padTwoDigits(time.getMinutes())}`;
+export const formatTimeOfDay = (time: Date) => `${formatHourMinute(time)}:${padTwoDigits(time.getSeconds())}`;
 
 // "2026-01-02 15:04:05 UTC+8" in every language, in the browser's time zone.
-export const formatDateTime = (time: Date) =>
-  `${formatDate(time)} ${formatHourMinute(time)}:${padTwoDigits(time.getSeconds())} ${formatTimeZone(time)}`;
+export const formatDateTime = (time: Date) => `${formatDate(time)} ${formatTimeOfDay(time)} ${formatTimeZone(time)}`;
 
 // "3 minutes ago", with the exact local time on hover.
 export function RelativeTime({ at }: { at: string | undefined }) {

@@ -8,6 +8,7 @@ export const messages = defineMessages("components", {
     request: "Request ID {{id}}",
     retry: "Try again",
     never: "never",
+    at: "at {{time}}",
     sort_by: "Sort by {{column}}",
     production: "production",
     shared: "shared",
@@ -28,6 +29,7 @@ export const messages = defineMessages("components", {
   },
   zh: {
     copy: "复制",
+    at: "{{time}}",
     copied: "已复制",
     failed: "请求失败",
     request: "请求 ID {{id}}",

@@ -1,6 +1,7 @@
-import { NativeSelect, NumberInput, SimpleGrid, TagsInput, TextInput } from "@mantine/core";
+import { NativeSelect, NumberInput, SimpleGrid, Switch, TagsInput, TextInput } from "@mantine/core";
 
 import { useMessages } from "../../i18n";
+import { defaultBakeTime } from "../changes/steps";
 import type { StepsForm } from "./form";
 import { messages } from "./messages";
 
@@ -11,10 +12,11 @@ interface Props {
   steps: StepsForm;
   onChange: (steps: StepsForm) => void;
   withFirstStep?: boolean;
+  isRequired?: boolean; // Only required steps have a default bake time.
 }
 
-// The steps, bake time and guard of a gray release, an environment or a team.
-export function StepFields({ steps, onChange, withFirstStep = true }: Props) {
+// The steps, bake time, automatic rollback and guard of a gray release, an environment or a team.
+export function StepFields({ steps, onChange, withFirstStep = true, isRequired = false }: Props) {
   const t = useMessages(messages);
   const set = (changed: Partial<StepsForm>) => onChange({ ...steps, ...changed });
   const field = (name: "interval" | "bakeTime" | "prometheus" | "query" | "webhook" | "token") => ({
@@ -43,7 +45,18 @@ export function StepFields({ steps, onChange, withFirstStep = true }: Props) {
         acceptValueOnBlur
       />
       <TextInput {...field("interval")} description={t("interval_help")} />
-      <TextInput {...field("bakeTime")} description={t("bake_help")} placeholder={steps.interval} />
+      <TextInput
+        {...field("bakeTime")}
+        description={t("bake_help")}
+        placeholder={isRequired ? defaultBakeTime(steps.interval) : t("bake_default")}
+      />
+      <Switch
+        label={t("auto_rollback")}
+        description={t("auto_rollback_help")}
+        checked={steps.autoRollback}
+        onChange={(event) => set({ autoRollback: event.currentTarget.checked })}
+        style={{ gridColumn: "1 / -1" }}
+      />
       <NativeSelect
         label={t("guard")}
         value={steps.guard}

@@ -8,6 +8,7 @@ export interface StepsForm {
   percents: string[];
   interval: string;
   bakeTime: string;
+  autoRollback: boolean;
   guard: "none" | "prometheus" | "webhook";
   prometheus: string;
   query: string;
@@ -32,6 +33,7 @@ export function toStepsForm({
   percents = [],
   interval = "",
   bake_time = "",
+  auto_rollback = true,
   guards,
 }: RequiredSteps): StepsForm {
   const guard = guards?.[0];
@@ -39,7 +41,8 @@ export function toStepsForm({
     instances: instances || "",
     percents: percents.map(String),
     interval,
-    bakeTime: bake_time === interval ? "" : bake_time,
+    bakeTime: bake_time,
+    autoRollback: auto_rollback,
     guard: guard?.prometheus_url ? "prometheus" : guard?.webhook_url ? "webhook" : "none",
     prometheus: guard?.prometheus_url ?? "",
     query: guard?.query ?? "",
@@ -54,6 +57,7 @@ export const toStepsRequest = (steps: StepsForm) => ({
   percents: steps.percents.map(Number),
   interval: steps.interval,
   bake_time: steps.bakeTime || undefined,
+  auto_rollback: steps.autoRollback,
   guard:
     steps.guard === "none"
       ? undefined

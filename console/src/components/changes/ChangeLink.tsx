@@ -4,6 +4,7 @@ import { Badge, type AnchorProps } from "@mantine/core";
 import type { Change } from "../../api/changes";
 import { AnchorLink } from "../links";
 import { useChangeFormatters } from "./formatters";
+import { useNow } from "./useNow";
 
 export const changeRoute = (number: number) =>
   ({ to: "/changes/$number", params: { number: String(number) } }) as const;
@@ -18,7 +19,8 @@ export function ChangeLink({ number, children, ...style }: AnchorProps & { numbe
 }
 
 export function StatusBadge({ change }: { change: Change }) {
-  const { color, label } = useChangeFormatters().formatStatus(change);
+  const now = useNow(change.baking_until);
+  const { color, label } = useChangeFormatters().formatStatus(change, now);
   return (
     <Badge color={color} title={label} maw="100%">
       {label}

@@ -4,10 +4,10 @@ import { formatError } from "../../api/errors";
 import type { RequiredSteps } from "../../api/publishRules";
 import { useMessages } from "../../i18n";
 import { messages } from "./messages";
-import type { Step } from "./steps";
+import { formatCountdown, timeLeft, type Step } from "./steps";
 
 // Each change has one status, and its color says whether it needs attention.
-function getStatus(change: Change) {
+function getStatus(change: Change, isBaking: boolean) {
   switch (change.state) {
     case "open":
       if (change.sent_back) return ["sent_back", "caution"] as const;
@@ -16,12 +16,11 @@ function getStatus(change: Change) {
       return [change.publisher ? "waiting" : change.approvals_needed ? "in_review" : "open", "blue"] as const;
     case "rolling_out":
       return [isRollout(change) ? "rolling_out" : "gray_release", "violet"] as const;
-    case "baking":
-      return ["baking", "violet"] as const;
     case "paused":
       return ["paused", "caution"] as const;
     case "published":
-      return isFailing(change) ? (["failing", "failure"] as const) : (["published", "teal"] as const);
+      if (isFailing(change)) return ["failing", "failure"] as const;
+      return isBaking ? (["baking", "violet"] as const) : (["published", "teal"] as const);
     default:
       if (change.stop?.kind === "superseded") return ["superseded", "gray"] as const;
       return [change.state, hasFailed(change) ? "failure" : "gray"] as const;
@@ -35,7 +34,7 @@ export function useChangeFormatters() {
       ? t("instances", { count: step.instances })
       : "percent" in step
         ? t("percent", { percent: step.percent })
-        : t("publish");
+        : t("bake" in step ? "baking" : "publish");
   // "10%", "100% of blue, 10.0.0.7", "1 instance"
   const formatReach = ({ audience }: Change) => {
     const { percent = 0, labels = [], ip_ranges: ranges = [], members = [] } = audience ?? {};
@@ -65,12 +64,16 @@ export function useChangeFormatters() {
       (first && number === 1
         ? t(first.remove ? "remove" : first.create ? "create" : "update", { name: parseAddress(first.address).name })
         : t("several", { number })),
-    formatStatus: (change: Change) => {
-      const [key, color] = getStatus(change);
+    // A published change bakes until `now` reaches its deadline: see useNow().
+    formatStatus: (change: Change, now = Date.now()) => {
+      const seconds = timeLeft(change, now)?.seconds ?? 0;
+      const [key, color] = getStatus(change, seconds > 0);
       const { approvals_needed: needed = 0, approvals_missing: missing = 0 } = change;
       const status = t(key, { given: needed - missing, needed });
-      const hasReach = isInProgress(change) && change.state !== "baking";
-      return { color, label: hasReach ? t("with_reach", { status, reach: formatReach(change) }) : status };
+      const detail = isInProgress(change)
+        ? formatReach(change)
+        : key === "baking" && t("left", { time: formatCountdown(seconds) });
+      return { color, status, label: detail ? t("with_detail", { status, detail }) : status };
     },
   };
 }

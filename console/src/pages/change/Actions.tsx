@@ -10,6 +10,7 @@ import { useCan } from "../../api/authorization";
 import {
   controlChange,
   findAction,
+  hasFailed,
   isAllowed,
   isFailing,
   isInProgress,
@@ -127,6 +128,7 @@ export function Actions({ ref, change, isShown, onEdit }: Props) {
   const primary = first && !first.refusal ? first.action : undefined;
   const canOpen = edits.every((edit) => !edit.masked && can("edit_draft", configScope(parseAddress(edit.address))));
   const canRetry = canOpen && ["stopped", "rolled_back", "closed"].includes(state);
+  const isRetryNext = state === "stopped" ? !change.stop?.superseded_by : hasFailed(change);
   const button = (label: Parameters<typeof t>[0], onClick: () => void, isPrimary = false, isReady = true) => (
     <Button
       key={label}
@@ -202,7 +204,7 @@ export function Actions({ ref, change, isShown, onEdit }: Props) {
     canRollBack && (
       <RollbackButton key="roll_back" change={change.number} variant={isFailing(change) ? "filled" : "default"} />
     ),
-    canRetry && button("retry", () => send.mutate("retry"), state === "stopped" && !change.stop?.superseded_by),
+    canRetry && button("retry", () => send.mutate("retry"), isRetryNext),
   ]
     .flat(2)
     .filter(Boolean);

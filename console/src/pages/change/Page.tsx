@@ -117,8 +117,9 @@ function Details({ change }: { change: Change }) {
   );
 }
 
-// Instances get a change without a commit. The brief form has no contents, so polling it reveals no secrets.
-function useAdoption(change: Change | undefined) {
+// No event announces that instances have got a change or reported on it. The brief form has no contents, so polling it
+// reveals no secrets.
+function usePolledChange(change: Change | undefined) {
   const number = change?.number ?? 0;
   return useQuery({
     queryKey: ["changes", number, "brief", change?.state_revision],
@@ -126,7 +127,7 @@ function useAdoption(change: Change | undefined) {
     enabled: change?.instances !== undefined,
     refetchInterval: 5000,
     meta: { live: false },
-  }).data?.instances;
+  }).data;
 }
 
 export default function Page() {
@@ -134,8 +135,8 @@ export default function Page() {
   const number = Number(route.useParams().number);
   const title = useChangeFormatters().formatNumber(number);
   const { data, error, refetch } = useQuery(changeQuery(number));
-  const instances = useAdoption(data) ?? data?.instances;
-  if (data) return <Details key={number} change={{ ...data, instances }} />;
+  const { instances = data?.instances, evidence = data?.evidence } = usePolledChange(data) ?? {};
+  if (data) return <Details key={number} change={{ ...data, instances, evidence }} />;
   return (
     <Frame documentTitle={title} title={title} breadcrumbs={[{ label: t("title"), to: "/" }]}>
       {error ? <ErrorAlert error={error} onRetry={() => void refetch()} /> : <Loader />}

@@ -19,6 +19,7 @@ import { StateIcon, StateSummary, stateMessages } from "../../components/instanc
 import { IncompleteListAlerts } from "../../components/InstanceTable";
 import { formatActor, InstanceName } from "../../components/names";
 import { useMessages } from "../../i18n";
+import { Evidence } from "./Evidence";
 import classes from "./Progress.module.css";
 import { StepBar } from "./StepBar";
 import { messages } from "./messages";
@@ -147,6 +148,7 @@ export function Progress({ change }: { change: Change }) {
             {t("tried", { names: tried.join(", ") })}
           </Text>
         )}
+        <Evidence change={change} />
       </Stack>
     </Paper>
   );

@@ -1,37 +1,36 @@
-import { useEffect, useState } from "react";
 import { IconCheck } from "@tabler/icons-react";
 
-import type { Change } from "../../api/changes";
+import { hasFailed, type Change } from "../../api/changes";
+import { usePublishRules } from "../../api/publishRules";
 import { useChangeFormatters } from "../../components/changes/formatters";
 import { messages as statusMessages } from "../../components/changes/messages";
-import { formatCountdown, listSteps, timeLeft } from "../../components/changes/steps";
+import { formatCountdown, getDeadline, listSteps, timeLeft } from "../../components/changes/steps";
+import { useNow } from "../../components/changes/useNow";
 import { useMessages } from "../../i18n";
 import classes from "./Progress.module.css";
 import { messages } from "./messages";
-
-function useNow() {
-  const [now, setNow] = useState(Date.now);
-  useEffect(() => {
-    const timer = setInterval(() => setNow(Date.now()), 250);
-    return () => clearInterval(timer);
-  }, []);
-  return now;
-}
 
 // The steps: those that are passed, the present one with its remaining time, and those to come.
 export function StepBar({ change }: { change: Change }) {
   const t = useMessages(messages);
   const tStatus = useMessages(statusMessages);
   const { formatStep, formatStatus } = useChangeFormatters();
-  const now = useNow();
-  const steps = listSteps(change);
-  const isRunning = change.state === "rolling_out" || change.state === "baking";
-  const left = isRunning ? timeLeft(change, now) : undefined;
-  const isLast = steps.at(-1)?.phase === "present";
+  const isRequired = usePublishRules()(change.environment, change.application).steps !== undefined;
+  const now = useNow(getDeadline(change));
+  const left = change.stop ? undefined : timeLeft(change, now);
+  const isBaking = change.state === "published" && Boolean(left?.seconds);
+  const hasBakeTime = isRequired || Boolean(change.steps?.bake_time);
+  // A change keeps no record of a bake time that has passed without harm.
+  const bakes =
+    isBaking || (hasBakeTime && (hasFailed(change) || !["published", "rolled_back"].includes(change.state)));
+  const steps = listSteps(change, { bakes });
+  const isRunning = change.state === "rolling_out" || isBaking;
+  const isLast = !isBaking && steps.at(-1)?.phase === "present";
+  const { status, color: colorName } = formatStatus(change, now);
   const present = !isRunning
-    ? tStatus(change.state)
+    ? status
     : left?.seconds
-      ? t("left", { time: formatCountdown(left.seconds) })
+      ? tStatus("left", { time: formatCountdown(left.seconds) })
       : t(isLast ? "last_step" : "waits");
   const passed = (
     <>
@@ -39,7 +38,7 @@ export function StepBar({ change }: { change: Change }) {
     </>
   );
   const done = { passed: 1, present: isLast || !isRunning ? 1 : 1 - (left?.fraction ?? 1), coming: 0 };
-  const color = `var(--mantine-color-${formatStatus(change).color}-text)`;
+  const color = `var(--mantine-color-${colorName}-text)`;
   return (
     <ol className={classes.steps} aria-label={t("steps")} style={{ color }}>
       {steps.map((step, index) => (

@@ -10,7 +10,7 @@ import { nodeName } from "./clusterHealth";
 import { metricsQuery, type Member } from "./queries";
 import { messages } from "./messages";
 
-const Chart = lazy(() => import("./Chart"));
+const MetricChart = lazy(() => import("./MetricChart"));
 
 function MetricsTable({ recent, times }: { recent: RecentMetrics; times: number[] }) {
   const t = useMessages(messages);
@@ -111,7 +111,7 @@ export function MetricsPanel({ members }: { members: Member[] }) {
         <Suspense fallback={<Skeleton h={390} />}>
           <SimpleGrid cols={{ base: 1, sm: 2, lg: 3 }} spacing="sm">
             {metrics.map((metric) => (
-              <Chart key={metric.title} metric={metric} recent={recent} times={times} />
+              <MetricChart key={metric.title} metric={metric} recent={recent} times={times} />
             ))}
           </SimpleGrid>
         </Suspense>

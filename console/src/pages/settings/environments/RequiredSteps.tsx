@@ -42,7 +42,7 @@ function Form({ environment, onClose }: { environment: RuleTarget; onClose: () =
       <Switch label={t("require_steps")} checked={isOn} onChange={(event) => setOn(event.currentTarget.checked)} />
       {isOn && (
         <>
-          <StepFields steps={steps} onChange={setSteps} />
+          <StepFields steps={steps} onChange={setSteps} isRequired />
           {!environment.team && (
             <TagsInput
               label={t("exempt")}
