@@ -142,6 +142,22 @@ def test_a_bad_value_is_stopped_at_one_instance_and_a_good_one_reaches_all(start
     assert "first on" in deleted.stderr and f"deleted {new}" in deleted.stdout
 
 
+@pytest.mark.release
+@pytest.mark.long
+def test_a_valid_value_that_fails_requests_is_stopped(start, tmp_path):
+    demo = start("--port", "0")
+    assert "timeout: 3ms" in demo.read_output("Ctrl-C")
+    address = "staging/petclinic-gateway/default/application.yml"
+    text = demo.run("get", address).stdout
+    changed = tmp_path / "application.yml"
+
+    changed.write_text(text.replace("timeout: 3s", "timeout: 3ms"))
+    assert demo.run("publish", address, "--file", str(changed)).returncode == 3
+    [change] = demo.fetch("change", "list", "--state", "stopped")
+    assert change["stop"]["kind"] == "failing"
+    assert demo.run("get", address).stdout == text
+
+
 def test_ignores_the_settings_of_real_nodes_and_a_taken_port(start, tmp_path):
     (tmp_path / "real.yaml").write_text(f"data_dir: {tmp_path}/real\n")
     with socket.socket() as other:

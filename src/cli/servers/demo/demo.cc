@@ -41,9 +41,10 @@ std::string welcome_text(const std::string& console, const Path& env_file) {
          tr("Things to try:\n"
             "  1. Publish a bad value, retries: -1, for petclinic-gateway in staging. One instance refuses it,\n"
             "     and the others never get it. Then publish retries: 3, and watch it roll out in steps.\n"
-            "  2. Review and publish the change that is waiting for you.\n"
-            "  3. Publish or stop the gray release of petclinic-gateway in prod.\n"
-            "  4. Roll back one of the recent changes.") +
+            "  2. Publish timeout: 3ms in the same config. It is valid, but requests fail, so it is stopped too.\n"
+            "  3. Review and publish the change that is waiting for you.\n"
+            "  4. Publish or stop the gray release of petclinic-gateway in prod.\n"
+            "  5. Roll back one of the recent changes.") +
          "\n\n" + tr("To use the command line, run this in another terminal:") +
          fmt::format("\n  source {}\n  config-center list prod\n\n", deploy::shell_quote(env_file.string())) +
          tr("Ctrl-C ends the demo and deletes its data. Changes that the instances receive appear below.") + "\n";

@@ -174,16 +174,19 @@ Result<DemoData> seed_demo_data(const std::string& url, const std::string& passw
   std::map<std::string, std::string> refusal_reason_by_substring;
   for (const auto& member : example.at("refuses").as_object())
     refusal_reason_by_substring.emplace(std::string(member.key()), std::string(member.value().as_string()));
+  const auto error_rates = boost::json::value_to<std::map<std::string, double>>(example.at("fails"));
   for (const boost::json::value& group : example.at("instances").as_array()) {
     const std::string application = get_string(group, "application"), environment = get_string(group, "environment");
     TRY(const auto key,
         api_client::call(
             admin, contract::kCreateAccessKey,
             {.application = application, .environment = environment, .description = "Instances of the demo"}));
+    const boost::json::value* const rate = group.as_object().if_contains("requests_per_second");
     for (const boost::json::value& pod : group.at("pods").as_array()) {
       const std::string name =
           fmt::format("{}-{}-{}", application, get_string(group, "replica_set"), std::string(pod.as_string()));
-      loaded.instances.push_back({name, environment, application, key.token, refusal_reason_by_substring});
+      loaded.instances.push_back({name, environment, application, key.token, refusal_reason_by_substring,
+                                  rate != nullptr ? rate->to_number<std::uint32_t>() : 0, error_rates});
     }
   }
   return loaded;

@@ -4,6 +4,8 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <random>
 #include <set>
 #include <stop_token>
 #include <utility>
@@ -26,6 +28,7 @@ struct ReceivedConfig {
   Revision revision = 0;
   std::string refusal{};  // why the instance does not use it; empty: it does
   std::string message{};  // about it, for the terminal
+  double error_rate = 0;  // that the content in use causes
 };
 
 struct SimulatedInstance {
@@ -33,7 +36,24 @@ struct SimulatedInstance {
   http::Client server;
   Revision revision = 0;
   std::map<std::string, ReceivedConfig> configs{};  // by address
+  std::mt19937_64 random{std::random_device()()};
+  std::string process_id = fmt::format("{:016x}", random());
+  RequestCounts requests{};
+  std::chrono::steady_clock::time_point served_until = std::chrono::steady_clock::now();
 };
+
+// Counts the requests that have arrived since the last call. A few of them fail whatever the configs say.
+void serve_requests(SimulatedInstance& instance) {
+  constexpr double kUsualErrorRate = 0.01;
+  double error_rate = kUsualErrorRate;
+  for (const auto& [address, received] : instance.configs)
+    error_rate = std::max(error_rate, received.error_rate);
+  const auto now = std::chrono::steady_clock::now();
+  const std::chrono::duration<double> elapsed = now - std::exchange(instance.served_until, now);
+  const auto count = static_cast<std::uint64_t>(elapsed.count() * instance.spec.requests_per_second);
+  instance.requests.completed += count;
+  instance.requests.failed += std::binomial_distribution<std::uint64_t>(count, error_rate)(instance.random);
+}
 
 ReceivedConfig evaluate_config(const DemoInstance& instance, const std::string& address,
                                const http::ClientResponse& config) {
@@ -41,6 +61,8 @@ ReceivedConfig evaluate_config(const DemoInstance& instance, const std::string& 
                           .revision = parse_uint(config.header("X-Config-Revision"), "revision").value_or(0)};
   for (const auto& [text, reason] : instance.refusal_reason_by_substring)
     if (config.body.contains(text)) received.refusal = reason;
+  for (const auto& [text, rate] : instance.error_rate_by_substring)
+    if (config.body.contains(text)) received.error_rate = rate;
   const std::string_view change = config.header("X-Config-Change");
   if (!received.refusal.empty()) {
     received.message = tr("{} refuses the new content of {}: {}", instance.name, address, received.refusal);
@@ -54,16 +76,23 @@ ReceivedConfig evaluate_config(const DemoInstance& instance, const std::string& 
 
 // Waits for changes, reads the changed configs, and reports on all: a node keeps reports only in memory.
 Result<> poll_changes(SimulatedInstance& instance, const EventCallback& on_event) {
-  constexpr std::chrono::seconds kLongPollTimeout{60};
-  contract::WatchRequest request{.wait_timeout = fmt::format("{}s", kLongPollTimeout.count()), .items = {}};
+  const bool reports_work = instance.spec.requests_per_second > 0;
+  // The steps of the demo take seconds, so its counts must arrive more often than that.
+  const std::chrono::seconds wait{reports_work ? 1 : 60};
+  contract::WatchRequest request{.wait_timeout = fmt::format("{}s", wait.count()), .items = {}};
   // The second is the shared application.
   for (const std::string& application : {instance.spec.application, std::string("application")})
     request.items.push_back(
         {.prefix = fmt::format("{}/{}/", instance.spec.environment, application), .revision = instance.revision});
   http::ClientRequest watch = api_client::make_request(contract::kWatch, request);
-  watch.long_poll_timeout = kLongPollTimeout;
+  watch.long_poll_timeout = wait;
   TRY(const http::ClientResponse response, instance.server.send(watch));
   TRY(const auto changed, api_client::parse_response(contract::kWatch, response));
+  std::optional<ProcessReport> process;
+  if (reports_work) {
+    serve_requests(instance);
+    process = {.id = instance.process_id, .requests = instance.requests};
+  }
   for (const contract::WatchEvent& change : changed.changes) {
     if (change.deleted) {
       instance.configs.erase(change.address);
@@ -82,6 +111,7 @@ Result<> poll_changes(SimulatedInstance& instance, const EventCallback& on_event
     TRY(const http::ClientResponse config, instance.server.send(read));
     if (config.status == 200) {
       const ReceivedConfig before = std::exchange(received, evaluate_config(instance.spec, address, config));
+      if (!received.refusal.empty()) received.error_rate = before.error_rate;
       if (received.message != before.message) on_event(received.message);
     } else if (config.status != 304) {
       continue;  // the next watch tells of its deletion
@@ -90,7 +120,8 @@ Result<> poll_changes(SimulatedInstance& instance, const EventCallback& on_event
         api_client::call(instance.server, contract::kReportInstanceState,
                          {.state = received.refusal.empty() ? ReportedApplyState::applied : ReportedApplyState::refused,
                           .reason = received.refusal,
-                          .configs = {{.address = address, .revision = received.revision}}}));
+                          .configs = {{.address = address, .revision = received.revision}},
+                          .process = process}));
   }
   instance.revision = changed.revision;
   return {};
