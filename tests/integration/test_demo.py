@@ -143,7 +143,6 @@ def test_a_bad_value_is_stopped_at_one_instance_and_a_good_one_reaches_all(start
 
 
 @pytest.mark.release
-@pytest.mark.long
 def test_a_valid_value_that_fails_requests_is_stopped(start, tmp_path):
     demo = start("--port", "0")
     assert "timeout: 3ms" in demo.read_output("Ctrl-C")

@@ -9,6 +9,7 @@ import { api, unwrap } from "../../api/client";
 import { ApplicationName } from "../../components/ApplicationName";
 import { StatusBadge } from "../../components/changes/ChangeLink";
 import { useChangeFormatters } from "../../components/changes/formatters";
+import { getDeadline } from "../../components/changes/steps";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { ErrorAlert } from "../../components/ErrorAlert";
 import { AnchorLink } from "../../components/links";
@@ -117,17 +118,21 @@ function Details({ change }: { change: Change }) {
   );
 }
 
-// No event announces that instances have got a change or reported on it. The brief form has no contents, so polling it
-// reveals no secrets.
-function usePolledChange(change: Change | undefined) {
+// Returns the change with its latest instances and evidence, which no event announces. The brief form has no contents,
+// so polling it reveals no secrets. It also has no requests, so the full one is polled while their plot can grow.
+function useLatestReports(change: Change | undefined) {
   const number = change?.number ?? 0;
-  return useQuery({
-    queryKey: ["changes", number, "brief", change?.state_revision],
-    queryFn: () => unwrap(api.GET("/v1/changes/{number}", { params: { path: { number }, query: { brief: true } } })),
+  const brief = !change || !getDeadline(change) || change.edits.some((edit) => edit.secret || edit.base_secret);
+  const { data } = useQuery({
+    queryKey: ["changes", number, "reports", change?.state_revision, brief],
+    queryFn: () => unwrap(api.GET("/v1/changes/{number}", { params: { path: { number }, query: { brief } } })),
     enabled: change?.instances !== undefined,
     refetchInterval: 5000,
     meta: { live: false },
-  }).data;
+  });
+  if (!change || !data) return change;
+  const evidence = data.evidence && { requests: change.evidence?.requests, ...data.evidence };
+  return { ...change, instances: data.instances ?? change.instances, evidence };
 }
 
 export default function Page() {
@@ -135,8 +140,8 @@ export default function Page() {
   const number = Number(route.useParams().number);
   const title = useChangeFormatters().formatNumber(number);
   const { data, error, refetch } = useQuery(changeQuery(number));
-  const { instances = data?.instances, evidence = data?.evidence } = usePolledChange(data) ?? {};
-  if (data) return <Details key={number} change={{ ...data, instances, evidence }} />;
+  const change = useLatestReports(data);
+  if (change) return <Details key={number} change={change} />;
   return (
     <Frame documentTitle={title} title={title} breadcrumbs={[{ label: t("title"), to: "/" }]}>
       {error ? <ErrorAlert error={error} onRetry={() => void refetch()} /> : <Loader />}
