@@ -8,7 +8,7 @@ export class Fleet {
   private readonly stopped = new AbortController();
   private readonly running: Promise<void>[] = [];
   private accessKey = "";
-  private readonly requests = new Map<string, { completed: number; failed: number; slow: number }>();
+  private readonly served = new Map<string, { content: string; completed: number; failed: number }>();
   // If it is set before start(), the instances report their requests. All of those fail while it returns true.
   failsWith?: (content: string) => boolean;
 
@@ -55,12 +55,15 @@ export class Fleet {
     return revision;
   }
 
+  // The requests since the last report were served with the content of that time.
   private serveRequests(name: string, content: string) {
     if (!this.failsWith) return undefined;
-    const requests = this.requests.get(name) ?? { completed: 0, failed: 0, slow: 0 };
-    requests.completed += 100;
-    if (this.failsWith(content)) requests.failed += 100;
-    this.requests.set(name, requests);
+    const last = this.served.get(name) ?? { content, completed: 0, failed: 0 };
+    const requests = {
+      completed: last.completed + 100,
+      failed: last.failed + (this.failsWith(last.content) ? 100 : 0),
+    };
+    this.served.set(name, { content, ...requests });
     return { id: name, requests };
   }
 

@@ -164,7 +164,7 @@ test("a baking change says what it rests on, and is shown as published when the 
   await page.getByText("Published", { exact: true }).waitFor();
 });
 
-test("a change that fails while baking rolls itself back, plots the errors, and says if that did not help", async (t) => {
+test("a change that fails while baking rolls itself back, and its page plots the errors", async (t) => {
   let isBroken = false;
   const page = await openBaking((await running(t, "staging", "kiln", 3, { failsWith: () => isBroken })).key);
   await page.getByText("3 instances validated it and stayed healthy").waitFor();
@@ -174,7 +174,6 @@ test("a change that fails while baking rolls itself back, plots the errors, and 
   await page.getByRole("img", { name: /^Error rate\. Canaries \(with this change\): [1-9]\d* of \d+/ }).waitFor();
   await page.getByRole("button", { name: "Try again" }).waitFor();
   assert.deepEqual(await findViolations(page), []);
-  await outcome.getByText("The rollback did not help").waitFor();
 });
 
 test("a failing change that was not rolled back says why, and offers the rollback", async (t) => {

@@ -142,7 +142,7 @@ def test_a_bad_value_is_stopped_at_one_instance_and_a_good_one_reaches_all(start
     assert "first on" in deleted.stderr and f"deleted {new}" in deleted.stdout
 
 
-@pytest.mark.release
+@pytest.mark.ci
 def test_a_valid_value_that_fails_requests_is_stopped(start, tmp_path):
     demo = start("--port", "0")
     assert "timeout: 3ms" in demo.read_output("Ctrl-C")

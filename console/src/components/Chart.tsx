@@ -75,7 +75,7 @@ export function Chart(props: Props) {
         cursor: { y: false, drag: { x: false, y: false }, sync: { key: "page" }, points: { size: 6 } },
         scales: { x: { range: timeRange }, y: { range: (_, __, highest) => [0, highest * 1.1 || 1] } },
         axes: [
-          { ...toAxis(timeAxis), size: 24, space: 60 },
+          { ...toAxis(timeAxis), size: 24, space: 72 },
           { ...toAxis(valueAxis), size: valueAxis.label ? 44 : 66, space: 32 }, // Without a label, values have units.
         ],
         series: [

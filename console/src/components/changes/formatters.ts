@@ -34,7 +34,7 @@ export function useChangeFormatters() {
       ? t("instances", { count: step.instances })
       : "percent" in step
         ? t("percent", { percent: step.percent })
-        : t("bake" in step ? "baking" : "publish");
+        : t("bake" in step ? "bake" : "publish");
   // "10%", "100% of blue, 10.0.0.7", "1 instance"
   const formatReach = ({ audience }: Change) => {
     const { percent = 0, labels = [], ip_ranges: ranges = [], members = [] } = audience ?? {};

@@ -29,6 +29,7 @@ export const messages = defineMessages("change-status", {
     percent: "{{percent}}%",
     percent_of: "{{percent}}% of {{some}}",
     publish: "Publish",
+    bake: "Baking",
     plan: "{{steps}}, {{interval}} each",
     rolls_out_in_steps:
       "{{env}} publishes changes in steps: {{plan}}. The rollout stops if instances refuse the change or are lost.",
@@ -66,6 +67,7 @@ export const messages = defineMessages("change-status", {
     percent: "{{percent}}%",
     percent_of: "{{some}} 中的 {{percent}}%",
     publish: "全量发布",
+    bake: "观察期",
     plan: "{{steps}}，每步 {{interval}}",
     rolls_out_in_steps: "{{env}} 的变更分批发布：{{plan}}。实例拒绝变更或失联时会自动停止。",
     started: "以下变更尚未发布完成：{{numbers}}。",

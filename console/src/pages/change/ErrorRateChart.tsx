@@ -19,11 +19,11 @@ export default function ErrorRateChart({ windows }: { windows: Windows }) {
   const t = useMessages(messages);
   const lines = groups.map(([group, color]) => {
     const counts = windows.map((window) => window[group]);
-    const sum = (name: "completed" | "failed") => counts.reduce((total, count) => total + count[name], 0);
+    const sum = (name: "completed" | "failed") => counts.reduce((total, count) => total + (count[name] ?? 0), 0);
     return {
       label: t(group),
       color,
-      values: counts.map(({ completed, failed }) => (completed > 0 ? (100 * failed) / completed : null)),
+      values: counts.map(({ completed, failed = 0 }) => (completed > 0 ? (100 * failed) / completed : null)),
       summary: t("failed_requests", { name: t(group), failed: sum("failed"), completed: sum("completed") }),
     };
   });
