@@ -62,7 +62,7 @@ AREAS = {area.name: area for area in [
     Area("frameworks", "Dubbo, Micronaut, flagd, OpenTofu and others as clients", "release", "clients frameworks"),
     Area("vault", "the root key in Vault", "release", "vault"),
     Area("artifacts", "packages, generated files, the Helm chart and the playground", "ci", "services operations helm", PROGRAMS),
-    Area("cluster", "real clusters under faults", "ci short stress", "services faults", f"{PROGRAM} disk_faults"),
+    Area("cluster", "real clusters under faults", "ci short release stress", "services faults", f"{PROGRAM} disk_faults"),
     Area("services", "with PostgreSQL, Redis, HAProxy and object stores", "ci", "services"),
     Area("conformance", "our client libraries and the agent", "ci release", "libraries"),
     Area("integration", "the API and CLI of a node", "short ci stress",
@@ -71,6 +71,8 @@ AREAS = {area.name: area for area in [
     # Linux can share the processors by session, and every service on a host has one: other tests would starve.
     Area("deployment", "whole installations on temporary hosts with systemd", "release", "services operations clients hosts",
          PROGRAMS, root=True, workers=3),
+    # It runs sixty servers, and judges them by the clock.
+    Area("outages", "replays of outages that configs have caused", "release", workers=1),
     Area("ldap", "logins with OpenLDAP and Samba", "release", "ldap", PROGRAMS, root=True,
          wrapper="tests/ldap/isolated"),
     Area("kubernetes", "the images and the Helm chart on Kubernetes", "release stress", "services clients kubernetes", PROGRAMS,
