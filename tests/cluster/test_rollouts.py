@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import time
 
 import pytest
 
@@ -144,3 +145,40 @@ def test_a_site_that_does_not_answer_is_not_one_without_instances(make_cluster):
     rollout = SteppedRollout(admin, ADDRESS, "new", "1s")
     wait_until(lambda: rollout.outcome() or rollout.reason, "the steps wait", 60)
     assert rollout.outcome() is None and "the site far does not answer" in rollout.reason
+
+
+@pytest.mark.release
+@pytest.mark.unsanitized
+def test_refusal_stops_a_change_within_two_seconds_beside_200_rollouts_and_a_distant_site(make_cluster):
+    secret = {"raft_secret": "the secret of a voter and its observer, in tests"}
+    cluster = make_cluster(1, delayed=True, **secret).start()
+    far = add_observer(cluster, 2, **secret)
+    admin = cluster.client(1)
+    others = [f"dev/toy-{number % 4}/default/{number}.properties" for number in range(200)]
+    for address in (ADDRESS, *others):
+        admin.publish(address, content("old"))
+    instance = Client(far, make_key(admin, "shop")["key"])
+    cluster.wait_caught_up()
+    name, path = {"X-Config-Instance": "shop-1"}, "/v1/merged/prod/shop/default"
+    old = instance.post(path, {}, headers=name, expect=200).json()
+    for address in others:
+        SteppedRollout(admin, address, "new", "1h")
+    for node in cluster:
+        node.proxy.delay(100)
+
+    def poll(**report):
+        return wait_until(
+            lambda: (
+                (response := instance.post(path, report | {"wait": "10s"}, headers=name)).status == 200 and response
+            ),
+            "the instance gets other values",
+        ).json()
+
+    rollout = SteppedRollout(admin, ADDRESS, "bad", "1h")
+    bad = poll(after=old["cursor"], applied=old["cursor"])
+    refused_at = time.monotonic()
+    restored = poll(after=bad["cursor"], applied=old["cursor"], refusal="it is bad")
+    seconds = time.monotonic() - refused_at
+    print(f"The instance had the old values {seconds:.2f} s after its refusal.")
+    assert bad["values"] != old["values"] == restored["values"] and rollout.outcome() == "stopped"
+    assert seconds <= 2
