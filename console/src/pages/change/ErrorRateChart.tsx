@@ -37,7 +37,7 @@ export default function ErrorRateChart({ windows }: { windows: Windows }) {
       timeAxis={{
         label: t("time"),
         format: (seconds) => formatTimeOfDay(new Date(seconds * 1000)),
-        increments: [1, 2, 5, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21_600, 86_400],
+        increments: [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21_600, 86_400],
         minSeconds: 2,
       }}
       valueAxis={{ label: t("failed_share"), format: formatPercent }}
