@@ -9,7 +9,6 @@ import { api, unwrap } from "../../api/client";
 import { ApplicationName } from "../../components/ApplicationName";
 import { StatusBadge } from "../../components/changes/ChangeLink";
 import { useChangeFormatters } from "../../components/changes/formatters";
-import { getDeadline } from "../../components/changes/steps";
 import { EnvironmentBadge } from "../../components/EnvironmentBadge";
 import { ErrorAlert } from "../../components/ErrorAlert";
 import { AnchorLink } from "../../components/links";
@@ -119,20 +118,18 @@ function Details({ change }: { change: Change }) {
 }
 
 // Returns the change with its latest instances and evidence, which no event announces. The brief form has no contents,
-// so polling it reveals no secrets. It also has no requests, so the full one is polled while their plot can grow.
+// so polling it reveals no secrets.
 function useLatestReports(change: Change | undefined) {
   const number = change?.number ?? 0;
-  const brief = !change || !getDeadline(change) || change.edits.some((edit) => edit.secret || edit.base_secret);
   const { data } = useQuery({
-    queryKey: ["changes", number, "reports", change?.state_revision, brief],
-    queryFn: () => unwrap(api.GET("/v1/changes/{number}", { params: { path: { number }, query: { brief } } })),
+    queryKey: ["changes", number, "reports", change?.state_revision],
+    queryFn: () => unwrap(api.GET("/v1/changes/{number}", { params: { path: { number }, query: { brief: true } } })),
     enabled: change?.instances !== undefined,
     refetchInterval: 5000,
     meta: { live: false },
   });
   if (!change || !data) return change;
-  const evidence = data.evidence && { requests: change.evidence?.requests, ...data.evidence };
-  return { ...change, instances: data.instances ?? change.instances, evidence };
+  return { ...change, instances: data.instances ?? change.instances, evidence: data.evidence };
 }
 
 export default function Page() {
