@@ -13,7 +13,7 @@ set(names_contract cluster/instances codec common configs/configs configs/publis
   record)
 set(names_api_client call delta_read failover token_source watch)
 set(names_agent hook agent atomic_file config_set config_watcher content disk_cache environment_variables
-  last_good_config_tracker file_reconciler kubernetes/kubernetes_client kubernetes/managed_kube_object kubernetes/object_data
+  program_trial file_reconciler kubernetes/kubernetes_client kubernetes/managed_kube_object kubernetes/object_data
   kubernetes/object_reconciler kubernetes/pod_template kubernetes/resource kubernetes/workload_status merged_configs
   apply_status_tracker process_group metrics_page process_lookup program_monitor program_runner server_pool settings
   status_reporter template)

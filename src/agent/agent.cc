@@ -37,7 +37,7 @@ class RetryBackoff {
   milliseconds delay_ = kInitialRetryDelay;
 };
 
-// Manages all of the agent's outputs. `settings`, `cache` and `reporter` must outlive it. With `run_once`, nothing is
+// Manages all of the agent's outputs. `settings` and `reporter` must outlive it. With `run_once`, nothing is
 // retried, or monitored after it has been applied.
 class OutputManager {
  public:
@@ -45,9 +45,7 @@ class OutputManager {
       : settings_(settings),
         reporter_(reporter),
         once_(run_once),
-        cache_(cache),
-        last_good_(cache.load().value_or(ConfigSet{})),
-        files_(settings, cache.directory(), last_good_),
+        files_(settings, cache),
         objects_(settings, run_once ? milliseconds(0) : ObjectReconciler::kProbationPeriod),
         ready_(settings.ready_file.empty() || ready_file_exists(settings.ready_file)) {}
 
@@ -113,28 +111,8 @@ class OutputManager {
 
   void settle_files() {
     report_files();  // a refusal does not wait for the program to go back either
-    files_.end_trials(/*waits_for_signaled_processes=*/!once_);
+    files_.end_trials(configs_, /*waits_for_signaled_processes=*/!once_);
     report_files();
-    save_last_good();
-  }
-
-  // The configs of a file that is refused, or still may be, stay as they were. Objects keep their own last good content
-  // in the cluster.
-  void save_last_good() {
-    std::vector<std::string> held_back;
-    for (const FileSettings& file : settings_.files)
-      if (!files_.is_good(file)) held_back.insert(held_back.end(), file.selectors.begin(), file.selectors.end());
-    ConfigSet good = configs_;
-    for (const FetchedConfig* config : select_configs(configs_, held_back))
-      good.by_address.erase(config->address);
-    for (const FetchedConfig* config : select_configs(last_good_, held_back))
-      good.by_address.emplace(config->address, *config);
-    const bool is_unchanged =
-        good.by_address == last_good_.by_address && good.position.timeline == last_good_.position.timeline;
-    if (is_unchanged && (is_saved_ || !good.is_timeline_confirmed)) return;
-    last_good_ = std::move(good);
-    is_saved_ = true;
-    save_or_warn(cache_, last_good_);
   }
 
   void report_files() {
@@ -160,9 +138,6 @@ class OutputManager {
   const AgentSettings& settings_;
   StatusReporter& reporter_;
   const bool once_;
-  const DiskCache& cache_;
-  ConfigSet last_good_;
-  bool is_saved_ = false;  // The copy that was loaded can be that of another list of servers.
   FileReconciler files_;
   ObjectReconciler objects_;
   bool ready_;

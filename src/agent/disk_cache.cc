@@ -16,7 +16,6 @@
 #include <fmt/ranges.h>
 
 #include "agent/errors.h"
-#include "agent/logger.h"
 #include "base/crypto/crypto.h"
 #include "base/system/unique_fd.h"
 
@@ -161,12 +160,6 @@ Result<ConfigSet> DiskCache::load() const {
   }
   if (!fallback || timelines.size() > 1) return fail(errors::AgentCopyNotFound{.file = file_path().string()});
   return *std::move(fallback);
-}
-
-void save_or_warn(const DiskCache& cache, const ConfigSet& configs) {
-  if (const auto saved = cache.save(configs); !saved) {
-    log.warn("cannot save a copy of the configs; a start without a server will fail", {{"reason", saved.error()}});
-  }
 }
 
 }  // namespace cc::agent

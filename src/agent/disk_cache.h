@@ -1,5 +1,5 @@
-// Keeps the last good configs in a file that only its owner can read, so that a program can start without a server, and
-// can go back from content that it refuses. Content is saved only once its program has not refused it.
+// Keeps the last good configs in a file that only its owner can read, so that a program can start without a server.
+// last_good.h decides what is saved.
 #pragma once
 
 #include <span>
@@ -41,7 +41,5 @@ class DiskCache {
   std::vector<std::string> server_urls_;  // Sorted.
   std::string identity_hash_;             // Hash of the access key or workload identity; empty for other credentials.
 };
-
-void save_or_warn(const DiskCache& cache, const ConfigSet& configs);
 
 }  // namespace cc::agent

@@ -77,18 +77,22 @@ bool must_update_together(const FileSettings& file, const FileSettings& other, c
 
 }  // namespace
 
-FileReconciler::FileReconciler(const AgentSettings& settings, Path pending_hooks_dir, const ConfigSet& last_good)
-    : settings_(settings), pending_hooks_dir_(std::move(pending_hooks_dir)), default_mode_(default_file_mode()) {
+FileReconciler::FileReconciler(const AgentSettings& settings, const DiskCache& cache)
+    : settings_(settings),
+      pending_hooks_dir_(cache.directory()),
+      default_mode_(default_file_mode()),
+      last_good_(cache) {
   if (pending_hooks_dir_.empty()) return;
   std::error_code error;
   for (const FileSettings& file : settings_.files) {
     if (!std::filesystem::exists(marker_path(file), error)) continue;
     pending_hook_paths_.insert(file.path.string());
-    auto on_disk = read_file(file.path), good = render(file, last_good);
+    auto on_disk = read_file(file.path), good = render(file, last_good_.configs());
     auto backup = FileBackup::capture(file.path);
     if (!on_disk || !good || !backup) continue;
     backup->set_content(*std::move(good));
-    begin_trial({.contents = {{file.path, *std::move(on_disk)}}, .last_good = {{file.path, *std::move(backup)}}});
+    begin_trial(
+        {.contents = {{file.path.string(), *std::move(on_disk)}}, .last_good = {{file.path, *std::move(backup)}}});
   }
 }
 
@@ -138,11 +142,6 @@ ApplyStatus FileReconciler::file_status(const FileSettings& file) const {
   if (target->second.has_exited) return exit_refusal(file);
   if (target->second.missing_since) return {.state = ApplyState::applying, .is_caused_by_last_change = true};
   return success;
-}
-
-bool FileReconciler::is_good(const FileSettings& file) const {
-  return file_status(file).state != ApplyState::refused && !pending_hook_paths_.contains(file.path.string()) &&
-         std::ranges::none_of(trials_, [&](const Trial& trial) { return trial.contents.contains(file.path); });
 }
 
 Result<std::string> FileReconciler::render(const FileSettings& file, const ConfigSet& configs) {
@@ -205,19 +204,6 @@ void FileReconciler::report_failure(const std::vector<PendingUpdate>& updates) {
     failure_log_.record_failure(kUpdateFailedMessage, path, reason);
 }
 
-// Moves the matching rejection from `earlier` to `rejections_`.
-bool FileReconciler::repeats_rejection(const std::vector<PendingUpdate>& updates, std::list<Rejection>& earlier) {
-  Contents contents;
-  for (const PendingUpdate& change : updates)
-    contents.emplace(change.file->path, change.content.value_or(""));
-  const auto rejection = std::ranges::find(earlier, contents, &Rejection::contents);
-  if (rejection == earlier.end()) return false;
-  for (const auto& [path, content] : contents)
-    failed_updates_.insert_or_assign(path.string(), rejection->status);
-  rejections_.splice(rejections_.end(), earlier, rejection);
-  return true;
-}
-
 // Returns the paths of the files that have hooks.
 std::set<std::string> FileReconciler::mark_hooks_pending(const Contents& contents) {
   std::set<std::string> paths;
@@ -269,11 +255,11 @@ bool FileReconciler::commit_updates(std::vector<PendingUpdate> updates, Revision
     return give_up(*change, done.error());
   }
   for (const auto& [path, content] : trial.contents) {
-    log.info("file replaced", {{"file", path.string()}, {"revision", revision}});
-    failure_log_.record_success(path.string());
+    log.info("file replaced", {{"file", path}, {"revision", revision}});
+    failure_log_.record_success(path);
     failed_replacements_.erase(path);
-    failed_hooks_.erase(path.string());
-    undelivered_since_.erase(path.string());
+    failed_hooks_.erase(path);
+    undelivered_since_.erase(path);
   }
   std::erase_if(outcomes_, [&](const auto& entry) { return trial.contents.contains(entry.first->path); });
   begin_trial(std::move(trial));
@@ -300,8 +286,15 @@ void FileReconciler::begin_trial(Trial trial) {
   trials_.push_back(std::move(trial));
 }
 
-void FileReconciler::end_trials(bool waits_for_signaled_processes) {
+void FileReconciler::end_trials(const ConfigSet& configs, bool waits_for_signaled_processes) {
   trials_.remove_if([&](Trial& trial) { return is_over(trial, waits_for_signaled_processes); });
+  std::vector<std::string> held_back;
+  for (const FileSettings& file : settings_.files) {
+    if (file_status(file).state == ApplyState::refused || pending_hook_paths_.contains(file.path) ||
+        std::ranges::any_of(trials_, [&](const Trial& trial) { return trial.contents.contains(file.path); }))
+      held_back.insert(held_back.end(), file.selectors.begin(), file.selectors.end());
+  }
+  last_good_.accept(configs, held_back);
 }
 
 bool FileReconciler::is_over(Trial& trial, bool waits_for_signaled_processes) {
@@ -347,9 +340,9 @@ bool FileReconciler::go_back(Trial& trial, const FileSettings& refuser, const Ap
   run_hooks(to_notify);
   log.error("the configs are refused; the last good content is back", {{"file", path}, {"reason", refusal.reason}});
   for (const auto& [restored, content] : trial.contents)
-    failed_updates_.insert_or_assign(restored.string(), refusal);
+    failed_updates_.insert_or_assign(restored, refusal);
   // A program that was down may have come back between the two attempts, so it gets the new content once more.
-  if (!trial.was_program_down) rejections_.push_back({.contents = std::move(trial.contents), .status = refusal});
+  if (!trial.was_program_down) last_good_.refuse(std::move(trial.contents), refusal);
   return true;
 }
 
@@ -460,7 +453,6 @@ void FileReconciler::cancel_pending_hooks() {
 
 bool FileReconciler::sync_files(const ConfigSet& configs) {
   failed_updates_.clear();
-  std::list<Rejection> earlier_rejections = std::exchange(rejections_, {});
   std::list<PendingUpdate> remaining;
   for (const FileSettings& file : settings_.files) {
     if (auto change = prepare_update(file, configs)) {
@@ -470,9 +462,12 @@ bool FileReconciler::sync_files(const ConfigSet& configs) {
     }
   }
   bool ok = true;
+  std::set<Contents> offered;
   while (!remaining.empty()) {
     std::vector<PendingUpdate> batch;
+    Contents contents;
     const auto take = [&](std::list<PendingUpdate>::iterator change) {
+      contents.emplace(change->file->path, change->content.value_or(""));
       batch.push_back(std::move(*change));
       return remaining.erase(change);
     };
@@ -481,8 +476,13 @@ bool FileReconciler::sync_files(const ConfigSet& configs) {
       for (auto other = remaining.begin(); other != remaining.end();)
         other = must_update_together(*batch[i].file, *other->file, configs) ? take(other) : std::next(other);
     }
-    ok &= !repeats_rejection(batch, earlier_rejections) && commit_updates(std::move(batch), configs.position.revision);
+    const ApplyStatus* const refusal = last_good_.find_refusal(contents);
+    for (const auto& [path, content] : contents)
+      if (refusal != nullptr) failed_updates_.insert_or_assign(path, *refusal);
+    ok &= refusal == nullptr && commit_updates(std::move(batch), configs.position.revision);
+    offered.insert(std::move(contents));
   }
+  last_good_.offer(offered);
   return ok;
 }
 

@@ -8,22 +8,20 @@
 #include <string>
 #include <vector>
 
-#include "agent/apply_status_tracker.h"
-#include "agent/config_set.h"
 #include "agent/failure_log.h"
+#include "agent/last_good.h"
 #include "agent/settings.h"
 #include "base/clock.h"
 
 namespace cc::agent {
 
-// Writes the files and runs their hooks. New content is on trial until the program has accepted it, and gives way to
-// the last good content if the program refuses it. Methods block while hooks run. Not thread-safe.
+// Writes the files, runs their hooks, and judges them for LastGood. Methods block while hooks run. Not thread-safe.
 class FileReconciler {
  public:
-  // `pending_hooks_dir` holds a marker for each file whose command has not succeeded yet, so that the command is rerun
-  // after a restart, even with different settings. An empty path disables markers. Such a file is on trial, and would
-  // go back to what `last_good` renders. `settings` must outlive this object.
-  FileReconciler(const AgentSettings& settings, Path pending_hooks_dir, const ConfigSet& last_good);
+  // The directory of `cache` also holds a marker for each file whose command has not succeeded yet. After a restart,
+  // even with different settings, such a file is on trial and its command is rerun. `settings` must outlive this
+  // object.
+  FileReconciler(const AgentSettings& settings, const DiskCache& cache);
 
   // Atomically replaces each changed file once it passes its check, and marks its command as pending. Files that share
   // a command, or whose configs were published in one revision, are replaced together or not at all. Logs failures and
@@ -35,13 +33,10 @@ class FileReconciler {
   // Checks that the processes targeted by recent signals are running. Returns true if it should be called again soon.
   bool poll_signaled_processes();
 
-  // Restores the last good content of refused files, and tells their programs. The refused content is not written again
-  // until other content has been offered. It stays on disk only if there is no earlier content, or if that fails in the
-  // same way: then the program is down, and may even need the new content to start.
-  void end_trials(bool waits_for_signaled_processes);
+  // Accepts the `configs` of the files that have passed their trial. Restores refused files and tells their programs,
+  // unless there is no earlier content or it fails in the same way: then the program is down, and may need the new one.
+  void end_trials(const ConfigSet& configs, bool waits_for_signaled_processes);
 
-  // Whether the file has its latest content, and that content is no longer on trial.
-  bool is_good(const FileSettings& file) const;
   // Returns the outcome of the file's last update and command. `file` must be an element of `settings.files`.
   ApplyStatus file_status(const FileSettings& file) const;
 
@@ -52,17 +47,13 @@ class FileReconciler {
     Result<std::string> content;  // Holds a value only if it passed the check.
     FilePermissions permissions{};
   };
-  using Contents = std::map<Path, std::string>;
+  using Contents = LastGood::Contents;
 
   // Files that were replaced together, and that their programs may still refuse.
   struct Trial {
     Contents contents{};
     std::map<Path, FileBackup> last_good{};
     bool was_program_down = false;
-  };
-  struct Rejection {
-    Contents contents;
-    ApplyStatus status;
   };
 
   enum class Outcome { confirmed, delivered, undelivered, failed, unconfirmed };
@@ -86,7 +77,6 @@ class FileReconciler {
   std::set<std::string> mark_hooks_pending(const Contents& contents);
   void record_refusal(std::map<std::string, ApplyStatus>& failures, const FileSettings& file, std::string reason,
                       const Error& cause) const;
-  bool repeats_rejection(const std::vector<PendingUpdate>& updates, std::list<Rejection>& earlier);
   bool commit_updates(std::vector<PendingUpdate> updates, Revision revision);
   void report_failure(const std::vector<PendingUpdate>& updates);
   void save_pending_hooks() const;
@@ -103,7 +93,7 @@ class FileReconciler {
   std::map<const FileSettings*, SignalTarget> signal_targets_;
   std::map<const FileSettings*, Outcome> outcomes_;  // of the hooks, since the file was last replaced
   std::list<Trial> trials_;
-  std::list<Rejection> rejections_;
+  LastGood last_good_;
   FailureLog failure_log_;
 };
 

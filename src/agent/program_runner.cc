@@ -15,11 +15,11 @@
 #include "agent/environment_variables.h"
 #include "agent/errors.h"
 #include "agent/hook.h"
-#include "agent/last_good_config_tracker.h"
 #include "agent/logger.h"
 #include "agent/merged_configs.h"
 #include "agent/process_group.h"
 #include "agent/program_monitor.h"
+#include "agent/program_trial.h"
 #include "agent/status_reporter.h"
 #include "base/clock.h"
 #include "base/system/exec_arguments.h"
@@ -28,7 +28,7 @@ namespace cc::agent {
 namespace {
 
 using std::chrono::milliseconds;
-using EnvMap = LastGoodConfigTracker::EnvMap;
+using EnvMap = ProgramTrial::EnvMap;
 
 constexpr int kExitNotFound = 127, kExitCannotExecute = 126;  // the exit statuses of a shell
 constexpr milliseconds kForever{-1};
@@ -85,11 +85,10 @@ class SignalQueue {
 
 class Supervisor {
  public:
-  Supervisor(const ChildProcessSettings& settings, SignalQueue& signals, LastGoodConfigTracker& tracker,
-             StatusReporter& reporter)
+  Supervisor(const ChildProcessSettings& settings, SignalQueue& signals, ProgramTrial& trial, StatusReporter& reporter)
       : settings_(settings),
         signals_(signals),
-        tracker_(tracker),
+        trial_(trial),
         reporter_(reporter),
         monitor_(settings.probe_urls, reporter) {}
 
@@ -108,7 +107,7 @@ class Supervisor {
         if (const int failed = start(); failed != 0) return failed;
       }
       if (const auto due = next_stage_at(); due && steady_now() >= *due) {
-        tracker_.advance_probation();
+        trial_.advance_probation();
         report();
       }
       if (change_due_ && steady_now() >= *change_due_) apply_change();
@@ -129,7 +128,7 @@ class Supervisor {
     give_up_due_.reset();
     monitor_.program_started();
     for (;;) {
-      const EnvMap& variables = tracker_.activate_env(steady_now());
+      const EnvMap& variables = trial_.activate_env(steady_now());
       const auto started = group_.start(settings_.command, build_environ(variables), signals_.original_mask());
       report();
       if (started) return 0;
@@ -139,9 +138,9 @@ class Supervisor {
   }
 
   void report() {
-    std::vector<ConfigApplyReport> reports = tracker_.apply_reports();
+    std::vector<ConfigApplyReport> reports = trial_.apply_reports();
     // A running process keeps its variables, so its survival of a signal says nothing about them.
-    if (settings_.change_mode == ConfigChangeMode::signal && !tracker_.has_pending_change()) {
+    if (settings_.change_mode == ConfigChangeMode::signal && !trial_.has_pending_change()) {
       for (ConfigApplyReport& entry : reports)
         if (entry.state != ApplyState::refused) entry.state = ApplyState::delivered;
     }
@@ -150,16 +149,16 @@ class Supervisor {
 
   std::optional<SteadyTime> next_stage_at() const {
     if (is_restarting_ || is_shutting_down_ || group_.exit_status()) return std::nullopt;
-    const std::optional<SteadyTime> deadline = tracker_.next_probation_deadline();
+    const std::optional<SteadyTime> deadline = trial_.next_probation_deadline();
     if (deadline && monitor_.is_starting()) return steady_now() + kStartupPollInterval;
     return deadline;
   }
 
   bool try_rollback(int status) {
-    const bool has_fallback = tracker_.try_fall_back_after_exit(status, steady_now());
+    const bool has_fallback = trial_.try_fall_back_after_exit(status, steady_now());
     report();
     if (!has_fallback || settings_.change_mode != ConfigChangeMode::restart) return false;
-    if (!tracker_.has_pending_change()) log.warn("starting the program with the last good configs");
+    if (!trial_.has_pending_change()) log.warn("starting the program with the last good configs");
     return true;
   }
 
@@ -217,9 +216,9 @@ class Supervisor {
     auto variables = build_child_env(settings_, configs);
     if (!variables)
       log.error("cannot use the new configs; the program keeps its variables", {{"reason", variables.error()}});
-    tracker_.submit_candidate(std::move(configs), std::move(variables));
+    trial_.submit_candidate(std::move(configs), std::move(variables));
     report();
-    if (!tracker_.has_pending_change() || is_restarting_ || is_shutting_down_)
+    if (!trial_.has_pending_change() || is_restarting_ || is_shutting_down_)
       return;  // the next start uses the new values
     std::uniform_int_distribution<milliseconds::rep> delay(0, settings_.splay.count());
     std::random_device random;
@@ -228,11 +227,11 @@ class Supervisor {
 
   void apply_change() {
     change_due_.reset();
-    if (group_.exit_status() || is_shutting_down_ || !tracker_.has_pending_change()) return;
+    if (group_.exit_status() || is_shutting_down_ || !trial_.has_pending_change()) return;
     if (settings_.change_mode == ConfigChangeMode::signal) {
       log.info("configs changed; sending a signal to the program", {{"signal", signal_name(settings_.change_signal)}});
       group_.signal_leader(settings_.change_signal);
-      tracker_.activate_env(steady_now());
+      trial_.activate_env(steady_now());
       return report();
     }
     log.info("configs changed; restarting the program");
@@ -242,7 +241,7 @@ class Supervisor {
 
   const ChildProcessSettings& settings_;
   SignalQueue& signals_;
-  LastGoodConfigTracker& tracker_;
+  ProgramTrial& trial_;
   StatusReporter& reporter_;
   ProgramMonitor monitor_;
   ProcessGroup group_;
@@ -254,9 +253,10 @@ class Supervisor {
 Error refuse_initial_configs(const ChildProcessSettings& settings, const ServerPool& servers,
                              const InitialConfigs& initial, Error error) {
   if (initial.is_from_disk_cache) return std::move(error).with_advice(errors::AgentFromLastCopy{});
-  LastGoodConfigTracker tracker(settings.selectors, {}, std::nullopt);
-  tracker.submit_candidate(initial.configs, fail(error));
-  StatusReporter(servers.options(), /*names_process=*/true).report(tracker.apply_reports());
+  LastGood none(DiskCache{});
+  ProgramTrial trial(settings.selectors, none, fail(error));
+  trial.submit_candidate(initial.configs, fail(error));
+  StatusReporter(servers.options(), /*names_process=*/true).report(trial.apply_reports());
   return error;
 }
 
@@ -266,22 +266,11 @@ Result<int> exec_program(const ChildProcessSettings& settings, ServerPool& serve
       load_initial_configs(servers, settings.selectors, cache, settings.start_timeout, -1));
   const auto variables = build_child_env(settings, initial.configs);
   if (!variables) return fail(refuse_initial_configs(settings, servers, initial, variables.error()));
-  if (!initial.is_from_disk_cache) save_or_warn(cache, initial.configs);
+  LastGood(cache).accept(initial.configs);
   std::vector<std::string> args = settings.command;
   std::vector<std::string> environment = build_environ(*variables);
   ::execvpe(args.front().c_str(), make_argv(args).data(), make_argv(environment).data());
   return report_start_failure(settings.command.front(), errno);
-}
-
-// `variables` were already rendered from `initial`, so that their warnings are not logged twice.
-std::optional<LastGoodConfigTracker::Candidate> load_last_good(const ChildProcessSettings& settings,
-                                                               const DiskCache& cache, const ConfigSet& initial,
-                                                               const Result<EnvMap>& variables) {
-  auto configs = cache.load();
-  if (!configs) return std::nullopt;
-  auto cached_env = configs->by_address == initial.by_address ? variables : build_child_env(settings, *configs);
-  if (!cached_env) return std::nullopt;
-  return LastGoodConfigTracker::Candidate{.configs = *std::move(configs), .variables = *std::move(cached_env)};
 }
 
 }  // namespace
@@ -337,17 +326,20 @@ Result<int> supervise_child_process(const ChildProcessSettings& settings, Server
     initial = load_initial();
   }
   auto variables = build_child_env(settings, initial->configs);
-  auto last_good = load_last_good(settings, good_cache, initial->configs, variables);
+  LastGood last_good(good_cache);
+  const ConfigSet& good = last_good.configs();
+  // The same configs are not rendered twice, which would repeat their warnings.
+  auto good_variables = good.by_address == initial->configs.by_address ? variables : build_child_env(settings, good);
   if (!variables) {
-    if (!last_good || variables.error().code == Code::not_found)
+    if (!good_variables || variables.error().code == Code::not_found)
       return fail(refuse_initial_configs(settings, servers, *initial, variables.error()));
     log.error("cannot use the new configs; starting with the last good ones", {{"reason", variables.error()}});
   }
-  LastGoodConfigTracker tracker(settings.selectors, good_cache, std::move(last_good));
-  tracker.submit_candidate(initial->configs, std::move(variables));
+  ProgramTrial trial(settings.selectors, last_good, std::move(good_variables));
+  trial.submit_candidate(initial->configs, std::move(variables));
   StatusReporter reporter(servers.options(), /*names_process=*/true);
   ConfigWatcher watcher(servers, reporter, settings.selectors, *std::move(initial));
-  return Supervisor(settings, signals, tracker, reporter).run(watcher);
+  return Supervisor(settings, signals, trial, reporter).run(watcher);
 }
 
 }  // namespace cc::agent

@@ -41,7 +41,7 @@ Result<std::map<std::string, std::string>> build_child_env(const ChildProcessSet
 // and 126 if it cannot be started. Waits for the whole process group to exit before restarting or returning.
 //
 // With ConfigChangeMode::restart, a program that exits soon after a change is restarted with the last good content (see
-// last_good_config_tracker.h).
+// program_trial.h).
 Result<int> supervise_child_process(const ChildProcessSettings& settings, ServerPool& servers, const DiskCache& cache);
 
 }  // namespace cc::agent

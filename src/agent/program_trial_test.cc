@@ -1,4 +1,4 @@
-#include "agent/last_good_config_tracker.h"
+#include "agent/program_trial.h"
 
 #include <csignal>
 
@@ -7,16 +7,12 @@
 namespace cc::agent {
 namespace {
 
-class FallbackTrackerTest : public testing::Test {
+class ProgramTrialTest : public testing::Test {
  protected:
-  LastGoodConfigTracker::Candidate content(const std::string& value) {
-    LastGoodConfigTracker::Candidate candidate{.configs = {}, .variables = {{"A", value}}};
-    candidate.configs.by_address[names[0]] = {.address = names[0], .revision = ++revision, .content = value};
-    return candidate;
-  }
   void offer(const std::string& value) {
-    const LastGoodConfigTracker::Candidate offered = content(value);
-    trial->submit_candidate(offered.configs, offered.variables);
+    ConfigSet configs;
+    configs.by_address[names[0]] = {.address = names[0], .revision = ++revision, .content = value};
+    trial->submit_candidate(configs, ProgramTrial::EnvMap{{"A", value}});
   }
   std::string begin() { return trial->activate_env(now).at("A"); }
   void run_well_with(const std::string& value) {
@@ -32,39 +28,40 @@ class FallbackTrackerTest : public testing::Test {
   Revision revision = 0;
   TempDirectory directory;
   const DiskCache copy{directory.path(), servers, "", names};
-  std::optional<LastGoodConfigTracker> trial{std::in_place, names, copy, std::nullopt};
+  LastGood last_good{copy};
+  std::optional<ProgramTrial> trial{std::in_place, names, last_good, fail(Code::not_found, "no copy")};
 };
 
-TEST_F(FallbackTrackerTest, AContentIsAppliedAndSavedOnlyAfterItsTrial) {
+TEST_F(ProgramTrialTest, AContentIsAppliedAndSavedOnlyAfterItsTrial) {
   run_well_with("old");
   offer("new");
   EXPECT_EQ(begin(), "new");
   EXPECT_EQ(state(), ApplyState::applying);
-  EXPECT_EQ(trial->next_probation_deadline(), now + LastGoodConfigTracker::kMinHealthyUptime);
+  EXPECT_EQ(trial->next_probation_deadline(), now + ProgramTrial::kMinHealthyUptime);
   trial->advance_probation();
   EXPECT_EQ(state(), ApplyState::applied);
   EXPECT_EQ(saved(), "old");
-  EXPECT_EQ(trial->next_probation_deadline(), now + LastGoodConfigTracker::kProbationPeriod);
+  EXPECT_EQ(trial->next_probation_deadline(), now + ProgramTrial::kProbationPeriod);
   trial->advance_probation();
   EXPECT_EQ(saved(), "new");
   EXPECT_FALSE(trial->next_probation_deadline());
 }
 
-TEST_F(FallbackTrackerTest, AContentThatWasReplacedWhileSuspectIsNotTheOnlyWayBack) {
+TEST_F(ProgramTrialTest, AContentThatWasReplacedWhileSuspectIsNotTheOnlyWayBack) {
   run_well_with("good");
   run_well_with("slowly bad");
   run_well_with("slowly bad too");
   for (const std::string earlier : {"slowly bad", "good"}) {
-    ASSERT_TRUE(trial->try_fall_back_after_exit(1, now + LastGoodConfigTracker::kMinHealthyUptime));
+    ASSERT_TRUE(trial->try_fall_back_after_exit(1, now + ProgramTrial::kMinHealthyUptime));
     EXPECT_EQ(begin(), earlier);
     trial->advance_probation();
     EXPECT_EQ(state(), ApplyState::refused);
     EXPECT_EQ(saved(), "good");
   }
-  EXPECT_FALSE(trial->try_fall_back_after_exit(1, now + LastGoodConfigTracker::kMinHealthyUptime));
+  EXPECT_FALSE(trial->try_fall_back_after_exit(1, now + ProgramTrial::kMinHealthyUptime));
 }
 
-TEST_F(FallbackTrackerTest, GoesBackOnceAndDoesNotTryTheRefusedContentAgain) {
+TEST_F(ProgramTrialTest, GoesBackOnceAndDoesNotTryTheRefusedContentAgain) {
   run_well_with("good");
   offer("bad");
   begin();
@@ -76,19 +73,19 @@ TEST_F(FallbackTrackerTest, GoesBackOnceAndDoesNotTryTheRefusedContentAgain) {
   EXPECT_FALSE(trial->try_fall_back_after_exit(1, now));
 }
 
-TEST_F(FallbackTrackerTest, ALaterFailureTakesTheContentBackForAWhile) {
+TEST_F(ProgramTrialTest, ALaterFailureTakesTheContentBackForAWhile) {
   run_well_with("good");
   run_well_with("slowly bad");
-  EXPECT_FALSE(trial->try_fall_back_after_exit(1, now + LastGoodConfigTracker::kProbationPeriod));
-  EXPECT_FALSE(trial->try_fall_back_after_exit(0, now + LastGoodConfigTracker::kMinHealthyUptime));
-  ASSERT_TRUE(trial->try_fall_back_after_exit(1, now + LastGoodConfigTracker::kMinHealthyUptime));
+  EXPECT_FALSE(trial->try_fall_back_after_exit(1, now + ProgramTrial::kProbationPeriod));
+  EXPECT_FALSE(trial->try_fall_back_after_exit(0, now + ProgramTrial::kMinHealthyUptime));
+  ASSERT_TRUE(trial->try_fall_back_after_exit(1, now + ProgramTrial::kMinHealthyUptime));
   EXPECT_EQ(state(), ApplyState::refused);
   EXPECT_EQ(saved(), "good");
   EXPECT_EQ(begin(), "good");
 }
 
-TEST_F(FallbackTrackerTest, AProgramThatIsStoppedOrAJobThatSucceedsRefusesNothing) {
-  trial.emplace(names, copy, content("old"));
+TEST_F(ProgramTrialTest, AProgramThatIsStoppedOrAJobThatSucceedsRefusesNothing) {
+  trial.emplace(names, last_good, ProgramTrial::EnvMap{{"A", "old"}});
   offer("new");
   begin();
   EXPECT_FALSE(trial->try_fall_back_after_exit(128 + SIGTERM, now));
@@ -96,14 +93,14 @@ TEST_F(FallbackTrackerTest, AProgramThatIsStoppedOrAJobThatSucceedsRefusesNothin
   EXPECT_EQ(state(), ApplyState::applying);
 }
 
-TEST_F(FallbackTrackerTest, WithoutAGoodContentTheRefusalIsStillReported) {
+TEST_F(ProgramTrialTest, WithoutAGoodContentTheRefusalIsStillReported) {
   offer("bad");
   begin();
   EXPECT_FALSE(trial->try_fall_back_after_exit(1, now));
   EXPECT_EQ(state(), ApplyState::refused);
 }
 
-TEST_F(FallbackTrackerTest, AContentThatWaitsIsTriedInsteadOfTheOldOne) {
+TEST_F(ProgramTrialTest, AContentThatWaitsIsTriedInsteadOfTheOldOne) {
   run_well_with("good");
   offer("bad");
   begin();

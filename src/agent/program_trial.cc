@@ -1,4 +1,4 @@
-#include "agent/last_good_config_tracker.h"
+#include "agent/program_trial.h"
 
 #include <algorithm>
 #include <array>
@@ -6,8 +6,6 @@
 #include <utility>
 
 #include <fmt/format.h>
-
-#include "agent/logger.h"
 
 namespace cc::agent {
 namespace {
@@ -18,33 +16,27 @@ constexpr std::array kExternalSignals{SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1,
 
 }  // namespace
 
-LastGoodConfigTracker::LastGoodConfigTracker(std::vector<std::string> selectors, DiskCache cache,
-                                             std::optional<Candidate> last_good)
-    : selectors_(std::move(selectors)),
-      cache_(std::move(cache)),
-      running_(std::move(last_good)),
-      stable_(running_),
-      stage_(running_ ? Stage::stable : Stage::starting) {}
+ProgramTrial::ProgramTrial(std::vector<std::string> selectors, LastGood& last_good, Result<EnvMap> good_variables)
+    : selectors_(std::move(selectors)), last_good_(last_good) {
+  if (good_variables) running_ = stable_ = Candidate{last_good.configs(), *std::move(good_variables)};
+}
 
-void LastGoodConfigTracker::submit_candidate(ConfigSet configs, Result<EnvMap> variables) {
+void ProgramTrial::submit_candidate(ConfigSet configs, Result<EnvMap> variables) {
   latest_configs_ = std::move(configs);
-  if (!variables) {
-    render_error_ = std::move(variables).error();
-    return;
-  }
-  render_error_.reset();
+  latest_variables_ = std::move(variables);
+  if (!latest_variables_) return;
   pending_.reset();
-  if (refusal_ && refusal_->variables == *variables) return;
-  refusal_.reset();
-  if (!running_ || running_->variables != *variables) {
-    pending_ = Candidate{.configs = latest_configs_, .variables = *std::move(variables)};
+  last_good_.offer({*latest_variables_});
+  if (last_good_.find_refusal(*latest_variables_) != nullptr) return;
+  if (!running_ || running_->variables != *latest_variables_) {
+    pending_ = Candidate{.configs = latest_configs_, .variables = *latest_variables_};
     return;
   }
   running_->configs = latest_configs_;
   if (stage_ == Stage::stable) save_as_stable();
 }
 
-const LastGoodConfigTracker::EnvMap& LastGoodConfigTracker::activate_env(SteadyTime now) {
+const ProgramTrial::EnvMap& ProgramTrial::activate_env(SteadyTime now) {
   if (stage_ != Stage::starting || (pending_ && !fallback_)) fallback_ = running_;
   if (pending_) running_ = std::exchange(pending_, std::nullopt);
   stage_ = Stage::starting;
@@ -53,26 +45,26 @@ const LastGoodConfigTracker::EnvMap& LastGoodConfigTracker::activate_env(SteadyT
   return running_->variables;
 }
 
-std::optional<SteadyTime> LastGoodConfigTracker::next_probation_deadline() const {
+std::optional<SteadyTime> ProgramTrial::next_probation_deadline() const {
   if (stage_ == Stage::stable) return std::nullopt;
   return started_at_ + (stage_ == Stage::healthy ? kProbationPeriod : kMinHealthyUptime);
 }
 
-void LastGoodConfigTracker::advance_probation() {
+void ProgramTrial::advance_probation() {
   stage_ = stage_ == Stage::starting && stable_ ? Stage::healthy : Stage::stable;
   if (stage_ == Stage::stable) save_as_stable();
 }
 
-void LastGoodConfigTracker::save_as_stable() {
+void ProgramTrial::save_as_stable() {
   stable_ = running_;
-  save_or_warn(cache_, running_->configs);
+  last_good_.accept(running_->configs);
 }
 
-const std::optional<LastGoodConfigTracker::Candidate>& LastGoodConfigTracker::rollback_target() const {
+const std::optional<ProgramTrial::Candidate>& ProgramTrial::rollback_target() const {
   return stable_ && fallback_ && fallback_->variables == running_->variables ? stable_ : fallback_;
 }
 
-bool LastGoodConfigTracker::is_config_failure(int exit_status, SteadyTime now) const {
+bool ProgramTrial::is_config_failure(int exit_status, SteadyTime now) const {
   if (std::ranges::count(kExternalSignals, exit_status - kSignalExitBase) != 0) return false;
   const std::optional<Candidate>& previous = rollback_target();
   if (previous && previous->variables == running_->variables) return false;
@@ -83,13 +75,14 @@ bool LastGoodConfigTracker::is_config_failure(int exit_status, SteadyTime now) c
   return exit_status != 0 || start_count_ > 1;
 }
 
-bool LastGoodConfigTracker::try_fall_back_after_exit(int exit_status, SteadyTime now) {
+bool ProgramTrial::try_fall_back_after_exit(int exit_status, SteadyTime now) {
   if (!is_config_failure(exit_status, now)) return false;
   const double seconds = std::chrono::duration<double>(now - started_at_).count();
   std::string reason =
       fmt::format("the program ended with status {}, {:.1f} s after it got this content", exit_status, seconds);
   log.error("the configs are refused", {{"reason", reason}, {"revision", running_->configs.position.revision}});
-  if (!pending_ && !refusal_) refusal_ = Refusal{.variables = running_->variables, .reason = std::move(reason)};
+  if (latest_variables_ && *latest_variables_ == running_->variables)
+    last_good_.refuse(running_->variables, {.state = ApplyState::refused, .reason = std::move(reason)});
   running_ = rollback_target();
   fallback_ = running_;
   // The first good content was saved early.
@@ -97,12 +90,14 @@ bool LastGoodConfigTracker::try_fall_back_after_exit(int exit_status, SteadyTime
   return running_ || pending_;
 }
 
-std::vector<ConfigApplyReport> LastGoodConfigTracker::apply_reports() {
+std::vector<ConfigApplyReport> ProgramTrial::apply_reports() {
   const std::string output = "program";
   ApplyStatus outcome{.state = pending_ || stage_ == Stage::starting ? ApplyState::applying : ApplyState::applied};
-  if (refusal_) outcome = {.state = ApplyState::refused, .reason = refusal_->reason};
-  if (render_error_)
-    outcome = {.state = ApplyState::refused, .reason = "cannot make the variables", .details = render_error_->message};
+  if (!latest_variables_) {
+    outcome = {ApplyState::refused, "cannot make the variables", latest_variables_.error().message};
+  } else if (const ApplyStatus* const refusal = last_good_.find_refusal(*latest_variables_)) {
+    outcome = *refusal;
+  }
   // Blame only the configs that differ from the content still in use.
   if (outcome.state == ApplyState::refused && running_)
     status_tracker_.set_status(output, selectors_, running_->configs, {});

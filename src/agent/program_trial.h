@@ -1,39 +1,30 @@
-// Decides which content the `run` command starts its program with. Content is considered good once the program has run
-// with it for a while. If the program exits sooner, the content is refused and the last good content is restored.
+// Judges variables for LastGood by how long the program of `run` lives with them.
 #pragma once
 
 #include <chrono>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "agent/apply_status_tracker.h"
-#include "agent/config_set.h"
-#include "agent/disk_cache.h"
+#include "agent/last_good.h"
 #include "base/clock.h"
 
 namespace cc::agent {
 
 // Not thread-safe.
-class LastGoodConfigTracker {
+class ProgramTrial {
  public:
-  using EnvMap = std::map<std::string, std::string>;
-  struct Candidate {
-    ConfigSet configs;
-    EnvMap variables;
-  };
+  using EnvMap = LastGood::Contents;
   // How long the program must run before its content is reported as applied.
   static constexpr std::chrono::seconds kMinHealthyUptime{5};
   // Some programs start slowly and then fail, so a failure within this period is still blamed on the content.
   static constexpr std::chrono::seconds kProbationPeriod{30};
 
-  // `last_good` is what `cache` currently holds. The first good content is saved there after kMinHealthyUptime, and
-  // later content after kProbationPeriod.
-  LastGoodConfigTracker(std::vector<std::string> selectors, DiskCache cache, std::optional<Candidate> last_good);
+  // `good_variables` are rendered from `last_good`, which must outlive this object. The first good content is accepted
+  // after kMinHealthyUptime, and later content after kProbationPeriod.
+  ProgramTrial(std::vector<std::string> selectors, LastGood& last_good, Result<EnvMap> good_variables);
 
-  // Submits the latest configs with their variables, or with the error from rendering them. Refused variables are not
-  // retried until different ones have been submitted.
+  // Submits the latest configs with their variables, or with the error from rendering them.
   void submit_candidate(ConfigSet configs, Result<EnvMap> variables);
   bool has_pending_change() const { return pending_.has_value(); }
 
@@ -50,9 +41,9 @@ class LastGoodConfigTracker {
   std::vector<ConfigApplyReport> apply_reports();
 
  private:
-  struct Refusal {
+  struct Candidate {
+    ConfigSet configs;
     EnvMap variables;
-    std::string reason;
   };
   enum class Stage { starting, healthy, stable };
   const std::optional<Candidate>& rollback_target() const;
@@ -60,14 +51,13 @@ class LastGoodConfigTracker {
   void save_as_stable();
 
   const std::vector<std::string> selectors_;
-  const DiskCache cache_;
+  LastGood& last_good_;
   ConfigSet latest_configs_;
-  std::optional<Error> render_error_;  // Why `latest_configs_` could not be rendered.
-  std::optional<Refusal> refusal_;
+  Result<EnvMap> latest_variables_;
   std::optional<Candidate> running_, pending_;
   std::optional<Candidate> fallback_;  // The last good content before `running_`, or else the first that ran.
-  std::optional<Candidate> stable_;    // The content saved in `cache_`. `fallback_` may yet fail.
-  Stage stage_;                        // The stage of `running_`.
+  std::optional<Candidate> stable_;    // The content of `last_good_`. `fallback_` may yet fail.
+  Stage stage_ = Stage::stable;        // The stage of `running_`.
   int start_count_ = 0;
   SteadyTime started_at_{};
   ApplyStatusTracker status_tracker_;
