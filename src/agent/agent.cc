@@ -95,7 +95,7 @@ class OutputManager {
   bool is_applied() const {
     return files_ok_ && objects_state_.all_written &&
            std::ranges::all_of(settings_.objects, [&](const KubeObjectSettings& object) {
-             return objects_.object_status(object.resource).state <= ApplyState::delivered;
+             return is_success(objects_.object_status(object.resource).state);
            });
   }
 

@@ -35,7 +35,7 @@ void ApplyStatusTracker::set_status(const std::string& destination_id, const std
     for (const std::string& address : changed)
       tracked.applied_hashes.erase(address);
   }
-  if (status.state <= ApplyState::delivered) {
+  if (is_success(status.state)) {
     tracked.last_success = status.state;
     tracked.applied_hashes = hashes;
     tracked.affected_addresses.clear();

@@ -14,6 +14,9 @@ namespace cc::agent {
 // In ascending precedence: a config with several outputs reports the highest of their states. Content is `delivered`
 // if it was passed on to a program that has not confirmed it.
 enum class ApplyState : unsigned char { applied, delivered, applying, refused };
+constexpr bool is_success(ApplyState state) {
+  return state == ApplyState::applied || state == ApplyState::delivered;
+}
 
 struct ConfigApplyReport {
   std::string address;
