@@ -148,15 +148,11 @@ Result<> StatusReporter::send(const std::vector<ConfigApplyReport>& reports, std
   std::map<std::pair<ApplyState, std::string_view>, std::vector<contract::ReportedConfig>> requests;
   for (const ConfigApplyReport& item : reports)
     requests[{item.state, item.reason}].push_back({.address = item.address, .revision = item.revision});
-  const bool is_goodbye = process && process->is_goodbye;
-  std::size_t remaining = reports.size();
-  // Refusals go first: they are the urgent ones.
+  // Refusals go first: they are the urgent ones. Nodes track a process for each config, so each request names it.
   for (const auto& [status, configs] : std::views::reverse(requests)) {
     constexpr std::size_t kBatchSize = contract::InstanceReport::kMaxConfigs;
     for (std::size_t first = 0; first < configs.size(); first += kBatchSize) {
       const auto batch = std::span(configs).subspan(first, std::min(kBatchSize, configs.size() - first));
-      remaining -= batch.size();
-      if (process) process->is_goodbye = is_goodbye && remaining == 0;
       const contract::InstanceReport body{.state = to_report_state(status.first),
                                           .reason = truncate_reason(status.second),
                                           .configs = {batch.begin(), batch.end()},

@@ -79,6 +79,19 @@ def test_agent_is_one_process_until_it_says_goodbye(start, proxy, address, tmp_p
     assert earlier == [{"id": last["id"]}] * len(earlier) and last == {"id": last["id"], "goodbye": True}
 
 
+def test_goodbye_reaches_the_configs_of_every_state(start, admin, address, tmp_path):
+    other = address.replace("application", "other")
+    admin.publish(address, b"a: 1\n")
+    admin.publish(other, b"b: 1\n")
+    files = f"{{path: {tmp_path}/a, config: {address}}}, {{path: {tmp_path}/b, config: {other}, confirm: 'true'}}"
+    (tmp_path / "agent.yaml").write_text(f"files: [{files}]")
+    agent = start("agent", "--config", tmp_path / "agent.yaml")
+    wait_for_state(agent, admin, address, "delivered")
+    wait_for_state(agent, admin, other, "applied")
+    assert agent.end() == 0
+    assert admin.items("/v1/instances", address=address) == admin.items("/v1/instances", address=other) == []
+
+
 @pytest.mark.parametrize(
     "end, status, goodbye", [("exit 0", 0, True), ("kill $PPID; sleep 1000", 143, True), ("exit 3", 3, None)]
 )
