@@ -170,7 +170,7 @@ Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const
     if (is_readable(stop_fd)) return true;
     return fail(std::move(initial).error());
   }
-  StatusReporter reporter(servers.options(), /*names_process=*/true);
+  StatusReporter reporter(servers.options());
   ProgramMonitor monitor(run_once ? ProbeUrls{} : settings.probe_urls, reporter);
   OutputManager outputs(settings, cache, reporter, run_once);
   outputs.set_configs(initial->configs);

@@ -13,7 +13,7 @@
 namespace cc::agent {
 
 // Probes every two seconds on its own thread, and does nothing without a URL. The health is unknown until the program
-// has been healthy once. `reporter` must name its process, and outlive the monitor. Thread-safe.
+// has been healthy once. `reporter` must outlive the monitor. Thread-safe.
 class ProgramMonitor {
  public:
   static constexpr std::chrono::seconds kStartupPeriod{60};

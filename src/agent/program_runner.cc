@@ -256,7 +256,7 @@ Error refuse_initial_configs(const ChildProcessSettings& settings, const ServerP
   LastGood none(DiskCache{});
   ProgramTrial trial(settings.selectors, none, fail(error));
   trial.submit_candidate(initial.configs, fail(error));
-  StatusReporter(servers.options(), /*names_process=*/true).report(trial.apply_reports());
+  StatusReporter(servers.options()).report(trial.apply_reports());
   return error;
 }
 
@@ -337,7 +337,7 @@ Result<int> supervise_child_process(const ChildProcessSettings& settings, Server
   }
   ProgramTrial trial(settings.selectors, last_good, std::move(good_variables));
   trial.submit_candidate(initial->configs, std::move(variables));
-  StatusReporter reporter(servers.options(), /*names_process=*/true);
+  StatusReporter reporter(servers.options());
   ConfigWatcher watcher(servers, reporter, settings.selectors, *std::move(initial));
   return Supervisor(settings, signals, trial, reporter).run(watcher);
 }

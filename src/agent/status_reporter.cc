@@ -63,9 +63,9 @@ std::string truncate_reason(std::string_view reason) {
 
 }  // namespace
 
-StatusReporter::StatusReporter(ServerPoolOptions options, bool names_process)
+StatusReporter::StatusReporter(ServerPoolOptions options)
     : servers_(with_report_timeout(std::move(options)), [](bool) {}),
-      process_(names_process ? std::optional(this_process()) : std::nullopt),
+      process_(this_process()),
       thread_([this] { run(); }) {}
 
 StatusReporter::~StatusReporter() {
@@ -106,9 +106,9 @@ void StatusReporter::resend_all() {
 
 void StatusReporter::report_work(std::optional<bool> is_healthy, std::optional<RequestCounts> requests) {
   const MutexLock lock(mutex_);
-  if (process_->is_goodbye) return;
-  process_->is_healthy = is_healthy;
-  process_->requests = requests;
+  if (process_.is_goodbye) return;
+  process_.is_healthy = is_healthy;
+  process_.requests = requests;
   for (auto& [address, entry] : reports_by_address_)
     entry.due_at = {};
   state_changed_.notify_all();
@@ -116,12 +116,12 @@ void StatusReporter::report_work(std::optional<bool> is_healthy, std::optional<R
 
 void StatusReporter::say_goodbye_at_end(std::optional<bool> is_healthy) {
   const MutexLock lock(mutex_);
-  process_->is_goodbye = true;
-  process_->is_healthy = is_healthy;
+  process_.is_goodbye = true;
+  process_.is_healthy = is_healthy;
 }
 
 bool StatusReporter::must_say_goodbye() const {
-  return is_closing_ && process_ && process_->is_goodbye && !is_server_down_;
+  return is_closing_ && process_.is_goodbye && !is_server_down_;
 }
 
 bool StatusReporter::has_unsent_result() const {
@@ -144,7 +144,7 @@ std::vector<ConfigApplyReport> StatusReporter::take_due_reports() {
   return due;
 }
 
-Result<> StatusReporter::send(const std::vector<ConfigApplyReport>& reports, std::optional<ProcessReport> process) {
+Result<> StatusReporter::send(const std::vector<ConfigApplyReport>& reports, const ProcessReport& process) {
   std::map<std::pair<ApplyState, std::string_view>, std::vector<contract::ReportedConfig>> requests;
   for (const ConfigApplyReport& item : reports)
     requests[{item.state, item.reason}].push_back({.address = item.address, .revision = item.revision});
@@ -176,13 +176,11 @@ void StatusReporter::run() {
       state_changed_.wait_until(lock, std::max(next, retry_at_));
       continue;
     }
-    std::optional<ProcessReport> process = process_;
-    if (process) {
-      process->is_goodbye = must_say_goodbye();
-      process_->requests.reset();  // Counts that are repeated later would look as if the traffic had ceased.
-    }
+    ProcessReport process = process_;
+    process.is_goodbye = must_say_goodbye();
+    process_.requests.reset();  // Counts that are repeated later would look as if the traffic had ceased.
     lock.unlock();
-    const Result<> sent = send(due, std::move(process));
+    const Result<> sent = send(due, process);
     // The watcher logs that no server responds.
     const bool should_retry = !sent && is_retryable(sent.error());
     if (!sent && !should_retry && std::exchange(logged, sent.error().message) != sent.error().message)

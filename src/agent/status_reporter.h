@@ -20,9 +20,8 @@ namespace cc::agent {
 // Thread-safe.
 class StatusReporter {
  public:
-  // With `names_process`, the reports carry an ID that is the same for all reporters of this process.
-  explicit StatusReporter(ServerPoolOptions options, bool names_process = false);
-  ~StatusReporter();  // Blocks for up to two seconds to deliver unsent results.
+  explicit StatusReporter(ServerPoolOptions options);  // All reporters of a process use the same process ID.
+  ~StatusReporter();                                   // Blocks for up to two seconds to deliver unsent results.
   StatusReporter(const StatusReporter&) = delete;
   StatusReporter& operator=(const StatusReporter&) = delete;
 
@@ -30,11 +29,10 @@ class StatusReporter {
   void report(const std::vector<ConfigApplyReport>& reports);
   // Schedules all reports to be resent soon. Call it when a node may have lost them.
   void resend_all();
-  // Resends all reports now, with the program's work. Later reports repeat `is_healthy`. Requires `names_process`.
+  // Resends all reports now, with the program's work. Later reports repeat `is_healthy`.
   void report_work(std::optional<bool> is_healthy, std::optional<RequestCounts> requests);
-  // Makes the destructor say that this process ends as planned, which delays it by at most a second. Requires
-  // `names_process`.
-  void say_goodbye_at_end(std::optional<bool> is_healthy);
+  // Makes the destructor say that this process ends as planned, which delays it by at most a second.
+  void say_goodbye_at_end(std::optional<bool> is_healthy = std::nullopt);
 
  private:
   struct QueuedReport {
@@ -47,12 +45,12 @@ class StatusReporter {
   std::vector<ConfigApplyReport> take_due_reports() REQUIRES(mutex_);
   bool has_unsent_result() const REQUIRES(mutex_);
   bool must_say_goodbye() const REQUIRES(mutex_);
-  Result<> send(const std::vector<ConfigApplyReport>& reports, std::optional<ProcessReport> process);
+  Result<> send(const std::vector<ConfigApplyReport>& reports, const ProcessReport& process);
 
   ServerPool servers_;
   Mutex mutex_;
   std::map<std::string, QueuedReport> reports_by_address_ GUARDED_BY(mutex_);
-  std::optional<ProcessReport> process_ GUARDED_BY(mutex_);
+  ProcessReport process_ GUARDED_BY(mutex_);
   SteadyTime retry_at_ GUARDED_BY(mutex_){};
   bool is_server_down_ GUARDED_BY(mutex_) = false;
   bool is_closing_ GUARDED_BY(mutex_) = false;

@@ -1,4 +1,4 @@
-"""What agent and run report about their process: its program's health and counts of requests, and a planned end."""
+"""What agent, run and watch report about their process: its program's health and counts of requests, and a planned end."""
 
 import contextlib
 import functools
@@ -98,6 +98,28 @@ def test_goodbye_reaches_the_configs_of_every_state(start, admin, address, tmp_p
 def test_run_says_goodbye_only_at_a_planned_end(reader, proxy, address, end, status, goodbye):
     reader("run", "--restart", "--from", address, "--", "sh", "-c", end, expect=status)
     assert reported(proxy, "goodbye")[-1] is goodbye
+
+
+@pytest.mark.parametrize(
+    "options, status, goodbye",
+    [
+        (["--initial", "--once", "--exec", "true"], 0, True),
+        (["--timeout", "100ms", "--exec", "true"], 0, True),
+        (["--initial", "--once", "--exec", "false"], 1, None),
+    ],
+    ids=["job", "job without a change", "failed job"],
+)
+def test_watch_says_goodbye_only_at_a_planned_end(reader, proxy, address, options, status, goodbye):
+    reader("watch", address, *options, expect=status)
+    assert reported(proxy, "goodbye")[-1] is goodbye
+
+
+def test_watch_that_is_stopped_leaves_the_list_and_still_ends_by_the_signal(start, admin, address):
+    admin.publish(address, b"a: 1\n")
+    watch = start("watch", address, "--initial", "--exec", "true")
+    wait_for_state(watch, admin, address, "applied")
+    assert watch.end() == -signal.SIGTERM
+    assert admin.items("/v1/instances", address=address) == []
 
 
 def test_restart_by_run_is_not_unhealthy_and_is_applied_once_healthy(start, proxy, site, admin, address):

@@ -1,6 +1,9 @@
 #include "contract/configs/watch.h"
 
+#include <sys/eventfd.h>
+
 #include <chrono>
+#include <cstdlib>
 #include <map>
 #include <optional>
 #include <set>
@@ -10,11 +13,14 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "agent/config_watcher.h"
 #include "agent/status_reporter.h"
 #include "api_client/delta_read.h"
 #include "api_client/watch.h"
 #include "base/crypto/crypto.h"
 #include "base/lru_cache.h"
+#include "base/mutex.h"
+#include "base/system/unique_fd.h"
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/clients/agent_options.h"
@@ -77,6 +83,63 @@ bool is_transient_error(const Error& error) {
          error.code == Code::internal;
 }
 
+// Reports the results of --exec. The watch's requests cannot be interrupted, so a thread waits for the signals that end
+// the process, and says goodbye first.
+class ExecReporter {
+ public:
+  explicit ExecReporter(agent::ServerPoolOptions servers) : reporter_(std::in_place, std::move(servers)) {}
+
+  // A signal takes effect only once this is unlocked.
+  RecursiveMutex& mutex() { return mutex_; }
+  DeferredSignals& signals() { return *signals_; }  // Requires the lock.
+
+  void resend_all() {
+    const RecursiveMutexLock lock(mutex_);
+    reporter_->resend_all();
+  }
+  void report(const agent::ConfigApplyReport& report, bool deleted) {
+    const RecursiveMutexLock lock(mutex_);
+    std::erase_if(reports_, [&](const agent::ConfigApplyReport& other) { return other.address == report.address; });
+    unreported_.erase(report.address);
+    if (!deleted) reports_.push_back(report);
+    reporter_->report(reports_);
+  }
+  // Makes the goodbye name this config even if the command never gets it.
+  void add_watched(const contract::WatchEvent& change) {
+    const RecursiveMutexLock lock(mutex_);
+    unreported_[change.address] = change.revision;
+  }
+  void say_goodbye() {
+    const RecursiveMutexLock lock(mutex_);
+    for (const auto& [address, revision] : std::exchange(unreported_, {}))
+      reports_.push_back({.address = address, .revision = revision, .state = agent::ApplyState::applying});
+    reporter_->report(reports_);
+    reporter_->say_goodbye_at_end();
+  }
+
+ private:
+  void end_at_signal(const std::stop_token& stop) {
+    const UniqueFd stopped(::eventfd(0, EFD_CLOEXEC));
+    const std::stop_callback wake_up(stop, [&] { ::eventfd_write(stopped.get(), 1); });
+    while (DeferredSignals::pending_signal() == 0 && !stop.stop_requested())
+      agent::wait_readable({signals_->wakeup_fd(), stopped.get()}, -1ms);
+    const int signal = DeferredSignals::pending_signal();
+    if (signal == 0) return;
+    const RecursiveMutexLock lock(mutex_);
+    say_goodbye();
+    reporter_.reset();
+    signals_.reset();
+    std::_Exit(128 + signal);  // The first process of a container survives its own signal.
+  }
+
+  RecursiveMutex mutex_;
+  std::optional<DeferredSignals> signals_{std::in_place};
+  std::optional<agent::StatusReporter> reporter_;
+  std::vector<agent::ConfigApplyReport> reports_;
+  std::map<std::string, Revision> unreported_;
+  std::jthread thread_{[this](const std::stop_token& stop) { end_at_signal(stop); }};
+};
+
 class ConfigWatcher {
  public:
   ConfigWatcher(Session& session, const WatchOptions& options, std::vector<contract::WatchItem> items)
@@ -100,14 +163,16 @@ class ConfigWatcher {
     for (const contract::WatchEvent& change : batch.changes) {
       const bool should_report =
           options_.after_revision ? change.revision > *options_.after_revision : options_.initial && !change.deleted;
+      if (reporter_ && !change.deleted) reporter_->add_watched(change);
       if (!should_report) states_[change.address] = ConfigState::from_change(change);
     }
     skip_until_revision_ = options_.after_revision.value_or(0);
     for (;;) {
       TRY(const bool is_complete, process_batch(std::move(batch)));
-      if (options_.once && has_printed_ && is_complete) return {};
-      if (deadline_ && clock_.now() >= *deadline_) {
-        if (!options_.once) return {};
+      const bool is_done = options_.once && has_printed_ && is_complete;
+      if (is_done || (deadline_ && clock_.now() >= *deadline_)) {
+        if (reporter_) reporter_->say_goodbye();
+        if (is_done || !options_.once) return {};
         return fail(Code::timeout, tr("no changes within {}", options_.timeout));
       }
       TRY(batch, with_retry([&] { return poll_once(); }));
@@ -303,12 +368,6 @@ class ConfigWatcher {
     return std::nullopt;
   }
 
-  void set_report(const agent::ConfigApplyReport& report, bool deleted) {
-    std::erase_if(reports_, [&](const agent::ConfigApplyReport& other) { return other.address == report.address; });
-    if (!deleted) reports_.push_back(report);
-    reporter_->report(reports_);
-  }
-
   // `read`: the result of read_config(); nothing for a deletion.
   Result<> run_command(const contract::WatchEvent& change, std::optional<Result<http::ClientResponse>> read) {
     const bool deleted = !read.has_value();
@@ -330,7 +389,8 @@ class ConfigWatcher {
       content = std::move(response->body);
     }
     // Signals are deferred until the directory is deleted, because it contains configs.
-    DeferredSignals signals;
+    const RecursiveMutexLock lock(reporter_->mutex());
+    if (DeferredSignals::pending_signal() != 0) return {};
     TRY(const TempDirectory directory, TempDirectory::create());
     Path input = "/dev/null";
     if (!deleted) {
@@ -341,11 +401,11 @@ class ConfigWatcher {
     }
     agent::ConfigApplyReport report{
         .address = change.address, .revision = revision, .state = agent::ApplyState::applying};
-    set_report(report, deleted);
-    TRY(const int status, run_hook(options_.command, variables, input, signals));
+    reporter_->report(report, deleted);
+    TRY(const int status, run_hook(options_.command, variables, input, reporter_->signals()));
     report.state = status == 0 ? agent::ApplyState::applied : agent::ApplyState::refused;
     if (status != 0) report.reason = fmt::format("the command failed with status {}", status);
-    if (DeferredSignals::pending_signal() == 0) set_report(report, deleted);
+    if (DeferredSignals::pending_signal() == 0) reporter_->report(report, deleted);
     if (status == 0 || DeferredSignals::pending_signal() != 0) return {};
     const std::string message = tr("the command failed with status {} for {}", status, change.address);
     if (options_.once) return fail(Code::internal, message);
@@ -365,8 +425,7 @@ class ConfigWatcher {
   Revision latest_read_revision_ = 0;          // of the contents that the command got
   bool has_printed_ = false;
   LruCache<CachedContent> content_cache_{kMaxContentCacheBytes};  // by address; the server sends deltas against these
-  std::vector<agent::ConfigApplyReport> reports_;
-  std::optional<agent::StatusReporter> reporter_;  // with a command
+  std::optional<ExecReporter> reporter_;                          // with a command
 };
 
 Result<> run_watch(Session& session, const WatchOptions& options) {
