@@ -41,7 +41,7 @@ void ProgramMonitor::program_started() {
 
 bool ProgramMonitor::is_starting() const {
   const MutexLock lock(mutex_);
-  return steady_now() < starting_until_;
+  return starting_until_ != SteadyTime{} && (was_healthy_ || steady_now() < starting_until_);
 }
 
 void ProgramMonitor::say_goodbye() {
@@ -74,7 +74,7 @@ void ProgramMonitor::run(const std::stop_token& stop) {
     if (is_current && (has_passed || (was_healthy_ && steady_now() >= starting_until_))) {
       is_healthy = has_passed;
       was_healthy_ = true;
-      starting_until_ = {};
+      if (has_passed) starting_until_ = {};
       failed_probes_ = has_passed ? 0 : failed_probes_ + 1;
     }
     if (is_current && counts) {

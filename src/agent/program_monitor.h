@@ -22,9 +22,10 @@ class ProgramMonitor {
 
   // Call it before the program is stopped on purpose. Nothing is reported about it until program_started().
   void program_stopping();
-  // The program is not unhealthy while is_starting(). Its counts are added to those of its earlier runs.
+  // The program is not unhealthy for kStartupPeriod. Its counts are added to those of its earlier runs.
   void program_started();
-  // Whether the program has a health URL, started within kStartupPeriod, and has not been healthy since.
+  // Whether the program has yet to pass its health check. A check that has never passed may have a wrong URL, and is
+  // awaited only for kStartupPeriod.
   bool is_starting() const;
 
   // Makes the reporter say that this process ends as planned.
