@@ -415,21 +415,23 @@ Result<> FileReconciler::await_confirmation(const Hook& confirmation) {
 
 // Runs each distinct hook of these files once. Returns false if any failed; those stay pending.
 bool FileReconciler::run_hooks(const std::set<std::string>& paths) {
-  using Results = std::vector<std::pair<const Hook*, Result<>>>;
-  const auto run_once = [](Results& results, const Hook& hook, const auto& run) {
-    const auto known = std::ranges::find_if(results, [&](const auto& other) { return *other.first == hook; });
-    return known != results.end() ? known->second : results.emplace_back(&hook, run()).second;
+  using Results = std::list<std::pair<Hook, Result<>>>;
+  const auto run_once = [this](Results& results, const Hook& hook, auto run) -> const Result<>& {
+    const auto known = std::ranges::find(results, hook, &Results::value_type::first);
+    return known != results.end() ? known->second : results.emplace_back(hook, (this->*run)(hook)).second;
   };
   Results actions, confirmations;
+  // A confirmation can be shared by files with different actions, so all actions come first.
+  for (const FileSettings& file : settings_.files)
+    if (paths.contains(file.path)) run_once(actions, file.on_change, &FileReconciler::run_logged);
   std::set<std::string> failed;
   for (const FileSettings& file : settings_.files) {
     const std::string path = file.path.string();
     if (!paths.contains(path)) continue;
-    const Result<> result = run_once(actions, file.on_change, [&] { return run_logged(file.on_change); });
+    const Result<>& result = run_once(actions, file.on_change, &FileReconciler::run_logged);
     Outcome outcome = record_hook_result(file, result);
     if (result && !file.confirm_hook.empty()) {
-      const Result<> confirmed =
-          run_once(confirmations, file.confirm_hook, [&] { return await_confirmation(file.confirm_hook); });
+      const Result<>& confirmed = run_once(confirmations, file.confirm_hook, &FileReconciler::await_confirmation);
       outcome = confirmed ? Outcome::confirmed : Outcome::unconfirmed;
       if (!confirmed)
         record_refusal(failed_hooks_, file, fmt::format("the program did not confirm {}", path), confirmed.error());

@@ -656,6 +656,17 @@ files:
     assert file.read_text() == "a: good\n" and (tmp_path / "b").read_text() == "b: 2\n"
 
 
+def test_shared_confirmation_waits_for_the_commands_of_all_its_files(reader, admin, address, tmp_path):
+    admin.publish(address, b"a: 1\n")
+    text = """
+confirm_timeout: 0s
+files:
+- {path: <folder>/a, config: <key>, command: "true", confirm: test -e <folder>/told}
+- {path: <folder>/b, config: <key>, command: touch <folder>/told, confirm: test -e <folder>/told}
+"""
+    reader("agent", "--once", "--config", settings(tmp_path, text, key=address))
+
+
 def test_agent_goes_back_to_its_copy_if_it_was_killed_during_a_reload(reader, admin, address, tmp_path):
     agent = ["agent", "--once", "--file", f"{address}={tmp_path}/a", "--command"]
     admin.publish(address, b"a: good\n")
