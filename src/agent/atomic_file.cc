@@ -139,12 +139,10 @@ Result<PreviewDirectory> PreviewDirectory::create(const Path& path, std::string_
   std::string directory = parent / "config-center-check-XXXXXX";
   if (::mkdtemp(directory.data()) == nullptr) return file_error(errors::AgentFileCreate{}, directory, errno);
   PreviewDirectory preview(directory / path.filename());
-  for (std::filesystem::directory_iterator it(path.parent_path(), error), end; !error && it != end;
-       it.increment(error)) {
-    const Path name = it->path().filename();
-    if (name != path.filename()) std::filesystem::create_symlink(it->path(), directory / name, ignored);
-  }
   TRYV(write_file(preview.file(), content, 0600));
+  // The link to `path` itself fails, because that name is taken.
+  for (std::filesystem::directory_iterator it(path.parent_path(), error), end; !error && it != end; it.increment(error))
+    std::filesystem::create_symlink(it->path(), directory / it->path().filename(), ignored);
   return preview;
 }
 

@@ -2,10 +2,8 @@
 
 #include <poll.h>
 #include <sys/eventfd.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cstdint>
 #include <random>
 #include <utility>
 
@@ -48,7 +46,8 @@ Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vect
                                             int stop_fd) {
   const SteadyTime deadline = steady_now() + start_timeout;
   std::minstd_rand random{std::random_device()()};
-  const ConfigSet known = cache.load().value_or(ConfigSet{});
+  auto cached = cache.load();
+  const ConfigSet known = cached.value_or(ConfigSet{});
   for (auto delay = kInitialConnectDelay;; delay = std::min(delay * 2, kMaxConnectDelay)) {
     auto configs = fetch_configs(servers, selectors, known);
     if (configs) return InitialConfigs{.configs = *std::move(configs)};
@@ -59,7 +58,6 @@ Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vect
       if (stop_fd < 0 || !is_readable(stop_fd)) continue;
       return fail(errors::AgentStoppedEarly{});
     }
-    auto cached = cache.load();
     if (!cached) {
       // A proxy's error response can be an entire page.
       const Error& error = configs.error();
@@ -92,22 +90,19 @@ ConfigWatcher::ConfigWatcher(ServerPool& servers, StatusReporter& reporter, std:
 ConfigWatcher::~ConfigWatcher() {
   thread_.request_stop();
   servers_.interrupt();
-  thread_.join();
-  ::close(update_event_fd_);
 }
 
 std::optional<ConfigSet> ConfigWatcher::take_update() {
-  std::uint64_t count = 0;
+  eventfd_t count = 0;
   const MutexLock lock(mutex_);
-  if (::read(update_event_fd_, &count, sizeof count) < 0) count = 0;  // it was not readable
+  ::eventfd_read(update_event_fd(), &count);
   return std::exchange(latest_, std::nullopt);
 }
 
 void ConfigWatcher::publish_update(const ConfigSet& configs) {
   const MutexLock lock(mutex_);
   latest_ = configs;
-  const std::uint64_t increment = 1;
-  if (::write(update_event_fd_, &increment, sizeof increment) < 0) return;  // it is already readable
+  ::eventfd_write(update_event_fd(), 1);
 }
 
 void ConfigWatcher::run(const std::stop_token& stop, ConfigSet configs, bool from_disk) {

@@ -11,6 +11,7 @@
 #include "agent/disk_cache.h"
 #include "agent/status_reporter.h"
 #include "base/mutex.h"
+#include "base/system/unique_fd.h"
 
 namespace cc::agent {
 
@@ -41,7 +42,7 @@ class ConfigWatcher {
   ConfigWatcher& operator=(const ConfigWatcher&) = delete;
 
   // Returns a descriptor, owned by the watcher, that is readable while an update is available.
-  int update_event_fd() const { return update_event_fd_; }
+  int update_event_fd() const { return update_event_fd_.get(); }
   // Returns the latest configs, or nullopt if they have not changed since the last call.
   std::optional<ConfigSet> take_update();
 
@@ -52,7 +53,7 @@ class ConfigWatcher {
   ServerPool& servers_;
   StatusReporter& reporter_;
   const std::vector<std::string> selectors_;
-  const int update_event_fd_;
+  const UniqueFd update_event_fd_;
   Mutex mutex_;
   std::optional<ConfigSet> latest_ GUARDED_BY(mutex_);
   std::jthread thread_;

@@ -20,6 +20,7 @@
 #include "agent/process_lookup.h"
 #include "base/clock.h"
 #include "base/system/exec_arguments.h"
+#include "base/system/unique_fd.h"
 #include "base/text/text.h"
 #include "net/http/client/url.h"
 
@@ -85,25 +86,18 @@ Result<> send_action_request(const Hook& hook, std::chrono::milliseconds timeout
 // Captures the output of a command in a memory file. A pipe would stay open if the command starts a service.
 class CapturedOutput {
  public:
-  CapturedOutput() : fd_(::memfd_create("output", MFD_CLOEXEC)) {}
-  ~CapturedOutput() {
-    if (fd_ >= 0) ::close(fd_);
-  }
-  CapturedOutput(const CapturedOutput&) = delete;
-  CapturedOutput& operator=(const CapturedOutput&) = delete;
-
-  int fd() const { return fd_; }
+  int fd() const { return fd_.get(); }
   // The end of the output, which usually contains the error.
   std::string tail() const {
     std::string text(kMaxOutputBytes, '\0');
-    const off_t size = ::lseek(fd_, 0, SEEK_END);
-    const ssize_t count = ::pread(fd_, text.data(), text.size(), std::max<off_t>(0, size - off_t(kMaxOutputBytes)));
+    const off_t size = ::lseek(fd(), 0, SEEK_END);
+    const ssize_t count = ::pread(fd(), text.data(), text.size(), std::max<off_t>(0, size - off_t(kMaxOutputBytes)));
     text.resize(static_cast<std::size_t>(std::max<ssize_t>(0, count)));
     return std::string(trim(text));
   }
 
  private:
-  int fd_;
+  UniqueFd fd_{::memfd_create("output", MFD_CLOEXEC)};
 };
 
 Result<pid_t> start_command(const std::vector<std::string>& command, const EnvironmentVariables& variables,
