@@ -114,7 +114,6 @@ Result<FlatKeyValues> resolve_placeholders_with_env(const FlatKeyValues& key_val
 
 RenderedEnvVariables to_env_variables(const FlatKeyValues& key_values, const EnvNamingRules& naming) {
   RenderedEnvVariables variables;
-  std::map<std::string, std::string_view> key_by_name;
   for (const auto& [key, value, type] : key_values) {
     const std::string name = naming.to_env_name(key);
     if (name.empty()) continue;
@@ -131,7 +130,7 @@ RenderedEnvVariables to_env_variables(const FlatKeyValues& key_values, const Env
       variables.warnings.push_back(fmt::format("{} is not set: its value contains a null character", name));
       continue;
     }
-    const auto [it, is_new] = key_by_name.emplace(name, key);
+    const auto [it, is_new] = variables.key_by_name.emplace(name, key);
     if (!is_new) {
       variables.warnings.push_back(fmt::format(
           "{} is set from \"{}\" and not from \"{}\", because both keys result in this name", name, key, it->second));

@@ -41,6 +41,7 @@ Result<FlatKeyValues> resolve_placeholders_with_env(const FlatKeyValues& key_val
 
 struct RenderedEnvVariables {
   std::map<std::string, std::string> values;
+  std::map<std::string, std::string> key_by_name;
   std::vector<std::string> warnings;  // Name collisions and invalid values.
 };
 

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
+#include <iterator>
 #include <optional>
 #include <random>
 #include <utility>
@@ -31,6 +32,7 @@ using std::chrono::milliseconds;
 using EnvMap = ProgramTrial::EnvMap;
 
 constexpr int kExitNotFound = 127, kExitCannotExecute = 126;  // the exit statuses of a shell
+constexpr std::size_t kMaxRestartKeys = 20;                   // A node keeps no more.
 constexpr milliseconds kForever{-1};
 constexpr milliseconds kGroupPollInterval{20};  // only the end of a child process causes a signal
 constexpr milliseconds kStartupPollInterval{200};
@@ -45,6 +47,43 @@ int report_start_failure(const std::string& program, int error) {
 
 bool is_shutdown_signal(int signal) {
   return signal == SIGTERM || signal == SIGINT || signal == SIGQUIT;
+}
+
+// Returns the variables to add to the inherited environment, and adds their keys to `key_by_name`. Fails with not_found
+// if a config does not exist.
+Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const ConfigSet& configs, EnvMap& key_by_name) {
+  for (const std::string& selector : settings.selectors) {
+    if (!select_configs(configs, std::vector{selector}).empty()) continue;
+    if (is_prefix_selector(selector)) return fail(errors::AgentPrefixEmpty{.prefix = selector});
+    return fail(errors::AgentConfigNotFound{.name = selector});
+  }
+  TRY(const MergedConfigs merged, merge_configs(configs, settings.selectors, settings.profiles, find_process_variable));
+  for (const std::string& warning : merged.warnings)
+    log.warn(warning);
+  // A placeholder has the value that the program gets for that key.
+  PlaceholderOptions options{.use_relaxed_binding = true};
+  const EnvNamingRules naming{.prefix = settings.variable_prefix,
+                              .style = settings.key_options.variable_style,
+                              .verbatim_keys = merged.env_format_keys};
+  if (!settings.override_existing_env) options.env_override_naming = naming;
+  const auto resolve = [&](const FlatKeyValues& written) { return resolve_placeholders_with_env(written, options); };
+  TRY(const FlatKeyValues keys,
+      settings.key_options.keep_placeholders ? merged.key_values : resolve_merged_placeholders(merged, resolve));
+  RenderedEnvVariables variables = to_env_variables(keys, naming);
+  for (const std::string& warning : variables.warnings)
+    log.warn(warning);
+  for (const auto& [name, key] : variables.key_by_name)
+    key_by_name[name] = key;
+  if (!settings.override_existing_env) {
+    std::string preserved;
+    std::erase_if(variables.values, [&](const auto& entry) {
+      if (std::getenv(entry.first.c_str()) == nullptr) return false;
+      preserved += (preserved.empty() ? "" : ", ") + entry.first;
+      return true;
+    });
+    if (!preserved.empty()) log.info("existing variables are not replaced", {{"variables", preserved}});
+  }
+  return std::move(variables.values);
 }
 
 // While this exists, signals are read from a file descriptor. Threads that are started meanwhile do not receive them.
@@ -85,12 +124,14 @@ class SignalQueue {
 
 class Supervisor {
  public:
-  Supervisor(const ChildProcessSettings& settings, SignalQueue& signals, ProgramTrial& trial, StatusReporter& reporter)
+  Supervisor(const ChildProcessSettings& settings, SignalQueue& signals, ProgramTrial& trial, StatusReporter& reporter,
+             EnvMap key_by_name)
       : settings_(settings),
         signals_(signals),
         trial_(trial),
         reporter_(reporter),
-        monitor_(settings.probe_urls, reporter) {}
+        monitor_(settings.probe_urls, reporter),
+        key_by_name_(std::move(key_by_name)) {}
 
   int run(ConfigWatcher& watcher) {
     if (const int failed = start(); failed != 0) return failed;
@@ -128,8 +169,8 @@ class Supervisor {
     give_up_due_.reset();
     monitor_.program_started();
     for (;;) {
-      const EnvMap& variables = trial_.activate_env(steady_now());
-      const auto started = group_.start(settings_.command, build_environ(variables), signals_.original_mask());
+      started_with_ = trial_.activate_env(steady_now());
+      const auto started = group_.start(settings_.command, build_environ(started_with_), signals_.original_mask());
       report();
       if (started) return 0;
       const int status = report_start_failure(settings_.command.front(), started.error());
@@ -144,7 +185,17 @@ class Supervisor {
       for (ConfigApplyReport& entry : reports)
         if (entry.state != ApplyState::refused) entry.state = ApplyState::delivered;
     }
-    reporter_.report(reports);
+    reporter_.report(reports, restart_keys_);
+  }
+
+  // Returns the keys of the variables that were added, changed or removed since the program started.
+  std::vector<std::string> find_restart_keys(const EnvMap& variables) const {
+    EnvMap differences;
+    std::ranges::set_symmetric_difference(started_with_, variables, std::inserter(differences, differences.end()));
+    std::vector<std::string> keys;
+    for (const auto& [name, value] : differences)
+      if (keys.size() < kMaxRestartKeys) keys.push_back(key_by_name_.at(name));
+    return keys;
   }
 
   std::optional<SteadyTime> next_stage_at() const {
@@ -213,7 +264,7 @@ class Supervisor {
   }
 
   void handle_configs(ConfigSet configs) {
-    auto variables = build_child_env(settings_, configs);
+    auto variables = build_child_env(settings_, configs, key_by_name_);
     if (!variables)
       log.error("cannot use the new configs; the program keeps its variables", {{"reason", variables.error()}});
     trial_.submit_candidate(std::move(configs), std::move(variables));
@@ -231,7 +282,7 @@ class Supervisor {
     if (settings_.change_mode == ConfigChangeMode::signal) {
       log.info("configs changed; sending a signal to the program", {{"signal", signal_name(settings_.change_signal)}});
       group_.signal_leader(settings_.change_signal);
-      trial_.activate_env(steady_now());
+      restart_keys_ = find_restart_keys(trial_.activate_env(steady_now()));
       return report();
     }
     log.info("configs changed; restarting the program");
@@ -245,6 +296,8 @@ class Supervisor {
   StatusReporter& reporter_;
   ProgramMonitor monitor_;
   ProcessGroup group_;
+  EnvMap started_with_, key_by_name_;
+  std::vector<std::string> restart_keys_;
   bool is_restarting_ = false, is_shutting_down_ = false, has_sent_stop_signal_ = false, has_handled_exit_ = false;
   std::optional<SteadyTime> change_due_, kill_due_, give_up_due_;
 };
@@ -264,7 +317,8 @@ Error refuse_initial_configs(const ChildProcessSettings& settings, const ServerP
 Result<int> exec_program(const ChildProcessSettings& settings, ServerPool& servers, const DiskCache& cache) {
   TRY(const InitialConfigs initial,
       load_initial_configs(servers, settings.selectors, cache, settings.start_timeout, -1));
-  const auto variables = build_child_env(settings, initial.configs);
+  EnvMap key_by_name;
+  const auto variables = build_child_env(settings, initial.configs, key_by_name);
   if (!variables) return fail(refuse_initial_configs(settings, servers, initial, variables.error()));
   LastGood(cache).accept(initial.configs);
   std::vector<std::string> args = settings.command;
@@ -274,39 +328,6 @@ Result<int> exec_program(const ChildProcessSettings& settings, ServerPool& serve
 }
 
 }  // namespace
-
-Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const ConfigSet& configs) {
-  for (const std::string& selector : settings.selectors) {
-    if (!select_configs(configs, std::vector{selector}).empty()) continue;
-    if (is_prefix_selector(selector)) return fail(errors::AgentPrefixEmpty{.prefix = selector});
-    return fail(errors::AgentConfigNotFound{.name = selector});
-  }
-  TRY(const MergedConfigs merged, merge_configs(configs, settings.selectors, settings.profiles, find_process_variable));
-  for (const std::string& warning : merged.warnings)
-    log.warn(warning);
-  // A placeholder has the value that the program gets for that key.
-  PlaceholderOptions options{.use_relaxed_binding = true};
-  const EnvNamingRules naming{.prefix = settings.variable_prefix,
-                              .style = settings.key_options.variable_style,
-                              .verbatim_keys = merged.env_format_keys};
-  if (!settings.override_existing_env) options.env_override_naming = naming;
-  const auto resolve = [&](const FlatKeyValues& written) { return resolve_placeholders_with_env(written, options); };
-  TRY(const FlatKeyValues keys,
-      settings.key_options.keep_placeholders ? merged.key_values : resolve_merged_placeholders(merged, resolve));
-  RenderedEnvVariables variables = to_env_variables(keys, naming);
-  for (const std::string& warning : variables.warnings)
-    log.warn(warning);
-  if (!settings.override_existing_env) {
-    std::string preserved;
-    std::erase_if(variables.values, [&](const auto& entry) {
-      if (std::getenv(entry.first.c_str()) == nullptr) return false;
-      preserved += (preserved.empty() ? "" : ", ") + entry.first;
-      return true;
-    });
-    if (!preserved.empty()) log.info("existing variables are not replaced", {{"variables", preserved}});
-  }
-  return std::move(variables.values);
-}
 
 Result<int> supervise_child_process(const ChildProcessSettings& settings, ServerPool& servers, const DiskCache& cache) {
   if (settings.change_mode == ConfigChangeMode::none) return exec_program(settings, servers, cache);
@@ -325,11 +346,13 @@ Result<int> supervise_child_process(const ChildProcessSettings& settings, Server
     if (is_shutdown_signal(number) || number == SIGHUP || number == SIGUSR1 || number == SIGUSR2) return 128 + number;
     initial = load_initial();
   }
-  auto variables = build_child_env(settings, initial->configs);
+  EnvMap key_by_name;
+  auto variables = build_child_env(settings, initial->configs, key_by_name);
   LastGood last_good(good_cache);
   const ConfigSet& good = last_good.configs();
   // The same configs are not rendered twice, which would repeat their warnings.
-  auto good_variables = good.by_address == initial->configs.by_address ? variables : build_child_env(settings, good);
+  auto good_variables =
+      good.by_address == initial->configs.by_address ? variables : build_child_env(settings, good, key_by_name);
   if (!variables) {
     if (!good_variables || variables.error().code == Code::not_found)
       return fail(refuse_initial_configs(settings, servers, *initial, variables.error()));
@@ -339,7 +362,7 @@ Result<int> supervise_child_process(const ChildProcessSettings& settings, Server
   trial.submit_candidate(initial->configs, std::move(variables));
   StatusReporter reporter(servers.options());
   ConfigWatcher watcher(servers, reporter, settings.selectors, *std::move(initial));
-  return Supervisor(settings, signals, trial, reporter).run(watcher);
+  return Supervisor(settings, signals, trial, reporter, std::move(key_by_name)).run(watcher);
 }
 
 }  // namespace cc::agent

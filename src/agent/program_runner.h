@@ -3,7 +3,6 @@
 
 #include <chrono>
 #include <csignal>
-#include <map>
 #include <string>
 #include <vector>
 
@@ -31,10 +30,6 @@ struct ChildProcessSettings {
   std::chrono::milliseconds stop_timeout{30'000};  // before SIGKILL
   std::chrono::milliseconds splay{0};  // random delay up to this time, so that not all instances restart together
 };
-
-// Returns the variables to add to the inherited environment. Fails with not_found if a config does not exist.
-Result<std::map<std::string, std::string>> build_child_env(const ChildProcessSettings& settings,
-                                                           const ConfigSet& configs);
 
 // With ConfigChangeMode::none, the program replaces this process and the call returns only on error. Otherwise blocks,
 // forwarding signals, and returns the program's exit status: 128 + N if signal N killed it, 127 if it does not exist,

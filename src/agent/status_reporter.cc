@@ -13,7 +13,6 @@
 #include "api_client/call.h"
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
-#include "contract/cluster/instances.h"
 
 namespace cc::agent {
 namespace {
@@ -81,9 +80,11 @@ StatusReporter::~StatusReporter() {
   thread_.join();
 }
 
-void StatusReporter::report(const std::vector<ConfigApplyReport>& reports) {
+void StatusReporter::report(const std::vector<ConfigApplyReport>& reports, std::vector<std::string> restart_keys) {
   const SteadyTime now = steady_now();
   const MutexLock lock(mutex_);
+  if (restart_keys != restart_keys_) reports_by_address_.clear();
+  restart_keys_ = std::move(restart_keys);
   std::map<std::string, QueuedReport> next;
   for (const ConfigApplyReport& item : reports) {
     const auto known = reports_by_address_.find(item.address);
@@ -144,7 +145,8 @@ std::vector<ConfigApplyReport> StatusReporter::take_due_reports() {
   return due;
 }
 
-Result<> StatusReporter::send(const std::vector<ConfigApplyReport>& reports, const ProcessReport& process) {
+// `body` has what all requests share.
+Result<> StatusReporter::send(const std::vector<ConfigApplyReport>& reports, contract::InstanceReport body) {
   std::map<std::pair<ApplyState, std::string_view>, std::vector<contract::ReportedConfig>> requests;
   for (const ConfigApplyReport& item : reports)
     requests[{item.state, item.reason}].push_back({.address = item.address, .revision = item.revision});
@@ -153,10 +155,9 @@ Result<> StatusReporter::send(const std::vector<ConfigApplyReport>& reports, con
     constexpr std::size_t kBatchSize = contract::InstanceReport::kMaxConfigs;
     for (std::size_t first = 0; first < configs.size(); first += kBatchSize) {
       const auto batch = std::span(configs).subspan(first, std::min(kBatchSize, configs.size() - first));
-      const contract::InstanceReport body{.state = to_report_state(status.first),
-                                          .reason = truncate_reason(status.second),
-                                          .configs = {batch.begin(), batch.end()},
-                                          .process = process};
+      body.state = to_report_state(status.first);
+      body.reason = truncate_reason(status.second);
+      body.configs.assign(batch.begin(), batch.end());
       TRYV(servers_.send(api_client::make_request(contract::kReportInstanceState, body)));
     }
   }
@@ -176,11 +177,11 @@ void StatusReporter::run() {
       state_changed_.wait_until(lock, std::max(next, retry_at_));
       continue;
     }
-    ProcessReport process = process_;
-    process.is_goodbye = must_say_goodbye();
+    contract::InstanceReport shared{.restart_keys = restart_keys_, .process = process_};
+    shared.process->is_goodbye = must_say_goodbye();
     process_.requests.reset();  // Counts that are repeated later would look as if the traffic had ceased.
     lock.unlock();
-    const Result<> sent = send(due, process);
+    const Result<> sent = send(due, std::move(shared));
     // The watcher logs that no server responds.
     const bool should_retry = !sent && is_retryable(sent.error());
     if (!sent && !should_retry && std::exchange(logged, sent.error().message) != sent.error().message)

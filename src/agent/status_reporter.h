@@ -11,7 +11,7 @@
 #include "agent/server_pool.h"
 #include "base/clock.h"
 #include "base/mutex.h"
-#include "model/process.h"
+#include "contract/cluster/instances.h"
 
 namespace cc::agent {
 
@@ -25,8 +25,9 @@ class StatusReporter {
   StatusReporter(const StatusReporter&) = delete;
   StatusReporter& operator=(const StatusReporter&) = delete;
 
-  // Replaces the current set of reports, and queues those that changed for sending.
-  void report(const std::vector<ConfigApplyReport>& reports);
+  // Replaces the current set of reports, and queues those that changed for sending. Each carries `restart_keys`, the
+  // keys whose new values the program gets only by a restart.
+  void report(const std::vector<ConfigApplyReport>& reports, std::vector<std::string> restart_keys = {});
   // Schedules all reports to be resent soon. Call it when a node may have lost them.
   void resend_all();
   // Resends all reports now, with the program's work. Later reports repeat `is_healthy`.
@@ -45,11 +46,12 @@ class StatusReporter {
   std::vector<ConfigApplyReport> take_due_reports() REQUIRES(mutex_);
   bool has_unsent_result() const REQUIRES(mutex_);
   bool must_say_goodbye() const REQUIRES(mutex_);
-  Result<> send(const std::vector<ConfigApplyReport>& reports, const ProcessReport& process);
+  Result<> send(const std::vector<ConfigApplyReport>& reports, contract::InstanceReport body);
 
   ServerPool servers_;
   Mutex mutex_;
   std::map<std::string, QueuedReport> reports_by_address_ GUARDED_BY(mutex_);
+  std::vector<std::string> restart_keys_ GUARDED_BY(mutex_);
   ProcessReport process_ GUARDED_BY(mutex_);
   SteadyTime retry_at_ GUARDED_BY(mutex_){};
   bool is_server_down_ GUARDED_BY(mutex_) = false;

@@ -122,6 +122,17 @@ def test_watch_that_is_stopped_leaves_the_list_and_still_ends_by_the_signal(star
     assert admin.items("/v1/instances", address=address) == []
 
 
+def test_run_with_a_signal_names_the_keys_that_need_a_restart(start, proxy, admin, address):
+    original = b"pool: {max-size: 1}\nremoved: 1\nsame: 1\n"
+    admin.publish(address, original)
+    running = start("run", "--signal", "CONT", "--from", address, "--", "sleep", "1000")
+    wait_for_state(running, admin, address, "delivered")
+    changed = b"added: 1\npool: {max-size: 2}\nsame: 1\n"
+    for content, keys in [(changed, ["added", "pool.max-size", "removed"]), (original, None)]:
+        wait_for_state(running, admin, address, "delivered", admin.publish(address, content)["revision"])
+        assert proxy.reports("one")[-1].get("restart_keys") == keys
+
+
 def test_restart_by_run_is_not_unhealthy_and_is_applied_once_healthy(start, proxy, site, admin, address):
     directory, url = site
     (directory / "healthz").touch()
