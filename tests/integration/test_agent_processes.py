@@ -12,6 +12,7 @@ import pytest
 from harness import TESTS
 from harness.agent import wait_for_state
 from harness.conformance.stub_proxy import StubProxy
+from harness.node import wait_until
 
 pytestmark = pytest.mark.ci
 
@@ -147,3 +148,14 @@ def test_restart_by_run_is_not_unhealthy_and_is_applied_once_healthy(start, prox
     (directory / "healthz").touch()
     wait_for_state(running, admin, address, "applied", revision)
     assert False not in reported(proxy, "healthy")
+
+
+@pytest.mark.release
+def test_content_is_not_applied_if_the_program_never_becomes_healthy_again(start, proxy, site, admin, address):
+    directory, url = site
+    program = f"[ $A = 1 ] && touch {directory}/healthz || rm {directory}/healthz; sleep 1000"
+    running = start("run", "--restart", "--health-url", f"{url}/healthz", "--from", address, "--", "sh", "-c", program)
+    wait_for_state(running, admin, address, "applied")
+    admin.publish(address, b"a: 2\n")
+    wait_until(lambda: reported(proxy, "healthy").count(False) >= 3, "its minute to start is over", 120)
+    assert proxy.reports("one")[-1]["state"] == "applying"
