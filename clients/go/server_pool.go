@@ -116,6 +116,11 @@ func newServerPool(s *settings) *serverPool {
 
 func (p *serverPool) disconnect() { p.transport.CloseIdleConnections() }
 
+// isBackingOff reports whether the next request has to wait because of an error.
+func (p *serverPool) isBackingOff() bool {
+	return p.current.hasFailed && time.Now().Before(p.current.notBefore)
+}
+
 // pause waits out the current server's backoff. It returns an error only if ctx is done.
 func (p *serverPool) pause(ctx context.Context) error {
 	timer := time.NewTimer(time.Until(p.current.notBefore))

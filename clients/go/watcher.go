@@ -279,7 +279,7 @@ func (w *watcher) close(isPlanned bool) {
 		defer cancel()
 		w.awaitListeners(ctx)
 		w.stopPolling()
-		if isPlanned && !w.pool.current.hasFailed {
+		if isPlanned && !w.pool.isBackingOff() {
 			// The health URL is not read again, because it fails in a program that is shutting down.
 			w.process.probeMetrics(ctx, goodbyeTimeout/4)
 			r := w.report()

@@ -128,9 +128,18 @@ def test_refused_start_says_no_goodbye(start, shop, stub_proxy):
     assert not [program.name for program in programs if goodbyes(stub_proxy, program)]
 
 
-def test_server_that_is_known_to_be_down_gets_no_goodbye(run, stub_proxy):
+def test_server_that_is_polled_again_after_a_failure_gets_the_goodbye(run, stub_proxy):
     programs = run()
-    stub_proxy.respond_with(error(503), NO_RESPONSE).wait_for(programs, 2)
+    stub_proxy.respond_with(error(503), NO_RESPONSE, response(204)).wait_for(programs, 2)
+    programs.close()
+    assert not [program.name for program in programs if not goodbyes(stub_proxy, program)]
+
+
+def test_server_gets_no_goodbye_during_its_backoff(run, stub_proxy):
+    programs = run()
+    stub_proxy.respond_with(error(503, "overloaded", Retry_After=60))
+    for program in programs:
+        wait_until(lambda: "overloaded" in program.log(), f"{program.name} backs off", 12)
     programs.close()
     assert not [program.name for program in programs if goodbyes(stub_proxy, program)]
 

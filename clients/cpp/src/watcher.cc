@@ -268,7 +268,7 @@ class WatchLoop {
   void say_goodbye() {
     const Server& server = servers_[current_];
     if (const MutexLock lock(mutex_); !is_planned_end_) return;
-    if (server.has_failed) return;
+    if (server.has_failed && Clock::now() < server.not_before) return;
     const auto deadline = Clock::now() + kGoodbyeTimeout;
     await_listeners();
     Transport transport(settings_);  // The other one has been stopped.

@@ -43,9 +43,10 @@ export class ServerPool {
     return this.#servers.every((server) => server.tried);
   }
 
-  /** Returns the server for a goodbye, unless it is known to be down. */
+  /** Returns the server for a goodbye, unless the pool is backing off after an error. */
   get reachableServer(): string | undefined {
-    return this.#current.failed ? undefined : this.#current.url;
+    const { url, failed, notBefore } = this.#current;
+    return failed && performance.now() < notBefore ? undefined : url;
   }
 
   /** Waits out the backoff of the current server. Call it before each `poll`. Rejects only if `signal` is aborted. */

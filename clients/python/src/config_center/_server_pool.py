@@ -86,8 +86,9 @@ class ServerPool:
         return result
 
     def send_last(self, report: dict[str, Any], deadline: float) -> None:
-        """Sends a report on a new connection, unless the server is known to be down. Any thread may call it."""
-        if not (server := self._current).failed:
+        """Sends a report on a new connection, unless it is backing off after an error. Any thread may call it."""
+        server = self._current
+        if not server.failed or time.monotonic() >= server.not_before:
             with contextlib.closing(Transport(self._settings)) as transport:
                 self._request(transport, server.url, report, deadline)
 
