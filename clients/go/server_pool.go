@@ -33,11 +33,12 @@ type selection struct {
 }
 
 type report struct {
-	After    string        `json:"after,omitempty"`
-	Applied  string        `json:"applied,omitempty"`
-	Refusal  string        `json:"refusal,omitempty"`
-	Applying bool          `json:"applying,omitempty"`
-	Process  processReport `json:"process"`
+	After       string        `json:"after,omitempty"`
+	Applied     string        `json:"applied,omitempty"`
+	Refusal     string        `json:"refusal,omitempty"`
+	Applying    bool          `json:"applying,omitempty"`
+	RestartKeys []string      `json:"restart_keys,omitempty"`
+	Process     processReport `json:"process"`
 }
 
 // A rawSnapshot is a snapshot as a server sends it.

@@ -57,6 +57,9 @@ type Options[T any] struct {
 	// to CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
 	Copies string
 
+	// RestartKeys lists the keys that the program only reads at its start. "server" also covers "server.port". A change
+	// of one is logged and reported as needing a restart.
+	RestartKeys []string
 	// MetricsURL names a page with the program's HTTP metrics in the Prometheus text format. Its counts are reported
 	// unless the program calls [Client.RecordRequest]. It defaults to CONFIG_CENTER_METRICS_URL.
 	MetricsURL string
@@ -85,6 +88,7 @@ type settings struct {
 	copiesDir        string
 	startTimeout     time.Duration
 
+	restartKeys           []string
 	metricsURL, healthURL string
 	closesOnSIGTERM       bool
 }
@@ -99,6 +103,7 @@ func resolveSettings[T any](application string, o Options[T]) (*settings, error)
 		copiesDir:    optionOrEnv(o.Copies, "COPIES"),
 		startTimeout: o.StartTimeout,
 
+		restartKeys:     slices.Clone(o.RestartKeys),
 		metricsURL:      optionOrEnv(o.MetricsURL, "METRICS_URL"),
 		healthURL:       optionOrEnv(o.HealthURL, "HEALTH_URL"),
 		closesOnSIGTERM: o.ClosesOnSIGTERM,

@@ -26,6 +26,7 @@ type watcher struct {
 	copy         diskCopy
 	startTimeout time.Duration
 	apply        func(*rawSnapshot) error // gives a snapshot to the program, or returns why it is refused
+	restartKeys  restartKeys              // used by whoever calls apply
 	log          *slog.Logger
 
 	// Only the goroutine that polls uses these.
@@ -41,6 +42,7 @@ type watcher struct {
 
 	mu                      sync.Mutex // guards the fields below, once follow has been called
 	after, applied, refusal string
+	needRestart             []string      // the restart keys of the applied snapshot
 	pending                 *rawSnapshot  // the latest snapshot, while it waits for its turn
 	applying                chan struct{} // nil unless snapshots are being applied, and closed after that
 	interrupt               func()        // ends the open poll
@@ -51,6 +53,7 @@ func newWatcher(s *settings, apply func(*rawSnapshot) error, work *work, log *sl
 		copy:         newDiskCopy(s, log),
 		startTimeout: s.startTimeout,
 		apply:        apply,
+		restartKeys:  restartKeys{prefixes: s.restartKeys, log: log},
 		log:          log,
 		pool:         newServerPool(s),
 		process:      newProcess(s, work, log),
@@ -63,7 +66,7 @@ func (w *watcher) report() report {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return report{
-		After: w.after, Applied: w.applied, Refusal: w.refusal,
+		After: w.after, Applied: w.applied, Refusal: w.refusal, RestartKeys: w.needRestart,
 		Applying: w.applying != nil && w.refusal == "" && w.applied != w.after,
 		Process:  w.process.report(),
 	}
@@ -144,7 +147,7 @@ func (w *watcher) startFromCopy(saved *rawSnapshot, cause error) error {
 	if err := w.apply(saved); err != nil {
 		return err
 	}
-	w.applied = saved.Cursor
+	w.applied, w.needRestart = saved.Cursor, w.restartKeys.update(saved)
 	w.log.Warn("config-center: starting with the copy on disk", "revision", saved.Revision, "error", cause)
 	return nil
 }
@@ -237,6 +240,10 @@ func (w *watcher) handleSnapshot(snapshot *rawSnapshot) error {
 	if err == errClosed {
 		return err
 	}
+	var needRestart []string
+	if err == nil {
+		needRestart = w.restartKeys.update(snapshot)
+	}
 	w.saveMu.Lock()
 	defer w.saveMu.Unlock()
 	if err == nil && !w.isClosed {
@@ -251,7 +258,7 @@ func (w *watcher) handleSnapshot(snapshot *rawSnapshot) error {
 	if err != nil && isLatest {
 		w.refusal = refusalReason(err)
 	} else if err == nil && (!isLatest || w.refusal == "") { // A new listener can have refused it meanwhile.
-		w.applied = snapshot.Cursor
+		w.applied, w.needRestart = snapshot.Cursor, needRestart
 	}
 	return err
 }

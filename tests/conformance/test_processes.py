@@ -1,6 +1,7 @@
 """What a process says about itself: its goodbye, its listeners, its health and its requests."""
 
 import http.server
+import json
 import re
 import signal
 import threading
@@ -9,6 +10,8 @@ import tomllib
 import pytest
 
 from harness import ROOT
+from harness.changes import change_path
+from harness.conformance.application import Application
 from harness.conformance.stub_proxy import NO_RESPONSE, error, response
 from harness.node import free_port, wait_until
 
@@ -40,11 +43,11 @@ class Site(http.server.ThreadingHTTPServer):
 
 @pytest.fixture
 def run(start, shop, stub_proxy):
-    """run(**settings) → programs that have reported "hello" through `stub_proxy`."""
+    """run(*arguments, **settings) → programs that have reported "hello" through `stub_proxy`."""
 
-    def run(**settings):
+    def run(*arguments, **settings):
         shop.publish("hello")
-        programs = start(shop, servers=[stub_proxy], **settings).get("hello")
+        programs = start(shop, *arguments, servers=[stub_proxy], **settings).get("hello")
         shop.wait_state(programs, "applied")
         return programs
 
@@ -190,6 +193,55 @@ def test_exception_in_the_first_call_of_a_listener_is_a_refusal_that_keeps_the_v
     programs.assert_values_unchanged()
     shop.publish("bye")
     shop.wait_state(programs.get("bye"), "applied")
+
+
+def test_restart_keys_are_the_leaves_that_differ_from_the_first_applied_snapshot(start, shop, stub_proxy):
+    def publish(greeting, **others):
+        shop.commit({"order.yaml": json.dumps({"greeting": greeting, **others})})
+
+    def assert_reported(keys, state="applied"):
+        shop.wait_state(programs, state)
+        for program in programs:
+            assert bodies(stub_proxy, program)[-1].get("restart_keys") == keys, program.name
+
+    first = {"server": {"port": 80, "tls": {"on": True}}, "hosts": ["a"], "servers": 1}
+    publish("first", **first)
+    programs = start(shop, "--restart-key", "server", "--restart-key", "hosts", servers=[stub_proxy]).get("first", hosts=["a"])
+    assert_reported(None)
+    for greeting in ("changed", "still changed"):
+        publish(greeting, server={"port": 81, "name": "a", "proxy": None}, hosts=["a", "b"], servers=2)
+        programs.get(greeting, hosts=["a", "b"])
+        assert_reported(changed := ["hosts", "server.name", "server.port", "server.tls.on"])
+    publish("throw in check", **first)
+    assert_reported(changed, "refused")
+    publish("changed back", **first)
+    programs.get("changed back", hosts=["a"])
+    assert_reported(None)
+    for program in programs:
+        assert program.log().count("need a restart") == 1 and ", ".join(changed) in program.log(), program.name
+
+
+def test_program_that_starts_with_its_copy_needs_a_restart_for_what_it_has_missed(run, start, shop, stub_proxy):
+    run().close()
+    shop.publish("bye")
+    stub_proxy.respond_with(error(503))
+    programs = start(shop, "--restart-key", "greeting", "--start-timeout", "0.2", servers=[stub_proxy]).get("hello")
+    stub_proxy.forward()
+    for program in programs.get("bye"):
+        wait_for_body(stub_proxy, program, lambda body: body.get("restart_keys") == ["greeting"])
+
+
+@pytest.mark.release
+def test_evidence_of_a_rollout_names_the_restart_keys(start, make_node):
+    shop = Application.at(make_node())
+    shop.publish("hello")
+    programs = start(shop, "--restart-key", "pool").get("hello")
+    shop.wait_state(programs, "applied")
+    shop.admin.put("/v1/environments/prod", {"steps": {"percents": [100], "interval": "1s"}}, expect=200)
+    path = change_path(shop.publish("bye", size=2)["changes"][0])
+    programs.get("bye", size=2)
+    change = wait_until(lambda: (now := shop.admin.get(path).json())["state"] != "rolling_out" and now, "it ends", 60)
+    assert (change["state"], change["evidence"]["restart_keys"]) == ("published", ["pool.size"])
 
 
 def test_polls_carry_the_health_and_the_counts_of_the_program(run, stub_proxy):

@@ -20,6 +20,7 @@
 
 #include "files.h"
 #include "process.h"
+#include "restart_keys.h"
 #include "settings.h"
 #include "transport.h"
 
@@ -126,6 +127,7 @@ class WatchLoop {
                                              std::to_string(settings_.start_timeout.count()) + " ms: " + last_error_;
     if (copy && apply_(*copy) == "") {
       warn(cause + ". Starting with the copy of revision " + std::to_string(copy->revision) + ".");
+      restart_keys_.update(*copy);
       const MutexLock lock(mutex_);
       report_.applied = copy->cursor;
     } else if (snapshot) {
@@ -179,6 +181,7 @@ class WatchLoop {
  private:
   struct Report {
     std::string after, applied, refusal;
+    std::vector<std::string> restart_keys;
     bool was_enqueued = false;  // It is false at startup, when `after` can be the cursor of the copy.
 
     bool is_applying() const { return was_enqueued && refusal.empty() && applied != after; }
@@ -289,6 +292,7 @@ class WatchLoop {
     if (!report.applied.empty()) body["applied"] = report.applied;
     if (!report.refusal.empty()) body["refusal"] = report.refusal;
     if (report.is_applying()) body["applying"] = true;
+    if (!report.restart_keys.empty()) body["restart_keys"] = report.restart_keys;
     body["process"] = process_.report();
     if (wait > 0s) body["wait"] = std::to_string(wait.count()) + "s";
     return dump_json(body);
@@ -325,7 +329,7 @@ class WatchLoop {
   // Hands the snapshot to the second thread. It replaces one that is still waiting.
   void enqueue(RawSnapshot snapshot) {
     const MutexLock lock(mutex_);
-    report_ = {snapshot.cursor, report_.applied, "", true};
+    report_ = {snapshot.cursor, report_.applied, "", report_.restart_keys, true};
     pending_ = std::move(snapshot);
     changed_.notify_all();
   }
@@ -352,12 +356,19 @@ class WatchLoop {
   std::string handle_snapshot(const RawSnapshot& snapshot) {
     const auto refusal = apply_(snapshot);
     if (!refusal) return "";
-    if (refusal->empty()) save_copy(snapshot);
+    std::vector<std::string> restart_keys;
+    if (refusal->empty()) {
+      save_copy(snapshot);
+      restart_keys = restart_keys_.update(snapshot);
+    }
     const MutexLock lock(mutex_);
     const bool is_latest = report_.after == snapshot.cursor;
     if (is_latest && !refusal->empty()) report_.refusal = *refusal;
     // A new listener can have refused it meanwhile.
-    if (refusal->empty() && (!is_latest || report_.refusal.empty())) report_.applied = snapshot.cursor;
+    if (refusal->empty() && (!is_latest || report_.refusal.empty())) {
+      report_.applied = snapshot.cursor;
+      report_.restart_keys = std::move(restart_keys);
+    }
     changed_.notify_all();
     return *refusal;
   }
@@ -404,6 +415,7 @@ class WatchLoop {
   const ApplyCallback apply_;
   std::string copy_path_;  // Empty if there are no copies.
   Transport transport_{settings_};
+  RestartKeys restart_keys_{settings_};  // After start(), only the second thread uses it.
 
   // After start(), only the first thread uses these.
   Process process_;

@@ -6,6 +6,7 @@ import { ConfigError, errorMessage, refusedError } from "./error.js";
 import { GOODBYE_TIMEOUT_MS, isSuccess, pendingGoodbyes, seesSigterm } from "./exits.js";
 import { Probes } from "./probes.js";
 import type { RawSnapshot, Report } from "./protocol.js";
+import { RestartKeys } from "./restart-keys.js";
 import { ServerPool } from "./server-pool.js";
 import { type Options, type Settings, resolveSettings } from "./settings.js";
 import { send, Transport } from "./transport.js";
@@ -46,11 +47,12 @@ class RemoteClient<T> extends BaseConfig<T> {
   readonly #transport: Transport;
   readonly #pool: ServerPool;
   readonly #probes: Probes;
+  readonly #restartKeys: RestartKeys;
   readonly #id = randomBytes(8).toString("hex");
   readonly #closing = new AbortController();
   // No other timer or socket of the client keeps the process alive.
   readonly #keepAlive: NodeJS.Timeout;
-  #state: Pick<Report, "after" | "applied" | "refusal"> = {};
+  #state: Pick<Report, "after" | "applied" | "refusal" | "restart_keys"> = {};
   #refusedCurrent: { snapshot: Snapshot<T>; reason: string } | undefined;
   #next: RawSnapshot | undefined; // It waits for the listeners, and a newer one replaces it.
   #applyLoop: Promise<void> | undefined; // It runs beside the polls, so that a slow listener does not look like a crash.
@@ -66,6 +68,7 @@ class RemoteClient<T> extends BaseConfig<T> {
     this.#transport = new Transport(this.#settings);
     this.#pool = new ServerPool(this.#settings.servers, this.#transport, this.log);
     this.#probes = new Probes(this.#settings, this.log);
+    this.#restartKeys = new RestartKeys(this.#settings.restartKeys, this.log);
     this.#keepAlive = setInterval(() => {}, MAX_TIMER_MS);
   }
 
@@ -182,7 +185,7 @@ class RemoteClient<T> extends BaseConfig<T> {
 
     const copyRefusal = copy && (await this.#applyUnlessClosed(copy));
     if (copy && copyRefusal === undefined) {
-      this.#state.applied = copy.cursor;
+      this.#noteApplied(copy);
       this.log("warn", `${this.#application} starts with the copy on disk of revision ${copy.revision}: ${cause}`);
     } else if (refusal !== undefined) {
       await this.#pool.sendFinalReport(this.#buildReport(), this.#closing.signal);
@@ -235,7 +238,7 @@ class RemoteClient<T> extends BaseConfig<T> {
   async #handleSnapshot(snapshot: RawSnapshot): Promise<boolean> {
     this.#state.refusal = await this.#applyUnlessClosed(snapshot);
     if (this.#state.refusal !== undefined) return false;
-    this.#state.applied = snapshot.cursor;
+    this.#noteApplied(snapshot);
     try {
       if (this.#settings.copyPath) await saveDiskCopy(this.#settings.copyPath, snapshot);
     } catch (error) {
@@ -245,6 +248,11 @@ class RemoteClient<T> extends BaseConfig<T> {
       );
     }
     return true;
+  }
+
+  #noteApplied(snapshot: RawSnapshot): void {
+    this.#state.applied = snapshot.cursor;
+    this.#state.restart_keys = this.#restartKeys.update(snapshot);
   }
 
   // An asynchronous schema, check or listener can take any time, and `close` must not wait for it.

@@ -5,6 +5,7 @@ export interface Report {
   applied?: string;
   applying?: true;
   refusal?: string;
+  restart_keys?: string[];
   process: Work & { id: string; says_goodbye?: true; goodbye?: true };
 }
 

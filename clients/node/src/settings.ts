@@ -44,6 +44,11 @@ export interface Options<T = Values> extends ConfigOptions<T> {
   /** Makes the server replace placeholders such as ${server.port}. It is off by default. */
   resolve?: boolean;
   /**
+   * Lists the keys that the program only reads at its start. "server" also covers "server.port". A change of one is
+   * logged and reported as needing a restart.
+   */
+  restartKeys?: readonly string[];
+  /**
    * Names this process's Prometheus metrics, whose HTTP requests are then reported. It defaults to
    * CONFIG_CENTER_METRICS_URL.
    */
@@ -77,7 +82,8 @@ export function resolveSettings<T>(application: string, options: Options<T>) {
   const labels = listOption(options.labels, "LABELS").join(",");
   if (/\p{Cc}/u.test(instance + labels))
     throwSettingsError("The instance or a label contains a control character. Remove it.");
-  const { startTimeoutMs = 10_000 } = options;
+  const { startTimeoutMs = 10_000, restartKeys = [] } = options;
+  if (!Array.isArray(restartKeys)) throwSettingsError("The option restartKeys must be an array.");
   if (!(startTimeoutMs > 0)) throwSettingsError("The option startTimeoutMs is invalid. Use a positive number.");
 
   const copies = options.copies || getEnv("COPIES") || defaultCopiesDir();
@@ -90,6 +96,7 @@ export function resolveSettings<T>(application: string, options: Options<T>) {
     instance,
     labels,
     startTimeoutMs,
+    restartKeys,
     metricsUrl: parseProbeUrl("metrics", options.metricsUrl || getEnv("METRICS_URL")),
     healthUrl: parseProbeUrl("health", options.healthUrl || getEnv("HEALTH_URL")),
     copyPath: copies === "none" ? undefined : resolve(copies, copyName),

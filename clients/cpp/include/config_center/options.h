@@ -58,6 +58,9 @@ struct Settings {
   // CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
   std::string copies;
 
+  // Lists the keys that the program only reads at its start. "server" also covers "server.port". A change of one is
+  // logged and reported as needing a restart.
+  std::vector<std::string> restart_keys;
   // Names a page with the program's HTTP metrics in the Prometheus text format. Its counts are reported unless the
   // program calls record_request(). It defaults to CONFIG_CENTER_METRICS_URL.
   std::string metrics_url;

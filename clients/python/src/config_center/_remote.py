@@ -8,8 +8,8 @@ import contextlib
 import os
 import threading
 import time
-from collections.abc import Callable
-from dataclasses import dataclass
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 from . import _exits, _uwsgi
@@ -19,6 +19,7 @@ from ._transport import CONNECT_TIMEOUT
 from ._snapshot import DiskCopy, RawSnapshot
 from ._errors import RefusedError, RejectedError, UnavailableError
 from ._probes import Probes
+from ._restart_keys import RestartKeys
 from ._server_pool import REQUEST_TIMEOUT, PollResult, ServerPool
 from ._settings import Options, Settings
 from ._values import Decoder
@@ -70,6 +71,7 @@ class _Outcome:
 
     snapshot: RawSnapshot
     applied: str | None
+    restart_keys: Sequence[str] = ()
     refusal: str | None = None
 
 
@@ -97,6 +99,7 @@ class RemoteClient(Client[T]):
         self._settings = settings
         self._application = settings.application
         self._copy = DiskCopy(settings)
+        self._restart_keys = RestartKeys(settings)
         self._logged_errors: dict[str, set[str | None]] = {}  # errors by kind, since the last good response
         self._refused_current: tuple[Snapshot[T], str] | None = None
         self._process = _Process(settings)
@@ -176,8 +179,12 @@ class RemoteClient(Client[T]):
             "applied": applied,
             "applying": applying,
             "refusal": None if applying else refusal,
+            "restart_keys": outcome.restart_keys,
             "process": self._describe_process(goodbye),
         }
+
+    def _note_applied(self, snapshot: RawSnapshot) -> None:
+        self._outcome = _Outcome(snapshot, snapshot.cursor, self._restart_keys.update(snapshot.values))
 
     def _report_now(self) -> None:
         self._process.pool.transport.interrupt()
@@ -193,19 +200,19 @@ class RemoteClient(Client[T]):
         except UnavailableError:
             if not copy or not self._start_from_copy(copy):
                 raise
-            self._received, self._outcome = copy, _Outcome(copy, copy.cursor)
+            self._received = copy
             return
         try:
             self._apply(snapshot)
         except RefusedError as error:
             if not copy or not self._start_from_copy(copy):
-                self._outcome = _Outcome(snapshot, None, error.reason)
+                self._outcome = _Outcome(snapshot, None, refusal=error.reason)
                 self._process.pool.poll(self._build_report(), deadline=time.monotonic() + REQUEST_TIMEOUT)
                 raise
-            self._outcome = _Outcome(snapshot, copy.cursor, error.reason)
+            self._outcome = replace(self._outcome, snapshot=snapshot, refusal=error.reason)
             self._log_refusal(snapshot, error)
         else:
-            self._outcome = _Outcome(snapshot, snapshot.cursor)
+            self._note_applied(snapshot)
             self._copy.save(snapshot)
 
     def _fetch_initial_snapshot(self, after: str | None) -> RawSnapshot:
@@ -243,6 +250,7 @@ class RemoteClient(Client[T]):
             self._logger.warning("%s: refused the copy on disk: %s", self._application, error.reason)
             return False
         self._logger.warning("%s: starting with the copy on disk, of revision %d", self._application, copy.revision)
+        self._note_applied(copy)
         return True
 
     def _poll(self, process: _Process, delay: float = 0) -> None:
@@ -282,12 +290,12 @@ class RemoteClient(Client[T]):
                 self._apply(snapshot)
             except RefusedError as error:
                 self._log_refusal(snapshot, error)
-                self._outcome = _Outcome(snapshot, self._outcome.applied, error.reason)
+                self._outcome = replace(self._outcome, snapshot=snapshot, refusal=error.reason)
             else:
                 if self._decoded is not snapshot:  # closed during the check
                     return
                 self._copy.save(snapshot)
-                self._outcome = _Outcome(snapshot, snapshot.cursor)
+                self._note_applied(snapshot)
             process.has_outcome.set()
 
     def _log_refusal(self, snapshot: RawSnapshot, error: RefusedError) -> None:

@@ -59,6 +59,11 @@ class Options(TypedDict, total=False):
     """
     resolve: bool
     """Makes the server replace placeholders such as ${server.port}. It is off by default."""
+    restart_keys: str | Sequence[str] | None
+    """Lists the keys that the program only reads at its start. "server" also covers "server.port".
+
+    A change of one is logged and reported as needing a restart.
+    """
     metrics_url: str | None
     """Names this process's Prometheus metrics, whose HTTP requests are then reported.
 
@@ -112,6 +117,7 @@ class Settings:
             "profiles": _parse_list(options.get("profiles")),
             "resolve": bool(options.get("resolve")),
         }
+        self.restart_keys = _parse_list(options.get("restart_keys"))
         self.metrics_url = _parse_probe_url("metrics", setting("metrics_url"))
         self.health_url = _parse_probe_url("health", setting("health_url"))
         self.start_timeout = options.get("start_timeout", 10)

@@ -108,6 +108,8 @@ int main(int argc, char** argv) try {
       options.profiles.push_back(arguments.at(++i));
     } else if (flag == "--config") {
       options.configs.push_back(arguments.at(++i));
+    } else if (flag == "--restart-key") {
+      options.restart_keys.push_back(arguments.at(++i));
     } else if (flag == "--resolve") {
       options.resolve = true;
     } else if (flag == "--vectors") {

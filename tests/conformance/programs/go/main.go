@@ -59,6 +59,7 @@ func main() {
 	seconds := flag.Float64("start-timeout", 0, "in seconds")
 	flag.Func("profile", "a profile", appendTo(&opts.Profiles))
 	flag.Func("config", "a config", appendTo(&opts.Configs))
+	flag.Func("restart-key", "a key that needs a restart", appendTo(&opts.RestartKeys))
 	flag.BoolVar(&opts.Resolve, "resolve", false, "replace placeholders")
 	vectors := flag.Bool("vectors", false, "read configs into the types of vectors.toml")
 	flag.CommandLine.Parse(os.Args[2:])

@@ -13,6 +13,7 @@ const { values: flags, positionals } = parseArgs({
     "start-timeout": { type: "string" },
     profile: { type: "string", multiple: true },
     config: { type: "string", multiple: true },
+    "restart-key": { type: "string", multiple: true },
     resolve: { type: "boolean" },
     vectors: { type: "boolean" },
   },
@@ -73,6 +74,7 @@ try {
     profiles: flags.profile,
     configs: flags.config,
     resolve: flags.resolve,
+    restartKeys: flags["restart-key"],
     startTimeoutMs: flags["start-timeout"] && flags["start-timeout"] * 1000,
   });
   const commands = new EventEmitter();

@@ -100,6 +100,7 @@ def main() -> None:
     parser.add_argument("--start-timeout", type=float, default=argparse.SUPPRESS)
     parser.add_argument("--profile", action="append", dest="profiles")
     parser.add_argument("--config", action="append", dest="configs")
+    parser.add_argument("--restart-key", action="append", dest="restart_keys")
     parser.add_argument("--resolve", action="store_true")
     logging.basicConfig(level=logging.INFO)
     if "--vectors" in sys.argv:
