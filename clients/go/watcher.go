@@ -264,17 +264,16 @@ func (w *watcher) handleSnapshot(snapshot *rawSnapshot) error {
 }
 
 // withdraw reports at once that the program refuses a snapshot which it had accepted. A request can only refuse the
-// latest snapshot, so this does nothing for an earlier one.
+// latest snapshot. An earlier one only ceases to count as applied, so that a later refusal also counts against it.
 func (w *watcher) withdraw(cursor string, reason error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.after != cursor {
-		return
-	}
 	if w.applied == cursor {
 		w.applied = ""
 	}
-	w.refusal = refusalReason(reason)
+	if w.after == cursor {
+		w.refusal = refusalReason(reason)
+	}
 	w.interrupt()
 }
 

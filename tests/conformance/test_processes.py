@@ -185,6 +185,19 @@ def test_exception_in_a_listener_refuses_and_brings_the_old_value_back(run, star
     shop.wait_state(programs.get("bye"), "applied")
 
 
+def test_refusal_that_a_newer_snapshot_has_overtaken_is_repeated_if_the_value_is_still_bad(run, shop, stub_proxy):
+    programs = run()
+    shop.publish("wait and throw")
+    programs.get("wait and throw")
+    cursors = [wait_for_body(stub_proxy, program, lambda body: body.get("applying"))["after"] for program in programs]
+    shop.commit({"other.yaml": "other: 1"})
+    for program, cursor in zip(programs, cursors):
+        wait_for_body(stub_proxy, program, lambda body: body.get("applying") and body["after"] != cursor)
+        program.send("release")
+        program.send("release")
+    shop.wait_state(programs, "refused", "listener")
+
+
 def test_exception_in_the_first_call_of_a_listener_is_a_refusal_that_keeps_the_value(start, shop, stub_proxy):
     shop.publish("throw in listener")
     programs = start(shop, servers=[stub_proxy]).get("throw in listener")

@@ -165,9 +165,8 @@ class WatchLoop {
 
   void withdraw(const std::string& cursor, const std::string& reason) {
     const MutexLock lock(mutex_);
-    if (report_.after != cursor) return;
     if (report_.applied == cursor) report_.applied.clear();
-    report_.refusal = reason;
+    if (report_.after == cursor) report_.refusal = reason;
     transport_.interrupt();
   }
 

@@ -129,8 +129,9 @@ int main(int argc, char** argv) try {
   auto config = config_center::open<Shop>(arguments.at(0), options);
   const auto subscription = config.on_change([](const Shop& shop) {
     print(shop);
-    if (shop.greeting == "throw in listener") throw std::runtime_error("the listener has thrown");
-    if (shop.greeting == "wait in listener") sem_wait(&releases);
+    if (shop.greeting == "wait in listener" || shop.greeting == "wait and throw") sem_wait(&releases);
+    if (shop.greeting == "throw in listener" || shop.greeting == "wait and throw")
+      throw std::runtime_error("the listener has thrown");
   });
   for (std::string line; std::getline(std::cin, line);) {
     std::string command, argument, result;

@@ -77,11 +77,11 @@ func main() {
 	releases := make(chan bool, 100)
 	client.OnChange(func(config *Config) {
 		fmt.Println(encode(config))
-		if config.Greeting == "throw in listener" {
-			panic("the listener has a bug")
-		}
-		if config.Greeting == "wait in listener" {
+		if config.Greeting == "wait in listener" || config.Greeting == "wait and throw" {
 			<-releases
+		}
+		if config.Greeting == "throw in listener" || config.Greeting == "wait and throw" {
+			panic("the listener has a bug")
 		}
 	})
 

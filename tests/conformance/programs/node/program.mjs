@@ -81,8 +81,8 @@ try {
   const releases = on(commands, "release");
   const listener = async (value) => {
     print(value);
-    if (value.greeting === "throw in listener") throw new Error("the listener has a bug");
-    if (value.greeting === "wait in listener") await releases.next();
+    if (["wait in listener", "wait and throw"].includes(value.greeting)) await releases.next();
+    if (["throw in listener", "wait and throw"].includes(value.greeting)) throw new Error("the listener has a bug");
   };
   config.onChange(listener);
 

@@ -42,10 +42,10 @@ def show(shop: Shop) -> None:
 
 def listener(shop: Shop) -> None:
     show(shop)
-    if shop.greeting == "throw in listener":
-        raise RuntimeError("the listener failed")
-    if shop.greeting == "wait in listener":
+    if shop.greeting in ("wait in listener", "wait and throw"):
         releases.acquire()
+    if shop.greeting in ("throw in listener", "wait and throw"):
+        raise RuntimeError("the listener failed")
 
 
 def obey(config: config_center.Client[Shop], command: str) -> None:

@@ -49,7 +49,7 @@ class Watcher {
   ~Watcher();
 
   // Reports at once that the program refuses a snapshot which it had accepted. A request can only refuse the latest
-  // snapshot, so this does nothing for an earlier one.
+  // snapshot. An earlier one only ceases to count as applied, so that a later refusal also counts against it.
   void withdraw(const std::string& cursor, const std::string& reason);
   // Stops the threads, and does not wait for them. They say goodbye, unless the first call is during stack unwinding.
   void stop();
