@@ -177,3 +177,21 @@ def test_gevent_runs_no_greenlet_in_a_subprocess_and_says_goodbye_at_sigterm(sho
     assert (job.stdout.split(), job.returncode) == (list("0123456789"), -signal.SIGTERM)
     processes = [request.json()["process"] for request in stub_proxy.requests("job")]
     assert len({process["id"] for process in processes}) == 1 and processes[-1]["goodbye"]
+
+
+@pytest.mark.parametrize("language", ["python"])
+@pytest.mark.parametrize(
+    "end, status",
+    [("gevent.spawn(os.write, 1, b'too late'); os._exit(0)", 0), ("gevent.spawn(lambda: sys.exit(1)).join()", 1)],
+    ids=["planned", "failed"],
+)
+def test_exit_under_gevent_runs_no_greenlet_and_says_goodbye_if_planned(
+    shop, stub_proxy, variables, language, end, status
+):
+    shop.publish("hello")
+    program = "import gevent.monkey; gevent.monkey.patch_all(); import config_center, os, sys\n"
+    program += f"config_center.open({shop.path!r}, dict)\n{end}"
+    variables = variables | settings(shop, "job", stub_proxy)
+    job = subprocess.run(["python", "-c", program], env=variables, stdout=subprocess.PIPE, text=True, timeout=60)
+    assert (job.stdout, job.returncode) == ("", status)
+    assert any(request.json()["process"].get("goodbye") for request in stub_proxy.requests("job")) == (status == 0)

@@ -27,6 +27,7 @@ _forking = threading.local()
 def add(goodbye: Callable[[float], None]) -> None:
     """Calls it at a planned end, with a time.monotonic() deadline."""
     _goodbyes.add(goodbye)
+    _wrap_exit_functions()
     # Process 1 ignores a signal without a handler, and uWSGI has handlers that Python does not see.
     if _in_main_thread() and _sigterm_handler() == signal.SIG_DFL and os.getpid() != 1 and not _uwsgi.is_host():
         signal.signal(signal.SIGTERM, _on_sigterm)
@@ -81,27 +82,32 @@ def _sigterm_handler() -> object:
 
 
 def _say_goodbyes() -> None:
+    """Uses a native thread: this one can hold any lock, and gevent would run other greenlets while it waits for I/O."""
+    if not _goodbyes:
+        return
     deadline = time.monotonic() + GOODBYE_TIMEOUT
-    for goodbye in _goodbyes.copy():
-        goodbye(deadline)
+
+    def run() -> None:
+        for goodbye in _goodbyes.copy():
+            goodbye(deadline)
+        done.release()
+
+    original = getattr(sys.modules.get("gevent.monkey"), "get_original", lambda _, name: getattr(_thread, name))
+    done = original("_thread", "allocate_lock")()
+    done.acquire()
+    try:
+        original("_thread", "start_new_thread")(run, ())
+    except RuntimeError:  # Python 3.12 starts no thread during atexit.
+        run()
+    done.acquire(timeout=GOODBYE_TIMEOUT)
 
 
 def _on_sigterm(number: int, _: object) -> None:
     if _sigterm_handler() is not _on_sigterm:
         return  # The program's handler calls the one that it has replaced.
-
-    def run() -> None:
-        _say_goodbyes()
-        done.release()
-
     signal.signal(number, signal.SIG_DFL)
     try:
-        # The interrupted code can hold any lock, or be gevent's hub, which must not wait for a socket.
-        original = getattr(sys.modules.get("gevent.monkey"), "get_original", lambda _, name: getattr(_thread, name))
-        done = original("_thread", "allocate_lock")()
-        done.acquire()
-        original("_thread", "start_new_thread")(run, ())
-        done.acquire(timeout=GOODBYE_TIMEOUT)
+        _say_goodbyes()
     finally:
         os.kill(os.getpid(), number)
 
@@ -114,7 +120,8 @@ def _on_raise_signal(number: int) -> None:
 
 def _note_status(status: object = None) -> None:
     global _failed_exit
-    if _in_main_thread():
+    # gevent passes the SystemExit of each greenlet on to the main one.
+    if _in_main_thread() or ("gevent" in sys.modules and sys.modules["gevent"].get_hub().main_hub):
         _failed_exit = None if _is_success(status) else sys._getframe()
         while _failed_exit and _failed_exit.f_back:
             _failed_exit = _failed_exit.f_back
@@ -134,6 +141,15 @@ def _call_before(module: Any, name: str, hook: Callable[..., object]) -> None:
         setattr(module, name, wrapper)
 
 
+@functools.cache
+def _wrap_exit_functions() -> None:
+    """Python has no hook that tells the exit status, and multiprocessing's children and uvicorn skip atexit."""
+    _call_before(sys, "exit", _note_status)
+    _call_before(builtins, "exit", _note_status)
+    _call_before(os, "_exit", lambda status: _say_goodbyes() if _is_success(status) else None)
+    _call_before(signal, "raise_signal", _on_raise_signal)
+
+
 def _before_fork() -> None:
     # Python discards the signals that a child gets before its hooks have run. The kernel keeps a blocked one.
     if _sigterm_handler() is _on_sigterm:
@@ -145,12 +161,6 @@ def _after_fork() -> None:
         signal.pthread_sigmask(signal.SIG_SETMASK, mask)
 
 
-# atexit does not tell the status, and multiprocessing's children skip it. This cannot wait for `open`, because
-# `sys.exit(main())` looks the function up first.
-_call_before(sys, "exit", _note_status)
-_call_before(builtins, "exit", _note_status)
-_call_before(os, "_exit", lambda status: _say_goodbyes() if _is_success(status) else None)
-_call_before(signal, "raise_signal", _on_raise_signal)
 atexit.register(lambda: None if _has_failed() else _say_goodbyes())
 if hasattr(os, "register_at_fork"):  # not on Windows
     os.register_at_fork(before=_before_fork, after_in_parent=_after_fork, after_in_child=_after_fork)
