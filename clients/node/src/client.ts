@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { BaseConfig, type Config, type Snapshot, type Values } from "./config.js";
 import { loadDiskCopy, saveDiskCopy } from "./disk-copy.js";
 import { ConfigError, errorMessage, refusedError } from "./error.js";
-import { GOODBYE_TIMEOUT_MS, isSuccess, pendingGoodbyes, seesSigterm } from "./exits.js";
+import { GOODBYE_TIMEOUT_MS, pendingGoodbyes, seesSigterm } from "./exits.js";
 import { Probes } from "./probes.js";
 import type { RawSnapshot, Report } from "./protocol.js";
 import { RestartKeys } from "./restart-keys.js";
@@ -77,13 +77,12 @@ class RemoteClient<T> extends BaseConfig<T> {
     const { copyPath } = this.#settings;
     const copy = copyPath ? await loadDiskCopy(copyPath) : undefined;
     this.#state.after = copy?.cursor;
-    const goodbyes = pendingGoodbyes();
 
     const snapshot = await this.#fetchInitialSnapshot();
     if (snapshot) this.#state.after = snapshot.cursor;
     if (!snapshot || !(await this.#handleSnapshot(snapshot))) await this.#startFromCopy(copy);
     if (!persistent) this.#keepAlive.unref();
-    goodbyes.add(this.#goodbye);
+    pendingGoodbyes().add(this.#goodbye);
     this.#watchLoop = this.#untilClosed(this.#watch());
   }
 
@@ -107,16 +106,20 @@ class RemoteClient<T> extends BaseConfig<T> {
     this.#polling?.abort();
     if (this.#watchLoop) {
       await this.#applyLoop; // It only finishes the copy.
-      const request = isSuccess(process.exitCode) && this.#goodbye();
-      if (request) {
-        const { url, body, ...options } = request;
-        await send(new URL(url), { ...options, agent: false }, body, GOODBYE_TIMEOUT_MS).catch(() => {});
-      }
-      pendingGoodbyes().delete(this.#goodbye);
+      if (!pendingGoodbyes().mayBeFailing()) await this.#sayGoodbye(); // Otherwise the exit status decides.
       await this.#watchLoop;
     }
     this.#transport.disconnect();
     clearInterval(this.#keepAlive);
+  }
+
+  async #sayGoodbye(): Promise<void> {
+    const request = this.#goodbye();
+    if (request) {
+      const { url, body, ...options } = request;
+      await send(new URL(url), { ...options, agent: false }, body, GOODBYE_TIMEOUT_MS).catch(() => {});
+    }
+    pendingGoodbyes().delete(this.#goodbye);
   }
 
   // The probes are not read again: the program may have closed its port already.

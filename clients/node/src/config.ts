@@ -57,7 +57,8 @@ export interface Config<T = Values> extends AsyncDisposable {
   /** Returns a middleware that records each request, by the time until its response starts. */
   middleware(): Middleware;
   /**
-   * Stops watching for changes, and tells the server that this end is planned, unless `process.exitCode` is an error.
+   * Stops watching for changes, and tells the server that this end is planned. After an uncaught exception, or if
+   * `process.exitCode` is an error, it leaves that to an exit with status 0.
    * Waits at most a second for the server, and not for a running check or listener. It is idempotent.
    */
   close(): Promise<void>;

@@ -6,15 +6,22 @@ export const GOODBYE_TIMEOUT_MS = 1000;
 
 type Goodbye = () => PreparedRequest | undefined;
 
+interface PendingGoodbyes {
+  add(goodbye: Goodbye): void;
+  delete(goodbye: Goodbye): void;
+  /** Whether the process may be ending with an error. A program can also survive an uncaught exception. */
+  mayBeFailing(): boolean;
+}
+
 // The two builds of this package share it. Each would take the other's listener for one of the program.
-const shared = globalThis as { [key: symbol]: Set<Goodbye> | undefined };
+const shared = globalThis as { [key: symbol]: PendingGoodbyes | undefined };
 const GOODBYES = Symbol.for("config-center.goodbyes");
 
 // Process 1 ignores a signal without a listener, and a worker thread gets no signals.
 const canHandleSigterm = () => isMainThread && process.pid !== 1 && process.platform !== "win32";
 
 /** Returns the goodbyes that a planned end will send. The first call starts to watch for that end. */
-export function pendingGoodbyes(): Set<Goodbye> {
+export function pendingGoodbyes(): PendingGoodbyes {
   return (shared[GOODBYES] ??= watchExits());
 }
 
@@ -23,39 +30,49 @@ export function seesSigterm(): boolean {
   return canHandleSigterm() || (isMainThread && process.listenerCount("SIGTERM") > 0);
 }
 
-export function isSuccess(status: number | string | null | undefined): boolean {
+function isSuccess(status: number | string | null | undefined): boolean {
   return [0, 128 + 15].includes(Number(status ?? 0));
 }
 
-function watchExits(): Set<Goodbye> {
+function watchExits(): PendingGoodbyes {
   const goodbyes = new Set<Goodbye>();
   const sayGoodbyes = () => {
     sendSync([...goodbyes].flatMap((goodbye) => goodbye() ?? []));
     goodbyes.clear();
   };
   process.on("exit", (status) => isSuccess(status) && sayGoodbyes());
-  if (!canHandleSigterm()) return goodbyes;
+  let hasUncaughtException = false;
+  process.on("uncaughtExceptionMonitor", () => (hasUncaughtException = true));
 
   // This listener stands in for the default action, so it is there only while the program has none. Packages such as
-  // signal-exit count the listeners to decide whether they end the process.
-  let isEnding = false;
+  // signal-exit count the listeners to decide whether they end the process. It also goes with the last client, because
+  // a listener cannot end a process whose event loop is busy.
   const onSigterm = () => {
-    isEnding = true;
     sayGoodbyes();
     process.off("SIGTERM", onSigterm).kill(process.pid, "SIGTERM");
   };
   const update = () => {
+    if (!canHandleSigterm()) return;
     const count = process.listenerCount("SIGTERM");
-    if (count > 1) process.off("SIGTERM", onSigterm);
-    if (count > 0 || isEnding) return;
+    if (count > 1 || goodbyes.size === 0) process.off("SIGTERM", onSigterm);
+    if (count > 0 || goodbyes.size === 0) return;
     process.on("SIGTERM", onSigterm);
     // The program may be about to raise the signal again, and only a running event loop delivers it.
     setImmediate(() => setImmediate(() => {}));
   };
   process.on("newListener", (event) => event === "SIGTERM" && queueMicrotask(update));
   process.on("removeListener", (event) => event === "SIGTERM" && update());
-  update();
-  return goodbyes;
+  return {
+    add(goodbye) {
+      goodbyes.add(goodbye);
+      update();
+    },
+    delete(goodbye) {
+      goodbyes.delete(goodbye);
+      update();
+    },
+    mayBeFailing: () => hasUncaughtException || !isSuccess(process.exitCode),
+  };
 }
 
 const SENDER = `

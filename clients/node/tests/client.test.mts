@@ -41,7 +41,7 @@ function run(t: TestContext, options: Options, afterOpen = "") {
   const code = `require(process.argv[1]).open("prod/shop", JSON.parse(process.argv[2])).then((config) => {${afterOpen}})`;
   const text = JSON.stringify({ ...options, logger: undefined, startTimeoutMs: 600_000 });
   const child = spawn(process.execPath, ["-e", code, require.resolve("config-center"), text]);
-  t.after(() => child.kill());
+  t.after(() => child.kill("SIGKILL"));
   return { child, exit: once(child, "exit") };
 }
 
@@ -151,6 +151,8 @@ const RAISE_AGAIN = `const timer = setTimeout(() => {}, 600_000);
     process.off("SIGTERM", own).kill(process.pid);
   });
   process.kill(process.pid);`;
+const closeAndExit = (status: number) =>
+  `process.on("uncaughtException", () => config.close().then(() => process.exit(${status}))); throw new Error()`;
 
 for (const [name, code, end, count] of [
   ["an empty event loop", "", 0, 1],
@@ -160,6 +162,9 @@ for (const [name, code, end, count] of [
   ["SIGTERM that a listener raises again", RAISE_AGAIN, "SIGTERM", 1],
   ["close with an error status", "process.exitCode = 2; config.close()", 2, 0],
   ["an uncaught exception", "throw new Error()", 1, 0],
+  ["close in a handler of uncaught exceptions", closeAndExit(1), 1, 0],
+  ["close after an uncaught exception that is survived", closeAndExit(0), 0, 1],
+  ["SIGTERM after close, in a busy loop", `config.close().then(() => { ${TERMINATE} for (;;); })`, "SIGTERM", 1],
 ] as const) {
   test(`${name} ends the process as usual, ${count ? "with" : "without"} a goodbye`, async (t) => {
     const { respond, goodbyes, options } = await serve(t);
