@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -253,6 +254,21 @@ func TestPanicInTheFirstCallEndsTheWaitWithARefusal(t *testing.T) {
 	client, requests, _ := converse(t)
 	client.OnChange(func(*pool) { panic("bug") })
 	if r := <-requests; r.After != "1" || r.Applied != "" || r.Refusal == "" || client.Get().Size != 1 {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestPanicInAFirstCallThatANewerSnapshotHasOvertakenWithdrawsTheApplied(t *testing.T) {
+	client, requests, responses := converse(t)
+	var overtake sync.Once
+	client.OnChange(func(*pool) {
+		overtake.Do(func() {
+			responses <- 2
+			<-requests
+		})
+		panic("bug")
+	})
+	if r := <-requests; r.After != "2" || r.Applied != "" {
 		t.Errorf("%+v", r)
 	}
 }
