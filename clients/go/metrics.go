@@ -2,6 +2,7 @@ package configcenter
 
 import (
 	"math"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,12 +11,23 @@ import (
 // The names that parseMetrics knows, each list in order of preference.
 var (
 	durationFamilies = []string{
-		"http_server_request_duration_seconds", "http_server_duration_milliseconds", "http_server_requests_seconds",
-		"http_request_duration_seconds", "flask_http_request_duration_seconds",
+		"http_server_request_duration_seconds", "http_server_request_duration",
+		"http_server_duration_milliseconds", "http_server_duration", "http_server_requests_seconds",
+		"http_request_duration_seconds", "flask_http_request_duration_seconds", "starlette_request_duration_seconds",
+		"django_http_requests_latency_seconds_by_view_method",
 	}
-	requestCounters = []string{"http_requests_total", "http_request_total", "flask_http_request_total"}
-	statusLabels    = []string{"http_response_status_code", "http_status_code", "status_code", "status", "code"}
+	requestCounters = []string{
+		"http_requests_total", "http_request_total", "flask_http_request_total",
+		"django_http_responses_total_by_status_view_method_total",
+	}
+	routeLabels  = []string{"http_route", "http_target", "route", "handler", "path", "uri", "view"}
+	statusLabels = []string{"http_response_status_code", "http_status_code", "status_code", "status", "code"}
 )
+
+// Requests for these pages go on when the real traffic has ceased.
+var monitoringPages = []string{
+	"metrics", "prometheus", "prometheus-django-metrics", "health", "healthz", "livez", "readyz",
+}
 
 // A metricSum adds up the series of one name.
 type metricSum struct {
@@ -32,7 +44,7 @@ func parseMetrics(page string) *requestCounts {
 	if i := slices.IndexFunc(durationFamilies, func(f string) bool { return sums[f+"_count"] != nil }); i >= 0 {
 		requests = sums[durationFamilies[i]+"_count"]
 		limit, best := slowRequest.Seconds(), math.Inf(-1)
-		if strings.HasSuffix(durationFamilies[i], "_milliseconds") {
+		if strings.HasPrefix(durationFamilies[i], "http_server_duration") { // in milliseconds
 			limit *= 1000
 		}
 		if buckets := sums[durationFamilies[i]+"_bucket"]; buckets != nil {
@@ -59,7 +71,7 @@ func sumMetrics(page string) map[string]*metricSum {
 	for _, line := range strings.Split(page, "\n") {
 		line = strings.TrimSpace(line)
 		end := strings.IndexAny(line, "{ \t")
-		if end < 0 || !strings.Contains(line[:end], "http_") {
+		if end < 0 || !(strings.Contains(line[:end], "http_") || strings.HasPrefix(line, "starlette_")) {
 			continue
 		}
 		labels, rest := cutLabels(strings.TrimSpace(line[end:]))
@@ -70,6 +82,10 @@ func sumMetrics(page string) map[string]*metricSum {
 		value, err := strconv.ParseFloat(fields[0], 64)
 		if err != nil || !(value >= 0 && value < 1<<53) {
 			continue
+		}
+		if i := slices.IndexFunc(routeLabels, func(name string) bool { return labels[name] != "" }); i >= 0 &&
+			slices.Contains(monitoringPages, path.Base(labels[routeLabels[i]])) {
+			value = 0
 		}
 		sum := sums[line[:end]]
 		if sum == nil {

@@ -15,13 +15,25 @@ namespace cc::agent {
 namespace {
 
 // Each list is in the order of preference.
-constexpr std::array<std::string_view, 5> kDurationFamilies{
-    "http_server_request_duration_seconds", "http_server_duration_milliseconds", "http_server_requests_seconds",
-    "http_request_duration_seconds", "flask_http_request_duration_seconds"};
-constexpr std::array<std::string_view, 3> kRequestCounters{"http_requests_total", "http_request_total",
-                                                           "flask_http_request_total"};
+constexpr std::array<std::string_view, 9> kDurationFamilies{"http_server_request_duration_seconds",
+                                                            "http_server_request_duration",
+                                                            "http_server_duration_milliseconds",
+                                                            "http_server_duration",
+                                                            "http_server_requests_seconds",
+                                                            "http_request_duration_seconds",
+                                                            "flask_http_request_duration_seconds",
+                                                            "starlette_request_duration_seconds",
+                                                            "django_http_requests_latency_seconds_by_view_method"};
+constexpr std::array<std::string_view, 4> kRequestCounters{"http_requests_total", "http_request_total",
+                                                           "flask_http_request_total",
+                                                           "django_http_responses_total_by_status_view_method_total"};
+constexpr std::array<std::string_view, 7> kRouteLabels{"http_route", "http_target", "route", "handler",
+                                                       "path",       "uri",         "view"};
 constexpr std::array<std::string_view, 5> kStatusLabels{"http_response_status_code", "http_status_code", "status_code",
                                                         "status", "code"};
+// Requests for these pages go on when the real traffic has ceased.
+constexpr std::array<std::string_view, 7> kMonitoringPages{
+    "metrics", "prometheus", "prometheus-django-metrics", "health", "healthz", "livez", "readyz"};
 constexpr double kMaxCount = 1e18;
 
 struct MetricSample {
@@ -69,14 +81,25 @@ std::optional<MetricSample> parse_sample(std::string_view line) {
   return sample;
 }
 
+bool is_monitoring(const MetricSample& sample) {
+  for (const std::string_view label : kRouteLabels) {
+    const auto found = sample.labels.find(label);
+    if (found == sample.labels.end() || found->second.empty()) continue;
+    const std::string_view route = found->second.substr(0, found->second.find_last_not_of('/') + 1);
+    return std::ranges::count(kMonitoringPages, route.substr(route.rfind('/') + 1)) > 0;
+  }
+  return false;
+}
+
 void add_sample(MetricTotals& totals, const MetricSample& sample) {
-  totals.all += sample.value;
+  const double value = is_monitoring(sample) ? 0 : sample.value;
+  totals.all += value;
   if (const auto bound = sample.labels.find("le"); bound != sample.labels.end())
-    if (const auto number = parse_sample_number(bound->second)) totals.by_upper_bound[*number] += sample.value;
+    if (const auto number = parse_sample_number(bound->second)) totals.by_upper_bound[*number] += value;
   const auto status = std::ranges::find_if(kStatusLabels, [&](auto label) { return sample.labels.contains(label); });
   if (status == kStatusLabels.end()) return;
   totals.has_status = true;
-  if (sample.labels.at(*status).starts_with('5')) totals.failed += sample.value;
+  if (sample.labels.at(*status).starts_with('5')) totals.failed += value;
 }
 
 std::uint64_t to_count(double number) {
@@ -89,7 +112,7 @@ std::optional<RequestCounts> parse_request_counts(std::string_view page) {
   std::map<std::string_view, MetricTotals> metrics;
   for (const std::string_view untrimmed : split(page, '\n')) {
     const std::string_view line = trim(untrimmed);
-    if (!line.starts_with("http_") && !line.starts_with("flask_")) continue;
+    if (line.find("http_") == std::string_view::npos && !line.starts_with("starlette_")) continue;
     if (const auto sample = parse_sample(line)) add_sample(metrics[sample->name], *sample);
   }
   const auto find = [&](std::string_view name, std::string_view suffix = "") -> const MetricTotals* {
@@ -102,7 +125,8 @@ std::optional<RequestCounts> parse_request_counts(std::string_view page) {
     requests = find(family, "_count");
     if (requests == nullptr) continue;
     if (const MetricTotals* const buckets = find(family, "_bucket")) {
-      const auto above = buckets->by_upper_bound.upper_bound(family.ends_with("milliseconds") ? 1000 : 1);
+      const bool is_in_milliseconds = family.starts_with("http_server_duration");
+      const auto above = buckets->by_upper_bound.upper_bound(is_in_milliseconds ? 1000 : 1);
       if (above != buckets->by_upper_bound.begin()) slow = requests->all - std::prev(above)->second;
     }
     break;

@@ -219,7 +219,9 @@ def test_restart_keys_are_the_leaves_that_differ_from_the_first_applied_snapshot
 
     first = {"server": {"port": 80, "tls": {"on": True}}, "hosts": ["a"], "servers": 1}
     publish("first", **first)
-    programs = start(shop, "--restart-key", "server", "--restart-key", "hosts", servers=[stub_proxy]).get("first", hosts=["a"])
+    programs = start(shop, "--restart-key", "server", "--restart-key", "hosts", servers=[stub_proxy]).get(
+        "first", hosts=["a"]
+    )
     assert_reported(None)
     for greeting in ("changed", "still changed"):
         publish(greeting, server={"port": 81, "name": "a", "proxy": None}, hosts=["a", "b"], servers=2)

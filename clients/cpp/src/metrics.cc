@@ -18,13 +18,23 @@ struct DurationFamily {
 
 // Each list is in order of preference.
 constexpr DurationFamily kDurationFamilies[] = {{"http_server_request_duration_seconds", 1},
+                                                {"http_server_request_duration", 1},
                                                 {"http_server_duration_milliseconds", 1000},
+                                                {"http_server_duration", 1000},
                                                 {"http_server_requests_seconds", 1},
                                                 {"http_request_duration_seconds", 1},
-                                                {"flask_http_request_duration_seconds", 1}};
-constexpr const char* kRequestCounters[] = {"http_requests_total", "http_request_total", "flask_http_request_total"};
+                                                {"flask_http_request_duration_seconds", 1},
+                                                {"starlette_request_duration_seconds", 1},
+                                                {"django_http_requests_latency_seconds_by_view_method", 1}};
+constexpr const char* kRequestCounters[] = {"http_requests_total", "http_request_total", "flask_http_request_total",
+                                            "django_http_responses_total_by_status_view_method_total"};
+constexpr const char* kRouteLabels[] = {"http_route", "http_target", "route", "handler", "path", "uri", "view"};
 constexpr const char* kStatusLabels[] = {"http_response_status_code", "http_status_code", "status_code", "status",
                                          "code"};
+
+// Requests for these pages go on when the real traffic has ceased.
+constexpr const char* kMonitoringPages[] = {"metrics", "prometheus", "prometheus-django-metrics", "health", "healthz",
+                                            "livez",   "readyz"};
 
 // Adds up the series of one name.
 struct Sum {
@@ -58,16 +68,26 @@ std::string cut_labels(const std::string& text, std::map<std::string, std::strin
   return "";
 }
 
+bool is_monitoring(std::map<std::string, std::string>& labels) {
+  for (const char* label : kRouteLabels) {
+    if (labels[label].empty()) continue;
+    const std::string route = labels[label].substr(0, labels[label].find_last_not_of('/') + 1);
+    return std::count(std::begin(kMonitoringPages), std::end(kMonitoringPages), route.substr(route.rfind('/') + 1)) > 0;
+  }
+  return false;
+}
+
 // Skips malformed lines, and values that are not counts.
 std::map<std::string, Sum> sum_metrics(const std::string& page) {
   std::map<std::string, Sum> sums;
   std::istringstream lines(page);
   for (std::string line; std::getline(lines >> std::ws, line);) {
     const std::string name = line.substr(0, line.find_first_of("{ \t"));
-    if (name.find("http_") == std::string::npos) continue;
+    if (name.find("http_") == std::string::npos && name.rfind("starlette_", 0) != 0) continue;
     std::map<std::string, std::string> labels;
-    const auto value = parse_number(cut_labels(trim(line.substr(name.size())), labels));
+    auto value = parse_number(cut_labels(trim(line.substr(name.size())), labels));
     if (!value || *value < 0 || *value >= 0x1p53) continue;
+    if (is_monitoring(labels)) value = 0;
     Sum& sum = sums[name];
     sum.total += *value;
     for (const char* label : kStatusLabels) {

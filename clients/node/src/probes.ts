@@ -10,14 +10,27 @@ const PROBE_TIMEOUT_MS = 1000;
 // In order of preference, each with one second in its unit.
 const DURATIONS = Object.entries({
   http_server_request_duration_seconds: 1,
+  http_server_request_duration: 1,
   http_server_duration_milliseconds: 1000,
+  http_server_duration: 1000,
   http_server_requests_seconds: 1,
   http_request_duration_seconds: 1,
   flask_http_request_duration_seconds: 1,
+  starlette_request_duration_seconds: 1,
+  django_http_requests_latency_seconds_by_view_method: 1,
 });
-const COUNTERS = ["http_requests_total", "http_request_total", "flask_http_request_total"];
+const COUNTERS = [
+  "http_requests_total",
+  "http_request_total",
+  "flask_http_request_total",
+  "django_http_responses_total_by_status_view_method_total",
+];
 const STATUS_LABELS = ["http_response_status_code", "http_status_code", "status_code", "status", "code"];
-const SAMPLE = /^((?:flask_)?http_\w+)(?:[ \t]*\{((?:[^"}\n]|"(?:[^"\\\n]|\\.)*")*)\}|[ \t])[ \t]*(\S+)/gm;
+const ROUTE_LABELS = ["http_route", "http_target", "route", "handler", "path", "uri", "view"];
+// Requests for these pages go on when the real traffic has ceased.
+const MONITORING_PAGE = /(^|\/)(metrics|prometheus|prometheus-django-metrics|health|healthz|livez|readyz)\/*$/;
+const SAMPLE =
+  /^((?:http|flask|starlette|django)_\w+)(?:[ \t]*\{((?:[^"}\n]|"(?:[^"\\\n]|\\.)*")*)\}|[ \t])[ \t]*(\S+)/gm;
 const LABEL = /(\w+)\s*=\s*"((?:[^"\\]|\\.)*)"/g;
 
 /** Reads the program's health and its counts of requests from its own URLs. */
@@ -59,7 +72,8 @@ function countRequests(page: string): RequestCounts | undefined {
   const samples = [...page.matchAll(SAMPLE)].map(([, name, text = "", value]) => {
     const labels = new Map([...text.matchAll(LABEL)].map(([, label, value]) => [label, value]));
     const status = labels.get(STATUS_LABELS.find((label) => labels.has(label)));
-    return { name, status, bound: Number(labels.get("le")), value: Number(value) };
+    const route = ROUTE_LABELS.map((label) => labels.get(label)).find(Boolean) ?? "";
+    return { name, status, bound: Number(labels.get("le")), value: MONITORING_PAGE.test(route) ? 0 : Number(value) };
   });
   const series = (wanted: string) =>
     samples.filter(({ name, value }) => name === wanted && value >= 0 && value < 2 ** 53);

@@ -17,14 +17,28 @@ PROBE_TIMEOUT = 1.0
 # In order of preference, each with one second in its unit.
 _DURATIONS = {
     "http_server_request_duration_seconds": 1,
+    "http_server_request_duration": 1,
     "http_server_duration_milliseconds": 1000,
+    "http_server_duration": 1000,
     "http_server_requests_seconds": 1,
     "http_request_duration_seconds": 1,
     "flask_http_request_duration_seconds": 1,
+    "starlette_request_duration_seconds": 1,
+    "django_http_requests_latency_seconds_by_view_method": 1,
 }
-_COUNTERS = ("http_requests_total", "http_request_total", "flask_http_request_total")
+_COUNTERS = (
+    "http_requests_total",
+    "http_request_total",
+    "flask_http_request_total",
+    "django_http_responses_total_by_status_view_method_total",
+)
 _STATUS_LABELS = ("http_response_status_code", "http_status_code", "status_code", "status", "code")
-_SAMPLE = re.compile(r'^((?:flask_)?http_\w+)(?:[ \t]*\{((?:[^"}\n]|"(?:[^"\\\n]|\\.)*")*)\}|[ \t])[ \t]*(\S+)', re.M)
+_ROUTE_LABELS = ("http_route", "http_target", "route", "handler", "path", "uri", "view")
+# Requests for these pages go on when the real traffic has ceased.
+_MONITORING_PAGES = ("metrics", "prometheus", "prometheus-django-metrics", "health", "healthz", "livez", "readyz")
+_SAMPLE = re.compile(
+    r'^((?:http|flask|starlette|django)_\w+)(?:[ \t]*\{((?:[^"}\n]|"(?:[^"\\\n]|\\.)*")*)\}|[ \t])[ \t]*(\S+)', re.M
+)
 _LABEL = re.compile(r'(\w+)\s*=\s*"((?:[^"\\]|\\.)*)"')
 
 
@@ -34,9 +48,11 @@ def count_requests(page: str) -> dict[str, int] | None:
     for name, text, number in _SAMPLE.findall(page):
         labels = dict(_LABEL.findall(text))
         status = next((labels[label] for label in _STATUS_LABELS if label in labels), None)
+        route = next(filter(None, map(labels.get, _ROUTE_LABELS)), "")
+        is_work = route.rstrip("/").rpartition("/")[2] not in _MONITORING_PAGES
         with contextlib.suppress(ValueError):
             if 0 <= (value := float(number)) < 2**53:
-                series[name].append((status, float(labels.get("le", math.inf)), value))
+                series[name].append((status, float(labels.get("le", math.inf)), value if is_work else 0))
 
     totals, slow = [], 0.0
     if family := next((name for name in _DURATIONS if series[f"{name}_count"]), None):
