@@ -3,6 +3,8 @@ import { isMainThread, Worker } from "node:worker_threads";
 import type { PreparedRequest } from "./transport.js";
 
 export const GOODBYE_TIMEOUT_MS = 1000;
+// On a busy machine, starting a thread alone can take longer than a goodbye may.
+const THREAD_START_TIMEOUT_MS = 5000;
 
 type Goodbye = () => PreparedRequest | undefined;
 
@@ -76,23 +78,26 @@ function watchExits(): PendingGoodbyes {
 }
 
 const SENDER = `
-  const { requests, done } = require("node:worker_threads").workerData;
+  const { requests, stage } = require("node:worker_threads").workerData;
   const send = ({ url, body, ...options }) => new Promise((resolve) => {
     require("node:" + new URL(url).protocol.slice(0, -1))
       .request(url, { ...options, method: "POST", agent: false }, resolve)
       .on("error", resolve)
       .end(Buffer.from(body));
   });
-  Promise.allSettled(requests.map(send)).then(() => (Atomics.store(done, 0, 1), Atomics.notify(done, 0)));
+  const advance = () => (Atomics.add(stage, 0, 1), Atomics.notify(stage, 0));
+  Promise.allSettled(requests.map(send)).then(advance);
+  advance();
 `;
 
 // The event loop no longer runs during an exit, so another thread sends the requests.
 function sendSync(requests: PreparedRequest[]): void {
   if (requests.length === 0) return;
   try {
-    const done = new Int32Array(new SharedArrayBuffer(4));
-    new Worker(SENDER, { eval: true, execArgv: [], env: {}, workerData: { requests, done } }).unref();
-    Atomics.wait(done, 0, 0, GOODBYE_TIMEOUT_MS);
+    const stage = new Int32Array(new SharedArrayBuffer(4));
+    new Worker(SENDER, { eval: true, execArgv: [], env: {}, workerData: { requests, stage } }).unref();
+    if (Atomics.wait(stage, 0, 0, THREAD_START_TIMEOUT_MS) !== "timed-out")
+      Atomics.wait(stage, 0, 1, GOODBYE_TIMEOUT_MS);
   } catch {
     // The permission model can forbid threads.
   }
