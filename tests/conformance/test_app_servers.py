@@ -164,7 +164,7 @@ def test_change_that_kills_workers_is_stopped_at_one_host(roll_out, server, lang
 @servers(RECYCLING)
 def test_recycled_workers_stop_no_change(roll_out, server, language):
     change, hosts = roll_out(f"{SERVERS[server]} {RECYCLING[server]}", "bye")
-    assert change["state"] in ("baking", "published"), change
+    assert change["state"] == "published", change.get("stop")
     for host in hosts:
         host.wait_for("bye")
 

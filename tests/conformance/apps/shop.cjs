@@ -5,6 +5,8 @@ const { open } = require("config-center");
 
 let [port, requests = Infinity] = process.argv.slice(2);
 if (cluster.isPrimary) {
+  // With the default policy, a connection hangs if it arrives while the last worker leaves.
+  if (requests !== Infinity) cluster.schedulingPolicy = cluster.SCHED_NONE;
   cluster.on("exit", () => cluster.fork());
   cluster.fork();
   cluster.fork();
