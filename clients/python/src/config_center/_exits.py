@@ -27,7 +27,6 @@ _forking = threading.local()
 def add(goodbye: Callable[[float], None]) -> None:
     """Calls it at a planned end, with a time.monotonic() deadline."""
     _goodbyes.add(goodbye)
-    _wrap_exit_functions()
     # Process 1 ignores a signal without a handler, and uWSGI has handlers that Python does not see.
     if _in_main_thread() and _sigterm_handler() == signal.SIG_DFL and os.getpid() != 1 and not _uwsgi.is_host():
         signal.signal(signal.SIGTERM, _on_sigterm)
@@ -141,15 +140,6 @@ def _call_before(module: Any, name: str, hook: Callable[..., object]) -> None:
         setattr(module, name, wrapper)
 
 
-@functools.cache
-def _wrap_exit_functions() -> None:
-    """Python has no hook that tells the exit status, and multiprocessing's children and uvicorn skip atexit."""
-    _call_before(sys, "exit", _note_status)
-    _call_before(builtins, "exit", _note_status)
-    _call_before(os, "_exit", lambda status: _say_goodbyes() if _is_success(status) else None)
-    _call_before(signal, "raise_signal", _on_raise_signal)
-
-
 def _before_fork() -> None:
     # Python discards the signals that a child gets before its hooks have run. The kernel keeps a blocked one.
     if _sigterm_handler() is _on_sigterm:
@@ -161,6 +151,12 @@ def _after_fork() -> None:
         signal.pthread_sigmask(signal.SIG_SETMASK, mask)
 
 
+# atexit does not tell the status, and multiprocessing's children and uvicorn skip it. This cannot wait for `open`,
+# because `sys.exit(main())` looks the function up first.
+_call_before(sys, "exit", _note_status)
+_call_before(builtins, "exit", _note_status)
+_call_before(os, "_exit", lambda status: _say_goodbyes() if _is_success(status) else None)
+_call_before(signal, "raise_signal", _on_raise_signal)
 atexit.register(lambda: None if _has_failed() else _say_goodbyes())
 if hasattr(os, "register_at_fork"):  # not on Windows
     os.register_at_fork(before=_before_fork, after_in_parent=_after_fork, after_in_child=_after_fork)
