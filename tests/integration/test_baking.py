@@ -42,7 +42,7 @@ class Program(threading.Thread):
         counts, report, port = {"completed": 0, "failed": 0, "slow": 0}, {}, None
         process = {"id": secrets.token_hex(8), "says_goodbye": True, "requests": counts}
         path, headers = f"/v1/merged/{self.shop.scope}/default", {"X-Config-Instance": self.name}
-        while not self.is_stopping:
+        while self.shop.is_reachable.wait() and not self.is_stopping:
             response = self.client.post(path, {**report, "process": process}, headers=headers, expect=(200, 204))
             if response.status == 200:
                 snapshot = response.json()
@@ -63,12 +63,18 @@ class Shop:
         self.node, self.admin, self.name, self.scope = node, admin, name, f"{name}/{name}"
         self.address = f"{self.scope}/default/application.yaml"
         self.fails, self.refuses = lambda values: False, lambda program, values: False
+        self.is_reachable = threading.Event()
+        self.is_reachable.set()
         admin.put(f"/v1/environments/{name}", {}, expect=201)
         admin.publish(self.address, OLD)
         self.token = make_key(admin, name, environment=name)["key"]
         self.programs = [Program(self, f"shop-{number}", self.token) for number in range(3)]
-        wait_until(lambda: all(program.poll_count >= 3 for program in self.programs), "the programs have a past")
+        self.wait_for_polls(3)
         self.set_policy(steps=STEPS)
+
+    def wait_for_polls(self, count):
+        goals = {program: program.poll_count + count for program in self.programs}
+        wait_until(lambda: all(program.poll_count >= goal for program, goal in goals.items()), "the programs poll")
 
     def set_policy(self, **policy):
         self.admin.put(f"/v1/environments/{self.name}", policy, expect=200)
@@ -97,6 +103,7 @@ class Shop:
 def shop(node, admin, app):
     shop = Shop(node, admin, app)
     yield shop
+    shop.is_reachable.set()
     for program in shop.programs:
         program.is_stopping = True
     for program in shop.programs:
@@ -165,9 +172,28 @@ def test_of_two_baking_changes_only_the_harmful_one_is_rolled_back(shop, admin):
     second = shop.publish("extra: 1\n", f"{shop.scope}/default/extra.yaml")
     shop.fails = lambda values: "extra" in values
     assert shop.wait_for_stop(second)["state"] == "rolled_back"
-    polls = shop.programs[0].poll_count
-    wait_until(lambda: shop.programs[0].poll_count > polls + 20, "the first change has had its turn")
+    shop.wait_for_polls(20)
     assert "stop" not in read(admin, first) and shop.content() == NEW
+
+
+def test_a_harmful_deletion_is_rolled_back(shop, admin, cli):
+    extra = f"{shop.scope}/default/extra.yaml"
+    shop.set_policy(steps=None)
+    admin.publish(extra, "extra: 1\n")
+    shop.set_policy(steps=STEPS)
+    shop.wait_for_polls(3)
+    cli("delete", extra, "--yes")
+    shop.fails = lambda values: "extra" not in values
+    assert shop.wait_for_stop(admin.items(CHANGES, application=shop.name, state="baking")[0]["number"])["state"] == "rolled_back"
+
+
+def test_an_outage_of_the_network_rolls_nothing_back(shop, admin):
+    number = shop.publish()
+    shop.is_reachable.clear()
+    wait_until(lambda: read(admin, number)["instances"]["states"].get("lost") == 3, "all are lost")
+    shop.is_reachable.set()
+    shop.wait_for_polls(5)
+    assert "stop" not in read(admin, number)
 
 
 def test_a_new_instance_that_refuses_rolls_it_back(shop):
@@ -229,5 +255,5 @@ def test_a_retry_does_not_give_a_gray_release_to_everyone(shop, admin, cli):
     shop.set_policy(steps=None)
     number = start_gray(admin, shop.address, NEW, members=["shop-0"])["number"]
     cli("change", "stop", str(number))
-    assert "stays open" in cli("change", "retry", str(number), expect=1).stderr
+    assert "change open --from" in cli("change", "retry", str(number), expect=1).stderr
     assert shop.content() == OLD

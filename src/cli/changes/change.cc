@@ -254,7 +254,7 @@ Result<> list_changes(Session& session, const ChangeOptions& options) {
     filter.application = scope.application;
   }
   if (std::ranges::count(options.states, "all") == 0)
-    filter.state = options.states.empty() ? "active" : fmt::format("{}", fmt::join(options.states, ","));
+    filter.state = options.states.empty() ? "active,baking" : fmt::format("{}", fmt::join(options.states, ","));
   std::ranges::replace(filter.state, '-', '_');
   TRY(const auto changes, session.list_all(contract::kListChanges, filter, options.page));
   if (changes.empty()) TRYV(validate_change_author(session, options.author));
@@ -266,7 +266,7 @@ Result<> list_changes(Session& session, const ChangeOptions& options) {
   return session.print_list(
       changes,
       translate_table_headers({"NUMBER", "APPLICATION", "TITLE", "CONFIGS", "STATE", "PROGRESS", "AUTHOR", "UPDATED"}),
-      to_row, filter.state == "active" ? tr("no changes are open or in progress") : tr("no matching changes"));
+      to_row, options.states.empty() ? tr("no changes are open or in progress") : tr("no matching changes"));
 }
 
 // Returns true if `change retry` is worth offering to the caller.
@@ -454,19 +454,19 @@ Result<> retry_change(Session& session, const ChangeOptions& options) {
     return old != source.edits.end() &&
            edit.base_release > (source.rolled_back_by != 0 ? old->release_number + 1 : old->base_release);
   };
-  if (const auto edit = std::ranges::find_if(copy.edits, replaces_later_release); edit != copy.edits.end()) {
-    return fail(Code::conflict, tr("{0} has been published since, so the copy stays open as change {1}\nto see what it "
-                                   "would replace: config-center change show {1}",
-                                   edit->address.to_string(), copy.number));
-  }
+  const auto refuse = [&](const std::string& reason) -> Result<> {
+    TRYV(session.call(contract::kReviewChange,
+                      {.change = contract::make_change_ref(copy.number, copy.revision), .verdict = "close"}));
+    return fail(Code::conflict, tr("{0}\nto open a copy and review it first: config-center change open --from {1}",
+                                   reason, source.number));
+  };
+  if (const auto edit = std::ranges::find_if(copy.edits, replaces_later_release); edit != copy.edits.end())
+    return refuse(tr("{} has been published since, and a retry would replace that", edit->address.to_string()));
   const bool was_for_all = source.start_revision == 0 ? source.state == ChangeState::rolled_back
                                                       : source.steps && source.steps->then_publish;
-  if (!was_for_all || (source.steps && !copy.steps)) {
-    return fail(Code::conflict,
-                tr("change {0} was closed, or had an audience or steps of its own, so the copy stays open as change "
-                   "{1}\nto publish it: config-center change publish {1}, with the options that it needs",
-                   source.number, copy.number));
-  }
+  if (!was_for_all || (source.steps && !copy.steps))
+    return refuse(tr("change {} was closed, or had an audience or steps of its own, which a retry would not keep",
+                     source.number));
   if (copy.approvals_missing != 0) return print_submitted_changes(session, {copy});
   auto published = session.call(contract::kPublishChange,
                                 {.change = contract::make_change_ref(copy.number, copy.revision), .force = true});
@@ -675,7 +675,7 @@ void add_change_command(CLI::App& root, Session& session) {
   command = add_command(*group, "list", "List changes, the most recently updated first");
   command->add_option("scope", options->scope, "Config, or environment[/application]; default: all")
       ->type_name("SCOPE");
-  command->add_option("--state", options->states, "Only those in these states; default: open and in-progress")
+  command->add_option("--state", options->states, "Only those in these states; default: open, in-progress and baking")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->check(one_of({"open", "in-progress", "rolling-out", "paused", "baking", "published", "stopped", "rolled-back",

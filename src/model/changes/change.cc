@@ -21,7 +21,7 @@ constexpr auto kStopKindNames =
     std::to_array<std::string_view>({"refused", "restarting", "lost", "failing", "slow", "unhealthy", "idle", "guard",
                                      "blocked", "manual", "superseded", "restore"});
 constexpr auto kWithheldNames =
-    std::to_array<std::string_view>({"policy", "later_change", "secret", "credential", "refused"});
+    std::to_array<std::string_view>({"policy", "later_change", "secret", "credential", "ambiguous", "refused"});
 
 template <class Enum>
 std::optional<Enum> find_enumerator(const auto& names, std::string_view name) {
@@ -47,6 +47,8 @@ LocalizedMessage describe_withheld(Stop::Withheld reason) {
       return errors::WithheldBySecret{};
     case Stop::Withheld::credential:
       return errors::WithheldByCredential{};
+    case Stop::Withheld::ambiguous:
+      return errors::WithheldByAmbiguity{};
     case Stop::Withheld::refused:
       return errors::WithheldByRefusal{};
   }

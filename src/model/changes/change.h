@@ -89,7 +89,8 @@ struct Stop {
     policy,        // Its steps say so.
     later_change,  // The rollback would undo or stop another change.
     secret,        // The rollback could bring back a password that no longer works.
-    credential,    // The evidence does not come from the application's own access key. Baking goes on.
+    credential,    // The evidence does not come from the application's own access key.
+    ambiguous,     // The instances or their traffic have gone, which a network or an operator can cause too.
     refused,       // The rollback is not valid, for example under the current schemas.
   };
   static constexpr std::size_t kMaxListedInstances = 10;
@@ -113,6 +114,11 @@ struct Stop {
   std::string actor{};  // A user, an access key, or "system" for the leader.
   Timestamp time{};
   bool operator==(const Stop&) const = default;
+
+  // Returns true if better evidence may still roll the change back.
+  bool is_provisional() const {
+    return inconclusive || rollback_withheld == Withheld::credential || rollback_withheld == Withheld::ambiguous;
+  }
 };
 std::string_view to_string(Stop::Kind kind);
 std::string_view to_string(Stop::Withheld reason);

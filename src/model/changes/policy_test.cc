@@ -33,8 +33,8 @@ TEST(RulesOfATeam, AddTheirGuardAndBakeTime) {
   baked.bake_time = std::chrono::hours(1);
   const Steps merged = merge_team_rules({{.name = "prod", .steps = guarded}}, "pay", {.steps = baked}).steps.value();
   EXPECT_EQ(merged.guards.size(), 1u);
-  EXPECT_EQ(merged.duration(kSlotCount), std::chrono::hours(1));
-  EXPECT_EQ(merged.duration(kSlotCount / 2), Steps::kDefaultInterval);
+  EXPECT_EQ(merged.required_bake_time(), std::chrono::hours(1));
+  EXPECT_EQ(merged.interval, Steps::kDefaultInterval);
   EXPECT_TRUE(parse_steps(serialize(merged)).value() == merged);
 }
 

@@ -144,6 +144,8 @@ export const messages = defineMessages("change", {
     withheld_secret: "It was not rolled back, because it replaced a secret, and the old one may no longer work.",
     withheld_credential:
       "It was not rolled back, because the evidence did not come from the application’s own access key.",
+    withheld_ambiguous:
+      "It was not rolled back, because a network outage, a shutdown or traffic that was moved elsewhere would look the same.",
     withheld_refused: "It was not rolled back, because the earlier content is no longer valid.",
     persists: "The rollback did not help: the instances have not recovered. The cause may lie elsewhere.",
     nothing_published: "All instances are back on what they had before, so there is nothing to roll back.",
@@ -331,6 +333,7 @@ export const messages = defineMessages("change", {
     withheld_later_change: "未自动回滚：之后的变更又修改了这些配置。",
     withheld_secret: "未自动回滚：此变更替换了机密，旧的机密可能已经失效。",
     withheld_credential: "未自动回滚：判断依据并非来自应用自己的访问密钥。",
+    withheld_ambiguous: "未自动回滚：网络中断、主动下线或流量切换也会有同样的表现。",
     withheld_refused: "未自动回滚：之前的内容已无法通过校验。",
     persists: "回滚没有解决问题：实例仍未恢复，原因可能不在此变更。",
     nothing_published: "所有实例均已恢复使用之前的内容，无需回滚。",

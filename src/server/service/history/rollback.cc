@@ -954,8 +954,7 @@ Task<Result<std::optional<Stop::Withheld>>> roll_back_failed_change(ServiceConte
     co_return Stop::Withheld::later_change;
   const auto restores_secret = [&](const RollbackItem& item) {
     return item.restored &&
-           (item.is_secret() || (!item.current->deleted &&
-                                 !collect_restored_password_warnings(ctx, *item.current, *item.restored).empty()));
+           (item.is_secret() || !collect_restored_password_warnings(ctx, *item.current, *item.restored).empty());
   };
   CO_TRY(const bool has_secret,
          co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline&) -> Result<bool> {

@@ -178,9 +178,7 @@ Result<> advance(ApplyContext& context, Change& change, const log::AdvanceChange
 // evidence, so it must not hide better evidence.
 bool outweighs(const Stop& stop, const Change& change) {
   if (change.state == ChangeState::rolled_back) return stop.persists && change.stop && !change.stop->persists;
-  const auto weight = [](const Stop& each) {
-    return each.inconclusive ? 0 : each.rollback_withheld == Stop::Withheld::credential ? 1 : 2;
-  };
+  const auto weight = [](const Stop& each) { return each.inconclusive ? 0 : each.is_provisional() ? 1 : 2; };
   return !change.stop || weight(stop) > weight(*change.stop);
 }
 

@@ -70,6 +70,11 @@ std::vector<Change> load_active_changes(Database& db, const std::string& environ
               db, environment, application));
 }
 
+std::vector<Change> load_baking_changes(Database& db) {
+  return with_edits(
+      db, load_rows<kChangeTable, "INDEXED BY change_baking WHERE step_due <> 0 AND state = 'published'">(db));
+}
+
 std::vector<Change> load_changes_in_progress(Database& db, const std::string& environment,
                                              const std::string& application) {
   return with_edits(

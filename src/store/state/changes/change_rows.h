@@ -84,6 +84,8 @@ std::optional<Change> find_change(Database& db, ChangeNumber number);
 // Returns the changes that are open or in progress, by number.
 std::vector<Change> load_active_changes(Database& db);
 std::vector<Change> load_active_changes(Database& db, const std::string& environment, const std::string& application);
+// Returns the changes that are baking, by number.
+std::vector<Change> load_baking_changes(Database& db);
 // Returns the application's changes in progress, by number.
 std::vector<Change> load_changes_in_progress(Database& db, const std::string& environment,
                                              const std::string& application);

@@ -312,8 +312,10 @@ Result<> plan_automatic_rollback(ApplyContext& context, PlannedChange& planned, 
 void plan_baking(PlannedChange& planned, const Policy& policy) {
   Steps& steps = *planned.change->steps;
   if (planned.change->kind == ChangeKind::rollback || !planned.change->emergency_reason.empty()) return;
-  planned.bake_time = policy.steps ? std::max(steps.bake_time, policy.steps->required_bake_time()) : steps.bake_time;
-  if (policy.steps) steps.auto_rollback = steps.auto_rollback && policy.steps->auto_rollback;
+  planned.bake_time = policy.steps ? policy.steps->required_bake_time() : steps.bake_time;
+  if (!policy.steps) return;
+  steps.bake_time = policy.steps->bake_time;
+  steps.auto_rollback = policy.steps->auto_rollback;
 }
 
 // Decides how the change takes effect, and which others end. Writes nothing.

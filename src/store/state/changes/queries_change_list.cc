@@ -78,10 +78,13 @@ class ChangeLister {
     const bool has_environment = std::ranges::any_of(scopes, [](const auto& item) { return item.second.empty(); });
     if (filter_.number != 0) {
       if (filter_.number <= kMaxChangePosition) add_all(select<"WHERE number = ?6">(before, filter_.number));
-    } else if (filter_.baking && filter_.states.empty()) {
-      add_all(select<"INDEXED BY change_baking WHERE step_due <> 0 AND state = 'published'">(before));
+    } else if (filter_.baking && std::ranges::none_of(filter_.states, has_ended)) {
+      add_all(
+          select<"NOT INDEXED WHERE number IN (SELECT number FROM change INDEXED BY change_active WHERE active UNION "
+                 "SELECT number FROM change INDEXED BY change_baking WHERE step_due <> 0 AND state = 'published')">(
+              before));
     } else if (!filter_.waiting_for.empty() ||
-               (!filter_.baking && !filter_.states.empty() && std::ranges::none_of(filter_.states, has_ended))) {
+               (!filter_.states.empty() && std::ranges::none_of(filter_.states, has_ended))) {
       // Each open console asks for these often, so changes that have ended are not read.
       add_all(select<"INDEXED BY change_active WHERE active">(before));
     } else if (!filter_.config.empty()) {

@@ -147,12 +147,10 @@ Result<std::vector<Change>> Queries::list_active_changes(const std::string& envi
 Result<std::vector<Change>> Queries::list_watched_changes() const {
   const auto read = [](Database& db) -> Result<std::vector<Change>> {
     auto found = load_rows<kChangeTable, "INDEXED BY change_active WHERE active AND state <> 'open'">(db);
-    std::ranges::move(
-        load_rows<kChangeTable, "INDEXED BY change_baking WHERE step_due <> 0 AND state = 'published'">(db),
-        std::back_inserter(found));
-    std::ranges::sort(found, {}, &Change::number);
     for (Change& change : found)
       change.edits = load_edits(db, change.number);
+    std::ranges::move(load_baking_changes(db), std::back_inserter(found));
+    std::ranges::sort(found, {}, &Change::number);
     return found;
   };
   TRY(std::vector<Change> committed, query_committed(read));

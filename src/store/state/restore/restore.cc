@@ -217,12 +217,17 @@ Result<> restore_configs(ApplyContext& context, const RestoreOptions& options, c
   return {};
 }
 
-// A pending publish or a step may be the reason for the restore, so neither must run again on its own.
+// A pending publish, a step or an automatic rollback may be the reason for the restore, so none must run again on its
+// own.
 void suspend_changes(ApplyContext& context, const std::string& backup) {
   for (Change& change : load_active_changes(context.db)) {
     cancel_pending_publish(context, change, "restored from the backup " + backup);
     if (is_in_progress(change.state) && change.state != ChangeState::paused && change.has_steps_ahead())
       pause_change(context, change, {.kind = Stop::Kind::restore});
+  }
+  for (Change& change : load_baking_changes(context.db)) {
+    change.step_due_at = {};
+    write_change(context.db, change);
   }
 }
 

@@ -354,8 +354,10 @@ void CanaryAnalysis::observe_work() {
                         .is_present = is_present(*track)});
     }
     if (inputs.empty()) continue;
-    work_[cohort.key].observe(inputs, round_.step_duration.value_or(Steps::kDefaultInterval),
-                              round_.is_published ? kBakingAlarmScore : kAlarmScore, round_.now);
+    work_[cohort.key].observe(inputs, {.now = round_.now,
+                                       .step = round_.step_duration.value_or(Steps::kDefaultInterval),
+                                       .alarm_score = round_.is_published ? kBakingAlarmScore : kAlarmScore,
+                                       .stored_past = round_.stored_past});
   }
 }
 
@@ -364,7 +366,7 @@ void CanaryAnalysis::dismiss_evidence() {
     work.dismiss_evidence();
   for (auto& [id, track] : tracks_) {
     track.is_dismissed = has_content(track) && track.last.reported_state == ReportedApplyState::refused;
-    track.loop = restart_period(track.last, round_.now);
+    if (!round_.is_published) track.loop = restart_period(track.last, round_.now);
     track.ends.clear();
   }
 }
@@ -372,8 +374,15 @@ void CanaryAnalysis::dismiss_evidence() {
 // --- judging ---
 
 bool CanaryAnalysis::has_content(const ClientInstance& instance) const {
-  return instance.content_id == subject_.content_id ||
+  return instance.content_id == subject_.content_id || (round_.is_deleted && instance.content_id == 0) ||
          (round_.is_published && instance.content_id > subject_.content_id && !is_unpublished(instance.content_id));
+}
+
+bool CanaryAnalysis::has_refused(const Track& track) const {
+  if (track.last.reported_state != ReportedApplyState::refused || !(track.is_witness || has_own_key(track.last)))
+    return false;
+  if (round_.is_rolled_back) return track.last.content_id > subject_.content_id && has_content(track);
+  return track.last.content_id == subject_.content_id && !track.is_dismissed;
 }
 
 bool CanaryAnalysis::is_unpublished(Revision content_id) const {
@@ -409,7 +418,8 @@ bool CanaryAnalysis::is_proven(const Cohort& cohort) const {
          });
 }
 
-// Credentials with a single witness form one cohort, and so do all anonymous callers.
+// Credentials with a single witness form one cohort, or two if some are the application's own. So do all anonymous
+// callers.
 std::vector<CanaryAnalysis::Cohort> CanaryAnalysis::cohorts() const {
   std::map<std::string_view, std::size_t> witnesses;  // by owner
   for (const auto& [id, track] : tracks_)
@@ -419,8 +429,9 @@ std::vector<CanaryAnalysis::Cohort> CanaryAnalysis::cohorts() const {
     const ClientInstance& instance = track.last;
     const std::size_t count = witnesses[instance.principal_name];
     if (count == 0 && !instance.is_anonymous && !has_own_key(instance)) continue;
-    Cohort& cohort = all_cohorts[{instance.is_anonymous,
-                                  instance.is_anonymous || count == 1 ? std::string_view() : instance.principal_name}];
+    const std::string_view pool = has_own_key(instance) ? "\n" : "";  // no principal has these names
+    Cohort& cohort =
+        all_cohorts[{instance.is_anonymous, instance.is_anonymous || count == 1 ? pool : instance.principal_name}];
     (track.is_witness ? cohort.witnesses : cohort.newcomers).push_back(&track);
     cohort.all.push_back(&track);
   }
@@ -589,9 +600,7 @@ std::vector<const ClientInstance*> CanaryAnalysis::find_looping(const Cohort& co
 std::optional<CanaryAnalysis::Finding> CanaryAnalysis::evaluate(const Cohort& cohort) const {
   Finding refusal{.instances = {}, .kind = Stop::Kind::refused};
   for (const Track* const track : cohort.all) {
-    if (track->last.content_id == subject_.content_id && track->last.reported_state == ReportedApplyState::refused &&
-        !track->is_dismissed && (track->is_witness || has_own_key(track->last)))
-      refusal.instances.push_back(&track->last);
+    if (has_refused(*track)) refusal.instances.push_back(&track->last);
   }
   if (!refusal.instances.empty()) return refusal;
   if (auto looping = find_looping(cohort); !looping.empty())
@@ -599,6 +608,22 @@ std::optional<CanaryAnalysis::Finding> CanaryAnalysis::evaluate(const Cohort& co
   if (auto crashes = evaluate_crashes(cohort)) return crashes;
   if (auto work = evaluate_work(cohort)) return work;
   return evaluate_losses(cohort, false);
+}
+
+// Without controls, instances that have only gone silent may be cut off or shut down. That is not so if one has
+// started again, or if those that promise a goodbye have ended one after the other.
+bool CanaryAnalysis::is_silence(const Cohort& cohort) const {
+  constexpr Span kMaxPoll{15'000};
+  Timestamp first = Timestamp::max(), last = Timestamp::min();
+  for (const Track* const track : cohort.witnesses) {
+    for (const Termination& end : track->ends) {
+      if (!end.is_loss || track->started > end.at + kJitter) return false;
+      if (!track->last.says_goodbye) continue;
+      first = std::min(first, end.at);
+      last = std::max(last, end.at);
+    }
+  }
+  return first >= last || last - first <= kMaxPoll;
 }
 
 TeamLookup make_team_lookup(const state::Queries& queries) {
@@ -626,7 +651,9 @@ std::optional<CanaryFailure> CanaryAnalysis::find_failure(const TeamLookup& find
                         .observed_share = finding->observed_share,
                         .expected_share = finding->expected_share},
                .witness = finding->instances.front()->program_key(),
-               .has_own_key = is_own};
+               .has_own_key = is_own,
+               .is_ambiguous = round_.is_published && (finding->kind == Stop::Kind::idle ||
+                                                       (finding->kind == Stop::Kind::lost && is_silence(cohort)))};
     for (const ClientInstance* const instance : finding->instances | std::views::take(Stop::kMaxListedInstances))
       failure->stop.instances.push_back(printable_name(*instance));
   }

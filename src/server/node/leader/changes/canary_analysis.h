@@ -40,8 +40,9 @@ struct CanaryFailure {
   // Has the kind and the instances. It is inconclusive if it comes from anonymous callers, or if it is about a shared
   // config and does not come from the access keys of two teams. An application without a team counts as one.
   Stop stop;
-  std::string witness;       // ClientInstance::program_key() of the first instance
-  bool has_own_key = false;  // One of its instances has the application's own access key.
+  std::string witness;        // ClientInstance::program_key() of the first instance
+  bool has_own_key = false;   // Its instances have the application's own access key.
+  bool is_ambiguous = false;  // See Stop::Withheld::ambiguous. Only for a content that is published.
 };
 
 // How much is known about a program that has a content, the least first. See Evidence.
@@ -73,6 +74,9 @@ class CanaryAnalysis {
     bool is_warming_up = false;  // the nodes may have forgotten since when they know the instances that come now
     bool has_missing_nodes = false;
     bool is_published = false;                     // then each later release counts as the content too
+    bool is_rolled_back = false;                   // then only the refusal of a later release counts
+    bool is_deleted = false;                       // the published config, so that its instances may have no content
+    RequestCounts stored_past{};                   // see WorkAnalysis::Round
     std::vector<Revision> unpublished_contents{};  // of all changes in progress that edit the config
   };
 
@@ -83,7 +87,7 @@ class CanaryAnalysis {
 
   // Without `find_team`, no application has a team.
   std::optional<CanaryFailure> find_failure(const TeamLookup& find_team = {}) const;
-  // A person has decided to go on: what has happened so far is no evidence any more.
+  // What has happened so far is no evidence any more: a person has decided to go on, or another change is to blame.
   void dismiss_evidence();
 
   // How many fewer instances are polling than before the content, apart from those that have said goodbye.
@@ -169,6 +173,8 @@ class CanaryAnalysis {
   bool is_awaited(const Track& track) const;
   bool has_content(const ClientInstance& instance) const;
   bool has_content(const Track& track) const { return has_content(track.last); }
+  bool has_refused(const Track& track) const;
+  bool is_silence(const Cohort& cohort) const;
   bool is_unpublished(Revision content_id) const;
   bool has_other_change(const Track& track) const;
   bool has_own_key(const ClientInstance& instance) const;

@@ -117,6 +117,19 @@ TEST_F(CanaryAnalysisTest, OneRefusalIsHarmHoweverManyApply) {
   EXPECT_EQ(failure_->stop, (Stop{.kind = Stop::Kind::refused, .instances = {"shop-7"}, .instance_count = 1}));
 }
 
+TEST_F(CanaryAnalysisTest, DoesNotPoolTheApplicationsOwnKeyWithOthers) {
+  analysis_ = CanaryAnalysis({.content_id = kNew, .since_revision = kNew, .application = "shop"});
+  add(1, "key:shop");
+  add(1, "key:other");
+  for (std::size_t i = 0; i < 2; ++i) {
+    give(i);
+    fleet_[i].reported_state = ReportedApplyState::refused;
+  }
+  pass(seconds(1));
+  EXPECT_TRUE(failure_.value().has_own_key);
+  EXPECT_THAT(failure_->stop.instances, ElementsAre("shop-0"));
+}
+
 TEST_F(CanaryAnalysisTest, IgnoresInstancesThatWereAddedLater) {
   add(3);
   pass(seconds(1));
@@ -601,6 +614,15 @@ TEST_F(ProcessEvidenceTest, WhileBakingHarmMustLastLongerAndOutlivesLaterRelease
     instance.content_id = kNew + 1;
   work(12, outage, {});
   EXPECT_TRUE(failure_);
+}
+
+TEST_F(ProcessEvidenceTest, WhileBakingSilenceIsAmbiguousUntilAnInstanceRestarts) {
+  is_published_ = true;
+  end_three(true, false);
+  EXPECT_TRUE(failure_.value().is_ambiguous);
+  restart(0);
+  work(1, {}, {});
+  EXPECT_FALSE(analysis_.find_failure().value().is_ambiguous);
 }
 
 TEST_F(ProcessEvidenceTest, GoodbyesOfAPartAreNoHarm) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -13,6 +14,18 @@ namespace {
 // After a node has stopped, the most patient client has come to another one within this time, and most within the
 // other.
 constexpr std::chrono::seconds kMaxReconnectTime{40}, kTypicalReconnectTime{5};
+
+// The steps have found these requests as good as those before the change.
+RequestCounts count_requests_before_publish(const Change& change) {
+  RequestCounts sum;
+  if (!has_ended(change.state) || !change.evidence) return sum;
+  for (const auto& [end, canaries, controls] : change.evidence->requests) {
+    if (end > change.updated_at) break;
+    sum.completed += canaries.completed + controls.completed;
+    sum.failed += canaries.failed + controls.failed;
+  }
+  return sum;
+}
 
 }  // namespace
 
@@ -40,7 +53,9 @@ void Fleet::observe(const Change& change, const Survey& survey) {
     CanaryAnalysis& analysis = config.analysis;
     CanaryAnalysis::Round round{.now = now_, .unpublished_contents = survey.unpublished_contents.at(address)};
     round.is_published = has_ended(change.state);
-    config.is_deleted = round.is_published && edit.remove;
+    round.is_rolled_back = change.state == ChangeState::rolled_back;
+    config.is_deleted = round.is_deleted = round.is_published && edit.remove;
+    round.stored_past = count_requests_before_publish(change);
     if (has_steps) round.step_duration = change.steps->interval;
     if (has_steps && !is_paused_) round.observation_window = CanaryAnalysis::Duration::max();
     const service::ConfigInstancesSnapshot& fleet = survey.instances.at(address);
@@ -70,12 +85,14 @@ std::optional<Fleet::Failure> Fleet::find_failure(const TeamLookup& find_team) c
   for (const auto& [address, config] : configs_) {
     auto failure = config.analysis.find_failure(find_team);
     // Healthy programs stop watching a deleted config too.
-    if (!failure || (config.is_deleted && failure->stop.kind == Stop::Kind::lost)) continue;
-    const auto weight = [](const auto& each) { return std::pair(!each.stop.inconclusive, each.has_own_key); };
+    if (!failure || (config.is_deleted && failure->stop.kind == Stop::Kind::lost && failure->is_ambiguous)) continue;
+    const auto weight = [](const auto& each) {
+      return std::tuple(!each.stop.inconclusive, each.has_own_key, !each.is_ambiguous);
+    };
     if (found && weight(*found) >= weight(*failure)) continue;
     const auto reason = config.refusal_reasons.find(failure->witness);
     found = {std::move(failure->stop), reason != config.refusal_reasons.end() ? reason->second : nullptr,
-             failure->has_own_key};
+             failure->has_own_key, failure->is_ambiguous};
     found->stop.config = address;
   }
   if (found) found->stop.spared_count = count_spared();
@@ -85,6 +102,11 @@ std::optional<Fleet::Failure> Fleet::find_failure(const TeamLookup& find_team) c
 void Fleet::dismiss_evidence() {
   for (Config& config : configs_ | std::views::values)
     config.analysis.dismiss_evidence();
+}
+
+bool Fleet::has_exposed_instances() const {
+  return std::ranges::any_of(configs_ | std::views::values,
+                             [](const Config& config) { return config.analysis.has_exposed_instances(); });
 }
 
 std::size_t Fleet::count_missing() const {

@@ -31,8 +31,8 @@ class Fleet {
 
   struct Failure {
     Stop stop;
-    service::ReportedTextPtr report;  // may be null
-    bool has_own_key = false;         // see CanaryFailure
+    service::ReportedTextPtr report;                 // may be null
+    bool has_own_key = false, is_ambiguous = false;  // see CanaryFailure
   };
 
   // Takes the instances of each edit. If a person has resumed the change, earlier evidence no longer counts.
@@ -44,6 +44,7 @@ class Fleet {
   std::optional<Failure> find_failure(const TeamLookup& find_team) const;
   // What has happened so far is no evidence any more.
   void dismiss_evidence();
+  bool has_exposed_instances() const;
   // See CanaryAnalysis::count_missing().
   std::size_t count_missing() const;
   // Replaces the counts of `evidence`, and returns the ClientInstance::restart_keys of those programs.

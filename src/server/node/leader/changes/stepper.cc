@@ -31,18 +31,20 @@ constexpr std::chrono::milliseconds kBlockerReportDelay{5'000}, kBlockedTimeout{
 // Instances get a step, and at least this long, to recover from a change that was taken back. Reports are that late.
 constexpr std::chrono::milliseconds kMinRecoveryTime{15'000};
 constexpr std::chrono::minutes kRecoveryWatchTime{5};
+constexpr std::chrono::minutes kAmbiguousAlertDelay{1};  // longer than the restart of a load balancer
 
 std::chrono::milliseconds recovery_time(const Change& change) {
   return std::clamp<std::chrono::milliseconds>(change.steps->interval, kMinRecoveryTime, Steps::kDefaultInterval);
 }
 
-// Whether a baking change has failed for good. Other credentials cannot end its watch.
+// Whether a baking change has failed for good.
 bool is_blamed(const Change& change) {
-  return change.is_baking() && change.stop && change.stop->rollback_withheld != Stop::Withheld::credential;
+  return change.is_baking() && change.stop && !change.stop->is_provisional();
 }
 
 // After a rollback, the configs that the change created are gone, and those that it deleted are back.
-Change invert_deletions(Change change) {
+Change as_rolled_back(Change change) {
+  change.state = ChangeState::rolled_back;
   for (Edit& edit : change.edits)
     edit.remove = !edit.remove && edit.base_release == 0;
   return change;
@@ -73,7 +75,8 @@ void Stepper::run_once() {
     for (const Edit& edit : change.edits) {
       survey.unpublished_contents.try_emplace(edit.address.to_string());
       std::optional<ConfigFormat>& created_format = configs[edit.address.to_string()];
-      if (!edit.remove && edit.base_release == 0) created_format = edit.format;
+      // Programs do not watch a config that does not exist, but would read it.
+      if (edit.remove ? has_ended(change.state) : edit.base_release == 0) created_format = edit.format;
     }
   };
   std::vector<std::pair<const Change*, bool>> watched;  // with whether its steps are running
@@ -168,16 +171,15 @@ bool Stepper::roll_back_if_failing(const Change& change, Fleet& fleet, std::span
   StepState& step = find_step(change);
   const Timestamp now = dependencies_.clock.wall_time();
   std::vector<ChangeNumber> later;
-  bool is_excused = false;
   for (const Change& other : all) {
     const bool meets = other.application == change.application || other.application == dependencies_.shared_application;
-    const bool is_later = other.is_baking() ? other.state_revision > change.state_revision
-                                            : other.has_steps_ahead() || other.start_revision > change.state_revision;
-    if (other.environment != change.environment || !meets || !is_later) continue;
-    later.push_back(other.number);
-    is_excused = is_excused || is_blamed(other);
+    if (other.environment != change.environment || !meets || is_blamed(other)) continue;
+    const auto other_fleet = fleets_.find(other.number);
+    if (other.is_baking() ? other.state_revision > change.state_revision
+                          : other_fleet != fleets_.end() && other_fleet->second.has_exposed_instances())
+      later.push_back(other.number);
   }
-  if (is_excused || !std::ranges::includes(later, step.later_changes)) step.excused_until = now + recovery_time(change);
+  if (!std::ranges::includes(later, step.later_changes)) step.excused_until = now + recovery_time(change);
   step.later_changes = std::move(later);
   if (now < step.excused_until) fleet.dismiss_evidence();
 
@@ -187,9 +189,13 @@ bool Stepper::roll_back_if_failing(const Change& change, Fleet& fleet, std::span
     return false;
   }
   if (!step.failing_since) step.failing_since = now;
-  const bool is_certain = step.later_changes.empty() || failure->stop.kind == Stop::Kind::refused;
-  if (!is_certain && now < *step.failing_since + recovery_time(change)) return true;
-  if (!failure->has_own_key && change.stop && (failure->stop.inconclusive || !change.stop->inconclusive)) return false;
+  const std::chrono::milliseconds delay = failure->is_ambiguous        ? kAmbiguousAlertDelay
+                                          : step.later_changes.empty() ? std::chrono::milliseconds(0)
+                                                                       : recovery_time(change);
+  if (now < *step.failing_since + delay) return true;
+  if (failure->is_ambiguous && failure->has_own_key) fleet.dismiss_evidence();  // so that it hides no better evidence
+  const bool is_provisional = !failure->has_own_key || failure->is_ambiguous;
+  if (is_provisional && change.stop && (failure->stop.inconclusive || !change.stop->inconclusive)) return false;
   fail_baking_change(change, *std::move(failure));
   return true;
 }
@@ -207,6 +213,8 @@ void Stepper::fail_baking_change(const Change& change, Fleet::Failure failure) {
   };
   if (!failure.has_own_key) {
     stop.rollback_withheld = Stop::Withheld::credential;
+  } else if (failure.is_ambiguous) {
+    stop.rollback_withheld = Stop::Withheld::ambiguous;
   } else if (!change.steps->auto_rollback) {
     stop.rollback_withheld = Stop::Withheld::policy;
   } else {
@@ -221,7 +229,7 @@ void Stepper::fail_baking_change(const Change& change, Fleet::Failure failure) {
                 {{"change", change.number}, {"reason", service::public_error_message(error)}});
       stop.rollback_withheld = error.code == Code::conflict ? Stop::Withheld::later_change : Stop::Withheld::refused;
     }
-    if (!stop.rollback_withheld) recoveries_.insert({change.number, {invert_deletions(change), operation, now}});
+    if (!stop.rollback_withheld) recoveries_.insert({change.number, {as_rolled_back(change), operation, now}});
   }
   if (stop.rollback_withheld && !check_and_propose(make_command())) return;
   kLog.warn("a change harms its instances while baking", {{"change", change.number},
@@ -235,15 +243,17 @@ bool Stepper::check_recovery(const Recovery& recovery, Fleet& fleet) {
   const Timestamp now = dependencies_.clock.wall_time();
   const std::chrono::milliseconds elapsed = now - recovery.rolled_back_at, allowed = recovery_time(recovery.change);
   Result<Stop> stop = parse_stop(recovery.failure.stop());
-  if (!stop || stop->kind == Stop::Kind::refused) return true;
+  if (!stop) return true;
   if (elapsed < allowed) {
     fleet.dismiss_evidence();
     return false;
   }
   const auto failure = fleet.find_failure(make_team_lookup(dependencies_.queries));
   // A supervisor waits longer and longer before it restarts a program.
-  const bool are_missing = elapsed >= 2 * allowed && 2 * fleet.count_missing() > stop->instance_count;
-  if (!are_missing && !(failure && failure->has_own_key)) return elapsed >= kRecoveryWatchTime;
+  const bool has_crashed = stop->kind == Stop::Kind::lost || stop->kind == Stop::Kind::restarting;
+  const bool are_missing = has_crashed && elapsed >= 2 * allowed && 2 * fleet.count_missing() > stop->instance_count;
+  if (!are_missing && !(failure && failure->has_own_key && !failure->is_ambiguous))
+    return elapsed >= kRecoveryWatchTime;
   stop->persists = true;
   log::Command command = make_system_command(now);
   *command.mutable_stop_change() = recovery.failure;

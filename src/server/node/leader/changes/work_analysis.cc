@@ -56,8 +56,9 @@ std::vector<std::uint64_t> find_kind_labels(std::span<const ClientInstance* cons
   return labels;
 }
 
-void WorkAnalysis::observe(std::span<const Input> inputs, milliseconds step, double alarm_score, Timestamp now) {
-  alarm_score_ = alarm_score;
+void WorkAnalysis::observe(std::span<const Input> inputs, const Round& round) {
+  round_ = round;
+  const Timestamp now = round.now;
   for (Series& series : series_ | std::views::values)
     series.is_present = false;
   Timestamp first_exposure = Timestamp::max();
@@ -71,7 +72,7 @@ void WorkAnalysis::observe(std::span<const Input> inputs, milliseconds step, dou
   assign_groups(inputs);
   if (!past_until_ && first_exposure != Timestamp::max()) past_until_ = judged_until_ = first_exposure;
   if (past_until_) {
-    const milliseconds window = choose_window(step);
+    const milliseconds window = choose_window(round.step);
     // After a pause, or under a new leader, only the recent samples are close enough to each other.
     judged_until_ = std::max(judged_until_, now - window - 2 * kMaxReportDelay);
     while (is_reported(judged_until_ + window, now))
@@ -176,7 +177,7 @@ WorkObservation WorkAnalysis::measure_past(const Series& series, Timestamp until
 
 void WorkAnalysis::close_window(Timestamp end) {
   std::vector<WorkObservation> observations;
-  Work canaries, controls;
+  Work canaries, controls, past;
   for (Series& series : series_ | std::views::values) {
     if (!series.baseline) series.baseline = measure_past(series, *past_until_);
     WorkObservation& observation = observations.emplace_back(*series.baseline);
@@ -185,6 +186,11 @@ void WorkAnalysis::close_window(Timestamp end) {
     observation.now =
         sum_work(series, observation.has_change ? std::max(judged_until_, *series.exposed_since) : judged_until_, end);
     (observation.has_change ? canaries : controls) += observation.now;
+    past += observation.past;
+  }
+  if (const RequestCounts& stored = round_.stored_past; past.completed == 0 && stored.completed != 0) {
+    observations.push_back(
+        {.past = {.completed = static_cast<double>(stored.completed), .failed = static_cast<double>(stored.failed)}});
   }
   if (canaries.counted_seconds + controls.counted_seconds > 0) {
     if (requests_.size() == Evidence::kMaxWindows) requests_.erase(requests_.begin());

@@ -28,10 +28,16 @@ class WorkAnalysis {
     std::optional<Timestamp> exposed_since{};  // nullopt unless it has the content
     bool is_present = false;                   // further samples can be expected
   };
-  // Takes the instances that report their work, as often as the nodes are asked. `step` is the duration of a step.
-  void observe(std::span<const Input> inputs, std::chrono::milliseconds step, double alarm_score, Timestamp now);
+  struct Round {
+    Timestamp now{};
+    std::chrono::milliseconds step{};
+    double alarm_score = kAlarmScore;
+    RequestCounts stored_past{};  // stands in for the past of all instances if the nodes have forgotten it
+  };
+  // Takes the instances that report their work, as often as the nodes are asked.
+  void observe(std::span<const Input> inputs, const Round& round);
 
-  std::optional<WorkVerdict> find_verdict() const { return node::find_verdict(scores_, alarm_score_); }
+  std::optional<WorkVerdict> find_verdict() const { return node::find_verdict(scores_, round_.alarm_score); }
   bool is_suspect() const { return node::find_verdict(scores_, kSuspectScore).has_value(); }
   // Whether the instance has the content, and belongs to the group that `verdict` is about.
   bool is_affected(const ClientInstance& instance, const WorkVerdict& verdict) const;
@@ -69,7 +75,7 @@ class WorkAnalysis {
   std::optional<Timestamp> past_until_{};   // when the first instance got the content
   Timestamp judged_until_{};
   WorkScores scores_{};
-  double alarm_score_ = kAlarmScore;
+  Round round_{};
   std::vector<RequestWindow> requests_;
 };
 
