@@ -144,7 +144,7 @@ std::string serialize_if_set(const auto& value) {
 void insert_change(Database& db, const Change& c) {
   db.execute(
       "INSERT INTO change VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, '', '', ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, "
-      "'', ?, ?, ?, ?, ?, ?, '', 0, ?, ?, ?)",
+      "'', ?, ?, ?, ?, ?, '', ?, '', 0, ?, ?, ?)",
       c.number, c.environment, c.application, std::string(to_string(c.state)), std::string(to_string(c.kind)), c.title,
       c.description, c.author, c.owner, c.emergency_reason, to_unix_ms(c.created_at), c.revision, c.state_revision,
       to_unix_ms(c.updated_at), lines(c.authors), lines(c.deleted_sso_authors), lines(c.reviewers), c.sent_back,

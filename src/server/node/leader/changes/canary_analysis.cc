@@ -571,7 +571,10 @@ std::vector<const ClientInstance*> CanaryAnalysis::find_looping(const Cohort& co
     ended += track->ends.empty() ? 0 : 1;
     max_lifetime = std::max(max_lifetime, track->max_lifetime);
   }
-  const bool has_run_long = round_.step_duration && max_lifetime >= *round_.step_duration * 3 / 2;
+  // No deployment ends a process without the goodbye that it has promised.
+  const bool are_crashes =
+      std::ranges::all_of(cohort.witnesses, [](const Track* track) { return track->last.says_goodbye; });
+  const bool has_run_long = !are_crashes && round_.step_duration && max_lifetime >= *round_.step_duration * 3 / 2;
   if (4 * controls >= cohort.witnesses.size() || (has_run_long && 4 * ended >= 3 * cohort.witnesses.size())) return {};
 
   // At the same moment as a control, or as an instance that had got the content in an earlier step.

@@ -625,6 +625,18 @@ TEST_F(ProcessEvidenceTest, WhileBakingSilenceIsAmbiguousUntilAnInstanceRestarts
   EXPECT_FALSE(analysis_.find_failure().value().is_ambiguous);
 }
 
+TEST_F(ProcessEvidenceTest, ALateCrashLoopOfAllIsHarm) {
+  for (std::size_t i = 0; i < fleet_.size(); ++i)
+    give(i);
+  work(100, {}, {});
+  for (int crash = 0; crash < 2; ++crash) {
+    for (std::size_t i = 0; i < fleet_.size(); ++i)
+      restart(i);
+    work(2, {}, {});
+  }
+  EXPECT_EQ(failure_.value().stop.kind, Stop::Kind::restarting);
+}
+
 TEST_F(ProcessEvidenceTest, GoodbyesOfAPartAreNoHarm) {
   end_three(true, true);
   EXPECT_FALSE(failure_);
