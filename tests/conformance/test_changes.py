@@ -146,9 +146,7 @@ def test_rollout_of_a_refused_content_is_stopped_and_ends_no_instance(start, clu
             "/v1/environments/prod", {"steps": {"instances": 1, "percents": [100], "interval": every}}, expect=200
         )
         path = change_path(shop.publish(*content, **kwargs)["changes"][0])
-        return wait_until(
-            lambda: (now := admin.get(path).json())["state"] != "rolling_out" and now, "it ends"
-        )
+        return wait_until(lambda: (now := admin.get(path).json())["state"] != "rolling_out" and now, "it ends")
 
     balancer = closing(LoadBalancer(tmp_path / "haproxy", [node.port for node in cluster])).start()
     admin = Client(balancer, cluster.token, validate=False)

@@ -128,7 +128,9 @@ def test_the_outcome_says_what_it_rests_on_and_baking_ends_by_itself(shop, admin
     assert admin.items(CHANGES, application=shop.name, state="baking") == []
 
 
-def test_late_harm_is_rolled_back_in_a_freeze_and_the_pipeline_reports_it(shop, node, admin, cli, tmp_path, await_message):
+def test_late_harm_is_rolled_back_in_a_freeze_and_the_pipeline_reports_it(
+    shop, node, admin, cli, tmp_path, await_message
+):
     files = tmp_path / shop.name / shop.name / "default"
     files.mkdir(parents=True)
     (files / "application.yaml").write_text(NEW)
@@ -184,7 +186,10 @@ def test_a_harmful_deletion_is_rolled_back(shop, admin, cli):
     shop.wait_for_polls(3)
     cli("delete", extra, "--yes")
     shop.fails = lambda values: "extra" not in values
-    assert shop.wait_for_stop(admin.items(CHANGES, application=shop.name, state="baking")[0]["number"])["state"] == "rolled_back"
+    assert (
+        shop.wait_for_stop(admin.items(CHANGES, application=shop.name, state="baking")[0]["number"])["state"]
+        == "rolled_back"
+    )
 
 
 def test_an_outage_of_the_network_rolls_nothing_back(shop, admin):
