@@ -39,6 +39,8 @@ std::vector<std::string> find_weakened_rules(const Environment& before, const En
     });
   };
   if (!after.steps || !satisfies_required_steps(*after.steps, *before.steps) ||
+      after.steps->required_bake_time() < before.steps->required_bake_time() ||
+      (before.steps->auto_rollback && !after.steps->auto_rollback) ||
       !std::ranges::all_of(before.steps->guards, is_kept))
     rules.emplace_back("steps");
   if (after.steps && std::ranges::any_of(after.exempt_applications, is_new)) rules.emplace_back("exempt");

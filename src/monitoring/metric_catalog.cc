@@ -202,7 +202,7 @@ constexpr auto kLabels = std::to_array<LabelInfo>({
     {"status", "HTTP status codes", 40},
     {"environment", "environments that have or had configs; made by administrators", 0},
     {"outcome", "done, or one of the error codes; for a change, how it ended", 12},
-    {"state", "the states of changes or of instances", 10},
+    {"state", "the states of changes or of instances", 11},
     {"role", "unavailable, follower, candidate, leader", 4},
     {"membership", "voter, observer, joining", 3},
     {"kind", "write, apply, commit", 3},

@@ -65,7 +65,7 @@ AREAS = {area.name: area for area in [
     Area("cluster", "real clusters under faults", "ci short release stress", "services faults", f"{PROGRAM} disk_faults"),
     Area("services", "with PostgreSQL, Redis, HAProxy and object stores", "ci", "services"),
     Area("conformance", "our client libraries and the agent", "ci release", "libraries"),
-    Area("integration", "the API and CLI of a node", "short ci release stress",
+    Area("integration", "the API and CLI of a node", "short ci stress",
          targets=f"{PROGRAMS} http_load dies_replay"),
     Area("fuzz", "the fuzzers' seeds and their mutations", "ci", targets="fuzz_replays", runner="ctest"),
     # Linux can share the processors by session, and every service on a host has one: other tests would starve.

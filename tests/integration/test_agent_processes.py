@@ -150,7 +150,7 @@ def test_restart_by_run_is_not_unhealthy_and_is_applied_once_healthy(start, prox
     assert False not in reported(proxy, "healthy")
 
 
-@pytest.mark.release
+@pytest.mark.stress
 def test_content_is_not_applied_if_the_program_never_becomes_healthy_again(start, proxy, site, admin, address):
     directory, url = site
     program = f"[ $A = 1 ] && touch {directory}/healthz || rm {directory}/healthz; sleep 1000"

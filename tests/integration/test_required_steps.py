@@ -83,9 +83,12 @@ def start_command(cli, *arguments):
 def test_the_rule_is_set_shown_and_audited(cli, admin):
     cli("env", "add", "ruled", "--steps", "default", "--exempt", "legacy")
     body = cli.json("env", "show", "ruled")
-    assert body["steps"] == {"instances": 1, "percents": [10, 50, 100], "interval": "1m", "then_publish": True}
+    steps = {"instances": 1, "percents": [10, 50, 100], "interval": "1m", "auto_rollback": True, "then_publish": True}
+    assert body["steps"] == steps
     assert body["exempt"] == ["legacy"]
     cli("env", "set", "ruled", "--steps", "50%,10%", expect=1)
+    cli("env", "set", "ruled", "--steps", "default", "--no-auto-rollback")
+    assert admin.items("/v1/audit", target="ruled")[0]["after"]["weakened"] == ["steps"]
     assert "steps" not in cli.json("env", "set", "ruled", "--steps", "none")
     assert admin.items("/v1/audit", target="ruled")[0]["after"]["weakened"] == ["steps"]
 

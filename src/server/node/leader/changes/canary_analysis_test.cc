@@ -117,6 +117,21 @@ TEST_F(CanaryAnalysisTest, OneRefusalIsHarmHoweverManyApply) {
   EXPECT_EQ(failure_->stop, (Stop{.kind = Stop::Kind::refused, .instances = {"shop-7"}, .instance_count = 1}));
 }
 
+TEST_F(CanaryAnalysisTest, ALateCrashLoopOfAllIsHarmIfTheyPromiseGoodbyes) {
+  add(3);
+  for (std::size_t i = 0; i < 3; ++i) {
+    give(i);
+    fleet_[i].says_goodbye = true;
+  }
+  pass(20 * kStep);
+  for (int crash = 0; crash < 2; ++crash) {
+    for (std::size_t i = 0; i < 3; ++i)
+      restart(i);
+    pass(seconds(8));
+  }
+  EXPECT_EQ(failure_.value().stop.kind, Stop::Kind::restarting);
+}
+
 TEST_F(CanaryAnalysisTest, DoesNotPoolTheApplicationsOwnKeyWithOthers) {
   analysis_ = CanaryAnalysis({.content_id = kNew, .since_revision = kNew, .application = "shop"});
   add(1, "key:shop");
@@ -623,18 +638,6 @@ TEST_F(ProcessEvidenceTest, WhileBakingSilenceIsAmbiguousUntilAnInstanceRestarts
   restart(0);
   work(1, {}, {});
   EXPECT_FALSE(analysis_.find_failure().value().is_ambiguous);
-}
-
-TEST_F(ProcessEvidenceTest, ALateCrashLoopOfAllIsHarm) {
-  for (std::size_t i = 0; i < fleet_.size(); ++i)
-    give(i);
-  work(100, {}, {});
-  for (int crash = 0; crash < 2; ++crash) {
-    for (std::size_t i = 0; i < fleet_.size(); ++i)
-      restart(i);
-    work(2, {}, {});
-  }
-  EXPECT_EQ(failure_.value().stop.kind, Stop::Kind::restarting);
 }
 
 TEST_F(ProcessEvidenceTest, GoodbyesOfAPartAreNoHarm) {

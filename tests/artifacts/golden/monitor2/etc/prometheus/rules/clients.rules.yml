@@ -128,7 +128,8 @@ groups:
         annotations:
           summary: "Instances in {{ $labels.environment }} are failing with a published change"
           description: "It was not rolled back automatically. For the change: config-center change list --state baking"
-          runbook_url: /docs/runbooks.html#configcenterchangefailing
+          runbook_url: "https://10.0.0.10:443/docs/runbooks.html#configcenterchangefailing"
+          runbook_copy_url: "https://10.0.0.52:9090/user/runbooks.html#configcenterchangefailing"
 
       - alert: ConfigCenterChangePaused
         expr: max by (job, environment) (config_center_changes{state="paused"}) > 0

@@ -118,7 +118,7 @@ groups:
         annotations:
           summary: "Instances in {{ $labels.environment }} are failing with a published change"
           description: "It was not rolled back automatically. For the change: config-center change list --state baking"
-          runbook_url: /docs/runbooks.html#configcenterchangefailing
+          runbook_url: "https://localhost:8848/docs/runbooks.html#configcenterchangefailing"
 
       - alert: ConfigCenterChangePaused
         expr: max by (job, environment) (config_center_changes{state="paused"}) > 0
