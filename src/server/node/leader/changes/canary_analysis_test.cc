@@ -123,7 +123,7 @@ TEST_F(CanaryAnalysisTest, ALateCrashLoopOfAllIsHarmIfTheyPromiseGoodbyes) {
     give(i);
     fleet_[i].says_goodbye = true;
   }
-  pass(20 * kStep);
+  pass(10 * kStep);
   for (int crash = 0; crash < 2; ++crash) {
     for (std::size_t i = 0; i < 3; ++i)
       restart(i);
