@@ -1,0 +1,108 @@
+package io.github.configcenter;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.List;
+
+/** Stores the last accepted snapshot, so that a program can start while no server is reachable. */
+final class DiskCopy {
+  private final Path path; // null if copies are off
+
+  DiskCopy(Settings settings) {
+    List<String> identity =
+        Arrays.asList(
+            settings.servers.toString(),
+            settings.path,
+            settings.selection.toString(),
+            settings.instance,
+            settings.labels);
+    path =
+        settings.copies == null
+            ? null
+            : settings.copies.resolve(hash(Json.array(identity).toString()) + ".json");
+  }
+
+  /**
+   * Returns null unless the copy is a valid, regular file of this user, because the directory may
+   * be shared.
+   */
+  RawSnapshot load() {
+    try {
+      if (path == null || !Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS) || !isOwn()) {
+        return null;
+      }
+      try (InputStream file = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
+        return RawSnapshot.parse(Connection.readAll(file));
+      }
+    } catch (IOException unreadable) {
+      return null;
+    }
+  }
+
+  /** Replaces the copy atomically. An I/O error is logged, not thrown. */
+  void save(RawSnapshot snapshot) {
+    if (path == null) {
+      return;
+    }
+    try {
+      if (isPosix()) {
+        Files.createDirectories(
+            path.getParent(),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      } else {
+        Files.createDirectories(path.getParent());
+      }
+      Path temporary = Files.createTempFile(path.getParent(), null, null); // mode 0600
+      try {
+        Files.write(temporary, snapshot.body, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+      } finally {
+        Files.deleteIfExists(temporary);
+      }
+    } catch (IOException error) {
+      ConfigClient.LOG.warning(
+          "Cannot write the copy on disk: " + error + ". Set CONFIG_CENTER_COPIES to a directory.");
+    }
+  }
+
+  private boolean isPosix() {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+
+  private boolean isOwn() throws IOException {
+    UserPrincipal owner = Files.getOwner(path, LinkOption.NOFOLLOW_LINKS);
+    if (!isPosix() || owner.getName().equals(System.getProperty("user.name"))) {
+      return true;
+    }
+    // The user of a container often has no name, and Java cannot tell its ID. A new file can.
+    Path probe = Files.createTempFile(path.getParent(), null, null);
+    try {
+      return owner.equals(Files.getOwner(probe, LinkOption.NOFOLLOW_LINKS));
+    } finally {
+      Files.delete(probe);
+    }
+  }
+
+  private static String hash(String text) {
+    try {
+      return String.format(
+          "%064x",
+          new BigInteger(1, MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8))));
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new AssertionError(impossible);
+    }
+  }
+}

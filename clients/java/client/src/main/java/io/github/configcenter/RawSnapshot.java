@@ -1,0 +1,57 @@
+package io.github.configcenter;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** A snapshot as the server sends it. */
+final class RawSnapshot {
+  final byte[] body;
+  final String cursor;
+  final long revision;
+  final List<String> sources;
+  final boolean secret;
+  final Node values;
+
+  RawSnapshot(
+      byte[] body,
+      String cursor,
+      long revision,
+      List<String> sources,
+      boolean secret,
+      Node values) {
+    this.body = body;
+    this.cursor = cursor;
+    this.revision = revision;
+    this.sources = Collections.unmodifiableList(sources);
+    this.secret = secret;
+    this.values = values;
+  }
+
+  /** Returns null if the body is not a snapshot. */
+  static RawSnapshot parse(byte[] body) {
+    try {
+      JsonObject json = Json.parse(new String(body, UTF_8)).getAsJsonObject();
+      String cursor = Json.string(json, "cursor");
+      JsonObject values = json.getAsJsonObject("values");
+      if (cursor == null || cursor.isEmpty() || values == null) {
+        return null;
+      }
+      List<String> sources = new ArrayList<>();
+      if (json.has("sources")) {
+        json.getAsJsonArray("sources").forEach(source -> sources.add(source.getAsString()));
+      }
+      long revision = json.has("revision") ? json.get("revision").getAsLong() : 0;
+      boolean secret = json.has("secret") && json.get("secret").getAsBoolean();
+      Node root =
+          new Node(
+              values, "", "json", "", Json.object(json, "literals"), Json.object(json, "formats"));
+      return new RawSnapshot(body, cursor, revision, sources, secret, root);
+    } catch (RuntimeException wrongType) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,380 @@
+package io.github.configcenter;
+
+import com.google.gson.JsonObject;
+import java.security.SecureRandom;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.logging.Level;
+import java.util.stream.Collectors;
+
+/**
+ * The real client. docs/reference/client-protocol.md is its specification.
+ *
+ * <p>One thread polls, and another runs the check and the listeners, so that a slow one does not
+ * look like a crash.
+ */
+final class RemoteClient<T> extends ConfigClient<T> {
+  private static final int LONG_POLL_SECONDS = 10;
+  private static final int APPLYING_POLL_SECONDS = 1;
+  private static final long GOODBYE_TIMEOUT_MILLIS = 1000;
+  private static final int MAX_RESTART_KEYS = 20;
+  private static final int MAX_LOGGED_ERRORS = 4;
+
+  /** Listeners that finish within this time cost no request of their own. */
+  private static final long APPLYING_DELAY_MILLIS = 100;
+
+  private final Settings settings;
+  private final ServerPool pool;
+  private final DiskCopy copy;
+  private final RestartKeys restartKeys;
+  private final String processId = String.format("%016x", new SecureRandom().nextLong());
+
+  /** Holds the errors by kind since the last good response. Only the thread that polls uses it. */
+  private final Map<String, Set<String>> loggedErrors = new HashMap<>();
+
+  /**
+   * Guards the fields below, and is notified of their changes. No code of the program runs under
+   * it.
+   */
+  private final Object lock = new Object();
+
+  private RawSnapshot received;
+  private RawSnapshot handled; // The program has applied or refused it.
+  private String refusal; // of `handled`
+  private String appliedCursor;
+  private Set<String> changedRestartKeys = Collections.emptySet();
+  private boolean hasStarted;
+  private Snapshot<T> refusedByNewListener;
+  private String reasonOfNewListener;
+
+  RemoteClient(Settings settings, Class<T> type, Check<? super T> check) {
+    super(type, check);
+    this.settings = settings;
+    pool = new ServerPool(settings);
+    copy = new DiskCopy(settings);
+    restartKeys = new RestartKeys(settings);
+    work.useUrls(settings.healthUrl, settings.metricsUrl);
+  }
+
+  /**
+   * Runs the first check in the caller's thread, which may be initializing a class that the check
+   * needs.
+   */
+  void start() {
+    try {
+      // Invalid files fail now, instead of after the start timeout.
+      settings.headers();
+      if (settings.servers.stream().anyMatch(url -> url.getScheme().equals("https"))) {
+        Tls.socketFactory(settings);
+      }
+      initialize();
+    } catch (RuntimeException error) {
+      pool.close();
+      throw error;
+    }
+    if (!settings.confirmsStart) {
+      started();
+    }
+    Threads.start("poll", this::poll);
+  }
+
+  @Override
+  public void started() {
+    synchronized (lock) {
+      if (hasStarted || closed) {
+        return;
+      }
+      hasStarted = true;
+    }
+    noteApplied(accepted.raw);
+    Threads.start("apply", this::applyChanges);
+    if (settings.confirmsStart) {
+      reportNow();
+    }
+  }
+
+  @Override
+  public void failStart(String reason) {
+    if (stop()) {
+      sendRefusal(snapshot().raw, new RefusedException(reason));
+    }
+  }
+
+  @Override
+  public void abort() {
+    stop();
+  }
+
+  @Override
+  public void close() {
+    long deadline = Threads.now() + GOODBYE_TIMEOUT_MILLIS;
+    if (stop()) {
+      awaitOutcome(Threads.now() + APPLYING_DELAY_MILLIS);
+      work.probeFinalCounts(Threads.now() + APPLYING_DELAY_MILLIS);
+      JsonObject report = buildReport();
+      report.getAsJsonObject("process").addProperty("goodbye", true);
+      pool.sendLast(report, deadline);
+      awaitOutcome(deadline); // This lets the other thread finish the copy.
+    }
+  }
+
+  @Override
+  void reportNow() {
+    pool.interrupt();
+  }
+
+  @Override
+  void refuseCurrent(Snapshot<T> snapshot, String reason) {
+    synchronized (lock) {
+      refusedByNewListener = snapshot;
+      reasonOfNewListener = reason;
+    }
+    reportNow();
+  }
+
+  /** Returns false if the client was closed before. */
+  private boolean stop() {
+    synchronized (lock) {
+      if (closed) {
+        return false;
+      }
+      closed = true;
+      lock.notifyAll();
+    }
+    pool.close();
+    return true;
+  }
+
+  private void initialize() {
+    RawSnapshot saved = copy.load();
+    try {
+      received = fetchFirstSnapshot(saved == null ? null : saved.cursor);
+    } catch (UnavailableException unavailable) {
+      if (Thread.currentThread().isInterrupted() || !startFromCopy(saved)) {
+        throw unavailable;
+      }
+      received = saved;
+      return;
+    }
+    try {
+      apply(received);
+    } catch (RefusedException refused) {
+      if (!startFromCopy(saved)) {
+        sendRefusal(received, refused);
+        throw refused;
+      }
+      noteRefused(received, refused);
+    }
+  }
+
+  private RawSnapshot fetchFirstSnapshot(String savedCursor) {
+    long deadline = Threads.now() + settings.startTimeoutMillis;
+    RawSnapshot snapshot = null;
+    String error = null;
+    while (pool.pause(deadline)) {
+      ServerPool.Result result =
+          pool.poll(newReport(snapshot != null ? snapshot.cursor : savedCursor), 0, deadline);
+      if (result.rejected) {
+        throw new RejectedException(
+            "Cannot read "
+                + settings.application
+                + ": "
+                + result.error
+                + ". Check CONFIG_CENTER_TOKEN and the name of the application.",
+            result.status);
+      }
+      if (error != null && result.error != null && Threads.now() >= deadline) {
+        break; // A request that the deadline cut short explains nothing.
+      }
+      logResult(result);
+      error = result.error;
+      snapshot = result.snapshot != null ? result.snapshot : snapshot;
+      if ((result.snapshot != null && !result.stale) || (snapshot != null && pool.allTried())) {
+        break;
+      }
+    }
+    if (snapshot == null) {
+      throw new UnavailableException(
+          "Cannot read "
+              + settings.application
+              + " within "
+              + settings.startTimeoutMillis / 1000.0
+              + " s: "
+              + (error != null ? error : "timed out")
+              + ". Check CONFIG_CENTER_SERVER and the servers.");
+    }
+    return snapshot;
+  }
+
+  private boolean startFromCopy(RawSnapshot saved) {
+    if (saved == null) {
+      return false;
+    }
+    try {
+      apply(saved);
+    } catch (RefusedException refused) {
+      log(Level.WARNING, "refused the copy on disk: " + refused.reason());
+      return false;
+    }
+    log(Level.WARNING, "starting with the copy on disk, of revision " + saved.revision);
+    return true;
+  }
+
+  private void sendRefusal(RawSnapshot snapshot, RefusedException refused) {
+    JsonObject report = newReport(snapshot.cursor);
+    report.addProperty("refusal", refused.reason());
+    pool.sendLast(report, Threads.now() + ServerPool.REQUEST_TIMEOUT_MILLIS);
+  }
+
+  private void poll() {
+    while (pool.pause(Threads.NEVER)) {
+      pool.resume();
+      work.probe();
+      JsonObject report = buildReport();
+      ServerPool.Result result =
+          pool.poll(
+              report,
+              report.has("applying") ? APPLYING_POLL_SECONDS : LONG_POLL_SECONDS,
+              Threads.NEVER);
+      if (result == null) {
+        continue;
+      }
+      logResult(result);
+      synchronized (lock) {
+        if (result.snapshot != null && !result.snapshot.cursor.equals(received.cursor) && !closed) {
+          received = result.snapshot;
+          lock.notifyAll();
+          awaitOutcome(Threads.now() + APPLYING_DELAY_MILLIS);
+        }
+      }
+    }
+  }
+
+  private void awaitOutcome(long deadline) {
+    synchronized (lock) {
+      Threads.await(lock, () -> received == handled || !hasStarted, deadline);
+    }
+  }
+
+  private void applyChanges() {
+    while (true) {
+      RawSnapshot snapshot;
+      synchronized (lock) {
+        // A listener that interrupts this thread must not end it.
+        while (!Threads.await(lock, () -> closed || received != handled, Threads.NEVER)) {
+          Thread.interrupted();
+        }
+        if (closed) {
+          return;
+        }
+        snapshot = received;
+      }
+      try {
+        if (apply(snapshot)) {
+          Thread.interrupted(); // An interrupt would also fail the write of the copy.
+          noteApplied(snapshot);
+        }
+      } catch (RefusedException refused) {
+        noteRefused(snapshot, refused);
+      }
+    }
+  }
+
+  private void noteApplied(RawSnapshot snapshot) {
+    copy.save(snapshot);
+    Set<String> keys = restartKeys.update(snapshot.values);
+    synchronized (lock) {
+      // The start with the copy does not settle the snapshot that was refused before it.
+      if (appliedCursor != null || handled == null) {
+        handled = snapshot;
+        refusal = null;
+      }
+      appliedCursor = snapshot.cursor;
+      changedRestartKeys = keys;
+      lock.notifyAll();
+    }
+  }
+
+  private void noteRefused(RawSnapshot snapshot, RefusedException refused) {
+    log(
+        Level.SEVERE,
+        "refused revision "
+            + snapshot.revision
+            + ": "
+            + refused.reason()
+            + ". Keeping revision "
+            + accepted.revision()
+            + ".");
+    synchronized (lock) {
+      handled = snapshot;
+      refusal = refused.reason();
+      lock.notifyAll();
+    }
+  }
+
+  private JsonObject newReport(String after) {
+    JsonObject process = new JsonObject();
+    process.addProperty("id", processId);
+    if (settings.saysGoodbye) {
+      process.addProperty("says_goodbye", true);
+    }
+    work.describe(process);
+    JsonObject report = new JsonObject();
+    report.addProperty("after", after);
+    report.add("process", process);
+    return report;
+  }
+
+  private JsonObject buildReport() {
+    JsonObject report;
+    Set<String> keys;
+    synchronized (lock) {
+      boolean isInUse = refusedByNewListener != accepted;
+      report = newReport(received.cursor);
+      report.addProperty("applied", isInUse ? appliedCursor : null);
+      if (received != handled) {
+        report.addProperty("applying", true);
+      } else {
+        report.addProperty("refusal", refusal != null || isInUse ? refusal : reasonOfNewListener);
+      }
+      keys = new TreeSet<>(changedRestartKeys);
+    }
+    try {
+      keys.addAll(restartKeysSupplier.get());
+    } catch (RuntimeException | LinkageError error) {
+      log(Level.FINE, "the supplier of restart keys threw " + error.getClass().getSimpleName());
+    }
+    if (!keys.isEmpty()) {
+      report.add(
+          "restart_keys",
+          Json.array(keys.stream().limit(MAX_RESTART_KEYS).collect(Collectors.toList())));
+    }
+    return report;
+  }
+
+  private void logResult(ServerPool.Result result) {
+    if (result.error != null || result.stale) {
+      String kind =
+          result.rejected
+              ? "request rejected"
+              : result.error != null ? "request failed" : "stale response";
+      String error = result.error != null ? result.error : "may lack changes";
+      // The first error is often only a closed connection, and the next one names the cause.
+      Set<String> errors = loggedErrors.computeIfAbsent(kind, unused -> new HashSet<>());
+      if (errors.size() < MAX_LOGGED_ERRORS && errors.add(error)) {
+        log(Level.WARNING, kind + ": " + error + ". Trying again.");
+      }
+    } else if (!loggedErrors.isEmpty()) {
+      loggedErrors.clear();
+      log(Level.INFO, "recovered, following changes again");
+    }
+  }
+
+  private void log(Level level, String message) {
+    LOG.log(level, settings.application + ": " + message);
+  }
+}

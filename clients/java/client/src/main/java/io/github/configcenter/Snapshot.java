@@ -1,0 +1,34 @@
+package io.github.configcenter;
+
+import java.util.List;
+
+/** The merged configs of an application at one revision. */
+public final class Snapshot<T> {
+  private final T value;
+  final RawSnapshot raw;
+
+  Snapshot(T value, RawSnapshot raw) {
+    this.value = value;
+    this.raw = raw;
+  }
+
+  /** Returns the decoded value. All threads share it, so do not modify it. */
+  public T value() {
+    return value;
+  }
+
+  /** Returns the revision that all of its configs come from. */
+  public long revision() {
+    return raw.revision;
+  }
+
+  /** Returns the names of the merged configs, highest precedence first. */
+  public List<String> sources() {
+    return raw.sources;
+  }
+
+  /** Returns whether the value may contain secrets, and should not be logged. */
+  public boolean isSecret() {
+    return raw.secret;
+  }
+}

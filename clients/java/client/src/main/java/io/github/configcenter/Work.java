@@ -1,0 +1,158 @@
+package io.github.configcenter;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * The program's health and its counts of requests, from its calls, its suppliers or its URLs. It is
+ * thread-safe.
+ */
+final class Work {
+  private static final long PROBE_TIMEOUT_MILLIS = 1000;
+
+  /** Asks the program in another thread, so that one that hangs does not stop the reports. */
+  private static final class Probe<V> {
+    private final Callable<V> source;
+    private Future<V> running;
+
+    Probe(Callable<V> source) {
+      this.source = source;
+    }
+
+    /** A call that has yet to return is not repeated. */
+    synchronized Future<V> start() {
+      if (running == null || running.isDone()) {
+        running = Threads.call("probe", source);
+      }
+      return running;
+    }
+  }
+
+  private volatile Probe<Boolean> healthProbe;
+  private volatile Probe<RequestCounts> requestsProbe;
+  private volatile boolean hasRequestsSupplier;
+  private volatile boolean hasWarned;
+
+  // Guarded by this. Each is null while it is unknown.
+  private Boolean toldHealth;
+  private Boolean probedHealth;
+  private RequestCounts recorded;
+  private RequestCounts probedRequests;
+
+  /** Either URL can be null. */
+  void useUrls(URI health, URI metrics) {
+    if (health != null) {
+      healthProbe =
+          new Probe<>(
+              () -> {
+                int status = get(health).status;
+                return status >= 200 && status < 400;
+              });
+    }
+    if (metrics != null) {
+      requestsProbe = new Probe<>(() -> readMetrics(metrics));
+    }
+  }
+
+  void useHealthSupplier(Supplier<Boolean> supplier) {
+    healthProbe = new Probe<>(supplier::get);
+  }
+
+  void useRequestsSupplier(Supplier<RequestCounts> supplier) {
+    requestsProbe = new Probe<>(supplier::get);
+    hasRequestsSupplier = true;
+  }
+
+  /** Returns whether this is the first call. */
+  synchronized boolean setHealthy(boolean healthy) {
+    boolean isFirst = toldHealth == null;
+    toldHealth = healthy;
+    return isFirst;
+  }
+
+  /** Returns whether this is the first call. */
+  synchronized boolean record(boolean failed, boolean slow) {
+    boolean isFirst = recorded == null;
+    RequestCounts old = isFirst ? new RequestCounts(0, 0, 0) : recorded;
+    recorded =
+        new RequestCounts(
+            old.completed + 1, old.failed + (failed ? 1 : 0), old.slow + (slow ? 1 : 0));
+    return isFirst;
+  }
+
+  /** Asks the suppliers or the URLs, within one second in total. */
+  void probe() {
+    long deadline = Threads.now() + PROBE_TIMEOUT_MILLIS;
+    Future<Boolean> health = healthProbe == null ? null : healthProbe.start();
+    RequestCounts requests =
+        requestsProbe == null ? null : resultOf(requestsProbe.start(), deadline, null);
+    Boolean healthy = health == null ? null : resultOf(health, deadline, false);
+    synchronized (this) {
+      probedRequests = requests;
+      // A program that is starting is not unhealthy.
+      if (healthy != null && (healthy || probedHealth != null)) {
+        probedHealth = healthy;
+      }
+    }
+  }
+
+  /** Asks only a supplier of counts, because the program may have closed its port already. */
+  void probeFinalCounts(long deadline) {
+    RequestCounts requests =
+        hasRequestsSupplier ? resultOf(requestsProbe.start(), deadline, null) : null;
+    synchronized (this) {
+      probedRequests = requests != null ? requests : probedRequests;
+    }
+  }
+
+  /** Adds what is known to the member {@code process} of a request. */
+  synchronized void describe(JsonObject process) {
+    if (toldHealth != null || probedHealth != null) {
+      process.addProperty(
+          "healthy", !Boolean.FALSE.equals(toldHealth) && !Boolean.FALSE.equals(probedHealth));
+    }
+    if (recorded != null || probedRequests != null) {
+      process.add("requests", (recorded != null ? recorded : probedRequests).toJson());
+    }
+  }
+
+  private static <V> V resultOf(Future<V> future, long deadline, V afterFailure) {
+    try {
+      return future.get(deadline - Threads.now(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException failure) {
+      return afterFailure;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return null;
+    }
+  }
+
+  private RequestCounts readMetrics(URI url) throws IOException {
+    Connection.Response response = get(url);
+    RequestCounts counts =
+        response.status == 200 ? Metrics.count(new String(response.body, UTF_8)) : null;
+    if (response.status == 200 && counts == null && !hasWarned) {
+      hasWarned = true;
+      ConfigClient.LOG.warning(
+          "The metrics URL has no known metric of HTTP requests, or none yet.");
+    }
+    return counts;
+  }
+
+  private static Connection.Response get(URI url) throws IOException {
+    try (Connection connection =
+        new Connection(url, () -> (SSLSocketFactory) SSLSocketFactory.getDefault())) {
+      return connection.get(Threads.now() + PROBE_TIMEOUT_MILLIS);
+    }
+  }
+}
