@@ -13,13 +13,13 @@ from harness.cluster.network import LoopbackNetwork
 from harness.conformance.application import Application
 from harness.conformance.differences import AGENT_DIFFERS
 from harness.conformance.stub_proxy import StubProxy
-from harness.conformance.subjects import SUBJECTS, Program, ProgramGroup, build
+from harness.conformance.subjects import DEFAULT_SUBJECTS, SUBJECTS, Program, ProgramGroup, build
 from harness.node import Node, free_port
 from harness.token_issuer import FakeIssuer
 
 
 def pytest_addoption(parser):
-    parser.addoption("--subjects", default=",".join(SUBJECTS), help="test only these, separated by commas")
+    parser.addoption("--subjects", default=",".join(DEFAULT_SUBJECTS), help="test only these, separated by commas")
     parser.addoption("--builds", default=ROOT / "build/conformance", help="the directory that keeps the built programs")
 
 

@@ -18,6 +18,10 @@ VERSIONS = {
     "clients/python/pyproject.toml": r'\nversion = "(.+)"',
     "clients/node/package.json": r'"version": "(.+)"',
     "clients/node/package-lock.json": r'"name": "config-center",\s+"version": "(.+)"',
+    "clients/java/pom.xml": r"config-center-parent</artifactId>\s+<version>(.+)<",
+    "clients/java/client/pom.xml": r"config-center-parent</artifactId>\s+<version>(.+)<",
+    "clients/java/README.md": r"<version>(.+)<",
+    "clients/java/README.zh-CN.md": r"<version>(.+)<",
     "docs/users/connect.md": r"/go/v2@v(\S+)",
     "docs/users/libraries.md": r"/go/v2@v(\S+)",
 }

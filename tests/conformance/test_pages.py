@@ -23,6 +23,7 @@ LANGUAGES = {
     "go": ("Go", "main.go", "go/main.go"),
     "python": ("Python", "main.py", "python/shop.py"),
     "node": ("Node.js", "main.mjs", "node/main.mjs"),
+    "java": ("Java", "Main.java", "java/Main.java"),
 }
 CONNECT, GUIDE = "docs/users/connect.md", "docs/users/libraries.md"
 CONFIG = "prod/shop/default/order.yaml"
@@ -32,6 +33,8 @@ EXAMPLES = {
     "go": "go run .",
     "python": "python3 -m venv .venv && .venv/bin/pip install ../../clients/python && .venv/bin/python shop.py",
     "node": "npm ci --prefix ../../clients/node && npm install && npm start",
+    "java": "mvn -q -f ../../clients/java/client package -DskipTests && "
+    "java -cp ../../clients/java/client/target/config-center-client-*.jar Main.java",
 }
 
 
@@ -146,7 +149,7 @@ def test_program_of_the_guide_follows_changes(user, language):
     user.sees_changes(user.pastes(GUIDE, language))
 
 
-@pytest.mark.parametrize("language", LIBRARIES)
+@pytest.mark.parametrize("language", [library for library in LIBRARIES if library != "java"])
 def test_program_of_connect_follows_changes(user, language):
     user.export_access_key()
     user.sees_changes(user.pastes(CONNECT, language))

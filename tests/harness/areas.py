@@ -79,6 +79,9 @@ AREAS = {area.name: area for area in [
          root=True, wrapper="tests/kubernetes/with_cluster"),
     Area("arm64", "the cross build, under qemu", "release", "arm64", PROGRAMS, wrapper="tests/arm64/emulated",
          build="script/package --architecture arm64"),
+    # The tests of the CI tier again, for the subject that it leaves out.
+    Area("conformance-java", "our Java library", "release", "java", targets="", runner="",
+         command='script/test --preset package conformance --subjects=java "$@"'),
     stress("asan", "unit and integration tests with ASan and UBSan",
            "script/test --preset asan --short --ci unit integration services", root=True),
     stress("tsan", "unit, integration and cluster tests with TSan",

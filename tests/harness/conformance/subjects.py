@@ -13,8 +13,10 @@ from harness.node import BINARY, CRASH_MARKERS, KILL_WITH_PARENT, TIMEOUT_FACTOR
 from harness.public_clients import run
 
 VERSION = (ROOT / "VERSION").read_text().strip()
-LIBRARIES = ("cpp", "go", "python", "node")
+LIBRARIES = ("cpp", "go", "python", "node", "java")
 SUBJECTS = (*LIBRARIES, "agent")
+# A JVM for each program would slow the CI tier down. The release tier tests Java in the area conformance-java.
+DEFAULT_SUBJECTS = tuple(subject for subject in SUBJECTS if subject != "java")
 DEADLINE = 12 * TIMEOUT_FACTOR  # seconds; it only ends a test that hangs
 FINDINGS = (*CRASH_MARKERS, "WARNING: DATA RACE")
 

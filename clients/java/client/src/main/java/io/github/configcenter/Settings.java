@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,7 @@ final class Settings {
         (urls.isEmpty() ? Stream.of("127.0.0.1") : urls.stream())
             .map(Settings::serverUrl)
             .distinct()
-            .sorted()
+            .sorted(Comparator.comparing(URI::toString))
             .collect(Collectors.toList());
     token =
         options.variables.get("TOKEN_FILE") != null
