@@ -23,10 +23,13 @@ import java.util.stream.Collectors;
 
 /** The program of tests/conformance/README.md. */
 public final class Program {
-  private static final BufferedReader INPUT = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+  private static final BufferedReader INPUT =
+      new BufferedReader(new InputStreamReader(System.in, UTF_8));
   private static final Semaphore RELEASES = new Semaphore(0);
 
-  static class Pool { int size = 1; }
+  static class Pool {
+    int size = 1;
+  }
 
   static class Shop {
     String greeting = "";
@@ -40,18 +43,53 @@ public final class Program {
   }
 
   // Each type of vectors.toml, with its default.
-  static class OfString { String value = "default"; }
-  static class OfBool { boolean value; }
-  static class OfInt { long value = -1; }
-  static class OfFloat { double value = -1; }
-  static class OfStringList { List<String> value = Collections.emptyList(); }
-  static class OfIntList { List<Long> value = Collections.emptyList(); }
-  static class OfBoolList { List<Boolean> value = Collections.emptyList(); }
-  static class OfStringMap { Map<String, String> value = Collections.emptyMap(); }
-  static class OfIntMap { Map<String, Long> value = Collections.emptyMap(); }
-  static class OfStruct { Item value = new Item(); }
-  static class OfStructList { List<Item> value = Collections.emptyList(); }
-  static class OfAny { Object value; }
+  static class OfString {
+    String value = "default";
+  }
+
+  static class OfBool {
+    boolean value;
+  }
+
+  static class OfInt {
+    long value = -1;
+  }
+
+  static class OfFloat {
+    double value = -1;
+  }
+
+  static class OfStringList {
+    List<String> value = Collections.emptyList();
+  }
+
+  static class OfIntList {
+    List<Long> value = Collections.emptyList();
+  }
+
+  static class OfBoolList {
+    List<Boolean> value = Collections.emptyList();
+  }
+
+  static class OfStringMap {
+    Map<String, String> value = Collections.emptyMap();
+  }
+
+  static class OfIntMap {
+    Map<String, Long> value = Collections.emptyMap();
+  }
+
+  static class OfStruct {
+    Item value = new Item();
+  }
+
+  static class OfStructList {
+    List<Item> value = Collections.emptyList();
+  }
+
+  static class OfAny {
+    Object value;
+  }
 
   public static void main(String[] arguments) throws Exception {
     List<String> flags = Arrays.asList(arguments);
@@ -59,7 +97,13 @@ public final class Program {
       readVectors(arguments[0]);
       return;
     }
-    ClientBuilder<Shop> builder = ConfigClient.builder(arguments[0], Shop.class).check(Program::check).profiles(valuesOf("--profile", flags)).configs(valuesOf("--config", flags)).restartKeys(valuesOf("--restart-key", flags)).resolve(flags.contains("--resolve"));
+    ClientBuilder<Shop> builder =
+        ConfigClient.builder(arguments[0], Shop.class)
+            .check(Program::check)
+            .profiles(valuesOf("--profile", flags))
+            .configs(valuesOf("--config", flags))
+            .restartKeys(valuesOf("--restart-key", flags))
+            .resolve(flags.contains("--resolve"));
     for (String seconds : valuesOf("--start-timeout", flags)) {
       builder.startTimeout(duration(seconds));
     }
@@ -68,7 +112,8 @@ public final class Program {
       config.onChange(Program::listen);
       for (String command; (command = INPUT.readLine()) != null; ) {
         obey(config, command.split(" "));
-        print(threads.invokeAll(Collections.<Callable<Shop>>nCopies(4, config::value)).get(3).get());
+        print(
+            threads.invokeAll(Collections.<Callable<Shop>>nCopies(4, config::value)).get(3).get());
       }
     } catch (ConfigException error) {
       System.err.println(error.getMessage());
@@ -140,9 +185,13 @@ public final class Program {
     for (String line; (line = INPUT.readLine()) != null; ) {
       String[] words = line.split(" ");
       String[] configs = Arrays.copyOfRange(words, 1, words.length);
-      try (ConfigClient<?> config = ConfigClient.builder(application, types.get(words[0])).configs(configs).open()) {
+      try (ConfigClient<?> config =
+          ConfigClient.builder(application, types.get(words[0])).configs(configs).open()) {
         Object holder = config.value();
-        print(holder instanceof OfFloat ? Collections.singletonMap("value", String.valueOf(((OfFloat) holder).value)) : holder);
+        print(
+            holder instanceof OfFloat
+                ? Collections.singletonMap("value", String.valueOf(((OfFloat) holder).value))
+                : holder);
       } catch (RefusedException error) {
         print(Collections.singletonMap("refused", error.getMessage()));
       }
@@ -159,13 +208,23 @@ public final class Program {
       return String.valueOf(value);
     }
     if (value instanceof String) {
-      return ((String) value).chars().mapToObj(unit -> unit < ' ' || unit > '~' || unit == '"' || unit == '\\' ? String.format("\\u%04x", unit) : String.valueOf((char) unit)).collect(Collectors.joining("", "\"", "\""));
+      return ((String) value)
+          .chars()
+          .mapToObj(
+              unit ->
+                  unit < ' ' || unit > '~' || unit == '"' || unit == '\\'
+                      ? String.format("\\u%04x", unit)
+                      : String.valueOf((char) unit))
+          .collect(Collectors.joining("", "\"", "\""));
     }
     if (value instanceof List) {
-      return ((List<?>) value).stream().map(Program::toJson).collect(Collectors.joining(",", "[", "]"));
+      return ((List<?>) value)
+          .stream().map(Program::toJson).collect(Collectors.joining(",", "[", "]"));
     }
     Map<?, ?> members = value instanceof Map ? (Map<?, ?>) value : fieldsOf(value);
-    return members.entrySet().stream().map(member -> toJson(member.getKey()) + ":" + toJson(member.getValue())).collect(Collectors.joining(",", "{", "}"));
+    return members.entrySet().stream()
+        .map(member -> toJson(member.getKey()) + ":" + toJson(member.getValue()))
+        .collect(Collectors.joining(",", "{", "}"));
   }
 
   private static Map<String, Object> fieldsOf(Object struct) {

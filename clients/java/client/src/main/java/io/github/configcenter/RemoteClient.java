@@ -113,12 +113,17 @@ final class RemoteClient<T> extends ConfigClient<T> {
   public void close() {
     long deadline = Threads.now() + GOODBYE_TIMEOUT_MILLIS;
     if (stop()) {
+      // An interrupt is the usual way to ask for a planned end, so it must not cancel the goodbye.
+      boolean wasInterrupted = Thread.interrupted();
       awaitOutcome(Threads.now() + APPLYING_DELAY_MILLIS);
       work.probeFinalCounts(Threads.now() + APPLYING_DELAY_MILLIS);
       JsonObject report = buildReport();
       report.getAsJsonObject("process").addProperty("goodbye", true);
       pool.sendLast(report, deadline);
       awaitOutcome(deadline); // This lets the other thread finish the copy.
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 
@@ -232,24 +237,36 @@ final class RemoteClient<T> extends ConfigClient<T> {
 
   private void poll() {
     while (pool.pause(Threads.NEVER)) {
-      pool.resume();
-      work.probe();
-      JsonObject report = buildReport();
-      ServerPool.Result result =
-          pool.poll(
-              report,
-              report.has("applying") ? APPLYING_POLL_SECONDS : LONG_POLL_SECONDS,
-              Threads.NEVER);
-      if (result == null) {
-        continue;
-      }
-      logResult(result);
-      synchronized (lock) {
-        if (result.snapshot != null && !result.snapshot.cursor.equals(received.cursor) && !closed) {
-          received = result.snapshot;
-          lock.notifyAll();
-          awaitOutcome(Threads.now() + APPLYING_DELAY_MILLIS);
+      try {
+        pollOnce();
+      } catch (RuntimeException | Error error) {
+        // A JVM can survive a lack of memory or threads, and must then go on to follow changes.
+        LOG.log(Level.SEVERE, settings.application + ": a poll failed. Trying again.", error);
+        synchronized (lock) {
+          Threads.await(lock, () -> closed, Threads.now() + 1000);
         }
+      }
+    }
+  }
+
+  private void pollOnce() {
+    pool.resume();
+    work.probe();
+    JsonObject report = buildReport();
+    ServerPool.Result result =
+        pool.poll(
+            report,
+            report.has("applying") ? APPLYING_POLL_SECONDS : LONG_POLL_SECONDS,
+            Threads.NEVER);
+    if (result == null) {
+      return;
+    }
+    logResult(result);
+    synchronized (lock) {
+      if (result.snapshot != null && !result.snapshot.cursor.equals(received.cursor) && !closed) {
+        received = result.snapshot;
+        lock.notifyAll();
+        awaitOutcome(Threads.now() + APPLYING_DELAY_MILLIS);
       }
     }
   }

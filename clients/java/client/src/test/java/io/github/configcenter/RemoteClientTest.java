@@ -3,6 +3,7 @@ package io.github.configcenter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpServer;
@@ -149,6 +150,15 @@ class RemoteClientTest {
     awaitRequest("'healthy':false");
     calls.release(1000);
     awaitRequest("'healthy':true");
+  }
+
+  @Test
+  void interruptedThreadSaysGoodbyeAndStaysInterrupted() throws Exception {
+    client = options().open();
+    Thread.currentThread().interrupt();
+    client.close();
+    assertTrue(Thread.interrupted());
+    awaitRequest("'goodbye':true");
   }
 
   @Test
