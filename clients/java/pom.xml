@@ -16,6 +16,7 @@
 
   <modules>
     <module>client</module>
+    <module>spring-boot-starter</module>
   </modules>
 
   <properties>

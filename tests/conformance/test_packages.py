@@ -22,6 +22,9 @@ VERSIONS = {
     "clients/java/client/pom.xml": r"config-center-parent</artifactId>\s+<version>(.+)<",
     "clients/java/README.md": r"<version>(.+)<",
     "clients/java/README.zh-CN.md": r"<version>(.+)<",
+    "clients/java/spring-boot-starter/pom.xml": r"config-center-parent</artifactId>\s+<version>(.+)<",
+    "clients/java/spring-boot-starter/README.md": r"<version>(.+)<",
+    "clients/java/spring-boot-starter/README.zh-CN.md": r"<version>(.+)<",
     "docs/users/connect.md": r"/go/v2@v(\S+)",
     "docs/users/libraries.md": r"/go/v2@v(\S+)",
 }

@@ -1,0 +1,275 @@
+package io.github.configcenter.spring;
+
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.springframework.beans.TypeMismatchException;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.support.CronExpression;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
+import org.springframework.validation.Validator;
+import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
+
+/**
+ * Predicts whether a running application could take a change, and could start with it. The check
+ * touches no running bean, creates no lazy one, and never throws. In doubt, a change passes.
+ */
+final class ConfigCheck {
+  static final ConfigurationPropertyName LOG_LEVELS = ConfigurationPropertyName.of("logging.level");
+  private static final ConfigurationPropertyName MAIN = ConfigurationPropertyName.of("spring.main");
+  private static final String VALIDATOR_BEAN = EnableConfigurationProperties.VALIDATOR_BEAN_NAME;
+
+  private final ConfigurableApplicationContext context;
+  private final ConfigurableListableBeanFactory factory;
+  private final BoundBeans bound;
+  private final Supplier<Readers> readers;
+  private final SideEffects sideEffects = new SideEffects();
+  private Validator beanValidator;
+
+  ConfigCheck(ConfigurableApplicationContext context, BoundBeans bound, Supplier<Readers> readers) {
+    this.context = context;
+    this.factory = context.getBeanFactory();
+    this.bound = bound;
+    this.readers = readers;
+  }
+
+  synchronized Verdict check(Supplier<ConfigChange> change) {
+    Verdict verdict = new Verdict();
+    verdict.attempt("the change", () -> checkAll(change.get(), verdict));
+    return verdict;
+  }
+
+  private void checkAll(ConfigChange change, Verdict verdict) {
+    verdict.unchecked.addAll(readers.get().skipped.unchecked);
+    for (Readers.PropertiesBean bean : readers.get().propertiesBeans) {
+      if (change.touches(bean.prefix)) {
+        bind(
+            change,
+            bean.prefix,
+            verdict,
+            check -> check.check(bean, bound.defaults(bean.name), validators(bean)));
+      }
+    }
+    if (change.touches(MAIN)) {
+      bind(
+          change,
+          MAIN,
+          verdict,
+          check -> check.convert(MAIN, SpringApplication.class, null, Collections.emptyList()));
+    }
+    for (Readers.Expression expression : readers.get().expressions) {
+      verdict.attempt(
+          subject(expression),
+          () ->
+              verdict.addNew(
+                  change, (environment, found) -> resolve(change, expression, environment, found)));
+    }
+    change.keys.forEach(
+        (name, key) -> verdict.attempt(key, () -> checkKey(change, name, key, verdict)));
+    // A connection is the only step that others can notice, so it is the last resort.
+    if (verdict.problems.isEmpty()
+        && factory.getBeanNamesForType(DataSource.class, true, false).length > 0) {
+      verdict.attempt(
+          "spring.datasource",
+          () -> DataSourceCheck.check(change, context.getClassLoader(), verdict));
+    }
+  }
+
+  private void bind(
+      ConfigChange change, Object subject, Verdict verdict, Consumer<PropertiesCheck> work) {
+    verdict.attempt(
+        subject,
+        () ->
+            verdict.addNew(
+                change,
+                (environment, found) -> {
+                  Binder binder = Binders.of(factory, environment);
+                  work.accept(new PropertiesCheck(change, sideEffects, environment, binder, found));
+                }));
+  }
+
+  private List<Validator> validators(Readers.PropertiesBean bean) {
+    List<Validator> validators = new ArrayList<>();
+    if (factory.containsBean(VALIDATOR_BEAN)) {
+      validators.add(factory.getBean(VALIDATOR_BEAN, Validator.class));
+    }
+    if (bean.validated
+        && Stream.of("javax.validation.Validator", "jakarta.validation.Validator")
+            .anyMatch(api -> ClassUtils.isPresent(api, context.getClassLoader()))) {
+      if (beanValidator == null) {
+        beanValidator = BeanValidation.create(context);
+      }
+      validators.add(beanValidator);
+    }
+    return validators;
+  }
+
+  private void resolve(
+      ConfigChange change,
+      Readers.Expression expression,
+      ConfigurableEnvironment environment,
+      Verdict verdict) {
+    String text = resolved(environment, expression.text);
+    if (environment == change.after
+        && Objects.equals(text, resolved(change.before, expression.text))) {
+      return;
+    }
+    String subject = subject(expression);
+    if (text == null) {
+      if (resolvesStrictly()) {
+        verdict.problem(subject, unresolved(change, subject, expression.text));
+      } else {
+        verdict.unchecked(subject, "the application ignores unresolvable placeholders");
+      }
+    } else if (ConfigChange.isEncrypted(text)) {
+      verdict.unchecked(subject, "it is encrypted");
+    } else if (text.contains("#{")) {
+      verdict.unchecked(subject, "it is part of a SpEL expression");
+    } else if (!sideEffects.areAbsent(expression.type.getResolvableType())) {
+      verdict.unchecked(subject, "its type may have side effects");
+    } else if (expression.attribute != null) {
+      checkSchedule(subject, expression.attribute, text, verdict);
+    } else {
+      Class<?> type = expression.type.getType();
+      try {
+        factory.getTypeConverter().convertIfNecessary(text, type, expression.type);
+      } catch (TypeMismatchException e) {
+        verdict.problem(subject, "is not a valid " + type.getSimpleName());
+      }
+    }
+  }
+
+  private static void checkSchedule(String key, String attribute, String text, Verdict verdict) {
+    try {
+      if (text.isEmpty() || text.equals(Scheduled.CRON_DISABLED) && attribute.equals("cron")) {
+        return;
+      } else if (attribute.equals("cron")) {
+        CronExpression.parse(text);
+      } else if (attribute.equals("zone")) {
+        StringUtils.parseTimeZoneString(text);
+      } else if (attribute.endsWith("String") && !text.matches("-?(\\d+(ns|us|ms|s|m|h|d)? ?)+")) {
+        Duration.parse(text);
+      }
+    } catch (IllegalArgumentException | DateTimeException e) {
+      verdict.problem(key, "is not a valid " + attribute + " of @Scheduled");
+    }
+  }
+
+  private void checkKey(
+      ConfigChange change, ConfigurationPropertyName name, String key, Verdict verdict) {
+    String text = ConfigChange.text(change.after, name);
+    if (text == null) {
+      return;
+    }
+    if (LOG_LEVELS.isAncestorOf(name)) {
+      try {
+        Binder.get(change.after).bind(name, Bindable.of(LogLevel.class));
+      } catch (BindException e) {
+        verdict.problem(key, "is not a valid LogLevel");
+      }
+    } else if (!isRead(change, name)) {
+      for (ConfigurationPropertyName gone : change.removed) {
+        if (change.added.contains(name) && isMisspelling(name, gone) && isRead(change, gone)) {
+          verdict.problem(key, "looks like a misspelling of " + change.keys.get(gone));
+        }
+      }
+      verdict.unchecked(key, "no bean is known to read it");
+    } else if (resolved(change.after, text) == null
+        && readers.get().propertiesBeans.stream().anyMatch(bean -> bean.reads(name))) {
+      // The binder keeps such a placeholder as text, which is what a message template wants.
+      if (change.removedKeyBehind(text) != null && resolved(change.before, text) != null) {
+        verdict.problem(key, unresolved(change, key, text));
+      } else {
+        verdict.unchecked(key, "it has a placeholder that stays unresolved");
+      }
+    }
+  }
+
+  private boolean isRead(ConfigChange change, ConfigurationPropertyName name) {
+    return readers.get().read(name)
+        || change.references.values().stream().anyMatch(names -> names.contains(name));
+  }
+
+  /** Tells whether two keys differ by one slip of the hand. Keys such as v1 and v2 do not. */
+  private static boolean isMisspelling(
+      ConfigurationPropertyName one, ConfigurationPropertyName other) {
+    String a = one.toString().replaceAll("[-\\d]", "");
+    String b = other.toString().replaceAll("[-\\d]", "");
+    int start = 0;
+    int endA = a.length();
+    int endB = b.length();
+    while (start < endA && start < endB && a.charAt(start) == b.charAt(start)) {
+      start++;
+    }
+    while (endA > start && endB > start && a.charAt(endA - 1) == b.charAt(endB - 1)) {
+      endA--;
+      endB--;
+    }
+    int length = Math.max(endA, endB) - start;
+    String reversed = new StringBuilder(a.substring(start, endA)).reverse().toString();
+    return length == 1 || length == 2 && reversed.equals(b.substring(start, endB));
+  }
+
+  // Only a removed key is named, because a placeholder in a value can be part of a password.
+  private static String unresolved(ConfigChange change, String subject, String text) {
+    String removed = change.removedKeyBehind(text);
+    if (removed == null) {
+      return "has a placeholder that cannot be resolved";
+    }
+    return ConfigChange.name(removed).equals(ConfigChange.name(subject))
+        ? "is required"
+        : "needs " + removed + ", which is removed";
+  }
+
+  private static String resolved(ConfigurableEnvironment environment, String text) {
+    try {
+      return environment.resolveRequiredPlaceholders(text);
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
+  }
+
+  private boolean resolvesStrictly() {
+    try {
+      factory.resolveEmbeddedValue("${config-center.a-key-that-does-not-exist}");
+      return false;
+    } catch (IllegalArgumentException e) {
+      return true;
+    }
+  }
+
+  private static String subject(Readers.Expression expression) {
+    return ConfigChange.placeholders(expression.text).stream()
+        .map(Object::toString)
+        .collect(Collectors.joining(" or "));
+  }
+
+  /** A class of its own, so that the check also loads without Bean Validation. */
+  private static final class BeanValidation {
+    static Validator create(ConfigurableApplicationContext context) {
+      LocalValidatorFactoryBean validator = new LocalValidatorFactoryBean();
+      validator.setApplicationContext(context);
+      validator.afterPropertiesSet();
+      return validator;
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.github.configcenter.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.springframework.util.StreamUtils;
+
+/** Serves one snapshot at a time, and keeps the reports. */
+final class FakeServer implements AutoCloseable {
+  private final HttpServer server;
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final List<String> reports = new ArrayList<>();
+  private String values;
+  private int revision;
+
+  FakeServer(String values) throws IOException {
+    set(values);
+    server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext("/v1/merged/prod/shop/default", this::answer);
+    server.setExecutor(threads);
+    server.start();
+  }
+
+  String url() {
+    return "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  /** Publishes JSON with single quotes, and returns the report that applies or refuses it. */
+  synchronized String publish(String values) throws InterruptedException {
+    set(values);
+    String cursor = "'c" + revision + "'";
+    return await(report -> report.contains("'after':" + cursor) && !report.contains("applying"));
+  }
+
+  /** Returns the first report that matches, with single quotes. */
+  synchronized String await(Predicate<String> condition) throws InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+    while (reports.stream().noneMatch(condition)) {
+      assertThat(System.nanoTime()).as("no such report in %s", reports).isLessThan(deadline);
+      wait(1000);
+    }
+    return reports.stream().filter(condition).findFirst().get();
+  }
+
+  synchronized List<String> reports() {
+    return new ArrayList<>(reports);
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    server.stop(0);
+  }
+
+  private synchronized void set(String values) {
+    this.values = values;
+    revision++;
+    notifyAll();
+  }
+
+  private void answer(HttpExchange exchange) throws IOException {
+    String report = StreamUtils.copyToString(exchange.getRequestBody(), StandardCharsets.UTF_8);
+    byte[] body =
+        snapshot(report.replace('"', '\'')).replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+    exchange.sendResponseHeaders(200, body.length);
+    exchange.getResponseBody().write(body);
+    exchange.close();
+  }
+
+  /** Ends each wait at once. The client then asks ten times a second. */
+  private synchronized String snapshot(String report) {
+    reports.add(report);
+    notifyAll();
+    return "{'cursor':'c"
+        + revision
+        + "','revision':"
+        + revision
+        + ",'values':"
+        + values
+        + ",'formats':{'':'yaml'},'literals':{'/big':'10_000'}}";
+  }
+}
