@@ -557,6 +557,18 @@ def test_refreshes_spring_applications_after_a_publish(admin, app, hook, form, p
     assert posted.headers["Authorization"] == "Basic " + base64.b64encode(b"user:password").decode()
 
 
+def test_newer_refresh_does_not_wait_for_the_retry_of_a_failed_one(admin, app, hook):
+    admin.put(f"/v1/applications/{app}", {}, expect=201)
+    hook.status, hook.headers = 503, {"Retry-After": "3600"}
+    subscribe(admin, app, hook.at(""), application=app, form="spring-refresh")
+    admin.publish(f"dev/{app}/default/application.yaml", "a: bad")
+    wait_until(lambda: "failing" in admin.get(f"{SUBSCRIPTIONS}/{app}").json(), "the refresh has failed")
+    hook.status = 200
+    admin.publish(f"dev/{app}/default/application.yaml", "a: 1")
+    hook.wait_for_count(1)
+    assert len(hook.requests) == 2
+
+
 # --- permissions and the command line ---
 
 

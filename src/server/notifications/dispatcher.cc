@@ -230,14 +230,15 @@ Result<> Dispatcher::read_records(const std::stop_token& stop) {
     }
     reached_end = changes.caught_up;
     for (auto& [name, channel] : channels_) {
-      if (channel.has_pending || channel.active_run.valid()) continue;  // a running thread reports its own position
       std::uint64_t& position = channel.subscription.last_processed_audit_id;
-      for (const AuditRecord& audit_record : changes.records) {
-        if (audit_record.id > position && should_deliver(channel.subscription, audit_record)) {
-          channel.has_pending = true;
-          break;
-        }
-      }
+      const auto is_new = [&](const AuditRecord& record) {
+        return record.id > position && should_deliver(channel.subscription, record);
+      };
+      // A refresh may keep failing because of the very config that the newer one repairs.
+      if (is_refresh_only(channel.subscription.receiver_type) && std::ranges::any_of(changes.records, is_new))
+        channel.has_newer_refresh = true;
+      if (channel.has_pending || channel.active_run.valid()) continue;  // a running thread reports its own position
+      channel.has_pending = std::ranges::any_of(changes.records, is_new);
       if (!channel.has_pending) position = std::max(position, changes.last_id);
     }
     read_position_ = changes.last_id;
@@ -249,7 +250,8 @@ void Dispatcher::start_runs(const std::stop_token& stop) {
   const SteadyTime now = clock_.now();
   std::vector<Channel*> due;
   for (auto& [name, channel] : channels_) {
-    if ((channel.has_pending || channel.retry_requested) && !channel.active_run.valid() && channel.next_run_at <= now)
+    if ((channel.has_pending || channel.retry_requested) && !channel.active_run.valid() &&
+        (channel.next_run_at <= now || channel.has_newer_refresh))
       due.push_back(&channel);
   }
   if (due.empty()) return;
@@ -273,6 +275,7 @@ void Dispatcher::start_runs(const std::stop_token& stop) {
 }
 
 void Dispatcher::start_run(Channel& channel, const std::stop_token& stop) {
+  channel.has_newer_refresh = false;
   if (!channel.receiver) {
     kNotificationsLog.error("the address of a subscription cannot be decrypted",
                             {{"subscription", channel.subscription.name}, {"reason", channel.receiver.error()}});
@@ -451,8 +454,7 @@ Result<Dispatcher::PendingMessages> Dispatcher::read_messages(Subscription subsc
 
 Result<> Dispatcher::describe_changes(Message& message, const Subscription& subscription,
                                       const Deadline& deadline) const {
-  if (subscription.receiver_type == ReceiverType::spring_refresh ||
-      subscription.receiver_type == ReceiverType::spring_bus_refresh) {
+  if (is_refresh_only(subscription.receiver_type)) {
     message.changes.resize(1);  // the request contains no details
     message.changes.shrink_to_fit();
     return {};

@@ -164,11 +164,11 @@ bool reports_harm(const AuditRecord& record) {
   return record.action == AuditAction::change_fail && parse_details(record.after_json).contains("stop");
 }
 
+}  // namespace
+
 bool is_refresh_only(ReceiverType receiver_type) {
   return receiver_type == ReceiverType::spring_refresh || receiver_type == ReceiverType::spring_bus_refresh;
 }
-
-}  // namespace
 
 std::span<const EventGroup> event_groups() {
   return kGroups;

@@ -38,6 +38,9 @@ EmergencyInfo parse_emergency_info(const AuditRecord& record);
 // Whether a change has made rules weaker. It belongs to the group "emergency", too.
 bool weakens_protection_rules(const AuditRecord& record);
 
+// Whether the receiver is only told to read its configs again, so that one request stands for all earlier ones.
+bool is_refresh_only(ReceiverType receiver_type);
+
 // Whether the scope and the groups of the subscription include this change. Spring applications are only refreshed by
 // changes that can give them other configs. Other receivers get the automatic steps of changes only with "all".
 bool matches_subscription(const Subscription& subscription, const AuditRecord& record);
