@@ -113,6 +113,7 @@ groups:
 
       - alert: ConfigCenterChangeFailing
         expr: max by (job, environment) (config_center_changes{state="failing"}) > 0
+        for: 1m
         labels:
           severity: warning
         annotations:

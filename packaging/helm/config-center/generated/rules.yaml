@@ -134,6 +134,7 @@ groups:
       runbook_url: /docs/runbooks.html#configcenteraccesskeyexpiring
   - alert: ConfigCenterChangeFailing
     expr: max by (job, environment) (config_center_changes{state="failing"}) > 0
+    for: 1m
     labels:
       severity: warning
     annotations:
