@@ -225,12 +225,12 @@ tests:
       - {series: 'config_center_access_keys_expiring{job="config-center", instance="10.0.0.21:8849", host="app1"}', values: '1x40 0x40'}
     alert_rule_test:
       - {eval_time: 70m, alertname: ConfigCenterAccessKeyExpiring, exp_alerts: []}
-  - name: 'ConfigCenterChangeFailing fires: after a minute'
+  - name: 'ConfigCenterChangeFailing fires: nobody rolls the change back'
     interval: 1m
     input_series:
-      - {series: 'config_center_changes{job="config-center", instance="10.0.0.21:8849", host="app1", environment="prod", state="failing"}', values: '0x4 1x5'}
+      - {series: 'config_center_changes{job="config-center", instance="10.0.0.21:8849", host="app1", environment="prod", state="failing"}', values: '0x4 1x10'}
     alert_rule_test:
-      - eval_time: 6m
+      - eval_time: 11m
         alertname: ConfigCenterChangeFailing
         exp_alerts:
           - exp_labels: {job: 'config-center', environment: 'prod', severity: 'warning'}
