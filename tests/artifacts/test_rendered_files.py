@@ -184,6 +184,9 @@ def test_three_nodes_and_a_load_balancer_run_with_their_files(tmp_path, certific
     text = golden.with_certificate(haproxy_cfg.local_path.read_text(), certificate).replace(
         "/run/haproxy/admin.sock", f"{tmp_path}/admin.sock"
     )
+    # The checks of a busy machine are slow, and would take healthy nodes out.
+    assert "timeout check 2s" in text
+    text = text.replace("timeout check 2s", "timeout check 1m")
     # On a separate host this address would be the only one.
     text = text.replace("    option httpchk\n", "    source 10.0.0.11\n    option httpchk\n")
     (tmp_path / "haproxy.cfg").write_text(re.sub(r"^    (user|group) haproxy\n", "", text, flags=re.M))
@@ -243,9 +246,12 @@ with socket.socket(socket.AF_UNIX) as s:
     s.connect('admin.sock')
     s.sendall(b'set server nodes/app$i state $1\n')
     assert s.recv(99) == b'\n'"; done; }
-for i in 1 2 3 4 5 6; do read_it "?after=$revision&wait=5m" > "poll$i" & polls+=($!); done
+# On a busy machine, a node can lag behind or fail its check at first. From the drain on, no poll may fail.
+poll() { until read_it "?after=$revision&wait=5m" > "poll$1" && test -e draining; do test ! -e draining; sleep 0.1; done; }
+for i in 1 2 3 4 5 6; do poll $i & polls+=($!); done
 waiting() { curl -fs http://127.0.0.1:8404/metrics | awk '/^haproxy_server_current_sessions/ { n += $NF } END { print n }'; }
 until [ "$(waiting)" -ge 6 ]; do sleep 0.1; done
+touch draining
 set_nodes drain
 test "$(curl -s -o /dev/null -w '%{http_code}' $front/readyz)" = 503
 set_nodes ready
