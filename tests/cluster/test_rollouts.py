@@ -7,6 +7,7 @@ import time
 import pytest
 
 from harness.accounts import make_key
+from harness.changes import read
 from harness.client import Client, config_path
 from harness.cluster.members import add_observer
 from harness.fleet import Crash, Fleet, content, run_async
@@ -182,3 +183,20 @@ def test_refusal_stops_a_change_within_two_seconds_beside_200_rollouts_and_a_dis
     print(f"The instance had the old values {seconds:.2f} s after its refusal.")
     assert bad["values"] != old["values"] == restored["values"] and rollout.outcome() == "stopped"
     assert seconds <= 2
+
+
+@pytest.mark.release
+def test_next_leader_rolls_back_a_change_that_fails_while_it_bakes(make_shop):
+    shop = make_shop(6)
+    steps = {"percents": [100], "interval": "1s", "bake_time": "1h"}
+    shop.admin.put("/v1/environments/prod", {"steps": steps}, expect=200)
+    number = shop.admin.publish(ADDRESS, content("new"), expect=202)["changes"][0]["number"]
+    wait_until(lambda: "baking_until" in read(shop.admin, number), "the change bakes")
+    shop.kill_leader()
+    newcomer = Client(shop.balancer, make_key(shop.admin, "shop")["key"], validate=False)
+    headers = {"X-Config-Instance": "newcomer"}
+    revision = newcomer.get(config_path(ADDRESS), headers=headers, expect=200).revision
+    report = {"state": "refused", "configs": [{"address": ADDRESS, "revision": revision}]}
+    newcomer.post("/v1/instances/reports", report, headers=headers, expect=204)
+    wait_until(lambda: read(shop.admin, number)["state"] == "rolled_back", "the change is rolled back")
+    shop.fleet.wait_all_have("old")

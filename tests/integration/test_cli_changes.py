@@ -328,7 +328,7 @@ def test_a_viewer_is_not_misled(node, admin, make_user, cli, app, tmp_path):
     number = start_gray(admin, plain, "a: 2\n", percent=10)["number"]
     stop(admin, number)
     assert "--from" not in viewer("change", "show", str(number)).stdout
-    assert f"change retry {number}" in cli("change", "show", str(number)).stdout
+    assert f"change open --from {number}" in cli("change", "show", str(number)).stdout
 
 
 def test_a_change_approved_during_a_freeze_says_what_it_waits_for(node, admin, make_user, cli, protected_config):

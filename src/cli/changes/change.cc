@@ -462,9 +462,7 @@ Result<> retry_change(Session& session, const ChangeOptions& options) {
   };
   if (const auto edit = std::ranges::find_if(copy.edits, replaces_later_release); edit != copy.edits.end())
     return refuse(tr("{} has been published since, and a retry would replace that", edit->address.to_string()));
-  const bool was_for_all = source.start_revision == 0 ? source.state == ChangeState::rolled_back
-                                                      : source.steps && source.steps->then_publish;
-  if (!was_for_all || (source.steps && !copy.steps))
+  if (!was_for_all_instances(source) || (source.steps && !copy.steps))
     return refuse(tr("change {} was closed, or had an audience or steps of its own, which a retry would not keep",
                      source.number));
   if (copy.approvals_missing != 0) return print_submitted_changes(session, {copy});

@@ -188,6 +188,11 @@ std::string format_change_details(const contract::ChangeResponse& change) {
   return text + format_edits(change) + format_threads(change.events) + format_timeline(change.events);
 }
 
+bool was_for_all_instances(const contract::ChangeResponse& change) {
+  return change.start_revision == 0 ? change.state == ChangeState::rolled_back
+                                    : change.steps && change.steps->then_publish;
+}
+
 std::string format_change_actions(const contract::ChangeResponse& change, bool can_copy) {
   std::string allowed, refused;
   for (const contract::ActionResponse& action : change.actions) {
@@ -202,7 +207,10 @@ std::string format_change_actions(const contract::ChangeResponse& change, bool c
       allowed += fmt::format("  {}{}\n", command, note);
     }
   }
-  if (can_copy) allowed += fmt::format("  config-center change retry {}\n", change.number);
+  if (can_copy) {
+    allowed += fmt::format("  config-center change {} {}\n", was_for_all_instances(change) ? "retry" : "open --from",
+                           change.number);
+  }
   return (allowed.empty() ? "" : "\n" + tr("what you can do:\n") + allowed) +
          (refused.empty() ? "" : "\n" + tr("not possible now:\n") + refused);
 }
