@@ -12,9 +12,10 @@ Result<> validate_instance_filter(const ListInstancesRequest& filter) {
   return {};
 }
 
-Result<> validate_instance_report(const InstanceReport& report) {
-  if (report.configs.empty() || report.configs.size() > InstanceReport::kMaxConfigs)
-    return fail(errors::ReportConfigsOutOfRange{.count = report.configs.size(), .max = InstanceReport::kMaxConfigs});
+template <class Report>
+Result<> validate_report(const Report& report) {
+  if (report.configs.empty() || report.configs.size() > Report::kMaxConfigs)
+    return fail(errors::ReportConfigsOutOfRange{.count = report.configs.size(), .max = Report::kMaxConfigs});
   return {};
 }
 
@@ -198,7 +199,7 @@ RecordDescriptor describe(TypeTag<ProcessReport> tag) {
 
 RecordDescriptor describe(TypeTag<InstanceReport> tag) {
   using T = InstanceReport;
-  return with_validator<T, validate_instance_report>(make_descriptor(
+  return with_validator<T, validate_report<T>>(make_descriptor(
       tag, {.name = "InstanceReport", .example = R"({"state": "refused", "reason": "pool.size must be positive",
           "configs": [{"address": "prod/order-service/default/application.yaml", "revision": 42}]})"},
       member<&T::state>("state",
@@ -210,6 +211,19 @@ RecordDescriptor describe(TypeTag<InstanceReport> tag) {
                                "The keys that the program will only use after a restart. The server keeps 20")
           .omit_empty(),
       member<&T::process>("process").omit_empty()));
+}
+
+RecordDescriptor describe(TypeTag<ClientReport::Config> tag) {
+  using T = ClientReport::Config;
+  return make_descriptor(tag, {}, member<&T::name>("name"), member<&T::group>("group").omit_empty(),
+                         member<&T::received>("received").omit_empty(), member<&T::applied>("applied").omit_empty());
+}
+
+RecordDescriptor describe(TypeTag<ClientReport> tag) {
+  using T = ClientReport;
+  return with_validator<T, validate_report<T>>(make_descriptor(
+      tag, {}, member<&T::configs>("configs"), member<&T::refusal>("refusal").omit_empty(),
+      member<&T::restart_keys>("restart_keys").omit_empty(), member<&T::process>("process").omit_empty()));
 }
 
 RecordDescriptor describe(TypeTag<ListInstancesRequest> tag) {

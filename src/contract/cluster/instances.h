@@ -119,6 +119,25 @@ struct InstanceReport {
 };
 RecordDescriptor describe(TypeTag<InstanceReport>);
 
+// The report of a program that reads with another product's client: docs/reference/client-protocol.md. Each protocol
+// has a route for it.
+struct ClientReport {
+  // Names and versions are those of the client's protocol.
+  struct Config {
+    std::string name, group{};
+    std::string received{};                // the version that it has last read
+    std::optional<std::string> applied{};  // the version in use; none while it is starting
+  };
+  static constexpr std::size_t kMaxConfigs = 200;
+
+  std::vector<Config> configs{};
+  std::string refusal{};  // why it does not apply the received versions; empty while it is still applying them
+  std::vector<std::string> restart_keys{};
+  std::optional<ProcessReport> process{};
+};
+RecordDescriptor describe(TypeTag<ClientReport::Config>);
+RecordDescriptor describe(TypeTag<ClientReport>);
+
 // At most one of `address`, `prefix` and `change` may be set.
 struct ListInstancesRequest {
   std::optional<std::string> address{}, prefix{};

@@ -16,8 +16,10 @@ class RoutePrefix {
   static RoutePrefix from_pattern(std::string pattern) { return {std::move(pattern), {}}; }
   static RoutePrefix for_environment(std::string environment) { return {{}, std::move(environment)}; }
 
-  // Registers a GET route whose first path parameter is the environment. The handler's cost must be bounded.
-  void add_route(http::Router& router, std::string_view path, http::Handler handler) const {
+  // Registers a route whose first path parameter is the environment. For GET, the handler's cost must be bounded.
+  void add_route(http::Router& router, std::string_view path, http::Handler handler,
+                 http::Method method = http::Method::get) const {
+    const auto cost = method == http::Method::get ? http::HandlerCost::bounded : http::HandlerCost::unbounded;
     if (!environment_.empty()) {
       handler = [environment = environment_, handler = std::move(handler)](http::Request& request) {
         request.path_params.insert(request.path_params.begin(), environment);
@@ -26,8 +28,8 @@ class RoutePrefix {
     }
     // If the configured address ends with '/', the path begins with two slashes; the original servers of these
     // protocols accept this.
-    router.add(http::Method::get, pattern_ + "/" + std::string(path), handler, http::HandlerCost::bounded);
-    router.add(http::Method::get, pattern_ + std::string(path), std::move(handler), http::HandlerCost::bounded);
+    router.add(method, pattern_ + "/" + std::string(path), handler, cost);
+    router.add(method, pattern_ + std::string(path), std::move(handler), cost);
   }
 
  private:

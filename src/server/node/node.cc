@@ -309,7 +309,8 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state_from_pee
     TRY(archive, archive::Archive::open(make_archive_options(settings), state_file, commit_notifier, clock));
   }
   notifications = make_notification_dispatcher(
-      settings, state_file, commit_notifier, *log, *queries, [this] { return cluster_id(); }, clock);
+      settings, state_file, commit_notifier, *log, *queries, [this] { return cluster_id(); }, fan_out_sources(),
+      instances);
   if (settings.backup.enabled) backups = std::make_unique<BackupScheduler>(settings, state_file, clock.local_clock());
   if (settings.maintenance.enabled)
     maintenance.emplace(settings, clock.local_clock(), [this] { log->request_snapshot(); });

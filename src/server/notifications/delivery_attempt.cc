@@ -104,7 +104,8 @@ std::string redact_receiver_endpoint(ReceiverType receiver_type, const std::stri
 }
 
 Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::span<const AuditEvent> changes,
-                                                const std::string& message_id, const std::stop_token& stop) {
+                                                const std::string& message_id, const std::stop_token& stop,
+                                                StatusByIp& statuses) {
   const Timestamp now = clock_.wall_time();
   PostRequest post{
       .url = receiver.endpoint, .headers = {{"Content-Type", "application/json; charset=utf-8"}}, .body = {}};
@@ -119,7 +120,7 @@ Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::s
     post.headers = {{"Content-Type", "application/json"}};
   if (receiver.receiver_type == ReceiverType::spring_refresh) {
     post.url = actuator_url(receiver.endpoint, "refresh");
-    return client_.post_to_all_addresses(post, stop);
+    return client_.post_to_all_addresses(post, stop, statuses);
   }
   if (receiver.receiver_type == ReceiverType::spring_bus_refresh) {
     post.url = actuator_url(receiver.endpoint, "busrefresh");
@@ -154,9 +155,11 @@ Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::s
 DeliveryAttempt MessageSender::send(const Receiver& receiver, std::span<const AuditEvent> changes,
                                     const std::string& message_id, const std::stop_token& stop) {
   const SteadyTime started_at = clock_.now();
-  const auto response = deliver(receiver, changes, message_id, stop);
+  StatusByIp statuses;
+  const auto response = deliver(receiver, changes, message_id, stop, statuses);
   DeliveryAttempt attempt{.outcome = {},
-                          .duration = std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - started_at)};
+                          .duration = std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - started_at),
+                          .instance_statuses = std::move(statuses)};
   if (response) {
     attempt.outcome = classify_response(receiver.receiver_type, *response);
     attempt.http_status = response->status;

@@ -42,6 +42,7 @@ struct DeliveryAttempt {
   unsigned http_status = 0;  // 0: no response
   std::chrono::milliseconds duration{0};
   std::string response_excerpt{};  // beginning of the response on one line, or the reason why there was none
+  StatusByIp instance_statuses{};  // only for ReceiverType::spring_refresh
   bool is_accepted() const { return outcome.verdict == DeliveryVerdict::accepted; }
 };
 
@@ -58,7 +59,7 @@ class MessageSender {
 
  private:
   Result<OutboundResponse> deliver(const Receiver& receiver, std::span<const AuditEvent> changes,
-                                   const std::string& message_id, const std::stop_token& stop);
+                                   const std::string& message_id, const std::stop_token& stop, StatusByIp& statuses);
 
   const Options& options_;
   const std::string cluster_id_;

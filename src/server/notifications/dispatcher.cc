@@ -488,6 +488,11 @@ Result<> Dispatcher::send_next(MessageSender& sender, const Subscription& subscr
     TRYV(describe_changes(message, subscription, read_deadline(stop)));
     const DeliveryAttempt attempt = sender.send(receiver, message.changes, message_id(first), stop);
     const std::uint64_t attempts = run.failure.attempt_count + 1;
+    if (!attempt.instance_statuses.empty() && (!attempt.is_accepted() || attempts > 1)) {
+      dependencies_.on_refresh_result({.subscription = subscription,
+                                       .since_revision = message.changes.front().record.revision,
+                                       .statuses = attempt.instance_statuses});
+    }
     if (!attempt.is_accepted()) {
       if (stop.stop_requested()) return {};
       ++failed_attempt_count_;

@@ -43,6 +43,13 @@ struct SubscriptionProgress {
   Subscription::FailureState failure{};
 };
 
+// How the Spring applications of a subscription have responded to a refresh.
+struct RefreshResult {
+  const Subscription& subscription;
+  Revision since_revision = 0;  // of the first change that it was sent for
+  const StatusByIp& statuses;
+};
+
 class Dispatcher {
  public:
   // The interface to the node. All functions can block for seconds, and return early when a stop is requested.
@@ -59,6 +66,8 @@ class Dispatcher {
         record_progress;
     // Waits until the file's changes have propagated to the site's other nodes, so that a receiver can read them there.
     std::function<void(const std::stop_token& stop)> wait_for_propagation = [](const std::stop_token&) {};
+    // Called after a refresh that has failed, and after each retry. Called by several threads.
+    std::function<void(const RefreshResult& result)> on_refresh_result = [](const RefreshResult&) {};
   };
   // `clock` and the commit notifier must outlive the dispatcher.
   Dispatcher(Options options, Dependencies dependencies, const Clock& clock);

@@ -139,8 +139,8 @@ Result<OutboundResponse> OutboundClient::get(const std::string& url, const std::
   return to_response(sent, options_, stop, kMaxResponseBytes);
 }
 
-Result<OutboundResponse> OutboundClient::post_to_all_addresses(const PostRequest& request,
-                                                               const std::stop_token& stop) {
+Result<OutboundResponse> OutboundClient::post_to_all_addresses(const PostRequest& request, const std::stop_token& stop,
+                                                               StatusByIp& statuses) {
   constexpr std::size_t kMaxAddresses = 1000;
   TRYV(validate_url(options_, request.url));
   curl::TransferOptions curl_options = direct_curl_options(options_, stop);
@@ -148,7 +148,9 @@ Result<OutboundResponse> OutboundClient::post_to_all_addresses(const PostRequest
   curl_options.ip_version = curl::IpVersion::v4;  // an instance with an IPv4 and an IPv6 address gets the request once
   std::vector<std::string> visited;
   const auto send_to_next = [&] {
-    return send_checked(client_, to_curl_request(request), curl_options, options_.address_policy, visited);
+    SendResult next = send_checked(client_, to_curl_request(request), curl_options, options_.address_policy, visited);
+    if (const auto response = to_response(next, options_, stop)) statuses[next.address] = response->status;
+    return next;
   };
   SendResult sent = send_to_next();
   if (sent.transfer.failure == curl::TransferFailure::unknown_host) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <map>
 #include <stop_token>
 #include <string>
 #include <utility>
@@ -37,6 +38,8 @@ struct OutboundResponse {
   bool is_success() const { return status >= 200 && status < 300; }
 };
 
+using StatusByIp = std::map<std::string, unsigned>;
+
 // Checks for http:// or https:// and a host. A host that is an IP address must be permitted.
 Result<> validate_url(const OutboundOptions& options, const std::string& url);
 // Reduces "https://hooks.example.com/path" to "https://hooks.example.com".
@@ -53,8 +56,9 @@ class OutboundClient {
   Result<OutboundResponse> get(const std::string& url, const std::stop_token& stop,
                                const std::string& bearer_token = {});
   // Sends the request to each IP address of the host, one after the other, and so to all instances behind it. Returns
-  // the first error or unsuccessful response.
-  Result<OutboundResponse> post_to_all_addresses(const PostRequest& request, const std::stop_token& stop);
+  // the first error or unsuccessful response, and adds the status of each response to `statuses`.
+  Result<OutboundResponse> post_to_all_addresses(const PostRequest& request, const std::stop_token& stop,
+                                                 StatusByIp& statuses);
   // The server's address is not checked, because the operator configures it. If it rejects only some recipients, the
   // response counts as a success and its body lists them.
   Result<OutboundResponse> send_mail(const MailServer& server, const Mail& mail, const std::stop_token& stop);

@@ -1,4 +1,4 @@
-// Reads namespaces.
+// Reads namespaces, and takes reports about them.
 #include <algorithm>
 #include <array>
 #include <cstdint>
@@ -19,6 +19,7 @@
 #include "server/api/apollo/routes.h"
 #include "server/api/authentication.h"
 #include "server/api/cached_response.h"
+#include "server/api/client_report.h"
 #include "server/api/spring_responses.h"
 #include "server/api/untrusted_content.h"
 #include "server/service/cluster/read_consistency.h"
@@ -91,16 +92,15 @@ void record_reads(service::ServiceContext& services, const http::Request& reques
   }
 }
 
-// agollo does not acknowledge the notification of a config that is gone, so only its read shows that it has a deletion.
-void record_deletions(service::ServiceContext& services, const http::Request& request,
-                      const service::RequestContext& ctx, const NamespaceReleases& published) {
+// Returns the tombstones that changes in progress put in place of the `published` configs.
+NamespaceReleases find_deletions(const service::ServiceContext& services, const service::RequestContext& ctx,
+                                 const NamespaceReleases& published) {
   const auto find_deletion = [&](const ReleasePtr& release) {
     const ReleasePtr served = release ? services.view.find(release->address_text, ctx.instance) : nullptr;
     return served && served->deleted ? served : nullptr;
   };
-  record_reads(services, request, ctx,
-               {.application_release = find_deletion(published.application_release),
-                .shared_release = find_deletion(published.shared_release)});
+  return {.application_release = find_deletion(published.application_release),
+          .shared_release = find_deletion(published.shared_release)};
 }
 
 // --- building a response ---
@@ -169,20 +169,30 @@ bool must_catch_up(const service::ServiceContext& services, const http::Request&
   return client_known_revision(request) > services.view.revision();
 }
 
+struct Client {
+  service::SessionPtr session;
+  std::string application;  // as it is spelled here
+};
+
+// The first captures are the environment and the application.
+Task<Result<Client>> authenticate_client(service::ServiceContext& services, const http::Request& request) {
+  const std::string &environment = request.path_params.at(0), &app_id = request.path_params.at(1);
+  const std::string respelled = find_application_ignoring_case(services, environment, app_id);
+  const std::string& application = respelled.empty() ? app_id : respelled;
+  auto opened = try_authenticate_with_likely_keys(services, request, environment, application);
+  if (!opened) opened = co_await authenticate_with_all_keys(services, request, environment, application);
+  CO_TRY(service::SessionPtr session, *std::move(opened));
+  const bool is_respelled = !respelled.empty() && can_read_application(services, session, environment, respelled);
+  co_return Client{.session = std::move(session), .application = is_respelled ? respelled : app_id};
+}
+
 // Captures: environment, application, cluster, namespace.
 Task<Result<http::Response>> read_namespace(service::ServiceContext& services, NamespaceCache& selections,
                                             http::Request& request, ResponseForm form) {
   const std::string &environment = request.path_params.at(0), &app_id = request.path_params.at(1);
   if (request.path_params.at(3).ends_with('/')) request.path_params.at(3).pop_back();
-  const std::string respelled = find_application_ignoring_case(services, environment, app_id);
-  const std::string& resolved_application = respelled.empty() ? app_id : respelled;
-  auto opened = try_authenticate_with_likely_keys(services, request, environment, resolved_application);
-  if (!opened) opened = co_await authenticate_with_all_keys(services, request, environment, resolved_application);
-  CO_TRY(const service::SessionPtr session, *std::move(opened));
-  const std::string& application =
-      respelled.empty() || !can_read_application(services, session, environment, resolved_application)
-          ? app_id
-          : resolved_application;
+  CO_TRY(const Client client, co_await authenticate_client(services, request));
+  const auto& [session, application] = client;
   CO_TRY(service::RequestContext ctx, authorize_client(services, request, session, environment, application));
   // A client that was notified at another site and then receives the old content retries only after minutes.
   if (must_catch_up(services, request)) {
@@ -195,7 +205,10 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
       selected->published.depends_on_instance
           ? find_namespace_releases(services, selected->scope, selected->name, selected->include_shared, ctx.instance)
           : selected->published;
-  if (selected->published.depends_on_instance) record_deletions(services, request, ctx, selected->published);
+  // agollo does not acknowledge the notification of a config that is gone, so only its read shows that it has a
+  // deletion.
+  if (selected->published.depends_on_instance)
+    record_reads(services, request, ctx, find_deletions(services, ctx, selected->published));
   if (!service::is_fully_propagated(services))
     co_await service::await_applications_propagated(services, environment, {&application, 1});
   if (!found) {
@@ -257,9 +270,48 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
        }});
 }
 
-Task<http::Response> handle_read(service::ServiceContext& services, NamespaceCache& selections, http::Request& request,
-                                 ResponseForm form) {
-  auto response = co_await read_namespace(services, selections, request, form);
+// --- a report ---
+
+service::FollowedConfigs resolve_namespace(const service::ServiceContext& services, const service::RequestContext& ctx,
+                                           const NamespaceSearchScope& scope,
+                                           const contract::ClientReport::Config& config) {
+  const NamespaceName name = NamespaceName::parse(config.name);
+  const bool include_shared = can_read_shared_application(services, *ctx.caller, scope.environment);
+  const NamespaceReleases served = find_namespace_releases(services, scope, name, include_shared, ctx.instance);
+  const NamespaceReleases deletions = find_deletions(
+      services, ctx, find_namespace_releases(services, scope, name, include_shared, view::kBaselineInstance));
+  std::vector<std::string> addresses;
+  for (const NamespaceReleases* const releases : {&served, &deletions}) {
+    for (const ReleasePtr& release : releases_in_merge_order(*releases))
+      addresses.push_back(release->address_text);
+  }
+  const auto current = parse_release_key(make_release_key(served.application_release, served.shared_release));
+  return resolve_versions(config, std::move(addresses), [&](std::string_view release_key) {
+    const std::vector<Revision> revisions = parse_release_key(release_key);
+    // No key names the revision of a deletion.
+    if (revisions == current) return services.view.revision();
+    return revisions.empty() ? Revision{0} : std::ranges::max(revisions);
+  });
+}
+
+// Captures: environment, application, cluster.
+Task<Result<http::Response>> take_report(service::ServiceContext& services, http::Request& request) {
+  const std::string& environment = request.path_params.at(0);
+  CO_TRY(const Client client, co_await authenticate_client(services, request));
+  CO_TRY(const service::RequestContext ctx,
+         authorize_client(services, request, client.session, environment, client.application));
+  CO_TRY(const contract::ClientReport report, parse_client_report(request));
+  const NamespaceSearchScope scope = make_search_scope(environment, client.application, request.path_params.at(2),
+                                                       request.query_param("dataCenter").value_or(""));
+  std::vector<service::FollowedConfigs> followed;
+  for (const contract::ClientReport::Config& config : report.configs)
+    followed.push_back(resolve_namespace(services, ctx, scope, config));
+  co_return accept_client_report(services, request, ctx, kProtocol.name, report, followed);
+}
+
+Task<http::Response> respond(service::ServiceContext& services, http::Request& request,
+                             Task<Result<http::Response>> handler) {
+  auto response = co_await std::move(handler);
   if (!response) response = spring_error_response(services, response.error(), request);
   mark_response_if_stale(services, *response);
   co_return *std::move(response);
@@ -275,9 +327,13 @@ void add_config_routes(http::Router& router, service::ServiceContext& services, 
         std::pair("configfiles/raw", ResponseForm::raw)}) {
     prefix.add_route(router, fmt::format("/{}/{{app}}/{{cluster}}/{{namespace...}}", path),
                      [&services, selections, form](http::Request& request) {
-                       return handle_read(services, *selections, request, form);
+                       return respond(services, request, read_namespace(services, *selections, request, form));
                      });
   }
+  prefix.add_route(
+      router, "/reports/{app}/{cluster}",
+      [&services](http::Request& request) { return respond(services, request, take_report(services, request)); },
+      http::Method::post);
 }
 
 }  // namespace cc::api::apollo

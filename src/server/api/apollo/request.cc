@@ -98,6 +98,15 @@ std::string make_release_key(const ReleasePtr& application_release, const Releas
   return key;
 }
 
+std::vector<Revision> parse_release_key(std::string_view release_key) {
+  std::vector<Revision> revisions;
+  for (const std::string_view part : split(release_key, '+')) {
+    if (part.starts_with('r'))
+      revisions.push_back(parse_uint(part.substr(1, part.find('-') - 1), "releaseKey").value_or(0));
+  }
+  return revisions;
+}
+
 bool is_java_client(const http::Request& request) {
   return request.header("User-Agent").starts_with("Java");
 }
@@ -105,12 +114,8 @@ bool is_java_client(const http::Request& request) {
 Revision client_known_revision(const http::Request& request) {
   Revision known = 0;
   if (!request.target.contains('?')) return known;
-  const std::string release_key = request.query_param("releaseKey").value_or("");
-  for (const std::string_view part : split(release_key, '+')) {
-    if (!part.starts_with('r')) continue;
-    const std::string_view revision = part.substr(1, part.find('-') - 1);
-    known = std::max(known, parse_uint(revision, "releaseKey").value_or(0));
-  }
+  for (const Revision revision : parse_release_key(request.query_param("releaseKey").value_or("")))
+    known = std::max(known, revision);
   const std::string messages = request.query_param("messages").value_or("");
   if (messages.empty()) return known;
   const auto parsed = parse_json(messages, kQueryLimits);

@@ -40,6 +40,9 @@ Result<std::vector<WatchedNamespace>> parse_watched_namespaces(const http::Reque
 // deletion, another config with the same revision can take effect.
 std::string make_release_key(const ReleasePtr& application_release, const ReleasePtr& shared_release);
 
+// Returns the revisions in a release key of any form, in its order.
+std::vector<Revision> parse_release_key(std::string_view release_key);
+
 bool is_java_client(const http::Request& request);  // by its User-Agent
 
 // Returns the latest revision that the reading client is known to have, or to have been notified of.

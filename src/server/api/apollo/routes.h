@@ -5,6 +5,7 @@
 //   configs/{app}/{cluster}/{ns}      the keys of a namespace                        configs.cc
 //   configfiles/…                     the same as JSON, properties or the text       configs.cc
 //   notifications/v2                  waits for changes of namespaces                notifications.cc
+//   reports/{app}/{cluster}           a report of our Spring Boot starter            configs.cc
 //   incremental/…                     what apollo-client 2.5 needs, with changes     incremental.cc
 //
 // Applications, clusters and namespaces of Apollo correspond to those of the config center; the namespace `application`

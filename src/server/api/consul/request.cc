@@ -31,7 +31,7 @@ std::size_t number_length(std::string_view text) {
 }  // namespace
 
 bool is_kv_path(std::string_view path) {
-  return path == "/v1/txn" || path == "/v1/kv" || path.starts_with("/v1/kv/");
+  return path == "/v1/txn" || path == "/v1/kv-reports" || path == "/v1/kv" || path.starts_with("/v1/kv/");
 }
 
 std::string extract_authorization(const http::Request& request) {

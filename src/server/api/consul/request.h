@@ -13,7 +13,7 @@
 
 namespace cc::api::consul {
 
-// Returns true for /v1/kv and /v1/txn, whose credential comes from extract_authorization().
+// Returns true for /v1/kv, /v1/kv-reports and /v1/txn, whose credential comes from extract_authorization().
 bool is_kv_path(std::string_view path);
 // Returns "Bearer …" built from the first of ?token=, X-Consul-Token and Authorization, or "" if there is none.
 std::string extract_authorization(const http::Request& request);

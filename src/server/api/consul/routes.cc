@@ -11,6 +11,7 @@
 #include "server/api/authentication.h"
 #include "server/api/consul/datacenter.h"
 #include "server/api/consul/read.h"
+#include "server/api/consul/report.h"
 #include "server/api/consul/request.h"
 #include "server/api/consul/responses.h"
 #include "server/api/consul/served_query_tracker.h"
@@ -130,6 +131,8 @@ void add_routes(http::Router& router, service::ServiceContext& services, Options
       router.add(method, keys, reject_method);
   }
   router.add(Method::put, "/v1/txn", make_write_handler(services, options, handle_txn));
+  router.add(Method::post, "/v1/kv-reports",
+             [&services](http::Request& request) { return make_ready_task(handle_report(services, request)); });
   add_unsupported_routes(router, {"/v1/session/{what...}"},
                          "Sessions and locks are not supported: this is a configuration center with Consul's KV API");
   add_unsupported_routes(

@@ -112,6 +112,7 @@ void add_routes(http::Router& router, service::ServiceContext& services, const N
   const auto route_context = std::make_shared<RouteContext>(services, name_mapping);
   add_config_routes(router, route_context);
   add_listener_route(router, route_context);
+  add_report_route(router, route_context);
   add_login_routes(router, services);
   for (const char* discovery : {"/nacos/v1/ns/{what...}", "/nacos/v2/ns/{what...}", "/nacos/v3/client/ns/{what...}"}) {
     for (const auto method : {http::Method::get, http::Method::post, http::Method::put, http::Method::delete_})

@@ -49,6 +49,7 @@ Task<Result<http::Response>> handle_delete_beta(HttpExchange& exchange);
 void add_config_routes(http::Router& router, const RouteContextPtr& route_context);
 void add_admin_routes(http::Router& router, const RouteContextPtr& route_context);
 void add_listener_route(http::Router& router, const RouteContextPtr& route_context);
+void add_report_route(http::Router& router, const RouteContextPtr& route_context);
 void add_health_routes(http::Router& router, service::ServiceContext& services);
 void add_login_routes(http::Router& router, service::ServiceContext& services);
 

@@ -9,10 +9,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/text/text.h"
 #include "documents/keys/nested_keys.h"
 #include "documents/keys/properties_text.h"
 #include "server/api/authentication.h"
 #include "server/api/cached_response.h"
+#include "server/api/client_report.h"
 #include "server/api/spring/label.h"
 #include "server/api/spring/request.h"
 #include "server/api/spring_responses.h"
@@ -40,11 +42,9 @@ service::RequestedScopeNames names_with_label(const PropertySourcesRequest& quer
   return {.spring_label = query.cluster, .spring_applications = fmt::to_string(fmt::join(query.applications, ","))};
 }
 
-// Replaces the label in `query` by its cluster.
-Task<Result<service::RequestContext>> admit_client(service::ServiceContext& services, const http::Request& request,
-                                                   PropertySourcesRequest& query) {
-  const std::string authorization = extract_authorization(request);
-  CO_TRY(service::RequestContext ctx, authenticate(services, request, authorization));
+// Replaces the label in `query` by its cluster, and sets the instance's application.
+Task<Result<>> admit_query(service::ServiceContext& services, service::RequestContext& ctx,
+                           PropertySourcesRequest& query) {
   CO_TRYV(service::authorize_property_sources(services, ctx, query));
   service::assign_instance_application(ctx.instance, *ctx.caller, query.applications.front());
   if (query.cluster.contains(',')) {
@@ -52,7 +52,31 @@ Task<Result<service::RequestContext>> admit_client(service::ServiceContext& serv
                    "Several labels in one request are not supported. Set spring.cloud.config.send-all-labels to false");
   }
   CO_TRY(query.cluster, co_await resolve_label(services, ctx, query));
+  co_return Result<>();
+}
+
+Task<Result<service::RequestContext>> admit_client(service::ServiceContext& services, const http::Request& request,
+                                                   PropertySourcesRequest& query) {
+  CO_TRY(service::RequestContext ctx, authenticate(services, request, extract_authorization(request)));
+  CO_TRYV(co_await admit_query(services, ctx, query));
   co_return ctx;
+}
+
+// Returns the configs in use, and the tombstones that changes in progress put in place of others.
+std::vector<ReleasePtr> find_followed_releases(const service::ServiceContext& services,
+                                               const service::RequestContext& ctx,
+                                               const service::ResolvedPropertySources& found) {
+  std::vector<ReleasePtr> releases = found.releases;
+  for (const view::PackedReleasePtr& searched : found.searched_releases) {
+    const ReleasePtr served = searched->overlay() ? services.view.find(searched->address(), ctx.instance) : nullptr;
+    if (served && served->deleted && served->is_candidate) releases.push_back(served);
+  }
+  return releases;
+}
+
+// Returns "" for no releases.
+std::string format_version(std::span<const ReleasePtr> releases) {
+  return releases.empty() ? "" : std::to_string(std::ranges::max(releases, {}, &Release::revision)->revision);
 }
 
 // --- the configuration of an application ---
@@ -102,15 +126,13 @@ std::string sources_json(const service::ResolvedPropertySources& found) {
 }
 
 std::string environment_json(std::string_view applications, std::string_view profiles, std::string_view label,
-                             const service::ResolvedPropertySources& found) {
+                             std::string_view version, const service::ResolvedPropertySources& found) {
   const auto text_or_null = [](std::string_view text) { return text.empty() ? json::value() : json::value(text); };
-  const Revision revision = service::max_source_revision(found.sources);
-  std::string text =
-      json::serialize(json::object{{"name", applications},
-                                   {"profiles", json::array{json::value(profiles)}},
-                                   {"label", text_or_null(label)},
-                                   {"version", text_or_null(revision == 0 ? "" : std::to_string(revision))},
-                                   {"state", nullptr}});
+  std::string text = json::serialize(json::object{{"name", applications},
+                                                  {"profiles", json::array{json::value(profiles)}},
+                                                  {"label", text_or_null(label)},
+                                                  {"version", text_or_null(version)},
+                                                  {"state", nullptr}});
   text.insert(text.size() - 1, R"(,"propertySources":)" + sources_json(found));
   return text;
 }
@@ -128,11 +150,13 @@ Task<Result<http::Response>> read_environment(service::ServiceContext& services,
   if (!service::is_fully_propagated(services))
     co_await service::await_applications_propagated(services, query.environment, query.applications);
   record_instance_read(services, request, ctx, *found, kProtocol.name, names);
+  const std::string version = format_version(find_followed_releases(services, ctx, *found));
   CachedBodySpec body{.cache_key = service::ResponseCacheKey("spring environment"),
                       .quota_owner = ctx.quota_owner(),
                       .estimated_bytes = service::estimate_merge_bytes(*found, false),
-                      .build_body = [&] { return environment_json(applications, profiles, label, *found); }};
-  body.cache_key.add_parameter(applications).add_parameter(profiles).add_parameter(label).append_key(found->cache_key);
+                      .build_body = [&] { return environment_json(applications, profiles, label, version, *found); }};
+  body.cache_key.add_parameter(applications).add_parameter(profiles).add_parameter(label).add_parameter(version);
+  body.cache_key.append_key(found->cache_key);
   http::Response response(200);
   response.add_header("Content-Type", request.header("Accept").contains(kVersionedJson) ? kVersionedJson : kPlainJson);
   co_return co_await make_cached_response(services, request, std::move(response), std::move(body));
@@ -249,6 +273,35 @@ Task<Result<http::Response>> read_file(service::ServiceContext& services, http::
                                           std::move(body));
 }
 
+// --- a report ---
+
+// Each name is the path of a read: "{applications}/{profiles}[/{label}]".
+Task<Result<http::Response>> take_report(service::ServiceContext& services, http::Request& request) {
+  CO_TRY(service::RequestContext ctx, authenticate(services, request, extract_authorization(request)));
+  CO_TRY(const contract::ClientReport report, parse_client_report(request));
+  std::vector<service::FollowedConfigs> followed;
+  for (const contract::ClientReport::Config& config : report.configs) {
+    std::vector<std::string_view> path = split(config.name, '/');
+    path.resize(3);
+    PropertySourcesRequest query = make_property_sources_request(request.path_params.at(0), path[0], path[1], path[2]);
+    // An optional import can fail, and the program goes on with the others.
+    if (const Result<> admitted = co_await admit_query(services, ctx, query); !admitted) {
+      if (report.configs.size() > 1) continue;
+      co_return fail(admitted.error());
+    }
+    CO_TRY(const service::ResolvedPropertySourcesPtr found,
+           co_await service::resolve_property_sources(services, ctx, query));
+    const std::vector<ReleasePtr> releases = find_followed_releases(services, ctx, *found);
+    std::vector<std::string> addresses;
+    for (const ReleasePtr& release : releases)
+      addresses.push_back(release->address_text);
+    followed.push_back(resolve_versions(config, std::move(addresses), [](std::string_view version) {
+      return parse_uint(version, "version").value_or(0);
+    }));
+  }
+  co_return accept_client_report(services, request, ctx, kProtocol.name, report, followed);
+}
+
 // --- dispatch by the form of the path ---
 
 Task<Result<http::Response>> read_path(service::ServiceContext& services, http::Request& request) {
@@ -280,7 +333,7 @@ Task<Result<http::Response>> read_path(service::ServiceContext& services, http::
 }
 
 Task<http::Response> handle_request(service::ServiceContext& services, http::Request& request) {
-  auto response = co_await read_path(services, request);
+  auto response = co_await (is_read_request(request) ? read_path(services, request) : take_report(services, request));
   if (!response) response = spring_error_response(services, response.error(), request);
   mark_response_if_stale(services, *response);
   co_return *std::move(response);
@@ -292,6 +345,9 @@ void add_routes(http::Router& router, service::ServiceContext& services, const R
   for (const char* path : {"/{file}", "/{application}/{profiles}", "/{application}/{profiles}/{label}",
                            "/{application}/{profiles}/{label}/{file...}"})
     prefix.add_route(router, path, [&services](http::Request& request) { return handle_request(services, request); });
+  prefix.add_route(
+      router, "/reports", [&services](http::Request& request) { return handle_request(services, request); },
+      http::Method::post);
 }
 
 constexpr Protocol kProtocol{.name = "spring",

@@ -3,6 +3,7 @@
 //   {applications}/{profiles}[/{label}]          the configuration of an application
 //   [{label}/]{application}-{profiles}.yml       the same as one file: .yml, .yaml, .properties, .json
 //   {application}/{profiles}/{label}/{file}      a published config, unchanged
+//   reports                                      a report of our Spring Boot starter
 //
 // The configs of an application are application.yml and application-{profile}.yml, in any format that has keys; those
 // of the shared application follow. A label is a cluster.

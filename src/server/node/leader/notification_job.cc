@@ -1,8 +1,12 @@
 #include "server/node/leader/notification_job.h"
 
+#include <algorithm>
+#include <set>
 #include <utility>
 
+#include "server/api/spring/routes.h"
 #include "server/node/raft_future.h"
+#include "server/service/instances/instance_queries.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::node {
@@ -54,6 +58,37 @@ Result<> wait_until_caught_up(consensus::Log& log, const std::stop_token& stop) 
   return log.flush(kTimeout);
 }
 
+// Spring Boot responds with 500 if it cannot bind a value, and that refuses what it has read in this refresh. Other
+// errors come from proxies or from its security.
+void record_refresh_result(const service::FanOutDependencies& fan_out, service::InstanceRegistry& instances,
+                           const notifications::RefreshResult& result) {
+  constexpr unsigned kFailed = 500, kRefreshed = 200;
+  std::set<std::string> ips;
+  for (const auto& [ip, status] : result.statuses) {
+    if (status == kFailed || status == kRefreshed) ips.insert(ip);
+  }
+  if (ips.empty()) return;
+  const Subscription& subscription = result.subscription;
+  const std::string environment = subscription.environment.empty() ? "" : subscription.environment + '/';
+  const bool has_one_application = !environment.empty() && !subscription.application.empty();
+  const std::string prefix = has_one_application ? environment + subscription.application + '/' : environment;
+  const auto is_in_scope = [&](std::string_view application) {
+    return !subscription.team.empty() ? std::ranges::count(subscription.team_applications, application) != 0
+                                      : subscription.application.empty() || subscription.application == application;
+  };
+  const auto reason = std::make_shared<const service::ReportedText>("it responded to a refresh with status 500");
+  for (const service::MergedInstance& instance : service::query_instances_at(fan_out, prefix, ips)) {
+    if (instance.protocol != api::spring::kProtocol.name || instance.revision < result.since_revision ||
+        !is_in_scope(split_config_address(instance.config_address).application))
+      continue;
+    if (result.statuses.at(instance.ip) == kFailed) {
+      instances.record_observed_state(instance, ReportedApplyState::refused, reason, fan_out.clock.wall_time());
+    } else if (instance.reported_state == ReportedApplyState::refused) {
+      instances.record_observed_state(instance, ReportedApplyState::delivered, nullptr, fan_out.clock.wall_time());
+    }
+  }
+}
+
 }  // namespace
 
 notifications::Options make_notification_options(const Settings& settings) {
@@ -76,7 +111,9 @@ notifications::Options make_notification_options(const Settings& settings) {
 
 std::unique_ptr<notifications::Dispatcher> make_notification_dispatcher(
     const Settings& settings, const Path& state_file, EventNotifier& commit_notifier, consensus::Log& log,
-    const state::Queries& queries, std::function<std::string()> get_cluster_id, const Clock& clock) {
+    const state::Queries& queries, std::function<std::string()> get_cluster_id,
+    const service::FanOutDependencies& fan_out, service::InstanceRegistry& instances) {
+  const Clock& clock = fan_out.clock;
   notifications::Dispatcher::Dependencies source{
       .state_file = state_file,
       .commit_notifier = commit_notifier,
@@ -102,6 +139,10 @@ std::unique_ptr<notifications::Dispatcher> make_notification_dispatcher(
             log.notify_when_propagated(log.delivered_index(),
                                        [on_done = propagated.make_completion_callback()] { on_done({}); });
             static_cast<void>(propagated.get(stop));  // fails only after a stop, which the sender sees itself
+          },
+      .on_refresh_result =
+          [fan_out, &instances](const notifications::RefreshResult& result) {
+            record_refresh_result(fan_out, instances, result);
           }};
   return std::make_unique<notifications::Dispatcher>(make_notification_options(settings), std::move(source), clock);
 }

@@ -301,7 +301,7 @@ bool is_listed(const ServiceContext& services, const identity::Caller& caller, c
 
 int state_severity(InstanceState state) {
   using enum InstanceState;
-  constexpr std::array kOrder{unknown, applied, running, lost, refused};
+  constexpr std::array kOrder{unknown, applied, delivered, running, lost, refused};
   return static_cast<int>(std::ranges::find(kOrder, state) - kOrder.begin());
 }
 
@@ -634,6 +634,17 @@ InstancesByConfig query_config_instances(const FanOutDependencies& dependencies,
     fleet.is_truncated = instances.is_truncated();
   }
   return fleets;
+}
+
+std::vector<MergedInstance> query_instances_at(const FanOutDependencies& dependencies, const std::string& prefix,
+                                               const std::set<std::string>& ips) {
+  std::vector<MergedInstance> found;
+  FanOut fan_out = make_job_fan_out(dependencies);
+  InstanceScanner(fan_out, dependencies.clock).run({.prefixes = {prefix}}, [&](MergedInstance& instance) {
+    if (ips.contains(instance.ip)) found.push_back(std::move(instance));
+    return true;
+  });
+  return found;
 }
 
 std::optional<InstanceStateCounts> query_program_states(const FanOutDependencies& dependencies) {

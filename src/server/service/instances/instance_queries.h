@@ -134,6 +134,9 @@ using InstancesByConfig = std::map<std::string, ConfigInstancesSnapshot>;
 // Returns an entry for each of `configs`. It asks each node once for all of them. If their instances are too many for
 // that, it takes longer, and only the configs that have too many by themselves are truncated.
 InstancesByConfig query_config_instances(const FanOutDependencies& dependencies, const ConfigsToQuery& configs);
+// Returns the instances with one of these IP addresses, of the configs whose addresses start with `prefix`.
+std::vector<MergedInstance> query_instances_at(const FanOutDependencies& dependencies, const std::string& prefix,
+                                               const std::set<std::string>& ips);
 // Counts the programs of all configs by their worst state. Can take three seconds, and returns nullopt if that is not
 // enough.
 std::optional<InstanceStateCounts> query_program_states(const FanOutDependencies& dependencies);

@@ -214,6 +214,20 @@ std::vector<Timestamp> detect_restarts(RecordSpan records, const WaitHistory& wa
   return restarts;
 }
 
+// A process that only reports leaves the detection of restarts to the waits of its client. Its goodbye excuses the
+// first one after it.
+void drop_planned_restarts(ClientInstance& instance) {
+  for (const ProcessRecord& process : instance.processes) {
+    if (!process.has_said_goodbye) continue;
+    const auto restart = std::ranges::lower_bound(instance.restart_times, process.last_alive_at);
+    const auto has_ended_later = [&](const ProcessRecord& other) {
+      return other.started_at > process.last_alive_at && other.last_alive_at < *restart;
+    };
+    if (restart != instance.restart_times.end() && std::ranges::none_of(instance.processes, has_ended_later))
+      instance.restart_times.erase(restart);
+  }
+}
+
 bool is_crash_looping(const ClientInstance& instance, Timestamp now) {
   constexpr std::chrono::minutes kRecent{1};
   const auto restart_count =
@@ -376,7 +390,10 @@ std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRec
   if (instance.has_left) instance.is_waiting = false;
   const Timestamp silent_since = std::max(instance.last_alive_at, waits.watching_since);
   bool is_silent = instance.is_watcher && !instance.is_waiting && context.now - silent_since > instance.max_poll_gap;
-  if (!names_processes) instance.restart_times = detect_restarts(records, waits, is_silent);
+  if (!names_processes) {
+    instance.restart_times = detect_restarts(records, waits, is_silent);
+    drop_planned_restarts(instance);
+  }
 
   if (is_silent && !context.is_coverage_incomplete && context.now - silent_since > kLostInstanceTtl) {
     if (context.now - instance.last_seen_at > kLostInstanceTtl) return std::nullopt;

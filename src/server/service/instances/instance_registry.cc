@@ -37,6 +37,10 @@ bool is_partial(const InstanceIdentity& instance) {
          instance.visibility == InstanceIdentity::Visibility::any;
 }
 
+bool reports_work(const InstanceDescriptor& descriptor) {
+  return descriptor.process != nullptr && (descriptor.process->is_healthy || descriptor.process->requests);
+}
+
 // Waits that follow each other closely are one period, so that the few periods of a record reach far back.
 void record_activity(InstanceRecord& record, Timestamp now) {
   constexpr std::chrono::milliseconds kPeriodMergeGap{500};
@@ -117,6 +121,8 @@ struct InstanceRegistry::Table {
   void record_notified(InstanceRecord& record, const DeliveredContent& content, Timestamp now) REQUIRES(mutex);
   void record_claimed_content(InstanceRecord& record, const view::PackedRelease& release, const PollRequest& poll,
                               bool is_certain, Timestamp now) REQUIRES(mutex);
+  void record_report(InstanceRecord& record, ApplyReportSummary report) REQUIRES(mutex);
+  bool is_work_judged(Entry& entry, const view::PackedRelease& release, Timestamp now) REQUIRES(mutex);
   void mark_changed(std::string_view address, Timestamp now) REQUIRES(mutex);
 
   const std::size_t max_records;
@@ -289,6 +295,37 @@ void InstanceRegistry::Table::record_claimed_content(InstanceRecord& record, con
   record_notified(record, content, now);
 }
 
+// `report` lacks the members that follow from the earlier ones: the applied and the refused content.
+void InstanceRegistry::Table::record_report(InstanceRecord& record, ApplyReportSummary report) {
+  using enum ReportedApplyState;
+  const ApplyReportSummary last = record.reports ? *record.reports : ApplyReportSummary{};
+  const DeliveredContentPtr& content = report.reported_content;
+  const bool is_refusal = report.last_state == refused;
+  // No process can take back the refusal of another one.
+  if (last.last_state == refused && last.process_id != report.process_id && !is_refusal &&
+      content->revision <= last.refused_content->revision)
+    return;
+  const bool is_new_refusal =
+      is_refusal && (last.last_state != refused || last.refused_content->revision != content->revision);
+  if (is_new_refusal) mark_changed(record.config_address(), report.reported_at);
+  report.applied_content =
+      report.last_state == applied || report.last_state == delivered ? content : last.applied_content;
+  report.refused_content = is_refusal ? content : last.refused_content;
+  report.refused_at = is_new_refusal ? report.reported_at : last.refused_at;
+  if (!is_refusal) report.refusal_reason = last.refusal_reason;
+  record.reports = std::make_shared<const ApplyReportSummary>(std::move(report));
+}
+
+bool InstanceRegistry::Table::is_work_judged(Entry& entry, const view::PackedRelease& release, Timestamp now) {
+  // A gray release can last for months. This is also the default bake time.
+  constexpr std::chrono::minutes kMaxDuration{10};
+  if (release.overlay() == nullptr) return false;
+  const Revision revision = release.overlay()->last_change_revision();
+  if (std::exchange(entry.overlay_revision, revision) != revision)
+    entry.overlay_seen_at = release.overlay()->contents().empty() ? release.unpack()->published_at : now;
+  return now - entry.overlay_seen_at < kMaxDuration;
+}
+
 void InstanceRegistry::Table::mark_changed(std::string_view address, Timestamp now) {
   const auto it = changed.find(address);
   (it != changed.end() ? it->second : changed[std::string(address)]) = now;
@@ -387,7 +424,6 @@ InstanceRegistry::RecordHandle InstanceRegistry::record_poll(const InstanceDescr
     const bool is_certain = record.detail_level == RecordDetail::full || release->overlay() == nullptr;
     table_->record_claimed_content(record, *release, poll, is_certain, observed_at.time);
   }
-  const ProcessReport* const process = descriptor.process;
   if (is_wait) {
     ++record.open_wait_count;
     record.processes.begin_wait(descriptor.process_id);
@@ -395,7 +431,7 @@ InstanceRegistry::RecordHandle InstanceRegistry::record_poll(const InstanceDescr
   if (entry.handle_count++ == 0) table_->idle.erase(table_->idle.iterator_to(entry));
   return {.entry = &entry,
           .is_waiting = is_wait,
-          .reports_work = process != nullptr && (process->is_healthy || process->requests),
+          .reports_work = reports_work(descriptor),
           .process_id = descriptor.process_id};
 }
 
@@ -408,7 +444,7 @@ void InstanceRegistry::record_apply_report(const InstanceDescriptor& descriptor,
   InstanceRecord& record =
       table_->touch(std::move(record_key), descriptor, RecordDetail::report_only, observed_at).record;
   record.last_alive_at = observed_at.time;
-  ApplyReportSummary reports = record.reports ? *record.reports : ApplyReportSummary{};
+  const ApplyReportSummary reports = record.reports ? *record.reports : ApplyReportSummary{};
   // A report on an earlier content, which was overtaken.
   if (revision != 0 && reports.has_revision && record.current_content &&
       reports.reported_content->revision == record.current_content->revision &&
@@ -430,27 +466,39 @@ void InstanceRegistry::record_apply_report(const InstanceDescriptor& descriptor,
   if (!content || is_unsure)
     content = table_->intern(revision != 0 || is_unsure ? DeliveredContent{.revision = revision} : current);
 
-  // No process can take back the refusal of another one.
-  if (reports.last_state == ReportedApplyState::refused && reports.process_id != descriptor.process_id &&
-      apply_state != ReportedApplyState::refused && content->revision <= reports.refused_content->revision)
-    return;
-  reports.process_id = descriptor.process_id;
-  reports.restart_keys.assign(restart_keys.begin(), restart_keys.end());
-  if (apply_state == ReportedApplyState::applied || apply_state == ReportedApplyState::delivered)
-    reports.applied_content = content;
-  if (apply_state == ReportedApplyState::refused) {
-    if (reports.last_state != ReportedApplyState::refused || reports.refused_content->revision != content->revision) {
-      reports.refused_at = observed_at.time;
-      table_->mark_changed(record.config_address(), observed_at.time);
-    }
-    reports.refused_content = content;
-    reports.refusal_reason = reason;
-  }
-  reports.last_state = apply_state;
-  reports.reported_at = observed_at.time;
-  reports.has_revision = revision != 0;
-  reports.reported_content = std::move(content);
-  record.reports = std::make_shared<const ApplyReportSummary>(std::move(reports));
+  table_->record_report(record, {.last_state = apply_state,
+                                 .reported_at = observed_at.time,
+                                 .has_revision = revision != 0,
+                                 .reported_content = std::move(content),
+                                 .refusal_reason = reason,
+                                 .process_id = descriptor.process_id,
+                                 .restart_keys = {restart_keys.begin(), restart_keys.end()}});
+}
+
+bool InstanceRegistry::record_process(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
+                                      TimeAndRevision observed_at) {
+  std::string record_key = descriptor_record_key(release.address(), descriptor);
+  const MutexLock lock(table_->mutex);
+  Entry& entry = table_->touch(std::move(record_key), descriptor, RecordDetail::report_only, observed_at);
+  return reports_work(descriptor) && table_->is_work_judged(entry, release, observed_at.time);
+}
+
+void InstanceRegistry::record_observed_state(const MergedInstance& instance, ReportedApplyState apply_state,
+                                             const ReportedTextPtr& reason, Timestamp now) {
+  const InstanceDescriptor descriptor{.instance_name = instance.name_or_ip(),
+                                      .has_explicit_name = !instance.name.empty(),
+                                      .traits = {.protocol = instance.protocol},
+                                      .instance = instance.identity};
+  const MutexLock lock(table_->mutex);
+  const TimeAndRevision observed_at{.time = now, .revision = instance.first_seen_revision};
+  InstanceRecord& record =
+      table_->touch(instance.record_key, descriptor, RecordDetail::report_only, observed_at).record;
+  const DeliveredContent content{instance.release_number, instance.revision, instance.content_id, instance.change};
+  table_->record_report(record, {.last_state = apply_state,
+                                 .reported_at = now,
+                                 .has_revision = true,
+                                 .reported_content = table_->intern(content),
+                                 .refusal_reason = reason});
 }
 
 std::string_view InstanceRegistry::config_address(RecordHandle handle) {
@@ -504,15 +552,9 @@ std::optional<Timestamp> InstanceRegistry::canary_started_at(RecordHandle handle
 }
 
 bool InstanceRegistry::is_work_judged(RecordHandle handle, const view::PackedRelease& release, Timestamp now) {
-  // A gray release can last for months. This is also the default bake time.
-  constexpr std::chrono::minutes kMaxDuration{10};
   if (!handle.reports_work || release.overlay() == nullptr) return false;
   const MutexLock lock(table_->mutex);
-  Entry& entry = *handle.entry;
-  const Revision revision = release.overlay()->last_change_revision();
-  if (std::exchange(entry.overlay_revision, revision) != revision)
-    entry.overlay_seen_at = release.overlay()->contents().empty() ? release.unpack()->published_at : now;
-  return now - entry.overlay_seen_at < kMaxDuration;
+  return table_->is_work_judged(*handle.entry, release, now);
 }
 
 std::string InstanceRegistry::canary_config_address(RecordHandle handle) const {

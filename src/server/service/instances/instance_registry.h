@@ -105,6 +105,13 @@ class InstanceRegistry {
   void record_apply_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
                            ReportedApplyState apply_state, Revision revision, const ReportedTextPtr& reason,
                            std::span<const std::uint64_t> restart_keys, TimeAndRevision observed_at);
+  // Records only the process of a report. Returns is_work_judged().
+  bool record_process(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
+                      TimeAndRevision observed_at);
+  // Records what this node has found out by itself about the last content of an instance, which may read from another
+  // node. `reason` may be null.
+  void record_observed_state(const MergedInstance& instance, ReportedApplyState apply_state,
+                             const ReportedTextPtr& reason, Timestamp now);
 
   // The result is valid until the handle is released.
   static std::string_view config_address(RecordHandle handle);

@@ -182,6 +182,22 @@ TEST_F(ThreeNodeInstanceTest, RestartsAlsoIfItEndsBeforeItCanWait) {
   EXPECT_EQ(state(), InstanceState::lost);
 }
 
+TEST_F(ThreeNodeInstanceTest, DoesNotCountARestartAfterTheGoodbyeOfAProcessThatOnlyReports) {
+  const auto run_and_restart = [&](const ProcessReport& last_report) {
+    now += 2s;
+    InstanceDescriptor reporter = sender;
+    reporter.process = &last_report;
+    nodes.at(1).record_process(reporter, *published, next());
+    wait_and_end(0);
+    now += 2s;
+    read(2);
+  };
+  run_and_restart({.id = "first", .says_goodbye = true, .is_goodbye = true});
+  EXPECT_THAT(merged().restart_times, IsEmpty());
+  run_and_restart({.id = "second", .says_goodbye = true});
+  EXPECT_THAT(merged().restart_times, SizeIs(1));
+}
+
 TEST_F(ThreeNodeInstanceTest, DoesNotRestartIfItReadsAfterEachAnswer) {
   wait_and_end(0);  // a proxy has restarted
   for (std::size_t poll = 0; poll < 20; ++poll) {

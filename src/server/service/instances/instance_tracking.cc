@@ -1,6 +1,7 @@
 #include "server/service/instances/instance_tracking.h"
 
 #include <algorithm>
+#include <limits>
 #include <ranges>
 #include <utility>
 
@@ -20,6 +21,8 @@ namespace {
 
 // Limits of the work for one request.
 constexpr std::size_t kMaxConfigsPerWait = 1000, kMaxDirectoriesPerWait = 100;
+// How often a process reports its work, and how often while the leader judges that.
+constexpr std::chrono::seconds kIdleReportInterval{10}, kWorkReportInterval{2};
 
 std::string credential_application(const identity::Caller& caller) {
   if (caller.kind != identity::Caller::Kind::access_key || caller.grants.empty()) return {};
@@ -107,6 +110,23 @@ DeliveredContent describe_sent_release(const view::PackedRelease& published, con
           .revision = release.revision,
           .content_id = content_id(release),
           .change = release.is_candidate ? release.change_number : 0};
+}
+
+InstanceDescriptor make_reporter_descriptor(const ServiceContext& services, const Requester& requester,
+                                            const std::optional<ProcessReport>& process) {
+  InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  if (process) {
+    descriptor.process = &*process;
+    descriptor.process_id = hash_process_id(process->id);
+  }
+  return descriptor;
+}
+
+std::vector<std::uint64_t> hash_restart_keys(const std::vector<std::string>& keys) {
+  std::vector<std::uint64_t> hashes;
+  for (const std::string& key : keys | std::views::take(Evidence::kMaxRestartKeys))
+    hashes.push_back(hash64(key));
+  return hashes;
 }
 
 }  // namespace
@@ -306,7 +326,6 @@ std::optional<std::chrono::milliseconds> InstanceWaitGuard::max_wait_duration() 
   if (!state_) return std::nullopt;
   const ServiceContext& services = state_->services;
   const Timestamp now = services.clock.wall_time();
-  constexpr std::chrono::milliseconds kWorkReportInterval{2'000};
   std::optional<Timestamp> latest;
   std::optional<std::chrono::milliseconds> max_wait;
   for (const InstanceRegistry::RecordHandle handle : state_->handles) {
@@ -334,14 +353,8 @@ Result<> record_instance_report(ServiceContext& services, const RequestContext& 
     TRYV(ctx.caller->require_permission(Permission::read, address.environment, address.application));
   }
   if (services.instances == nullptr) return {};
-  InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
-  if (report.process) {
-    descriptor.process = &*report.process;
-    descriptor.process_id = hash_process_id(report.process->id);
-  }
-  std::vector<std::uint64_t> restart_keys;
-  for (const std::string& key : report.restart_keys | std::views::take(Evidence::kMaxRestartKeys))
-    restart_keys.push_back(hash64(key));
+  const InstanceDescriptor descriptor = make_reporter_descriptor(services, requester, report.process);
+  const std::vector<std::uint64_t> restart_keys = hash_restart_keys(report.restart_keys);
   const ReportedTextPtr reason = make_reported_text(*ctx.caller, report.reason);
   for (const contract::ReportedConfig& config : report.configs) {
     const view::PackedRelease* const release = services.view.find_packed(config.address);
@@ -350,6 +363,51 @@ Result<> record_instance_report(ServiceContext& services, const RequestContext& 
                                             request_stamp(services));
   }
   return {};
+}
+
+std::chrono::seconds record_client_report(ServiceContext& services, const Requester& requester,
+                                          const contract::ClientReport& report,
+                                          std::span<const FollowedConfigs> followed) {
+  if (services.instances == nullptr) return kIdleReportInterval;
+  struct Config {
+    const view::PackedRelease* release;
+    Revision revision;
+    ReportedApplyState state;
+    bool is_shared;
+  };
+  using enum ReportedApplyState;
+  std::vector<Config> configs;
+  // A program that is stuck at a config of its own says nothing about a shared config that changes later.
+  Revision stuck_since = std::numeric_limits<Revision>::max();
+  for (const auto& [addresses, received, in_use] : followed) {
+    for (const std::string& address : addresses) {
+      const view::PackedRelease* const release = services.view.find_packed(address);
+      if (release == nullptr || !can_read_content(requester.caller, *release)) continue;
+      if (configs.size() == kMaxConfigsPerWait) break;
+      const Revision revision = view::effective_revision(*release, requester.instance);
+      const ReportedApplyState state = revision == 0            ? none
+                                       : revision <= in_use     ? applied
+                                       : revision > received    ? none
+                                       : report.refusal.empty() ? applying
+                                                                : refused;
+      const bool is_shared =
+          split_config_address(address).application == services.user_directory->auth_policy().shared_application;
+      if (state == refused && !is_shared) stuck_since = std::min(stuck_since, revision);
+      configs.push_back({release, revision, state, is_shared});
+    }
+  }
+  const InstanceDescriptor descriptor = make_reporter_descriptor(services, requester, report.process);
+  const std::vector<std::uint64_t> restart_keys = hash_restart_keys(report.restart_keys);
+  const ReportedTextPtr reason = make_reported_text(requester.caller, report.refusal);
+  bool is_judged = false;
+  for (const auto& [release, revision, state, is_shared] : configs) {
+    if (state != none && !(state == refused && is_shared && revision > stuck_since)) {
+      services.instances->record_apply_report(descriptor, *release, state, revision, reason, restart_keys,
+                                              request_stamp(services));
+    }
+    if (services.instances->record_process(descriptor, *release, request_stamp(services))) is_judged = true;
+  }
+  return is_judged ? kWorkReportInterval : kIdleReportInterval;
 }
 
 }  // namespace cc::service

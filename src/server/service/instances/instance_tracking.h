@@ -132,4 +132,16 @@ class InstanceWaitGuard {
 Result<> record_instance_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
                                 const contract::InstanceReport& report);
 
+// A contract::ClientReport::Config, as its protocol resolves it.
+struct FollowedConfigs {
+  std::vector<std::string> addresses{};
+  // The instance has read, or is using, all their changes up to this revision.
+  Revision received = 0, applied = 0;
+};
+// Records the state of each of the `followed` configs whose current content the instance has read, and its process for
+// all of them. Ignores those that the caller may not read. Returns when the instance should report again.
+std::chrono::seconds record_client_report(ServiceContext& services, const Requester& requester,
+                                          const contract::ClientReport& report,
+                                          std::span<const FollowedConfigs> followed);
+
 }  // namespace cc::service

@@ -62,7 +62,8 @@ EvidenceLevel find_evidence_level(const ClientInstance& instance) {
   if (instance.reported_state != ReportedApplyState::applied)
     return instance.is_watcher ? EvidenceLevel::running : EvidenceLevel::unobserved;
   const bool is_unhealthy = std::ranges::any_of(instance.processes, [](const ProcessRecord& process) {
-    return process.open_wait_count != 0 && !process.samples.empty() && process.samples.back().is_healthy == false;
+    const bool is_running = process.is_watcher ? process.open_wait_count != 0 : !process.has_said_goodbye;
+    return is_running && !process.samples.empty() && process.samples.back().is_healthy == false;
   });
   return reports_work(instance) && !is_unhealthy ? EvidenceLevel::healthy : EvidenceLevel::validated;
 }

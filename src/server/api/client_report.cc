@@ -1,0 +1,34 @@
+#include "server/api/client_report.h"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "server/api/authentication.h"
+#include "server/api/json_body.h"
+
+namespace cc::api {
+
+Result<contract::ClientReport> parse_client_report(const http::Request& request) {
+  TRY(const auto body, parse_json(request.body, {.max_values = 10 * contract::ClientReport::kMaxConfigs}));
+  return contract::from_json<contract::ClientReport>(body, contract::DecodeMode::strict);
+}
+
+service::FollowedConfigs resolve_versions(const contract::ClientReport::Config& config,
+                                          std::vector<std::string> addresses,
+                                          const std::function<Revision(std::string_view)>& to_revision) {
+  return {.addresses = std::move(addresses),
+          .received = to_revision(config.received),
+          .applied = config.applied ? to_revision(*config.applied) : 0};
+}
+
+http::Response accept_client_report(service::ServiceContext& services, const http::Request& request,
+                                    const service::RequestContext& ctx, std::string_view protocol,
+                                    const contract::ClientReport& report,
+                                    std::span<const service::FollowedConfigs> followed) {
+  const auto interval = service::record_client_report(
+      services, make_requester(request, *ctx.caller, protocol, ctx.instance), report, followed);
+  return http::Response::json(200, fmt::format(R"({{"interval":{}}})", interval.count()));
+}
+
+}  // namespace cc::api
