@@ -175,7 +175,8 @@ test("the lines to connect a program have its key, and the page says when it has
   await page.getByRole("button", { name: "Create an access key" }).click();
   const exported = await page.getByText("export CONFIG_CENTER_TOKEN=").first().textContent();
   const key = /'(ck_\w+)'/.exec(exported ?? "")?.[1];
-  await page.getByText(`config.import: configserver:${console.url}/spring/dev`).waitFor();
+  await page.getByText("spring.config.import: config-center:dev/unread").waitFor();
+  await page.getByText(`config-center.server: ${console.url}`).waitFor();
   await node.publish("dev/unread/default/application.yaml", "port: 1\n");
   await node.request("GET", "configs/dev/unread/default/application.yaml", undefined, key);
   await page.getByText("1 instance is connected").waitFor();
@@ -195,7 +196,7 @@ test("the lines to connect a program name a config and a key that exist; refusal
     await (await codeOf(name)).getByText("dev/guided/default/shop-prod.yaml").waitFor();
   await (await codeOf("Nacos")).getByText("nacos:shop-prod.yaml?group=guided").waitFor();
   await (await codeOf("Java")).getByText('getConfig("shop-prod")').waitFor();
-  await (await codeOf("Spring Boot")).getByText("Set spring.config.import to shop-prod.yaml").waitFor();
+  await (await codeOf("Spring Cloud Config")).getByText("Set spring.config.import to shop-prod.yaml").waitFor();
   for (const name of ["Go", "Python", "Node.js", "C++"]) {
     await (await codeOf(name)).getByText('"dev/guided"').waitFor();
     await (await codeOf(name)).getByText(`CONFIG_CENTER_SERVER=${console.url}`).waitFor();
@@ -205,7 +206,7 @@ test("the lines to connect a program name a config and a key that exist; refusal
   await (await codeOf("Shell")).getByText("$POOL_MAXSIZE").waitFor();
 
   await page.getByRole("combobox", { name: "Config" }).selectOption("nginx.conf");
-  for (const name of ["Spring Boot", "Go", "Shell"])
+  for (const name of ["Spring Boot", "Spring Cloud Config", "Go", "Shell"])
     await (await codeOf(name)).getByText("nginx.conf has none").waitFor();
   await (await codeOf("Files")).getByText("dev/guided/default/nginx.conf=nginx.conf").waitFor();
 

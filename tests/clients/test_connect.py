@@ -9,9 +9,10 @@ import subprocess
 
 import pytest
 
-from harness import ROOT
+from harness import ROOT, doc_examples
 from harness.client import log_in
-from harness.machine import require_program
+from harness.conformance.subjects import copy_sources
+from harness.machine import needs_namespaces, require_program
 from harness.node import BINARY, TIMEOUT_FACTOR, Node
 from harness.ports import Ports
 from harness.public_clients import go, java, python, run
@@ -92,7 +93,7 @@ def compile_main(directory, clients, source):
     ]
 
 
-@pytest.mark.parametrize("section, clients", [("Spring Boot", "spring"), ("Nacos", "nacos_spring")])
+@pytest.mark.parametrize("section, clients", [("Spring Cloud Config", "spring"), ("Nacos", "nacos_spring")])
 def test_spring_boot(tmp_path, node, admin, environment, section, clients):
     (tmp_path / "application.yml").write_text(doc_example(node, "yaml", section))
     command = compile_main(
@@ -116,6 +117,26 @@ def test_spring_boot(tmp_path, node, admin, environment, section, clients):
         }""",
     )
     assert_follows(admin, command, tmp_path, environment)
+
+
+START_SERVER = """DATA_DIR="$HOME/data" config-center serve > "$HOME/server.log" 2>&1 & server=$!
+until curl -fs http://127.0.0.1:8848/readyz; do sleep 0.1; done
+config-center login --username admin --password-stdin < "$HOME/data/admin-password"
+"""
+
+
+@needs_namespaces
+def test_the_spring_boot_example_refuses_a_bad_value(tmp_path):
+    """Runs its README, with the settings of the page in place of its own."""
+    example = copy_sources(tmp_path / "clone", "clients/java", "examples/spring-boot") / "examples/spring-boot"
+    settings = re.search(r"^```yaml\n(.*?)^```", (ROOT / "docs/users/connect.md").read_text(), re.S | re.M)[1]
+    (example / "src/main/resources/application.yml").write_text(settings)
+    build, *steps = re.findall(r"^```sh\n(.*?)^```", (example / "README.md").read_text(), re.S | re.M)
+    run("bash", "-ec", build, cwd=example)
+    status, output = doc_examples.run(tmp_path, "".join(steps), at=example, before=START_SERVER, own="$server")
+    assert status == 0, output
+    assert "shop.retries violates @Min(1)" in output
+    assert re.findall(r"^retries: (\S+)", output, re.M) == ["3", "3", "5"]
 
 
 def test_java(tmp_path, node, admin, environment):

@@ -25,7 +25,8 @@ VERSIONS = {
     "clients/java/spring-boot-starter/pom.xml": r"config-center-parent</artifactId>\s+<version>(.+)<",
     "clients/java/spring-boot-starter/README.md": r"<version>(.+)<",
     "clients/java/spring-boot-starter/README.zh-CN.md": r"<version>(.+)<",
-    "docs/users/connect.md": r"/go/v2@v(\S+)",
+    "examples/spring-boot/pom.xml": r"config-center-spring-boot-starter</artifactId>\s+<version>(.+)<",
+    "docs/users/connect.md": r"(?:/go/v2@v|<version>)([\d.]+)",
     "docs/users/libraries.md": r"/go/v2@v(\S+)",
 }
 

@@ -165,6 +165,11 @@ Result<PublishedEdits> wait_for_changes(Session& session, std::vector<contract::
       continue;
     }
     std::string notice = format_evidence(latest);
+    if (const std::uint64_t count = latest.evidence ? latest.evidence->running + latest.evidence->unobserved : 0) {
+      notice += tr_plural(count, "nothing validated it on {0} instance; for Spring Boot, add the starter: {1}\n",
+                          "nothing validated it on {0} instances; for Spring Boot, add the starter: {1}\n", count,
+                          session.current_server_url().value_or("") + "/docs/connect.html#spring-boot");
+    }
     if (latest.baking_until) {
       notice +=
           tr("change {} is published, and bakes until {}\n", latest.number, format_display_time(*latest.baking_until));

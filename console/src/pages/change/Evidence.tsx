@@ -16,6 +16,7 @@ export function Evidence({ change }: { change: Change }) {
   const { evidence } = change;
   if (!evidence) return null;
   const { restart_keys: restartKeys = [], requests = [] } = evidence;
+  const docs = `${basePath}/docs${getLanguage() === "zh" ? "/zh" : ""}`;
   // The count `healthy` includes the instances whose reports have stopped the change.
   const counts = kinds
     .filter((kind) => evidence[kind] > 0)
@@ -25,6 +26,14 @@ export function Evidence({ change }: { change: Change }) {
       {counts.length > 0 && (
         <Text size="sm">
           <b>{t("evidence")}</b> {counts.join(" · ")}
+        </Text>
+      )}
+      {evidence.running + evidence.unobserved > 0 && (
+        <Text size="sm" c="dimmed">
+          {t("not_validated", { count: evidence.running + evidence.unobserved })}{" "}
+          <Anchor href={`${docs}/connect.html#spring-boot`} target="_blank" underline="always" inherit>
+            {t("add_starter")}
+          </Anchor>
         </Text>
       )}
       {restartKeys.length > 0 && (
@@ -40,7 +49,7 @@ export function Evidence({ change }: { change: Change }) {
         <Text size="sm" c="dimmed">
           {t("no_requests")}{" "}
           <Anchor
-            href={`${basePath}/docs/${getLanguage() === "zh" ? "zh/" : ""}libraries.html#${t("how_to_report_section")}`}
+            href={`${docs}/libraries.html#${t("how_to_report_section")}`}
             target="_blank"
             underline="always"
             inherit

@@ -1,0 +1,3 @@
+spring:
+  application.name: shop
+  config.import: config-center:prod/shop
