@@ -352,7 +352,7 @@ void CanaryAnalysis::observe_work() {
         continue;
       inputs.push_back({.instance = &track->last,
                         .exposed_since = has_content(*track) ? std::optional(track->last.received_at) : std::nullopt,
-                        .is_present = is_present(*track)});
+                        .is_present = is_present(*track) || reports_without_polling(*track)});
     }
     if (inputs.empty()) continue;
     work_[cohort.key].observe(inputs, {.now = round_.now,
@@ -401,6 +401,16 @@ bool CanaryAnalysis::has_own_key(const ClientInstance& instance) const {
 
 bool CanaryAnalysis::is_present(const Track& track) const {
   return track.last.is_watcher && !track.is_lost && round_.now - track.alive <= kQuiet;
+}
+
+// The starter does so beside the client of another product. No node can wake it, so it learns only at its next report
+// that its work is being judged.
+bool CanaryAnalysis::reports_without_polling(const Track& track) const {
+  constexpr Span kMaxReportGap = std::chrono::seconds(15);
+  return !track.is_lost && std::ranges::any_of(track.last.processes, [&](const ProcessRecord& process) {
+    return !process.is_watcher && !process.has_said_goodbye && !process.samples.empty() &&
+           round_.now - process.last_alive_at < kMaxReportGap;
+  });
 }
 
 bool CanaryAnalysis::counts_as_proof(const Track& track) const {
@@ -757,12 +767,21 @@ bool CanaryAnalysis::is_awaited(const Track& track) const {
   return is_present(track) && has_content(track) && round_.now - track.last.received_at < *round_.step_duration * 3 / 4;
 }
 
+std::optional<StepBlocker> CanaryAnalysis::find_work_blocker() const {
+  if (std::ranges::any_of(work_ | std::views::values, &WorkAnalysis::is_suspect))
+    return StepBlocker{.text = "instances that got it may be working worse", .is_long_running = true};
+  if (std::ranges::any_of(work_ | std::views::values, &WorkAnalysis::awaits_first_window) &&
+      std::ranges::any_of(tracks_ | std::views::values,
+                          [&](const Track& track) { return reports_without_polling(track); }))
+    return StepBlocker{.text = "the instances have not yet reported their work", .is_long_running = true};
+  return std::nullopt;
+}
+
 std::optional<StepBlocker> CanaryAnalysis::find_blocker(const AudienceMatcher& audience, bool is_last_step) const {
   const std::vector<Cohort> all_cohorts = cohorts();
   if (std::ranges::any_of(all_cohorts, [&](const Cohort& cohort) { return evaluate_losses(cohort, true).has_value(); }))
     return StepBlocker{.text = "instances that got it have stopped waiting", .is_long_running = true};
-  if (std::ranges::any_of(work_ | std::views::values, &WorkAnalysis::is_suspect))
-    return StepBlocker{.text = "instances that got it may be working worse", .is_long_running = true};
+  if (auto blocker = find_work_blocker()) return blocker;
   // A few can be expected in a large fleet.
   std::size_t exposed = 0, silent = 0;
   for (const Track& track : tracks_ | std::views::values) {

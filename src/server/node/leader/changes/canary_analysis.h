@@ -116,6 +116,8 @@ class CanaryAnalysis {
   bool is_failure_suspected() const;
   // requires: is_observable(), and Round::step_duration was given. `is_last_step`: the next step publishes the change.
   std::optional<StepBlocker> find_blocker(const AudienceMatcher& audience, bool is_last_step) const;
+  // The part of find_blocker() that rests on reports alone, and so also holds for clients that do not poll.
+  std::optional<StepBlocker> find_work_blocker() const;
 
   enum class MemberState : unsigned char {
     absent,  // no witness of this config has that name
@@ -179,6 +181,7 @@ class CanaryAnalysis {
   bool has_other_change(const Track& track) const;
   bool has_own_key(const ClientInstance& instance) const;
   bool is_present(const Track& track) const;
+  bool reports_without_polling(const Track& track) const;
   bool is_proven(const Cohort& cohort) const;
   bool counts_as_proof(const Track& track) const;
   std::vector<Cohort> cohorts() const;

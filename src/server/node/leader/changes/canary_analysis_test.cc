@@ -543,6 +543,19 @@ TEST_F(ProcessEvidenceTest, FailedRequestsAreHarmAndTheStopSaysHowMany) {
   EXPECT_NEAR(failure_->stop.expected_share, 0, 0.01);
 }
 
+TEST_F(ProcessEvidenceTest, AStepWaitsForTheReportsOfInstancesThatDoNotPoll) {
+  for (ClientInstance& instance : fleet_) {
+    instance.is_watcher = false;
+    instance.processes[0].last_alive_at = now_;
+  }
+  EXPECT_FALSE(analysis_.find_work_blocker());
+  give(0);
+  pass(kStep / 2);
+  EXPECT_TRUE(analysis_.find_work_blocker());
+  work(1, {}, {});
+  EXPECT_FALSE(analysis_.find_work_blocker());
+}
+
 TEST_F(ProcessEvidenceTest, SlowRequestsAreHarm) {
   EXPECT_EQ(stop_kind({.requests = {.completed = 20, .slow = 10}}, {}), Stop::Kind::slow);
 }

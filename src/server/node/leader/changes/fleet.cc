@@ -160,6 +160,8 @@ std::optional<StepBlocker> Fleet::find_blocker(bool is_last_step) const {
   for (const auto& [address, config] : configs_) {
     if (config.analysis.is_observable(matcher)) {
       if (auto blocker = config.analysis.find_blocker(matcher, is_last_step)) return blocker;
+    } else if (auto blocker = config.analysis.find_work_blocker()) {
+      return blocker;
     } else if (can_return_ && first_step_size_ > 0) {
       return StepBlocker{.text = "no instance waits now, but some may return after an outage", .is_long_running = true};
     } else if (is_last_step && is_for_some && !config.analysis.has_exposed_instances()) {

@@ -39,6 +39,8 @@ class WorkAnalysis {
 
   std::optional<WorkVerdict> find_verdict() const { return node::find_verdict(scores_, round_.alarm_score); }
   bool is_suspect() const { return node::find_verdict(scores_, kSuspectScore).has_value(); }
+  // Whether an instance has the content, and the reports of the first window are still outstanding.
+  bool awaits_first_window() const { return past_until_ && judged_until_ == *past_until_; }
   // Whether the instance has the content, and belongs to the group that `verdict` is about.
   bool is_affected(const ClientInstance& instance, const WorkVerdict& verdict) const;
   void dismiss_evidence() { scores_ = {}; }
