@@ -321,6 +321,6 @@ test("an application is opened for reading without a credential", async () => {
   await page.getByText("Allow anonymous reads in").click();
   await page.getByRole("option", { name: "dev" }).click();
   await page.getByRole("button", { name: "Save" }).click();
-  await page.getByText("This application allows anonymous reads").waitFor();
+  await page.getByText("The application or its environment allows anonymous reads").waitFor();
   assert.equal((await fetch(`${node.url}/v1/configs/dev/opened/default/a.yaml`)).status, 200);
 });

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "api_client/errors.h"
+#include "base/error_json.h"
 #include "base/text/text.h"
 
 namespace cc::api_client {
@@ -20,6 +21,10 @@ void add_query(std::string& target, const contract::RecordDescriptor& table, con
 }
 
 }  // namespace
+
+bool is_too_large_error(const Error& error) {
+  return error.code == Code::exhausted && !parse_error_details(error).contains("retry_after_seconds");
+}
 
 http::ClientRequest with_consistency(http::ClientRequest request, const contract::ReadConsistency& consistency) {
   add_query(request.target, contract::get_descriptor<contract::ReadConsistency>(), &consistency);

@@ -23,6 +23,9 @@ Result<boost::json::value> decode_response(const contract::OperationInfo& operat
 // Adds the query parameters for `consistency`. The request's operation must support contract::kConsistency.
 http::ClientRequest with_consistency(http::ClientRequest request, const contract::ReadConsistency& consistency);
 
+// Returns true if the server has rejected a request for its size, and false if it is merely busy.
+bool is_too_large_error(const Error& error);
+
 // Builds the HTTP request, placing each field in the path, query, headers or body as the contract declares.
 template <class Request, class Response>
 http::ClientRequest make_request(const contract::Operation<Request, Response>& operation,

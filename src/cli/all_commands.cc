@@ -30,8 +30,9 @@ constexpr CommandSpec kChangeCommands[] = {
 constexpr CommandSpec kReleaseCommands[] = {
     {"draft", add_draft_command, "Save changes without publishing them"},
     {"promote", add_promote_command, "Copy configs to another environment"},
-    {"apply", add_apply_command, "Publish a directory, or import configs"},
+    {"apply", add_apply_command, "Publish a directory or zip file"},
     {"export", add_export_command, "Write configs to a directory or zip file"},
+    {"migrate", add_migrate_command, "Migrate from Apollo, Nacos and others"},
 };
 
 constexpr CommandSpec kClientCommands[] = {

@@ -31,6 +31,7 @@ void add_draft_command(CLI::App& root, Session& session);
 void add_change_command(CLI::App& root, Session& session);
 void add_promote_command(CLI::App& root, Session& session);
 void add_apply_command(CLI::App& root, Session& session);
+void add_migrate_command(CLI::App& root, Session& session);
 void add_export_command(CLI::App& root, Session& session);
 
 // clients/

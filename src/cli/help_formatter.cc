@@ -87,8 +87,13 @@ class HelpFormatter final : public CLI::Formatter {
   }
 
   std::string make_help(const CLI::App* command, std::string name, CLI::AppFormatMode mode) const override {
-    if (command->get_parent() != nullptr || program_ == nullptr)
-      return CLI::Formatter::make_help(command, std::move(name), mode);
+    if (command->get_parent() != nullptr || program_ == nullptr) {
+      std::string out = CLI::Formatter::make_help(command, std::move(name), mode);
+      // CLI11 leaves two blank lines between groups of options.
+      for (std::size_t at; (at = out.find("\n\n\n")) != std::string::npos;)
+        out.erase(at, 1);
+      return out;
+    }
     if (mode == CLI::AppFormatMode::All) return make_groups(command, mode).substr(1) + "\n" + make_footer(command);
     std::string out = make_description(command) + make_usage(command, std::move(name)) + "\n" +
                       translate_help_lines(program_->quick_start) + "\n";

@@ -40,7 +40,7 @@ constexpr Synonyms kSynonyms[] = {
     {"secret encrypt", "seal"},
     {"secret decrypt", "unseal"},
     {"apply SOURCE --to PREFIX", "import"},
-    {"apply SOURCE --to PREFIX --verify-only", "verify-import"},
+    {"migrate verify", "verify-import"},
     {"user roles", "role"},
     {"--version", "version"},
     {"node settings", "config"},
@@ -50,6 +50,7 @@ constexpr Synonyms kSynonyms[] = {
     {"deploy apply", "install upgrade"},
     {"deploy check", "check"},
     {"deploy maintenance", "maintenance"},
+    {"deploy plan", "plan"},
     {"deploy start", "start"},
     {"deploy stop", "stop"},
     {"deploy verify", "verify"},
@@ -177,6 +178,9 @@ std::string unknown_option_message(const CLI::App& command, const std::string& w
     if (std::ranges::count(split(synonyms, ' '), name) > 0 && std::ranges::count(known, option) > 0)
       return tr("unknown option \"{}\"", word) + format_suggestion(std::string(option));
   }
+  if (command_path(command) == "config-center apply" &&
+      (name == "--from" || name == "--plan" || name.starts_with("--verify")))
+    return tr("unknown option \"{}\"", word) + format_suggestion("migrate");
   // `-file` for `--file`
   const std::string suggestion = name.starts_with("--") || name.size() == 2 ? name : "-" + name;
   const bool missing_dash = suggestion != name && std::ranges::find(known, suggestion) != known.end();

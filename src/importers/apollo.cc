@@ -94,7 +94,7 @@ class OpenApiReader {
         items.push_back({string_field(item, "key"), string_field(item, "value"), string_field(item, "comment")});
       const std::string path = fmt::format("{}/{}", base, percent_encode(ns.name));
       SourceConfig config = to_source_config(application, ns, options_.target.shared_application);
-      TRY(const json::value release, fetch_apollo_json(server_, path + "/releases/latest"));
+      TRY(const json::value release, fetch_latest_release(server_, path));
       fill_from_apollo_release(config, items, release);
       TRY(const json::value branch, fetch_apollo_json(server_, path + "/branches"));
       if (branch.is_object()) config.unsupported_features.emplace_back(errors::ImportGrayFromPortal{});

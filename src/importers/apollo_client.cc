@@ -21,14 +21,30 @@ constexpr auto kApolloAccessAdvice = errors::ApolloAccessAdvice{};
 constexpr std::size_t kApolloPageSize = 200;
 
 // The member is {"a":"1"}, or this object as a string.
+json::value parse_configurations(const json::value& release) {
+  boost::system::error_code parse_error;
+  return json::parse(string_field(release, "configurations"), parse_error);
+}
+
+// requires: check_release() has accepted it
 std::vector<ApolloItem> released_items(const json::value& release) {
   std::vector<ApolloItem> out;
-  boost::system::error_code parse_error;
-  const json::value values = json::parse(string_field(release, "configurations"), parse_error);
+  const json::value values = parse_configurations(release);
   if (!values.is_object()) return out;
   for (const auto& entry : values.get_object())
     out.push_back({.key = entry.key(), .value = string_field(values, entry.key()), .comment = ""});
   return out;
+}
+
+Result<> check_release(const json::value& release, const std::string& path) {
+  if (release.is_null() || parse_configurations(release).is_object()) return {};
+  return fail(errors::ImportResponseUnexpected{.url = path});
+}
+
+Result<json::array> fetch_list(SourceClient& client, const std::string& path) {
+  TRY(json::value list, client.get_json(path, kApolloAccessAdvice));
+  if (!list.is_array()) return fail(errors::ImportResponseUnexpected{.url = path.substr(0, path.find('?'))});
+  return std::move(list.get_array());
 }
 
 std::map<std::string, std::string> to_value_map(const std::vector<ApolloItem>& items) {
@@ -50,6 +66,10 @@ ThirdPartyRelease parse_release_metadata(const json::value& release) {
           .comment = join_with_semicolons({string_field(release, "name"), string_field(release, "comment")})};
 }
 
+bool is_abandoned(const json::value& release) {
+  return bool_field(release, "isAbandoned", "abandoned");
+}
+
 // Adds the texts in a list of a gray rule.
 void collect_strings(const json::value& rule, std::string_view member, std::set<std::string>& out) {
   for (const json::value& entry : array_or_empty(rule, member)) {
@@ -69,7 +89,10 @@ class NamespaceReader {
   Result<> read(const NeedsHistoryPredicate& needs_history) {
     TRY(const json::value items, client_.get_json(path() + "/items", kApolloAccessAdvice));
     const auto parsed = parse_apollo_items(json::serialize(items));
-    TRY(const json::value release, fetch_apollo_json(client_, path() + "/releases/latest"));
+    TRY(const json::value release, fetch_latest_release(client_, path()));
+    if (const auto keys = to_value_map(released_items(release));
+        !config_.name.ends_with(".properties") && !keys.empty() && !keys.contains("content"))
+      return fail(errors::ImportResponseUnexpected{.url = path() + "/releases/latest"});
     items_ = parsed ? *parsed : released_items(release);
     fill_from_apollo_release(config_, items_, release);
     if (config_.is_released && needs_history(config_)) TRYV(read_history(string_field(release, "id")));
@@ -86,50 +109,80 @@ class NamespaceReader {
     return render_items(config_, merge_apollo_comments(items_, released_items(release)));
   }
 
-  // Apollo rolls back by marking the latest release as abandoned. Here a rollback is a release of its own.
-  Result<> read_history(const std::string& current) {
-    std::vector<ThirdPartyRelease>& history = config_.history;
-    bool is_before_current = false;
+  // Returns `current` and the releases before it, followed by the later ones that were rolled back. Oldest first.
+  Result<json::array> list_releases(const std::string& current) {
+    json::array releases;
+    bool has_current = false;
     for (std::size_t page = 0; page * kApolloPageSize < kMaxHistoryReleases; ++page) {
-      TRY(const json::value releases,
-          fetch_apollo_json(client_, fmt::format("{}/releases/all?page={}&size={}", path(), page, kApolloPageSize)));
-      for (const json::value& entry : array_or_empty(releases)) {
-        const bool is_abandoned = bool_field(entry, "isAbandoned", "abandoned");
-        if (string_field(entry, "id") == current) {
-          is_before_current = true;
-          if (history.empty()) continue;
-        } else if (!is_before_current) {
-          if (!is_abandoned) continue;  // released a moment ago
-          record_rollback(entry);
-        }
-        history.push_back(parse_release_metadata(entry));
-        history.back().content = release_content(entry);
-        if (is_abandoned) history.back().comment += " (rolled back)";
+      const std::string target = fmt::format("{}/releases/all?page={}&size={}", path(), page, kApolloPageSize);
+      TRY(const json::value listed, fetch_apollo_json(client_, target));
+      if (!listed.is_null() && !listed.is_array()) return fail(errors::ImportResponseUnexpected{.url = target});
+      for (const json::value& release : array_or_empty(listed)) {
+        TRYV(check_release(release, target));
+        has_current = has_current || string_field(release, "id") == current;
+        if (has_current || is_abandoned(release)) releases.push_back(release);  // else it was released a moment ago
       }
-      if (array_or_empty(releases).size() < kApolloPageSize) break;
+      if (array_or_empty(listed).size() < kApolloPageSize) break;
     }
-    std::ranges::reverse(history);
-    return {};
+    if (!has_current) releases.clear();
+    std::ranges::reverse(releases);
+    return releases;
   }
 
-  void record_rollback(const json::value& abandoned) {
-    const Timestamp time = time_field(abandoned, "dataChangeLastModifiedTime");
-    if (time < config_.release.time) return;
-    config_.release = {
-        .author = string_field(abandoned, "dataChangeLastModifiedBy"),
-        .time = time,
-        .comment = join_with_semicolons({"rollback of " + string_field(abandoned, "name"), description_})};
+  // Apollo serves the top of a stack. A rollback pops a release by marking it as abandoned, and leaves its author and
+  // time in it. Replaying that gives what was served when, with each rollback as a release of its own.
+  Result<> read_history(const std::string& current) {
+    TRY(const json::array releases, list_releases(current));
+    std::vector<ThirdPartyRelease>& history = config_.history;
+    std::vector<const json::value*> stack;
+    const auto pop = [&] {
+      const json::value& abandoned = *stack.back();
+      stack.pop_back();
+      const Timestamp time = time_field(abandoned, "dataChangeLastModifiedTime");
+      // One rollback can go back several releases.
+      if (history.back().is_rollback && history.back().time == time) history.pop_back();
+      if (stack.empty()) return;
+      history.push_back({.author = string_field(abandoned, "dataChangeLastModifiedBy"),
+                         .time = time,
+                         .comment = "rollback of " + string_field(abandoned, "name"),
+                         .content = release_content(*stack.back()),
+                         .is_rollback = true});
+    };
+    for (const json::value& release : releases) {
+      const Timestamp time = time_field(release, "dataChangeCreatedTime");
+      while (!stack.empty() && is_abandoned(*stack.back()) &&
+             (!is_abandoned(release) || time_field(*stack.back(), "dataChangeLastModifiedTime") <= time))
+        pop();
+      stack.push_back(&release);
+      history.push_back(parse_release_metadata(release));
+      history.back().content = release_content(release);
+      if (is_abandoned(release)) history.back().comment += " (rolled back)";
+    }
+    while (!stack.empty() && is_abandoned(*stack.back()))
+      pop();
+    if (history.empty()) return {};
+    // The last one is what it serves now.
+    if (ThirdPartyRelease& last = history.back(); last.is_rollback) {
+      last.content.clear();
+      last.comment = join_with_semicolons({last.comment, description_});
+      config_.release = std::move(last);
+    }
+    history.pop_back();
+    return {};
   }
 
   // A branch is a cluster, whose release has all keys. It reaches no client without a release and a rule.
   Result<> read_gray_release() {
     std::vector<SourceGrayRelease>& grays = config_.gray_releases.emplace();
     TRY(const json::value branch, fetch_apollo_json(client_, path() + "/branches"));
-    if (!branch.is_object()) return {};
+    if (branch.is_null()) return {};
     const std::string name = string_field(branch, "clusterName");
-    TRY(const json::value release, fetch_apollo_json(client_, cluster_path(name) + "/releases/latest"));
+    if (name.empty()) return fail(errors::ImportResponseUnexpected{.url = path() + "/branches"});
+    TRY(const json::value release, fetch_latest_release(client_, cluster_path(name)));
     TRY(const json::value rules,
         fetch_apollo_json(client_, fmt::format("{}/branches/{}/rules", path(), percent_encode(name))));
+    if (!rules.is_null() && !(rules.is_object() && rules.get_object().contains("ruleItems")))
+      return fail(errors::ImportResponseUnexpected{.url = fmt::format("{}/branches/{}/rules", path(), name)});
     if (!release.is_object()) return {};
     const bool is_public = config_.application != names_.front();
     std::optional<SourceGrayRelease> gray = is_public ? parse_application_gray(rules) : parse_instance_gray(rules);
@@ -183,17 +236,17 @@ class NamespaceReader {
 
 Result<> list_namespaces(SourceClient& client, ApolloApplication& application) {
   const std::string base = "/apps/" + percent_encode(application.id);
-  TRY(const json::value app_namespaces, client.get_json(base + "/appnamespaces", kApolloAccessAdvice));
+  TRY(const json::array app_namespaces, fetch_list(client, base + "/appnamespaces"));
   std::map<std::string, json::value> definitions;
-  for (const json::value& entry : array_or_empty(app_namespaces))
+  for (const json::value& entry : app_namespaces)
     definitions.emplace(string_field(entry, "name"), entry);
-  TRY(const json::value clusters, client.get_json(base + "/clusters", kApolloAccessAdvice));
-  for (const json::value& entry : array_or_empty(clusters)) {
+  TRY(const json::array clusters, fetch_list(client, base + "/clusters"));
+  for (const json::value& entry : clusters) {
     const std::string cluster = string_field(entry, "name");
     application.cluster_descriptions.emplace(cluster, string_field(entry, "comment"));
-    TRY(const json::value namespaces,
-        client.get_json(fmt::format("{}/clusters/{}/namespaces", base, percent_encode(cluster)), kApolloAccessAdvice));
-    for (const json::value& namespace_entry : array_or_empty(namespaces)) {
+    TRY(const json::array namespaces,
+        fetch_list(client, fmt::format("{}/clusters/{}/namespaces", base, percent_encode(cluster))));
+    for (const json::value& namespace_entry : namespaces) {
       const std::string name = string_field(namespace_entry, "namespaceName");
       application.namespaces.push_back(parse_apollo_namespace(cluster, name, definitions[name]));
     }
@@ -210,6 +263,13 @@ Result<json::value> fetch_apollo_json(SourceClient& client, const std::string& p
   json::value value = json::parse(*text, parse_error);
   if (parse_error) return fail(errors::ImportResponseNotJson{.url = path});
   return value;
+}
+
+Result<json::value> fetch_latest_release(SourceClient& client, const std::string& namespace_path) {
+  const std::string path = namespace_path + "/releases/latest";
+  TRY(json::value release, fetch_apollo_json(client, path));
+  TRYV(check_release(release, path));
+  return release;
 }
 
 ApolloNamespace parse_apollo_namespace(std::string cluster, std::string name, const json::value& definition) {
@@ -268,9 +328,8 @@ Result<ApolloClient> ApolloClient::connect(const SourceOptions& options) {
 Result<std::vector<ApolloApplication>> ApolloClient::list_applications() {
   std::vector<ApolloApplication> out;
   for (std::size_t page = 0; out.size() == page * kApolloPageSize; ++page) {
-    TRY(const json::value listed,
-        client_.get_json(fmt::format("/apps?page={}&size={}", page, kApolloPageSize), kApolloAccessAdvice));
-    for (const json::value& entry : array_or_empty(listed)) {
+    TRY(const json::array listed, fetch_list(client_, fmt::format("/apps?page={}&size={}", page, kApolloPageSize)));
+    for (const json::value& entry : listed) {
       out.push_back({.id = string_field(entry, "appId"),
                      .name = string_field(entry, "name"),
                      .owner = string_field(entry, "ownerName"),
@@ -285,11 +344,9 @@ Result<std::vector<ApolloApplication>> ApolloClient::list_applications() {
 
 Result<ClientAuthInfo> ApolloClient::fetch_client_auth(const std::string& application) {
   // Not fetch_apollo_json(): an application must not count as open because its list is missing.
-  const std::string path = fmt::format("/apps/{}/accesskeys", percent_encode(application));
-  TRY(const json::value keys, client_.get_json(path, kApolloAccessAdvice));
-  if (!keys.is_array()) return fail(errors::ImportResponseNotJson{.url = path});
+  TRY(const json::array keys, fetch_list(client_, fmt::format("/apps/{}/accesskeys", percent_encode(application))));
   ClientAuthInfo enforcing, observing{.needs_credential = false};
-  for (const json::value& entry : keys.get_array()) {
+  for (const json::value& entry : keys) {
     if (string_field(entry, "enabled") != "true") continue;
     (string_field(entry, "mode") == "1" ? observing : enforcing)
         .secrets_by_key_id.emplace(string_field(entry, "id"), string_field(entry, "secret"));

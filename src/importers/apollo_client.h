@@ -63,5 +63,7 @@ void fill_from_apollo_release(SourceConfig& config, const std::vector<ApolloItem
                               const boost::json::value& release);
 // Returns null on 404, and on the empty body that Apollo sends for a missing object.
 Result<boost::json::value> fetch_apollo_json(SourceClient& client, const std::string& path);
+// Returns null if the namespace was never released. Fails if the response is no release.
+Result<boost::json::value> fetch_latest_release(SourceClient& client, const std::string& namespace_path);
 
 }  // namespace cc::importers

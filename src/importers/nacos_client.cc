@@ -9,6 +9,7 @@
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
@@ -22,6 +23,7 @@ namespace json = boost::json;
 
 constexpr auto kNacosLoginAdvice = errors::NacosLoginAdvice{};
 constexpr std::size_t kNacosPageSize = 200;
+constexpr std::string_view kNacosNotFoundCode = "20004";
 
 std::string id_or_public(const std::string& id) {
   return id.empty() ? std::string(kNacosPublicNamespace) : id;
@@ -57,12 +59,15 @@ Result<> read_nacos_pages(SourceClient& server, const std::string& path,
         fetch_nacos_json(server, fmt::format("{}&pageNo={}&pageSize={}", path, page, kNacosPageSize)));
     if (!response.is_object())
       return fail(errors::ImportSourceNotFound{.url = server.base_path() + path.substr(0, path.find('?'))});
+    const auto announced = parse_uint(string_field(response, "totalCount"), "totalCount");
+    if (!announced)
+      return fail(errors::ImportResponseUnexpected{.url = server.base_path() + path.substr(0, path.find('?'))});
     if (page == 1) total = string_field(response, "totalCount");
     if (total != string_field(response, "totalCount")) return fail(errors::NacosChangedDuringImport{});
     const json::array& items = array_or_empty(response, "pageItems");
     std::ranges::for_each(items, on_item);
     count += items.size();
-    if (count >= parse_uint(total, "totalCount").value_or(0)) break;
+    if (count >= *announced) break;
     if (items.empty()) return fail(errors::NacosChangedDuringImport{});
   }
   return {};
@@ -80,6 +85,24 @@ std::string undecrypted_data_key(const json::value& detail) {
              : "";
 }
 
+bool has_content(const json::value& object) {
+  const json::value* const content = object.is_object() ? object.get_object().if_contains("content") : nullptr;
+  return content != nullptr && content->is_string();
+}
+
+// Returns the rows of a config's history, latest first. `query` comes from nacos_query().
+Result<json::array> list_history(SourceClient& server, bool is_version_3, const std::string& query) {
+  json::array rows;
+  TRYV(read_nacos_pages(
+      server, (is_version_3 ? "/v3/admin/cs/history/list?" : "/v1/cs/history?search=accurate&") + query,
+      [&](const json::value& row) { rows.push_back(row); }, kMaxHistoryReleases));
+  return rows;
+}
+
+Timestamp history_time(bool is_version_3, const json::value& row) {
+  return time_field(row, is_version_3 ? "modifyTime" : "lastModifiedTime");
+}
+
 // Reads one config.
 class NacosConfigReader {
  public:
@@ -87,7 +110,7 @@ class NacosConfigReader {
       : client_(server), is_v3_(is_nacos_3), tenant_(tenant), config_(config) {}
 
   Result<> read(const NeedsHistoryPredicate& needs_history) {
-    TRY(const json::value detail, fetch_nacos_json(client_, path("/v1/cs/configs?show=all&", "/v3/admin/cs/config?")));
+    TRY(const json::value detail, fetch_detail());
     config_.is_released = detail.is_object();
     if (!config_.is_released) return {};
     const std::string type = string_field(detail, "type"), tags = string_field(detail, "configTags");
@@ -114,6 +137,22 @@ class NacosConfigReader {
   std::string path(const char* v1_path, const char* v3_path) const {
     return (is_v3_ ? v3_path : v1_path) + nacos_query(is_v3_, tenant_, nacos_group(config_), nacos_data_id(config_));
   }
+  // Returns null if the config does not exist. r-nacos ignores `show=all`, and sends the content itself.
+  Result<json::value> fetch_detail() {
+    const std::string target = path("/v1/cs/configs?show=all&", "/v3/admin/cs/config?");
+    json::value detail;
+    if (is_v3_) {
+      TRY(detail, fetch_nacos_json(client_, target));
+      if (detail.is_null()) return detail;
+    } else {
+      TRY(const std::optional<std::string> text, client_.try_get(target, kNacosLoginAdvice));
+      if (!text || text->empty()) return detail;
+      boost::system::error_code parse_error;
+      detail = json::parse(*text, parse_error);
+    }
+    if (string_field(detail, "dataId") == nacos_data_id(config_) && has_content(detail)) return detail;
+    return fail(errors::NacosDetailsMissing{.name = config_.source_name});
+  }
   Result<json::value> fetch_history_detail(const json::value& row) {
     return fetch_nacos_json(
         client_, path("/v1/cs/history?", "/v3/admin/cs/history?") + "&nid=" + percent_encode(string_field(row, "id")));
@@ -123,10 +162,12 @@ class NacosConfigReader {
 
   Result<> read_history_and_grays(bool with_history) {
     json::array formal, gray;  // latest first
-    TRYV(read_nacos_pages(
-        client_, path("/v1/cs/history?search=accurate&", "/v3/admin/cs/history/list?"),
-        [&](const json::value& row) { (string_field(row, "publishType") == "gray" ? gray : formal).push_back(row); },
-        kMaxHistoryReleases));
+    TRY(const json::array rows, list_history(client_, is_v3_, path("", "")));
+    for (const json::value& row : rows)
+      (string_field(row, "publishType") == "gray" ? gray : formal).push_back(row);
+    // With more rows than were read, the oldest content has begun at an unknown time after the start of the history.
+    if (with_history && rows.size() >= kMaxHistoryReleases && !formal.empty())
+      formal.back().as_object()["opType"] = "I";
     if (with_history) TRYV(read_history(formal));
     std::vector<SourceGrayRelease> grays;
     TRYV(read_beta(grays));
@@ -139,19 +180,25 @@ class NacosConfigReader {
     return {};
   }
 
-  // The row of an update or a deletion has its author and time, but the content from before it.
+  // The row of an update or a deletion has its author and time, but the content from before it. If Nacos has deleted
+  // the row before the oldest one, the first release has no time.
   Result<> read_history(const json::array& rows) {
-    std::optional<ThirdPartyRelease> before;  // unknown if Nacos has deleted the older rows
+    std::optional<ThirdPartyRelease> before;
     for (const json::value& row : std::views::reverse(rows)) {
-      const Timestamp time = time_field(row, is_v3_ ? "modifyTime" : "lastModifiedTime");
       if (operation_type(row) != "I") {
         TRY(const json::value detail, fetch_history_detail(row));
-        ThirdPartyRelease release = before.value_or(ThirdPartyRelease{.time = time});
+        if (!detail.is_null() && !has_content(detail))
+          return fail(errors::ImportResponseUnexpected{.url = client_.base_path() + "/cs/history"});
+        boost::system::error_code parse_error;
+        const json::value extension = json::parse(string_field(detail, "extInfo"), parse_error);
+        ThirdPartyRelease release = before.value_or(ThirdPartyRelease{.author = string_field(extension, "src_user")});
         release.content = string_field(detail, "content");
         release.encrypted_data_key = undecrypted_data_key(detail);
         if (detail.is_object()) config_.history.push_back(std::move(release));
       }
-      before = {.author = string_field(row, "srcUser"), .time = time};
+      before = {.author = string_field(row, "srcUser"), .time = history_time(is_v3_, row)};
+      if (operation_type(row) == "D")
+        config_.history.push_back({.author = before->author, .time = before->time, .is_deletion = true});
     }
     if (!before) return {};
     config_.release.author = before->author;
@@ -170,7 +217,9 @@ class NacosConfigReader {
       if (!trim(entry).empty()) beta.ips.emplace_back(trim(entry));
     }
     // With no IP addresses it matches no client in Nacos, but would match all of ours.
-    if (!beta.ips.empty()) grays.push_back(std::move(beta));
+    if (beta.ips.empty()) return {};
+    if (!has_content(found)) return fail(errors::NacosDetailsMissing{.name = config_.source_name});
+    grays.push_back(std::move(beta));
     return {};
   }
 
@@ -285,11 +334,34 @@ Result<std::vector<NacosConfigId>> NacosClient::list_configs(const std::string& 
 }
 
 Result<> NacosClient::fetch_configs(const std::string& namespace_id, std::span<SourceConfig> configs,
-                                    const NeedsHistoryPredicate& needs_history) const {
+                                    const NeedsHistoryPredicate& needs_history) {
   const std::string tenant = to_tenant(namespace_id);
-  return read_in_parallel(client_, configs.size(), [&](SourceClient& worker, std::size_t index) {
+  TRYV(read_in_parallel(client_, configs.size(), [&](SourceClient& worker, std::size_t index) {
     return NacosConfigReader(worker, is_v3_, tenant, configs[index]).read(needs_history);
-  });
+  }));
+  for (SourceConfig& config : configs) {
+    if (config.history.empty() || config.history.front().time != Timestamp{}) continue;
+    TRY(const Timestamp start, find_history_start(namespace_id));
+    const Timestamp end = config.history.size() > 1 ? config.history[1].time : config.release.time;
+    config.history.front().time = std::min(start, end);
+  }
+  return {};
+}
+
+Result<Timestamp> NacosClient::find_history_start(const std::string& namespace_id) {
+  constexpr std::size_t kMaxConfigs = 1000;  // any row is a bound, so a sample will do
+  if (const auto known = history_starts_.find(namespace_id); known != history_starts_.end()) return known->second;
+  TRY(const std::vector<NacosConfigId> names, list_configs(namespace_id));
+  std::vector<Timestamp> starts(std::min(names.size(), kMaxConfigs) + 1, Timestamp::max());
+  TRYV(read_in_parallel(client_, starts.size() - 1, [&](SourceClient& worker, std::size_t index) -> Result<> {
+    const NacosConfigId& name = names[index];
+    const auto rows =
+        list_history(worker, is_v3_, nacos_query(is_v3_, to_tenant(namespace_id), name.group, name.data_id));
+    if (!rows && rows.error().code != Code::permission_denied) return fail(rows.error());
+    if (rows && !rows->empty()) starts[index] = history_time(is_v3_, rows->back());
+    return {};
+  }));
+  return history_starts_[namespace_id] = std::ranges::min(starts);
 }
 
 Result<bool> NacosClient::allows_anonymous_read(const NacosConfigId& config_id) {
@@ -297,9 +369,28 @@ Result<bool> NacosClient::allows_anonymous_read(const NacosConfigId& config_id) 
                            nacos_query(is_v3_, to_tenant(config_id.namespace_id), config_id.group, config_id.data_id);
   TRY(const http::ClientResponse response, anonymous_client_.send("GET", path));
   if (response.status == 401 || response.status == 403) return false;
+  if (response.status == 404 && !is_v3_) return true;
   if (response.status != 200) return fail(anonymous_client_.response_error(path, response, {}));
   boost::system::error_code parse_error;
-  return !is_v3_ || string_field(json::parse(response.body, parse_error), "code") == "0";
+  const std::string code = string_field(json::parse(response.body, parse_error), "code");
+  return !is_v3_ || code == "0" || code == kNacosNotFoundCode;
+}
+
+std::string NacosAccounts::name_here(const std::string& user) const {
+  constexpr std::string_view kLdapPrefix = "LDAP_";
+  if (!user.starts_with(kLdapPrefix) || password_hashes.contains(user.substr(kLdapPrefix.size()))) return user;
+  return user.substr(kLdapPrefix.size());
+}
+
+std::string NacosAccounts::digest_permissions(const std::string& user) const {
+  std::set<std::string> lines;
+  for (const auto& [role, members] : members_by_role) {
+    if (members.contains(user)) lines.insert(role);
+  }
+  for (const auto& [role, resource, action] : permissions) {
+    if (lines.contains(role)) lines.insert(fmt::format("{} {} {}", role, resource, action));
+  }
+  return sha256_hex(fmt::to_string(fmt::join(lines, "\n"))).substr(0, 8);
 }
 
 Result<NacosAccounts> NacosClient::fetch_accounts() {

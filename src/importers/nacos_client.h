@@ -43,6 +43,11 @@ struct NacosAccounts {
   std::map<std::string, std::string> password_hashes;  // by user
   std::map<std::string, std::set<std::string>> members_by_role;
   std::vector<NacosPermission> permissions;
+
+  // Nacos calls a user of LDAP `LDAP_name`. The prefix stays if another user has that name.
+  std::string name_here(const std::string& user) const;
+  // Returns a short digest of the user's permissions, which shows whether they have changed.
+  std::string digest_permissions(const std::string& user) const;
 };
 
 class NacosClient {
@@ -58,7 +63,8 @@ class NacosClient {
   Result<std::vector<NacosConfigId>> list_configs(const std::string& namespace_id);
   // Fills in configs whose `qualified_name` is set. A config deleted since it was listed is marked as not released.
   Result<> fetch_configs(const std::string& namespace_id, std::span<SourceConfig> configs,
-                         const NeedsHistoryPredicate& needs_history) const;
+                         const NeedsHistoryPredicate& needs_history);
+  // The config need not exist.
   Result<bool> allows_anonymous_read(const NacosConfigId& config_id);
   Result<NacosAccounts> fetch_accounts();
 
@@ -66,7 +72,12 @@ class NacosClient {
   NacosClient(SourceClient server, SourceClient anonymous)
       : client_(std::move(server)), anonymous_client_(std::move(anonymous)) {}
 
+  // Returns the time of the oldest row that it finds in the histories of the namespace. Nacos deletes rows by age, so
+  // no change since then is missing.
+  Result<Timestamp> find_history_start(const std::string& namespace_id);
+
   SourceClient client_, anonymous_client_;
+  std::map<std::string, Timestamp> history_starts_;  // by namespace
   bool is_v3_ = false;
   std::vector<NacosNamespace> namespaces_;
 };

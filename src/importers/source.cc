@@ -1,11 +1,14 @@
 #include "importers/source.h"
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <set>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <fnmatch.h>
 
 #include "base/text/text.h"
 #include "documents/formats/format.h"
@@ -50,6 +53,47 @@ Result<> filter_and_rename(std::vector<SourceConfig>& configs, std::string Sourc
 }
 
 }  // namespace
+
+std::string_view product_name(SourceKind kind) {
+  constexpr std::array<std::string_view, 4> kNames{"apollo", "consul", "nacos", "spring"};
+  return kNames.at(static_cast<std::size_t>(std::to_underlying(kind)));
+}
+
+bool matches_any_pattern(const std::string& path, const std::vector<std::string>& patterns) {
+  return std::ranges::any_of(patterns, [&](const std::string& pattern) {
+    return ::fnmatch(pattern.c_str(), path.c_str(), 0) == 0 ||
+           ::fnmatch(pattern.c_str(), path.substr(path.rfind('/') + 1).c_str(), 0) == 0;
+  });
+}
+
+bool ThirdPartySource::is_selected(const std::string& source_name, const std::string& target_name) const {
+  const auto matches = [&](const std::vector<std::string>& patterns) {
+    return matches_any_pattern(source_name, patterns) || matches_any_pattern(target_name, patterns);
+  };
+  return !matches(exclude_patterns) && (include_patterns.empty() || matches(include_patterns));
+}
+
+std::optional<MessageArg> find_address_problem(const SourceConfig& config, const std::string& environment,
+                                               const std::map<std::string, std::string>& sources_by_path) {
+  if (config.name.empty()) return errors::ImportApplicationMissing{.environment = environment};
+  if (const auto address = ConfigAddress::parse(fmt::format("{}/{}", environment, config.path())); !address)
+    return address.error();
+  const auto duplicate = sources_by_path.find(config.path());
+  if (duplicate == sources_by_path.end()) return std::nullopt;
+  return errors::ImportDuplicateAddress{.path = config.path(), .other = duplicate->second};
+}
+
+void add_to_tree(const SourceConfig& config, std::vector<ZipEntry>& files, ExportManifest& manifest) {
+  if (config.format || config.is_secret || !config.declared_type.empty()) {
+    manifest.configs[config.path()] = {.format = config.format.value_or(format_from_extension(config.name)),
+                                       .secret = config.is_secret,
+                                       .declared_type = config.declared_type,
+                                       .encrypted_data_key = config.encrypted_data_key,
+                                       .release = config.release,
+                                       .earlier_releases = config.history};
+  }
+  files.push_back({.name = config.path(), .content = config.content});
+}
 
 std::string join_with_semicolons(std::vector<std::string> parts) {
   std::erase(parts, "");

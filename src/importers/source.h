@@ -5,8 +5,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
@@ -18,6 +20,8 @@
 namespace cc::importers {
 
 enum class SourceKind { apollo, consul, nacos, spring };
+
+std::string_view product_name(SourceKind kind);  // "apollo"
 
 // How to interpret Consul's keys.
 enum class ConsulLayout {
@@ -76,11 +80,32 @@ struct ImportedConfigs {
   std::string nacos_namespace = {};  // as clients send it
 };
 
+// What was read from one environment of another product.
+struct ThirdPartySource {
+  SourceKind kind{};
+  SourceOptions options{};
+  std::vector<std::string> include_patterns{}, exclude_patterns{};  // everything is included by default
+  ImportedConfigs imported{};                                       // only the selected configs
+  std::size_t excluded_count = 0;
+  std::vector<ZipEntry> export_files{};  // a Nacos or Consul export, kept for the verification
+
+  // Whether the patterns select a config that has these names.
+  bool is_selected(const std::string& source_name, const std::string& target_name) const;
+};
+
 constexpr const char* kDefaultConfigCluster = "default";
 constexpr std::size_t kMaxHistoryReleases = 1000;  // earlier releases of one config
 
 // Given a config with its content, returns whether to fetch its earlier releases. Must be thread-safe.
 using NeedsHistoryPredicate = std::function<bool(const SourceConfig&)>;
+
+// Whether a pattern of the shell matches the path or its last part.
+bool matches_any_pattern(const std::string& path, const std::vector<std::string>& patterns);
+// Returns why `config` cannot be imported, if so. `sources_by_path` has the source names of the other configs.
+std::optional<MessageArg> find_address_problem(const SourceConfig& config, const std::string& environment,
+                                               const std::map<std::string, std::string>& sources_by_path);
+// Adds the config to the files of an import, as application/cluster/name.
+void add_to_tree(const SourceConfig& config, std::vector<ZipEntry>& files, ExportManifest& manifest);
 
 // Joins the non-empty parts with semicolons.
 std::string join_with_semicolons(std::vector<std::string> parts);

@@ -1,7 +1,7 @@
 // The records that the cluster keeps about migrations from other products.
 //
-// A source is a product name, optionally followed by the part that was migrated: "apollo", "nacos:public". It does not
-// include a network address, because one server can have many.
+// A source is PRODUCT[:PART][@MIGRATION], such as "nacos:public@nacos-prod-8848". The part is a Nacos namespace or an
+// Apollo environment. A migration without a name has that of its product.
 #pragma once
 
 #include <cstddef>
@@ -17,7 +17,11 @@ inline constexpr std::size_t kMaxReleasesPerImport = 5000;
 
 // Returns "apollo", "nacos", "consul" or "spring", or an empty view for any other source.
 std::string_view migration_source_product(std::string_view source_id);
-// Returns true unless the sources are known to differ. For example, "nacos" and "unknown" both match "nacos:public".
+std::string_view migration_source_part(std::string_view source_id);
+std::string_view migration_name(std::string_view source_id);
+std::string make_migration_source(std::string_view product, std::string_view part, std::string_view migration);
+// Returns true unless the sources are known to differ. For example, "nacos" and "unknown" both match "nacos:public",
+// and "nacos:public@tests" does not.
 bool is_same_migration_source(std::string_view a, std::string_view b);
 
 // Returns a name such as "apollo/zhang", which cannot collide with a local user or access key.

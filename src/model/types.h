@@ -167,6 +167,7 @@ struct Environment {
   std::optional<Steps> steps{};  // If set, changes to published configs roll out in these steps.
   // Applications whose writes through other products' protocols skip `steps` and take effect immediately.
   std::vector<std::string> exempt_applications{};
+  bool anonymous_read = false;  // Every application, also a future one, can be read without a credential.
   bool operator==(const Environment&) const = default;
 };
 struct StepsUpdate {
@@ -185,6 +186,7 @@ struct EnvironmentUpdate {
   std::vector<FreezeWindow> added_freezes{};
   std::optional<StepsUpdate> steps{};
   std::optional<std::vector<std::string>> exempt_applications{};  // Replaces the whole list.
+  std::optional<bool> anonymous_read{};
 };
 // Maps a config name, in any cluster, to the team that owns the config.
 using TeamByConfigName = std::map<std::string, std::string>;

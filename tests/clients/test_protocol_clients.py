@@ -161,7 +161,7 @@ def test_petclinic_services_start_with_configs_of_a_node(tmp_path, node, admin):
     services = sorted(file.stem for file in files.glob("*.yml") if file.stem != "application")
     admin.put("/v1/environments/petclinic", {}, expect=201)
     cli = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
-    cli("apply", files, "--to", "petclinic", "--from", "spring", "--include", "*.yml")
+    cli("migrate", "import", files, "--to", "petclinic", "--from", "spring", "--include", "*.yml")
     command = java(tmp_path, "spring", TESTS / "spring_clients/PetClinic.java")
     seen = run(
         *command,

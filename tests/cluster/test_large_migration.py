@@ -30,9 +30,20 @@ def test_large_move_keeps_the_leader_and_continues_after_a_kill(make_cluster, tm
     plan = tmp_path / "move.yaml"
     with FakeApollo() as apollo:
         fill(apollo, count)
-        cli("apply", apollo.url, "--from", "apollo", "--to", "prod", "--plan", plan, timeout=MAX_MIGRATION_SECONDS)
+        cli(
+            "migrate",
+            "plan",
+            apollo.url,
+            "--from",
+            "apollo",
+            "--to",
+            "prod",
+            "--plan",
+            plan,
+            timeout=MAX_MIGRATION_SECONDS,
+        )
         started_at = time.monotonic()
-        first = cli.start("apply", plan)
+        first = cli.start("migrate", "run", plan)
         try:
             wait_until(
                 lambda: first.poll() is not None or admin.get("/v1/configs").json()["items"],
@@ -45,7 +56,7 @@ def test_large_move_keeps_the_leader_and_continues_after_a_kill(make_cluster, tm
         moved = len(admin.items("/v1/configs", limit=1000))
         assert 0 < moved < count
         killed = time.monotonic()
-        cli("apply", plan, timeout=MAX_MIGRATION_SECONDS)
+        cli("migrate", "run", plan, timeout=MAX_MIGRATION_SECONDS)
     print(
         f"killed after {killed - started_at:.0f} s and {moved} configs; the rest and the proof: {time.monotonic() - killed:.0f} s"
     )

@@ -29,11 +29,23 @@ def guarded_cluster(make_cluster, tmp_path):
 def test_apollo_moves_only_with_the_reason_of_an_emergency(make_cluster, tmp_path):
     cluster, cli, plan = guarded_cluster(make_cluster, tmp_path)
     with sample_apollo() as old:
-        cli("apply", old.url, "--from", "apollo", "--user", "apollo", "--password-stdin", "--plan", plan, input="admin")
+        cli(
+            "migrate",
+            "plan",
+            old.url,
+            "--from",
+            "apollo",
+            "--user",
+            "apollo",
+            "--password-stdin",
+            "--plan",
+            plan,
+            input="admin",
+        )
         edit(plan, "to: fat", "to: staging")
-        assert "--emergency" in cli("apply", plan, expect=1).stderr
+        assert "--emergency" in cli("migrate", "run", plan, expect=1).stderr
         assert cli.json("app", "list") == []
-        cli("apply", plan, "--emergency", "reviewed plan")
+        cli("migrate", "run", plan, "--emergency", "reviewed plan")
     cluster.wait_caught_up()
     for node in cluster:
         assert read_as_apollo(node, "prod", "shop/default/application?label=blue")["pool"] == "50"
@@ -46,9 +58,21 @@ def test_apollo_moves_only_with_the_reason_of_an_emergency(make_cluster, tmp_pat
 def test_nacos_moves_with_its_mappings_and_passwords(make_cluster, tmp_path):
     cluster, cli, plan = guarded_cluster(make_cluster, tmp_path)
     with sample_nacos() as old:
-        cli("apply", old.url, "--from", "nacos", "--user", "nacos", "--password-stdin", "--plan", plan, input="nacos")
+        cli(
+            "migrate",
+            "plan",
+            old.url,
+            "--from",
+            "nacos",
+            "--user",
+            "nacos",
+            "--password-stdin",
+            "--plan",
+            plan,
+            input="nacos",
+        )
         edit(plan, ": common\n", ": application\n")
-        cli("apply", plan, "--password-stdin", "--emergency", "reviewed plan", input="nacos")
+        cli("migrate", "run", plan, "--password-stdin", "--emergency", "reviewed plan", input="nacos")
     cluster.wait_caught_up()
     for node in cluster:
         assert read_as_nacos(node, f"{PROD}/DEFAULT_GROUP/order.yml", "order", "order123") == "db: of-prod\n"

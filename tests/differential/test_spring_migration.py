@@ -42,14 +42,16 @@ def test_import_is_verified_until_the_old_server_changes(servers, tmp_path):
             (directory / name).write_text(content)
 
     cli, source = migrate(servers, tmp_path, fill)
-    requested = {request["request"] for request in cli.json("apply", *source, "--verify")["verification"]["requests"]}
+    requested = {
+        request["request"] for request in cli.json("migrate", "import", *source, "--verify")["verification"]["requests"]
+    }
     assert requested >= {"order/worker", "order-worker/dev", "order/cloud", "order/default/field-mapping.json"}
 
     (servers.directory / "main/order-worker-dev.yml").write_text("ratio: 0.6\n")
-    assert cli.json("apply", *source, "--verify-only", expect=1)["differences"] == [
+    assert cli.json("migrate", "verify", *source, expect=1)["differences"] == [
         {"environment": source[2], "request": "order-worker/dev", "kind": "value", "cause": "value", "key": "ratio"}
     ]
-    cli("apply", *source, "--verify")
+    cli("migrate", "import", *source, "--verify")
 
 
 if EXTRA:
@@ -57,4 +59,4 @@ if EXTRA:
     @pytest.mark.parametrize("repository", sorted(pathlib.Path(EXTRA).iterdir()), ids=lambda path: path.name)
     def test_repository_needs_no_manual_step(servers, tmp_path, repository):
         cli, source = migrate(servers, tmp_path, lambda directory: shutil.copytree(repository, directory))
-        print(*cli("apply", *source, "--verify", timeout=600).stdout.splitlines()[-2:], sep="\n")
+        print(*cli("migrate", "import", *source, "--verify", timeout=600).stdout.splitlines()[-2:], sep="\n")

@@ -68,6 +68,7 @@ class Config:
     beta: tuple | None = None  # ("10.0.0.7,10.0.0.8", content)
     tags: dict = dataclasses.field(default_factory=dict)  # {tag: content}; no list shows them
     modified: int = 0
+    author: str = ""
 
 
 class FakeNacos(FakeServer):
@@ -93,7 +94,7 @@ class FakeNacos(FakeServer):
     def publish(self, location, content, by="nacos", **members):
         """The history gets the content before an update, with the author and the time of the update."""
         before = self.configs.get(tuple(location.split("/")))
-        config = dataclasses.replace(before or Config(content), content=content, **members)
+        config = dataclasses.replace(before or Config(content), content=content, author=by, **members)
         config.modified = self.record(location, "U" if before else "I", before or config, by)
         self.configs[tuple(location.split("/"))] = config
 
@@ -117,6 +118,7 @@ class FakeNacos(FakeServer):
         when = datetime.datetime(2025, 1, 1, tzinfo=datetime.UTC) + datetime.timedelta(minutes=number)
         milliseconds = int(when.timestamp() * 1000)
         row = {"id": str(number), "opType": operation.ljust(10), "srcUser": by, "grayName": gray}
+        row |= {"extInfo": json.dumps({"type": config.type, "src_user": config.author})}
         row |= {"publishType": "gray" if gray else "formal", "md5": md5_hex(config.content)}
         row |= {"content": config.plain or config.content, "encryptedDataKey": config.key}
         row |= (

@@ -65,7 +65,7 @@ def test_repeated_import_keeps_later_changes(cli, admin, environment, tmp_path):
                 ]
             )
         )
-        return "apply", tmp_path / "kv.json", "--to", environment, "--from", "consul"
+        return "migrate", "import", tmp_path / "kv.json", "--to", environment, "--from", "consul"
 
     def imported_configs():
         return {key.rpartition("/")[2]: content for key, (_, content) in contents(cli, environment).items()}
@@ -89,7 +89,7 @@ def test_the_cluster_knows_what_was_imported_whatever_the_path_of_the_source(cli
         (tmp_path / file).write_bytes(
             make_uncompressed_zip({f"G/{candidate}": text for candidate, text in {name: "there", **kwargs}.items()})
         )
-        return "apply", tmp_path / file, "--to", environment, "--from", "nacos"
+        return "migrate", "import", tmp_path / file, "--to", environment, "--from", "nacos"
 
     key = f"{environment}/G/default"
     cli(*export("monday.zip", gone="1"))
@@ -116,7 +116,7 @@ def test_export_of_consul_is_listed_before_the_import(cli, environment, tmp_path
             ]
         )
     )
-    seen = cli("apply", export, "--to", environment, "--from", "consul", "--dry-run")
+    seen = cli("migrate", "import", export, "--to", environment, "--from", "consul", "--dry-run")
     assert rows(seen.stdout)[:4] == [
         ["SOURCE", "CONFIG", "FORMAT", "CHANGE"],
         ["config/application/data", f"{environment}/application/default/application.properties", "properties", "new"],
@@ -126,22 +126,24 @@ def test_export_of_consul_is_listed_before_the_import(cli, environment, tmp_path
     assert has_reason(seen.stderr, "import_note_spring_layout")
     assert contents(cli, environment) == {}
 
-    result = cli.json("apply", export, "--to", environment, "--from", "consul")
+    result = cli.json("migrate", "import", export, "--to", environment, "--from", "consul")
     assert contents(cli, environment) == CONSUL_IMPORTED
     assert {release["source"] for release in result["published"]} == {key for key, value in CONSUL.items() if value}
     assert len({release["revision"] for release in result["published"]}) == 1, "one revision for all"
-    assert "3 unchanged" in cli("apply", export, "--to", environment, "--from", "consul").stdout
+    assert "3 unchanged" in cli("migrate", "import", export, "--to", environment, "--from", "consul").stdout
 
 
 def test_reads_a_running_consul_with_a_token_from_a_file(cli, environment, tmp_path):
     (tmp_path / "token").write_text("T0KEN\n")
     with stub_servers.consul(CONSUL, token="T0KEN") as server:
-        rejected = cli("apply", server.url, "--to", environment, "--from", "consul", expect=1)
+        rejected = cli("migrate", "import", server.url, "--to", environment, "--from", "consul", expect=1)
         assert "--token-file" in rejected.stderr
-        result = cli("apply", server.url, "--to", environment, "--from", "consul", "--token-file", tmp_path / "token")
+        result = cli(
+            "migrate", "import", server.url, "--to", environment, "--from", "consul", "--token-file", tmp_path / "token"
+        )
         assert "T0KEN" not in result.stdout + result.stderr
         cli.variables["CONSUL_HTTP_TOKEN"] = "T0KEN"
-        assert "3 unchanged" in cli("apply", server.url, "--to", environment, "--from", "consul").stdout
+        assert "3 unchanged" in cli("migrate", "import", server.url, "--to", environment, "--from", "consul").stdout
     assert contents(cli, environment) == CONSUL_IMPORTED
 
 
@@ -153,16 +155,17 @@ def test_reads_through_the_proxy_of_the_environment_but_not_from_loopback(cli, e
         }
         with stub_servers.StubServer(responses) as proxy:
             cli.variables.update(http_proxy=proxy.url, no_proxy="other.invalid")
-            cli("apply", "http://consul.invalid", "--to", environment, "--from", "consul")
+            cli("migrate", "import", "http://consul.invalid", "--to", environment, "--from", "consul")
             assert contents(cli, environment) == CONSUL_IMPORTED
             proxy.requests.clear()
-            assert "3 unchanged" in cli("apply", direct.url, "--to", environment, "--from", "consul").stdout
+            same = "--from", "consul", "--name", "consul-consul.invalid"
+            assert "3 unchanged" in cli("migrate", "import", direct.url, "--to", environment, *same).stdout
             assert not proxy.requests
 
 
 def test_lists_all_invalid_keys_and_imports_nothing(cli, environment):
     with stub_servers.consul({"lonely": "x", "shop/a.txt": "x", "shop//b": "x"}) as server:
-        rejected = cli("apply", server.url, "--to", environment, "--from", "consul", expect=1).stderr
+        rejected = cli("migrate", "import", server.url, "--to", environment, "--from", "consul", expect=1).stderr
         assert (
             "2 of 3 configs" in rejected
             and "lonely: " in rejected
@@ -170,13 +173,25 @@ def test_lists_all_invalid_keys_and_imports_nothing(cli, environment):
             and "--exclude" in rejected
         )
         assert contents(cli, environment) == {}
-        cli("apply", server.url, "--to", environment, "--from", "consul", "--exclude", "lonely", "--exclude", "shop//*")
+        cli(
+            "migrate",
+            "import",
+            server.url,
+            "--to",
+            environment,
+            "--from",
+            "consul",
+            "--exclude",
+            "lonely",
+            "--exclude",
+            "shop//*",
+        )
     assert contents(cli, environment) == {"shop/default/a.txt": ("text", "x")}
 
 
 def test_imports_everything_as_drafts(cli, environment):
     with stub_servers.consul(CONSUL) as server:
-        result = cli("apply", server.url, "--to", environment, "--from", "consul", "--draft")
+        result = cli("migrate", "import", server.url, "--to", environment, "--from", "consul", "--draft")
     assert "saved 3 drafts" in result.stdout
     assert contents(cli, environment) == {}
     assert len(cli.json("draft", "list", environment)) == 3
@@ -207,7 +222,7 @@ def test_imports_a_repository_of_spring(cli, environment, tmp_path, form):
             (source / name).write_text(content)
     else:
         source.write_bytes(make_uncompressed_zip(SPRING))
-    cli("apply", source, "--to", environment, "--from", "spring")
+    cli("migrate", "import", source, "--to", environment, "--from", "spring")
     assert contents(cli, environment) == SPRING_IMPORTED
 
 
@@ -219,10 +234,11 @@ def test_reads_files_with_comments_and_placeholders_from_a_spring_server(cli, en
         ("order-service", "dev"): ["order-service.properties", "application.yml"],
     }
     with stub_servers.spring(SPRING, sources) as server:
-        rejected = cli("apply", server.url, "--to", environment, "--from", "spring", expect=1)
+        rejected = cli("migrate", "import", server.url, "--to", environment, "--from", "spring", expect=1)
         assert "--application" in rejected.stderr
         cli(
-            "apply",
+            "migrate",
+            "import",
             server.url,
             "--to",
             environment,
@@ -246,7 +262,8 @@ def test_reads_the_directory_of_each_application_from_a_spring_server(cli, envir
     }
     with stub_servers.spring(files, sources) as server:
         cli(
-            "apply",
+            "migrate",
+            "import",
             server.url,
             "--to",
             environment,
@@ -270,14 +287,14 @@ def test_reads_the_directory_of_each_application_from_a_spring_server(cli, envir
 def test_target_application_imports_only_its_own_configs(cli, environment, tmp_path):
     source = tmp_path / "repo.zip"
     source.write_bytes(make_uncompressed_zip(SPRING))
-    result = cli("apply", source, "--to", f"{environment}/shop", "--from", "spring")
+    result = cli("migrate", "import", source, "--to", f"{environment}/shop", "--from", "spring")
     assert "2 configs" in result.stdout or "published 2" in result.stdout
     assert has_reason(result.stderr, "import_note_shared_skipped", count=1)
     assert set(contents(cli, environment)) == {"shop/default/application.yml", "shop/default/application-dev.yml"}
 
 
 def test_url_needs_the_kind_of_server(cli, environment):
-    assert "--from" in cli("apply", "http://127.0.0.1:1", "--to", environment, expect=2).stderr
+    assert "config-center migrate" in cli("apply", "http://127.0.0.1:1", "--to", environment, expect=2).stderr
 
 
 # --- Apollo ---
@@ -296,7 +313,9 @@ def test_reads_releases_of_a_running_apollo_in_order_with_comments(cli, environm
     with stub_servers.replay_server(
         f"apollo-2.5.2-{service}", lambda headers: headers["Authorization"] == "T0KEN"
     ) as server:
-        result = cli("apply", server.url, "--to", environment, "--from", "apollo", "--token-file", tmp_path / "token")
+        result = cli(
+            "migrate", "import", server.url, "--to", environment, "--from", "apollo", "--token-file", tmp_path / "token"
+        )
     assert has_reason(result.stderr, "import_note_unreleased_changes", count=1)
     assert contents(cli, environment) == APOLLO_IMPORTED
 
@@ -316,7 +335,7 @@ def test_owner_of_a_public_namespace_is_sought_in_all_applications_of_the_portal
         return stub_servers.StubServer(responses)
 
     with portal(base=["application", "T.common", "T.alone"], shop=["T.common"], pay=["application"]) as server:
-        source = "apply", server.url, "--to", environment, "--from", "apollo", "--application"
+        source = "migrate", "import", server.url, "--to", environment, "--from", "apollo", "--application"
         assert has_reason(
             cli(*source, "shop", expect=1).stderr,
             "apollo_namespace_ambiguous",
@@ -330,7 +349,7 @@ def test_owner_of_a_public_namespace_is_sought_in_all_applications_of_the_portal
     }
 
 
-@pytest.mark.parametrize("mode", [(), ("--from", "apollo")], ids=["recognised", "named"])
+@pytest.mark.parametrize("mode", [("apply",), ("migrate", "import", "--from", "apollo")], ids=["recognised", "named"])
 def test_export_of_the_apollo_portal_becomes_text(cli, environment, tmp_path, mode):
     """Seen with version 2.5.2: a file NAME.properties or NAME.yaml contains the JSON of its items."""
 
@@ -362,14 +381,22 @@ def test_export_of_the_apollo_portal_becomes_text(cli, environment, tmp_path, mo
             }
         )
     )
-    cli("apply", source, "--to", environment, *mode)
+    cli(*mode, source, "--to", environment)
     assert contents(cli, environment) == APOLLO_IMPORTED
 
 
 def test_a_public_namespace_of_an_export_belongs_to_its_owner(cli, environment, tmp_path):
     with FakeApollo({"archive/default/T.all": {"a": "2"}, "base/default/T.all": {"a": "一"}}, {"T.all": "base"}) as old:
         result = cli(
-            "apply", old.export(tmp_path / "a.zip"), "--to", environment, "--from", "apollo", "--exclude", "archive+*"
+            "migrate",
+            "import",
+            old.export(tmp_path / "a.zip"),
+            "--to",
+            environment,
+            "--from",
+            "apollo",
+            "--exclude",
+            "archive+*",
         )
     assert contents(cli, environment) == {"application/default/T.all.properties": ("properties", "a=一\n")}
     assert "properties-not-ascii" not in result.stderr
@@ -390,7 +417,7 @@ def test_a_namespace_that_was_never_created_comes_with_history_and_description(c
     with FakeNacos() as old:
         old.publish("unlisted/G/a", "1")
         old.publish("unlisted/G/a", "2", by="li", desc="ask Li")
-        cli("apply", old.url, "--to", environment, "--from", "nacos", "--source-environment", "unlisted")
+        cli("migrate", "import", old.url, "--to", environment, "--from", "nacos", "--source-environment", "unlisted")
     [config] = cli.json("list", environment)
     assert (config["release"], config["author"], config["comment"]) == (2, "nacos/li", "ask Li")
 
@@ -398,7 +425,7 @@ def test_a_namespace_that_was_never_created_comes_with_history_and_description(c
 def test_export_of_nacos_keeps_descriptions_and_names_with_a_dot(cli, environment, tmp_path):
     metadata = "metadata:\n- {dataId: .env, group: G, type: text, desc: ask Li}\n"
     (tmp_path / "a.zip").write_bytes(make_uncompressed_zip({"G/.env": "A=1", ".metadata.yml": metadata}))
-    cli("apply", tmp_path / "a.zip", "--to", environment, "--from", "nacos")
+    cli("migrate", "import", tmp_path / "a.zip", "--to", environment, "--from", "nacos")
     assert [(item["name"], item["comment"]) for item in cli.json("list", environment)] == [(".env", "ask Li")]
 
 
@@ -415,16 +442,19 @@ def test_export_of_nacos_keeps_its_types(cli, environment, tmp_path):
             }
         )
     )
-    seen = cli("apply", source, "--to", environment, "--from", "nacos", "--dry-run").stdout
+    seen = cli("migrate", "import", source, "--to", environment, "--from", "nacos", "--dry-run").stdout
     assert ["ORDERS/shop.yml", f"{environment}/ORDERS/default/shop.yml", "yaml", "new"] in rows(seen)
-    cli("apply", source, "--to", environment, "--from", "nacos")
+    cli("migrate", "import", source, "--to", environment, "--from", "nacos")
     assert contents(cli, environment) == {
         "ORDERS/default/shop.yml": ("yaml", "a: 1\n"),
         "ORDERS/default/plain": ("text", "x"),
         "PAY/default/rates": ("properties", "eur=1\n"),
     }
-    assert "PAY" in cli("apply", source, "--to", f"{environment}/shop/default", "--from", "nacos", expect=1).stderr
-    cli("apply", source, "--to", f"{environment}/shop/default", "--from", "nacos", "--application", "PAY")
+    assert (
+        "PAY"
+        in cli("migrate", "import", source, "--to", f"{environment}/shop/default", "--from", "nacos", expect=1).stderr
+    )
+    cli("migrate", "import", source, "--to", f"{environment}/shop/default", "--from", "nacos", "--application", "PAY")
     assert "shop/default/rates" in contents(cli, environment)
 
 
@@ -432,13 +462,15 @@ def test_accepts_an_export_of_nacos_without_metadata(cli, environment, tmp_path)
     """Seen with 2.5.1: its older export has a .meta.yml only when a config names an application."""
     source = tmp_path / "export.zip"
     source.write_bytes(make_uncompressed_zip({"ORDERS/shop.yml": "a: 1\n", "PAY/rates": "eur=1\n"}))
-    cli("apply", source, "--to", environment, "--from", "nacos")
+    cli("migrate", "import", source, "--to", environment, "--from", "nacos")
     assert contents(cli, environment) == {
         "ORDERS/default/shop.yml": ("yaml", "a: 1\n"),
         "PAY/default/rates": ("text", "eur=1\n"),
     }
     source.write_bytes(make_uncompressed_zip({"ORDERS/shop.yml": "a: 1\n", "PAY/one/rates": "eur=1\n"}))
-    assert has_reason(cli("apply", source, "--to", environment, "--from", "nacos", expect=1).stderr, "not_nacos_export")
+    assert has_reason(
+        cli("migrate", "import", source, "--to", environment, "--from", "nacos", expect=1).stderr, "not_nacos_export"
+    )
 
 
 NACOS = {
@@ -447,30 +479,34 @@ NACOS = {
     ("PAY", "rates"): ("properties", "eur=1\n"),
 }
 
+SAME_NACOS = "--from", "nacos", "--name", "ours"  # each stand-in has another port
+
 
 @pytest.mark.parametrize("version", [2, 3])
 def test_a_beta_release_of_nacos_is_a_gray_release_while_it_runs(cli, admin, environment, version):
     address = f"{environment}/ORDERS/default/shop.yml"
     with nacos(NACOS, version, betas={("ORDERS", "shop.yml"): ("10.0.0.7,127.0.0.1", "a: 2\n")}) as old:
-        assert "would start" in cli("apply", old.url, "--to", environment, "--from", "nacos", "--dry-run").stderr
+        assert "would start" in cli("migrate", "import", old.url, "--to", environment, *SAME_NACOS, "--dry-run").stderr
         for _ in range(2):
-            cli("apply", old.url, "--to", environment, "--from", "nacos")
+            cli("migrate", "import", old.url, "--to", environment, *SAME_NACOS)
     [gray] = admin.items(CHANGES, config=address, state="in_progress,stopped")
     assert (gray["name"], gray["audience"]["ip_ranges"]) == ("beta", ["10.0.0.7", "127.0.0.1"])
     assert admin.read(address, change=gray["number"]).text == "a: 2\n"
 
     with nacos(NACOS, version) as old:
-        assert "stopped" in cli("apply", old.url, "--to", environment, "--from", "nacos").stderr
+        assert "stopped" in cli("migrate", "import", old.url, "--to", environment, *SAME_NACOS).stderr
     assert admin.items(CHANGES, config=address, state="in_progress") == []
 
 
 def test_a_beta_release_of_nacos_does_not_replace_one_that_was_started_here(cli, admin, environment):
     address = f"{environment}/ORDERS/default/shop.yml"
     with nacos(NACOS, 2) as old:
-        cli("apply", old.url, "--to", environment, "--from", "nacos")
+        cli("migrate", "import", old.url, "--to", environment, *SAME_NACOS)
     start_gray(admin, address, "a: 3\n", percent=5, name="beta")
     with nacos(NACOS, 2, betas={("ORDERS", "shop.yml"): ("10.0.0.7", "a: 2\n")}) as old:
-        assert "was started here" in cli("apply", old.url, "--to", environment, "--from", "nacos", expect=1).stderr
+        assert (
+            "was started here" in cli("migrate", "import", old.url, "--to", environment, *SAME_NACOS, expect=1).stderr
+        )
     [gray] = admin.items(CHANGES, config=address, state="in_progress")
     assert admin.read(address, change=gray["number"]).text == "a: 3\n"
 
@@ -478,7 +514,7 @@ def test_a_beta_release_of_nacos_does_not_replace_one_that_was_started_here(cli,
 def test_invalid_content_of_nacos_is_imported_as_text(cli, environment):
     with nacos({("G", "a.yml"): ("yaml", "a: [\n")}) as old:
         assert has_reason(
-            cli("apply", old.url, "--to", environment, "--from", "nacos").stderr,
+            cli("migrate", "import", old.url, "--to", environment, "--from", "nacos").stderr,
             "import_note_invalid_format",
             source="G/a.yml",
             format="yaml",
@@ -496,9 +532,9 @@ def test_encrypted_configs_of_nacos_become_secret(cli, environment, tmp_path):
             }
         )
     )
-    seen = cli("apply", source, "--to", environment, "--from", "nacos", "--diff")
+    seen = cli("migrate", "import", source, "--to", environment, "--from", "nacos", "--diff")
     assert "content not shown" in seen.stdout and "a password" not in seen.stdout + seen.stderr
-    cli("apply", source, "--to", environment, "--from", "nacos")
+    cli("migrate", "import", source, "--to", environment, "--from", "nacos")
     assert [item["secret"] for item in cli.json("list", environment)] == [True]
 
 
@@ -507,16 +543,17 @@ def test_reads_a_running_nacos_after_a_login(cli, environment, tmp_path, version
     (tmp_path / "password").write_text("secret word\n")
     with nacos(NACOS, version, needs_login=True) as server:
         server.users["nacos"] = "secret word"
-        assert "--user" in cli("apply", server.url, "--to", environment, "--from", "nacos", expect=1).stderr
+        assert "--user" in cli("migrate", "import", server.url, "--to", environment, "--from", "nacos", expect=1).stderr
         login = ("--user", "nacos", "--password-file", tmp_path / "password")
-        result = cli("apply", server.url, "--to", environment, "--from", "nacos", *login)
+        result = cli("migrate", "import", server.url, "--to", environment, "--from", "nacos", *login)
         assert has_reason(result.stderr, "import_note_namespace", name="dev")
         assert "secret word" not in result.stdout + result.stderr
         (tmp_path / "wrong").write_text("another word\n")
         assert (
             "password"
             in cli(
-                "apply",
+                "migrate",
+                "import",
                 server.url,
                 "--to",
                 environment,
@@ -530,7 +567,8 @@ def test_reads_a_running_nacos_after_a_login(cli, environment, tmp_path, version
             ).stderr
         )
         missing = cli(
-            "apply",
+            "migrate",
+            "import",
             server.url,
             "--to",
             environment,

@@ -220,13 +220,13 @@ def test_consul_answers_only_for_its_data_centers(cli, client, app):
 
 
 @pytest.mark.parametrize("scope", ["prod", "prod/{}", "prod/{}/default"])
-@pytest.mark.parametrize("options", [(), ("--from", "nacos")])
-def test_clients_find_what_was_imported(cli, client, app, group, tmp_path, scope, options):
+@pytest.mark.parametrize("words", [("apply",), ("migrate", "import", "--from", "nacos")])
+def test_clients_find_what_was_imported(cli, client, app, group, tmp_path, scope, words):
     export = tmp_path / "export.zip"
     export.write_bytes(make_zip({f"{group}/{app}.yaml": "a: 1\n", ".meta.yml": ""}))
     cli("app", "mapping", "set", "nacos-group", group, app)
     cli("app", "mapping", "set", "nacos-data-id", f"{app}.yaml", "application.yaml")
-    assert "Nacos client" not in cli("apply", export, "--to", scope.format(app), *options).stderr
+    assert "Nacos client" not in cli(*words, export, "--to", scope.format(app)).stderr
     assert read_as_nacos(client, group, f"{app}.yaml", "prod") == "a: 1\n"
 
 
@@ -242,7 +242,9 @@ def test_the_server_imports_by_the_mappings_too(cli, admin, client, app, group):
 def test_an_import_names_the_mapping_that_clients_need(cli, client, app, group, tmp_path):
     export = tmp_path / "export.zip"
     export.write_bytes(make_zip({f"{group}/a.yaml": "a: 1\n"}))
-    notes = cli("apply", export, "--to", f"prod/{app}", "--from", "nacos", "--source-environment", f"id-{app}").stderr
+    notes = cli(
+        "migrate", "import", export, "--to", f"prod/{app}", "--from", "nacos", "--source-environment", f"id-{app}"
+    ).stderr
     for line in notes.splitlines():
         if "Run: config-center " in line:
             assert read_as_nacos(client, group, "a.yaml", f"id-{app}") is None

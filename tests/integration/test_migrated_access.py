@@ -62,6 +62,39 @@ def test_open_application_opens_nothing_else(admin, stranger, app, protocol):
     assert read(app).status in (401, 403)
 
 
+@pytest.mark.parametrize("protocol", READS)
+def test_open_environment_opens_all_its_applications_but_no_secret(cli, admin, stranger, app, protocol):
+    def read(application, environment):
+        return stranger.get(READS[protocol].format(env=environment, app=application))
+
+    opened = f"open-{protocol}"
+    cli("env", "add", opened)
+    cli("env", "set", opened, "--anonymous-read")
+    for environment in opened, "prod":
+        admin.publish(properties(app, environment), "a=own-value")
+    admin.publish(properties(f"{app}-secret", opened), "a=own-value", secret="true")
+
+    assert "own-value" in read(app, opened).text
+    assert "own-value" not in read(f"{app}-secret", opened).text
+    assert read("unknown", opened).status in (200, 404)
+    assert read(app, "prod").status in (401, 403)
+    stranger.put(config_path(properties(app, opened)), b"a=2", expect=401)
+    assert f"env set {opened} --no-anonymous-read" in cli("app", "set", app, "--no-anonymous-read", opened).stderr
+    cli("env", "set", opened, "--no-anonymous-read")
+    assert read(app, opened).status in (401, 403)
+
+
+def test_unknown_apollo_application_reads_public_namespaces_if_anybody_may(admin, stranger, app):
+    admin.put("/v1/environments/apollo", {}, expect=201)
+    admin.publish("apollo/application/default/TEST.common.properties", "a=1")
+    admin.publish(properties(app, "apollo"), "a=1")
+    stranger.get("/apollo/apollo/configs/unknown/default/TEST.common", expect=401)
+    set_open(admin, "application", apollo=True)
+    stranger.get("/apollo/apollo/configs/unknown/default/TEST.common", expect=200)
+    stranger.get(f"/apollo/apollo/configs/{app}/default/application", expect=401)
+    set_open(admin, "application", apollo=False)
+
+
 @pytest.mark.parametrize("path", ["/v1/configs", "/v1/applications", "/v1/clusters", "/v1/kv/dev/?keys"])
 def test_lists_name_only_open_applications(admin, stranger, app, path):
     admin.publish(properties(app), "a=1")
@@ -95,6 +128,7 @@ def test_only_administrators_of_the_environment_open_an_application(admin, make_
     set_open(make_user("admin", application=app), "application", dev=True, expect=403)
     set_open(make_user("admin", application=app), app, dev=True, expect=403)
     set_open(make_user("admin", environment="dev"), app, dev=True)
+    make_user("admin", application=app).put("/v1/environments/dev", {"anonymous_read": True}, expect=403)
 
 
 def test_new_environment_with_the_name_of_a_deleted_one_is_closed(admin, stranger, app):

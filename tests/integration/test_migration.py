@@ -1,8 +1,9 @@
-"""The move of a whole Apollo or Nacos: apply URL --plan FILE, then apply FILE."""
+"""The move of a whole Apollo or Nacos: `migrate plan`, then `migrate run`."""
 
 import itertools
 
 import pytest
+import yaml
 
 from harness.changes import CHANGES, stop
 from harness.client import draft_path, log_in, releases_path
@@ -55,7 +56,8 @@ def pro(cli, plan):
     """The environment PRO of an Apollo whose move is planned."""
     with sample_apollo() as portal:
         cli(
-            "apply",
+            "migrate",
+            "plan",
             portal.url,
             "--from",
             "apollo",
@@ -89,7 +91,7 @@ def test_apollo_moves_with_two_commands_and_one_edit(cli, node, admin, plan, pro
     assert PAY_SECRET not in plan.read_text() and "db-1" not in plan.read_text()
     assert admin.items("/v1/applications") == []
     edit(plan, "to: fat", "to: staging")
-    assert "no differences" in cli("apply", plan).stdout
+    assert "no differences" in cli("migrate", "run", plan).stdout
 
     def read(location, secret=None):
         return read_as_apollo(node, "prod", location, secret)
@@ -123,9 +125,45 @@ def test_apollo_moves_with_two_commands_and_one_edit(cli, node, admin, plan, pro
     assert read("shop/default/application")["pool"] == "5"
 
 
+@pytest.mark.parametrize(
+    "events, expected",
+    [
+        ("good bad rollback third", "good"),
+        ("good bad worse rollback rollback third", "good"),
+        ("good bad rollback", "first"),
+    ],
+)
+def test_the_first_rollback_chooses_what_apollo_would_have_chosen(cli, node, plan, events, expected):
+    with FakeApollo() as old:
+        for event in ["first", *events.split()]:
+            if event == "rollback":
+                old.roll_back("shop/default/application")
+            else:
+                old.release("shop/default/application", {"pool": event})
+        cli("migrate", "plan", old.url, "--from", "apollo", "--to", "prod", "--plan", plan)
+        cli("migrate", "run", plan)
+    assert has_reason(cli("rollback", "prod/shop", "--yes", expect=1).stderr, "rollback_of_migration")
+    cli("rollback", SHOP, "--yes")
+    assert read_as_apollo(node, "prod", "shop/default/application") == {"pool": expected}
+    cli("publish", SHOP, "--file", "-", "--yes", input="pool=later")
+    after_last_rollback = f"2025-01-01T00:0{len(events.removesuffix('third').split()) + 1}:30Z"
+    cli("rollback", "prod/shop", "--to", after_last_rollback, "--yes")
+    assert read_as_apollo(node, "prod", "shop/default/application") == {"pool": "good"}
+
+
+def test_a_repeated_move_names_the_users_that_apollo_has_disabled(cli, plan):
+    with sample_apollo() as portal:
+        login = "--user", "apollo", "--password-stdin"
+        cli("migrate", "plan", portal.url, "--from", "apollo", *login, "--plan", plan, input="admin")
+        portal.add_user("li", "Li", enabled=False)
+        notes = cli.json("migrate", "run", plan, *login, input="admin")["notes"]
+    assert {"message": format_message("migration_users_disabled"), "names": ["li"]} in notes
+
+
 def test_users_of_apollo_keep_their_rights_and_get_no_others(cli, admin, plan, pro):
     assert has_reason(plan.read_text(), "plan_left_partial_role", names="zhao", application="shop")
-    cli("apply", plan)
+    assert has_reason(plan.read_text(), "plan_optional_team", application="shop")
+    cli("migrate", "run", plan)
     shop = admin.get("/v1/applications/shop").json()
     assert (shop["team"], shop["description"]) == ("TEST1", "网上商店; Sales; owner: zhang")
     admin.get("/v1/users/gone", expect=404)
@@ -141,7 +179,7 @@ def test_users_of_apollo_keep_their_rights_and_get_no_others(cli, admin, plan, p
 
 
 def test_no_team_takes_over_the_clients_that_spell_an_application_in_other_case(cli, node, admin, plan, pro):
-    cli("apply", plan)
+    cli("migrate", "run", plan)
     wang = as_user(admin, "wang")
     wang.put("/v1/applications/SHOP", {"team": "FIN"}, expect=403)
     wang.put("/v1/applications/PAY", {"team": "FIN"}, expect=403)
@@ -150,9 +188,9 @@ def test_no_team_takes_over_the_clients_that_spell_an_application_in_other_case(
 
 
 def test_a_repeated_move_follows_the_old_server(cli, node, admin, plan, pro):
-    cli("apply", plan)
+    cli("migrate", "run", plan)
     before = revision(admin)
-    assert cli.json("apply", plan)["other_changes"] == 0
+    assert cli.json("migrate", "run", plan)["other_changes"] == 0
     assert revision(admin) == before
 
     for pool in "11", "12":
@@ -163,7 +201,7 @@ def test_a_repeated_move_follows_the_old_server(cli, node, admin, plan, pro):
     pro.add_access_key("report", "a-secret-for-report")
     for key in pro.access_keys["pay"]:
         key["enabled"] = not key["enabled"]
-    cli("apply", plan)
+    cli("migrate", "run", plan)
     assert [comment for _, comment in history(admin, SHOP)] == ["first", "sale; more load", "11", "12"]
     admin.get(draft_path("prod/shop/default/planned.properties"), expect=404)
     assert read_as_apollo(node, "prod", "report/default/TEST1.common") == 401
@@ -171,12 +209,12 @@ def test_a_repeated_move_follows_the_old_server(cli, node, admin, plan, pro):
     assert read_as_apollo(node, "prod", "pay/default/application.yml", PAY_SECRET) == 401
 
     pro.release("shop/default/application", {"db": "db-2", "pool": "12"})
-    cli("apply", plan)
+    cli("migrate", "run", plan)
     assert read_as_apollo(node, "prod", "shop/default/application?label=blue") == {"db": "db-2", "pool": "50"}
 
 
 def test_a_repeated_move_takes_back_nothing_that_was_changed_here(cli, admin, plan, pro):
-    cli("apply", plan)
+    cli("migrate", "run", plan)
     admin.publish("prod/shop/SHAJQ/application.properties", "db=hotfix\n")
     cli("delete", "prod/shop/default/broken.xml", "--yes")
     stop(admin, admin.items(CHANGES, config=SHOP, state="in_progress")[0])
@@ -191,7 +229,7 @@ def test_a_repeated_move_takes_back_nothing_that_was_changed_here(cli, admin, pl
     pro.release("shop/SHAJQ/application", {"db": "also changed there"})
 
     before = len(admin.items("/v1/audit"))
-    result = cli.json("apply", plan, expect=1)
+    result = cli.json("migrate", "run", plan, expect=1)
     changes = {record["action"] for record in admin.items("/v1/audit")[:-before] if record.get("revision")}
     assert changes <= {"import.mark"}
     assert [problem["names"] for problem in result["problems"]] == [["prod/shop/SHAJQ/application.properties"]]
@@ -199,26 +237,26 @@ def test_a_repeated_move_takes_back_nothing_that_was_changed_here(cli, admin, pl
 
 
 def test_a_right_that_is_removed_from_the_plan_ends(cli, admin, plan, pro):
-    cli("apply", plan)
+    cli("migrate", "run", plan)
     edit(plan, "      - {role: publisher, environment: FAT, application: pay}\n", "")
     edit(plan, "admins: [wang]", "admins: []")
-    cli("apply", plan)
+    cli("migrate", "run", plan)
     for user in "li", "wang":
         as_user(admin, user).publish("fat/pay/default/application.yml", "a: 1", expect=403)
 
 
 def test_a_user_who_only_has_the_same_name_gets_no_rights(cli, admin, plan, pro):
     admin.put("/v1/users/zhang", {"password": "another person"}, expect=201)
-    assert "existing: true" in cli("apply", plan, expect=1).stdout
+    assert "existing: true" in cli("migrate", "run", plan, expect=1).stdout
     log_in(admin.node, "zhang", "another person").publish(SHOP, "a=1", expect=403)
     edit(plan, "  zhang:\n", "  zhang:\n    existing: true\n")
-    cli("apply", plan)
+    cli("migrate", "run", plan)
     log_in(admin.node, "zhang", "another person").publish(SHOP, "a=1")
 
 
 def test_a_migration_does_not_open_configs_that_were_here_before(cli, anonymous_client, admin, plan, pro):
     admin.publish("prod/application/default/ours.yaml", "a: 1")
-    assert "anyone could then also read" in cli("apply", plan, expect=1).stdout
+    assert "anyone could then also read" in cli("migrate", "run", plan, expect=1).stdout
     anonymous_client.get("/v1/configs/prod/application/default/ours.yaml", expect=401)
 
 
@@ -230,10 +268,10 @@ def test_what_cannot_move_is_named_and_stops_nothing_else(cli, node, plan):
     }
     with FakeApollo(released, public={"T.all": "base"}) as old:
         old.start_gray_release("base/default/T.all", {"a": "2"}, addresses=["10.0.0.7"], application="shop")
-        cli("apply", old.url, "--from", "apollo", "--to", "prod", "--plan", plan)
+        cli("migrate", "plan", old.url, "--from", "apollo", "--to", "prod", "--plan", plan)
         assert "server.max_content" in plan.read_text() and has_reason(plan.read_text(), "import_gray_too_narrow")
         old.release("later/default/application", {"a": "1"})
-        problems = cli.json("apply", plan, expect=1)["problems"]
+        problems = cli.json("migrate", "run", plan, expect=1)["problems"]
         assert sorted(name for problem in problems for name in problem["names"]) == [
             "later+default+application",
             "prod/application/default/T.all.properties",
@@ -243,7 +281,7 @@ def test_what_cannot_move_is_named_and_stops_nothing_else(cli, node, plan):
 
         old.end_gray_release("base/default/T.all")
         edit(plan, "exclude: []", "exclude: [later+*, big.txt]")
-        cli("apply", plan)
+        cli("migrate", "run", plan)
 
 
 def test_an_interrupted_move_continues_and_reads_no_history_twice(cli, admin, plan):
@@ -251,28 +289,28 @@ def test_an_interrupted_move_continues_and_reads_no_history_twice(cli, admin, pl
         for number in range(210):
             for value in "12":
                 old.release(f"shop/default/n{number:03}", {"a": value})
-        cli("apply", old.url, "--from", "apollo", "--to", "prod", "--plan", plan)
+        cli("migrate", "plan", old.url, "--from", "apollo", "--to", "prod", "--plan", plan)
         old.intercept = lambda request: (503, "restarting") if "/n205/" in request.path else None
-        assert "Run it again to continue" in cli("apply", plan, expect=1).stderr
+        assert "Run it again to continue" in cli("migrate", "run", plan, expect=1).stderr
         arrived = len(cli.json("list", "prod"))
         assert 0 < arrived < 210
 
         old.intercept, old.requests = lambda request: None, []
-        cli("apply", plan)
+        cli("migrate", "run", plan)
         assert sum(request.path.endswith("/releases/all") for request in old.requests) == 210 - arrived
     assert [item["release"] for item in cli.json("list", "prod")] == [2] * 210
 
 
 def test_mistakes_in_the_plan_and_a_dry_run_change_nothing(cli, admin, plan, pro):
     before = revision(admin)
-    assert SHOP in cli("apply", plan, "--dry-run").stdout
-    cli("apply", plan, "--verify-only", expect=1)
+    assert SHOP in cli("migrate", "run", plan, "--dry-run").stdout
+    cli("migrate", "verify", plan, expect=1)
     assert (
         "may have your edits"
-        in cli("apply", pro.url, "--from", "apollo", "--to", "prod", "--plan", plan, expect=1).stderr
+        in cli("migrate", "plan", pro.url, "--from", "apollo", "--to", "prod", "--plan", plan, expect=1).stderr
     )
     edit(plan, "to: fat", "to: prod")
-    assert has_reason(cli("apply", plan, expect=2).stderr, "plan_value_twice")
+    assert has_reason(cli("migrate", "run", plan, expect=2).stderr, "plan_value_twice")
     assert revision(admin) == before
 
 
@@ -282,10 +320,22 @@ def test_mistakes_in_the_plan_and_a_dry_run_change_nothing(cli, admin, plan, pro
 @pytest.mark.parametrize("version", [2, 3])
 def test_nacos_moves_with_two_commands_and_one_edit(cli, node, admin, plan, version):
     with sample_nacos(version) as old:
-        cli("apply", old.url, "--from", "nacos", "--user", "nacos", "--password-stdin", "--plan", plan, input="nacos")
+        cli(
+            "migrate",
+            "plan",
+            old.url,
+            "--from",
+            "nacos",
+            "--user",
+            "nacos",
+            "--password-stdin",
+            "--plan",
+            plan,
+            input="nacos",
+        )
         assert "$2a$" not in plan.read_text() and "of-pay" not in plan.read_text()
         edit(plan, ": common\n", ": application\n")
-        assert "no differences" in cli("apply", plan, "--password-stdin", input="nacos").stdout
+        assert "no differences" in cli("migrate", "run", plan, "--password-stdin", input="nacos").stdout
 
     def read(data_id, *login, **kwargs):
         return read_as_nacos(node, f"{PROD}/DEFAULT_GROUP/{data_id}", *login, **kwargs)
@@ -319,12 +369,24 @@ def test_the_administrator_of_nacos_gets_no_configs_that_were_here_before(cli, n
     admin.publish("dev/ours/default/a.yml", "a: 1")
     with FakeNacos(needs_login=True) as old:
         old.publish("/G/a", "1")
-        cli("apply", old.url, "--from", "nacos", "--user", "nacos", "--password-stdin", "--plan", plan, input="nacos")
-        assert "team grant" in cli("apply", plan, "--password-stdin", input="nacos", expect=1).stdout
+        cli(
+            "migrate",
+            "plan",
+            old.url,
+            "--from",
+            "nacos",
+            "--user",
+            "nacos",
+            "--password-stdin",
+            "--plan",
+            plan,
+            input="nacos",
+        )
+        assert "team grant" in cli("migrate", "run", plan, "--password-stdin", input="nacos", expect=1).stdout
         assert read_as_nacos(node, "/ours/a.yml", "nacos", "nacos") == 403
         for role in "publisher", "secrets":
             cli("team", "grant", "ROLE_ADMIN", role, "--environment", "dev", "--all-applications")
-        cli("apply", plan, "--password-stdin", input="nacos")
+        cli("migrate", "run", plan, "--password-stdin", input="nacos")
 
 
 def test_a_permission_for_a_group_covers_more_services_than_a_team_has_roles(cli, node, plan):
@@ -333,8 +395,20 @@ def test_a_permission_for_a_group_covers_more_services_than_a_team_has_roles(cli
             old.publish(f"/DEFAULT_GROUP/s{number:03}.yml", "a: 1")
         old.add_user("order", "order123", "readers")
         old.permit("readers", ":DEFAULT_GROUP:*", "r")
-        cli("apply", old.url, "--from", "nacos", "--user", "nacos", "--password-stdin", "--plan", plan, input="nacos")
-        cli("apply", plan, "--password-stdin", input="nacos")
+        cli(
+            "migrate",
+            "plan",
+            old.url,
+            "--from",
+            "nacos",
+            "--user",
+            "nacos",
+            "--password-stdin",
+            "--plan",
+            plan,
+            input="nacos",
+        )
+        cli("migrate", "run", plan, "--password-stdin", input="nacos")
     assert read_as_nacos(node, "/DEFAULT_GROUP/s100.yml", "order", "order123") == "a: 1"
 
 
@@ -345,11 +419,23 @@ def nacos():
 
 
 def plan_nacos(cli, plan, old):
-    cli("apply", old.url, "--from", "nacos", "--user", "nacos", "--password-stdin", "--plan", plan, input="nacos")
+    cli(
+        "migrate",
+        "plan",
+        old.url,
+        "--from",
+        "nacos",
+        "--user",
+        "nacos",
+        "--password-stdin",
+        "--plan",
+        plan,
+        input="nacos",
+    )
 
 
 def migrate_nacos(cli, plan, expect=0):
-    return cli("apply", plan, "--password-stdin", input="nacos", expect=expect).stdout
+    return cli("migrate", "run", plan, "--password-stdin", input="nacos", expect=expect).stdout
 
 
 def test_a_user_of_ldap_does_not_get_the_password_that_nacos_stores_for_all_of_them(cli, node, plan, nacos):
@@ -359,7 +445,7 @@ def test_a_user_of_ldap_does_not_get_the_password_that_nacos_stores_for_all_of_t
     migrate_nacos(cli, plan)
     for login in ("LDAP_wang", "nacos"), ("wang", "nacos"), ("LDAP_order", "nacos"), ("order", "order123"):
         assert read_as_nacos(node, f"{PROD}/DEFAULT_GROUP/cipher-aes-pay.properties", *login) == 403
-    assert "  wang:\n    existing: true\n" in plan.read_text()
+    assert yaml.safe_load(plan.read_text())["users"]["wang"]["existing"]
 
 
 def test_a_permission_of_nacos_is_a_regular_expression(cli, node, plan, nacos):
@@ -381,6 +467,29 @@ def test_a_repeated_move_names_the_logins_that_have_changed_in_nacos(cli, plan, 
     assert "cannot log in here\n  later\n" in output and "the same changes here\n  order, pay\n" in output
 
 
+def test_a_repeated_move_names_the_users_whose_role_nacos_has_removed(cli, plan, nacos):
+    plan_nacos(cli, plan, nacos)
+    nacos.roles.remove({"role": "payments", "username": "pay"})
+    assert format_message("migration_permissions_changed") + "\n  pay\n" in migrate_nacos(cli, plan)
+
+
+def test_imported_history_of_nacos_says_what_was_served_when(cli, node, admin, plan):
+    with FakeNacos() as old:
+        old.publish("/G/order.yml", "pool: good", "ops")  # at 00:01, and each further change a minute later
+        old.publish("/G/log.yml", "level: info")
+        old.publish("/G/order.yml", "pool: bad", "coder")
+        old.delete("/G/log.yml")
+        old.publish("/G/log.yml", "level: debug")
+        old.history["", "G", "order.yml"].pop()  # Nacos cleans up its oldest rows
+        cli("migrate", "plan", old.url, "--from", "nacos", "--plan", plan)
+        cli("migrate", "run", plan)
+    assert [author for author, _ in history(admin, "dev/G/default/order.yml")] == ["nacos/ops", "nacos/coder"]
+    for time, served in ("02:30", ["pool: good", "level: info"]), ("04:30", ["pool: bad", 404]):
+        result = cli("rollback", "dev/G", "--to", f"2025-01-01T00:{time}Z", "--yes")
+        assert "mapping delete" not in result.stdout + result.stderr
+        assert [read_as_nacos(node, f"/G/{name}.yml") for name in ("order", "log")] == served
+
+
 def test_a_team_gets_no_configs_by_taking_the_name_of_their_application(cli, admin, plan, nacos):
     plan_nacos(cli, plan, nacos)
     cli("team", "add", "others")
@@ -397,13 +506,13 @@ def test_what_was_deleted_after_a_killed_move_stays_deleted(cli, admin, plan):
         for number in range(15):
             old.add_user(f"u{number:02}", "pay123")
         old.publish("/G/a", "1")
-        cli("apply", old.url, "--from", "nacos", "--plan", plan)
-        with cli.start("apply", plan) as move:
+        cli("migrate", "plan", old.url, "--from", "nacos", "--plan", plan)
+        with cli.start("migrate", "run", plan) as move:
             while move.poll() is None and admin.get("/v1/users/u01").status == 404:
                 pass
             move.kill()
         cli("user", "delete", "u00", "--yes")
-        cli("apply", plan)
+        cli("migrate", "run", plan)
     admin.get("/v1/users/u00", expect=404)
     admin.get("/v1/users/u14", expect=200)
 
@@ -415,13 +524,13 @@ def test_a_repeated_move_adds_no_release_twice(cli, admin, plan, fault):
             old.numbers = itertools.count(100 * 365 * 24 * 60)
         for content in "12":
             old.publish("/G/a", content)
-        cli("apply", old.url, "--from", "nacos", "--plan", plan)
-        cli("apply", plan)
+        cli("migrate", "plan", old.url, "--from", "nacos", "--plan", plan)
+        cli("migrate", "run", plan)
         if fault == "expired history":
             old.history.clear()
         for content in "34":
             old.publish("/G/a", content)
-        cli("apply", plan)
+        cli("migrate", "run", plan)
     address = "dev/G/default/a"
     assert [admin.read(address, release=item["release"]).text for item in admin.items(releases_path(address))] == list(
         "4321"
@@ -435,24 +544,25 @@ def open_nacos(cli, plan):
         for location in "/DEFAULT_GROUP/order.yml", "/DEFAULT_GROUP/cart.yml", "/SENTINEL_GROUP/rules", "old/G/a":
             old.publish(location, "a: 1")
         old.publish("/DEFAULT_GROUP/cipher-kms-order.yml", "wteTbw9Oj61cWwIn", key="b896195a22834176")
-        cli("apply", old.url, "--from", "nacos", "--plan", plan)
+        cli("migrate", "plan", old.url, "--from", "nacos", "--plan", plan)
         edit(plan, "to: old", 'to: ""')
-        cli("apply", plan)
+        cli("migrate", "run", plan)
         yield old
 
 
-def test_clients_without_a_login_read_only_what_has_moved(node, admin, open_nacos):
-    admin.publish("dev/ours/default/a.yml", "a: 1")
+def test_a_server_without_a_login_becomes_an_environment_that_is_open_for_reading(node, admin, plan, open_nacos):
+    assert has_reason(plan.read_text(), "plan_left_anonymous_writes")
+    admin.publish("prod/order/default/a.yml", "a: 1")
     assert read_as_nacos(node, "/DEFAULT_GROUP/order.yml") == "a: 1"
-    assert read_as_nacos(node, "/DEFAULT_GROUP/missing.yml") == 404
-    assert read_as_nacos(node, "/ours/a.yml") == 403
+    assert read_as_nacos(node, "/DEFAULT_GROUP/missing.yml") == read_as_nacos(node, "/no-such-group/a.yml") == 404
+    assert read_as_nacos(node, "prod/order/a.yml") == 403
     admin.get("/v1/environments/old", expect=404)
 
 
 def test_what_the_old_server_has_deleted_goes_with_prune(cli, node, plan, open_nacos):
     open_nacos.delete("/SENTINEL_GROUP/rules")
-    assert "--prune" in cli("apply", plan, expect=1).stdout
-    cli("apply", plan, "--prune", "--yes")
+    assert "--prune" in cli("migrate", "run", plan, expect=1).stdout
+    cli("migrate", "run", plan, "--prune", "--yes")
     assert read_as_nacos(node, "/SENTINEL_GROUP/rules") == 404
 
 
@@ -460,8 +570,8 @@ def test_prune_deletes_no_config_that_has_slipped_between_two_pages(cli, admin, 
     with FakeNacos() as old:
         for number in range(201):
             old.publish(f"/G/n{number}", "1")
-        cli("apply", old.url, "--from", "nacos", "--plan", plan)
-        cli("apply", plan)
+        cli("migrate", "plan", old.url, "--from", "nacos", "--plan", plan)
+        cli("migrate", "run", plan)
 
         def replace_first(request):
             if request.query.get("pageNo") == "2" and ("", "G", "n5") in old.configs:
@@ -469,23 +579,23 @@ def test_prune_deletes_no_config_that_has_slipped_between_two_pages(cli, admin, 
                 old.publish("/G/new", "1")
 
         old.intercept = replace_first
-        cli("apply", plan, "--prune", "--yes", expect=1)
+        cli("migrate", "run", plan, "--prune", "--yes", expect=1)
     admin.get("/v1/configs/dev/G/default/n200", expect=200)
 
 
 def test_another_division_moves_configs_unless_they_were_changed_here(cli, node, admin, plan, open_nacos):
     edit(plan, ": cart\n", ": basket\n")
-    cli("apply", plan, "--prune", "--yes")
+    cli("migrate", "run", plan, "--prune", "--yes")
     assert {item["application"] for item in cli.json("list", "dev")} == {"order", "basket", "SENTINEL_GROUP"}
 
     admin.publish("dev/basket/default/cart.yml", "a: hotfix")
     edit(plan, ": basket\n", ": order\n")
-    assert "dev/basket/default/cart.yml was changed here" in cli("apply", plan, expect=1).stderr
+    assert "dev/basket/default/cart.yml was changed here" in cli("migrate", "run", plan, expect=1).stderr
     assert read_as_nacos(node, "/DEFAULT_GROUP/cart.yml") == "a: hotfix"
 
 
 def test_a_mapping_that_was_changed_here_stays(cli, admin, plan, open_nacos):
     cli("app", "mapping", "set", "nacos-group", "DEFAULT_GROUP/cart*", "order", "--yes")
     mappings = admin.get("/v1/mappings").json()
-    cli("apply", plan, "--prune", "--yes")
+    cli("migrate", "run", plan, "--prune", "--yes")
     assert admin.get("/v1/mappings").json() == mappings

@@ -50,14 +50,14 @@ class Migration:
         """It ends with the verification, which must pass."""
         (self.cli.home / "password").write_text(password)
         self.login = ("--user", user, "--password-file", "password") if user else ()
-        self.cli("apply", url, "--from", product, "--plan", "move.yaml", *self.login)
-        assert "no differences" in self.cli("apply", "move.yaml", "--yes", *self.login).stdout
+        self.cli("migrate", "plan", url, "--from", product, "--plan", "move.yaml", *self.login)
+        assert "no differences" in self.cli("migrate", "run", "move.yaml", "--yes", *self.login).stdout
 
     def verify(self, *options, expect, **fault):
         with Proxy(self.node, **fault) as proxy:
-            arguments = "move.yaml", "--verify-only", "--server", proxy.url, *self.login, *options
-            result = self.cli.json("apply", *arguments, expect=expect)
-        return result.get("verification", result)
+            arguments = "move.yaml", "--server", proxy.url, *self.login, *options
+            result = self.cli.json("migrate", "verify", *arguments, expect=expect)
+        return result
 
     def causes(self, *options, **fault):
         """{cause: its requests} of a verification that fails."""
@@ -171,9 +171,9 @@ def test_apollo_keys_change_their_order(migration, apollo):
 
 def test_apollo_public_namespace_is_omitted_with_another_application(migration, apollo):
     source = apollo.export(migration.cli.home / "export.zip"), "--to", "dev", "--from", "apollo", "--exclude", "shop+*"
-    migration.cli("apply", *source, "--source-server", apollo.url, "--verify-only")
+    migration.cli("migrate", "verify", *source, "--source-server", apollo.url)
     migration.cli("delete", "dev/application/default/redis.properties", "--yes")
-    result = migration.cli.json("apply", *source, "--source-server", apollo.url, "--verify-only", expect=1)
+    result = migration.cli.json("migrate", "verify", *source, "--source-server", apollo.url, expect=1)
     assert ("mail+default+redis", "missing") in {
         (difference["request"], difference["cause"]) for difference in result["differences"]
     }
@@ -250,7 +250,7 @@ def test_nacos_clients_without_a_login_are_rejected(migration):
     with FakeNacos({"7f": "prod"}) as nacos:
         nacos.publish("7f/shop/shop.yml", "a: 1")
         migration.execute(nacos.url, "nacos")
-        migration.cli("app", "set", "shop", "--no-anonymous-read", "prod")
+        migration.cli("env", "set", "prod", "--no-anonymous-read")
         assert migration.causes() == {"anonymous_refused": {"shop/shop.yml"}}
 
 
@@ -285,8 +285,10 @@ def test_nacos_export_loses_a_data_id_that_begins_with_a_dot(migration):
     files = {".metadata.yml": json.dumps({"metadata": listed}), "shop/a": "1"}
     (migration.cli.home / "all.zip").write_bytes(make_uncompressed_zip(files | {"shop/.env": "SIZE=5"}))
     (migration.cli.home / "lost.zip").write_bytes(make_uncompressed_zip(files))
-    migration.cli("apply", "all.zip", "--to", "dev", "--from", "nacos", "--verify")
-    result = migration.cli.json("apply", "lost.zip", "--to", "staging", "--from", "nacos", "--verify", expect=1)
+    migration.cli("migrate", "import", "all.zip", "--to", "dev", "--from", "nacos", "--verify")
+    result = migration.cli.json(
+        "migrate", "import", "lost.zip", "--to", "staging", "--from", "nacos", "--verify", expect=1
+    )
     assert [(difference["request"], difference["cause"]) for difference in result["verification"]["differences"]] == [
         ("shop/.env", "missing")
     ]

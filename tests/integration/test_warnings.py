@@ -56,7 +56,7 @@ def test_warnings_are_in_the_language_of_the_user(cli, node, app, address, tmp_p
 def test_an_import_from_spring_warns_only_about_spring_boot(cli, app, tmp_path):
     (tmp_path / "repo").mkdir()
     (tmp_path / "repo" / f"{app}.yml").write_text("country: NO\n---\nday: 2026-12-18\n")
-    output = cli("apply", tmp_path / "repo", "--to", "dev", "--from", "spring", "--dry-run").stderr
+    output = cli("migrate", "import", tmp_path / "repo", "--to", "dev", "--from", "spring", "--dry-run").stderr
     problem = format_message("parsers_read_text", parsers="Spring Boot", count=1, text="NO", value="false")
     assert f"{problem}. {format_message('fix_quote_string')}" in output
     assert "PyYAML" not in output

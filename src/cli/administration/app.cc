@@ -13,6 +13,7 @@
 #include "cli/session.h"
 #include "cli/structured_output.h"
 #include "contract/scopes/applications.h"
+#include "contract/scopes/environments.h"
 
 namespace cc::cli {
 namespace {
@@ -116,6 +117,12 @@ Result<> set_application(Session& session, const AppOptions& options) {
   if (!options.allow_anonymous_environments.empty() && !ApplicationNameFormatter(session).is_shared(change.name))
     session.notice_text =
         tr("Clients without a credential get shared configs only if the shared application has --anonymous-read too.");
+  for (const std::string& name : options.deny_anonymous_environments) {
+    if (const auto environment = session.call(contract::kReadEnvironment, {name});
+        environment && environment->anonymous_read)
+      session.add_notice(
+          tr("All of {0} is still open. To close it: config-center env set {0} --no-anonymous-read", name));
+  }
   return session.call_and_print(contract::kPutApplication, change, tr("change the application \"{}\"", change.name),
                                 tr("changed the application \"{}\"\n", change.name));
 }

@@ -26,7 +26,7 @@ struct AccessReportOptions {
 };
 
 std::string format_access_reasons(const contract::AccessReportEntry& entry, const ApplicationNameFormatter& names) {
-  if (entry.kind == "anonymous") return entry.reasons.empty() ? "security.anonymous_read" : "app set --anonymous-read";
+  if (entry.kind == "anonymous") return entry.reasons.empty() ? "security.anonymous_read" : "--anonymous-read";
   std::vector<std::string> reasons;
   for (const contract::AccessReason& reason : entry.reasons) {
     const std::string grant = format_grants({reason.grant}, names);

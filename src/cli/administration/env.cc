@@ -24,7 +24,7 @@ namespace {
 
 struct EnvOptions {
   EnvironmentUpdate change;  // with the options that need no conversion
-  bool production = false, no_production = false;
+  bool production = false, no_production = false, anonymous_read = false, no_anonymous_read = false;
   std::vector<std::string> refuse_warnings, exempt;
   std::string copy_from;
   ChangeRuleOptions rules;
@@ -34,6 +34,7 @@ Result<EnvironmentUpdate> build_environment_change(const EnvOptions& options) {
   EnvironmentUpdate change = options.change;
   if (change.color == "none") change.color = "";
   if (options.production || options.no_production) change.production = options.production;
+  if (options.anonymous_read || options.no_anonymous_read) change.anonymous_read = options.anonymous_read;
   if (!options.refuse_warnings.empty()) change.refuse_warnings = options.refuse_warnings;
   if (options.refuse_warnings == std::vector<std::string>{"none"}) change.refuse_warnings.emplace();
   if (!options.exempt.empty()) change.exempt_applications = options.exempt;
@@ -125,7 +126,7 @@ Result<> set_environment(Session& session, const EnvOptions& options) {
   if (contract::to_json(change).as_object().empty()) {
     return usage_error(
         tr("no changes: specify --description, --order, --color, --production, --refuse-warnings, --approvals, "
-           "--freeze, --steps or --exempt"));
+           "--freeze, --steps, --exempt or --anonymous-read"));
   }
   TRY(const auto before, session.call(contract::kReadEnvironment, {change.name}));
   TRYV(confirm_if_rules_weakened(session, before, change));
@@ -155,6 +156,8 @@ void add_environment_options(CLI::App& command, EnvOptions& options) {
                   "Reject content that parsers read differently: all, none, or rule codes from lint")
       ->type_name("CODE,...")
       ->delimiter(',');
+  command.add_flag("--anonymous-read", options.anonymous_read,
+                   "Let anyone read the configs of all its applications, except secret ones");
   add_change_rule_options(command, options.rules);
   command
       .add_option("--exempt", options.exempt,
@@ -198,6 +201,8 @@ void add_env_command(CLI::App& root, Session& session) {
   command = add_named_command("set", "Change an environment's settings");
   add_environment_options(*command, *options);
   command->add_flag("--no-production", options->no_production, "Do not mark as production")->excludes("--production");
+  command->add_flag("--no-anonymous-read", options->no_anonymous_read, "Require a credential again")
+      ->excludes("--anonymous-read");
   add_no_freezes_flag(*command, options->rules);
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);

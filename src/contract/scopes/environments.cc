@@ -28,6 +28,8 @@ RecordDescriptor describe(TypeTag<WireFreeze> tag) {
 
 namespace {
 
+constexpr std::string_view kAnonymousReadDescription =
+    "Whether all callers read the configs of all its applications, except secret ones";
 constexpr std::string_view kExemptDescription =
     "The applications for which writes by Consul, Nacos and Apollo are published at once, although steps are required";
 
@@ -126,7 +128,9 @@ RecordDescriptor describe(TypeTag<Environment> tag) {
           .omit_empty()
           .with_schema(R"({"minimum": 1, "maximum": 10})"),
       member<&T::freezes>("freezes").omit_empty(), member<&T::steps>("steps", "Absent: changes are published at once"),
-      member<&T::exempt_applications>("exempt", kExemptDescription).omit_empty(), ignored_member<&T::revision>());
+      member<&T::exempt_applications>("exempt", kExemptDescription).omit_empty(),
+      member<&T::anonymous_read>("anonymous_read", kAnonymousReadDescription).omit_empty(),
+      ignored_member<&T::revision>());
 }
 
 RecordDescriptor describe(TypeTag<EffectiveTeamRules> tag) {
@@ -177,7 +181,8 @@ RecordDescriptor describe(TypeTag<EnvironmentUpdate> tag) {
       member<&T::freezes>("freezes", "Replaces all freeze times; []: none"),
       member<&T::added_freezes>("add_freezes", "Freeze times to add").omit_empty(),
       member<&T::steps>("steps", "Require steps for each change; {}: the default steps; null: none"),
-      member<&T::exempt_applications>("exempt", kExemptDescription));
+      member<&T::exempt_applications>("exempt", kExemptDescription),
+      member<&T::anonymous_read>("anonymous_read", kAnonymousReadDescription));
 }
 
 RecordDescriptor describe(TypeTag<CopyEnvironmentRequest> tag) {

@@ -38,7 +38,9 @@ Result<ThirdPartyRelease> read_source_release(const json::value& value) {
   ThirdPartyRelease release{.author = string_member(*object, "author"),
                             .comment = string_member(*object, "comment"),
                             .content = string_member(*object, "content"),
-                            .encrypted_data_key = string_member(*object, "encrypted_data_key")};
+                            .encrypted_data_key = string_member(*object, "encrypted_data_key"),
+                            .is_rollback = string_member(*object, "kind") == "rollback",
+                            .is_deletion = string_member(*object, "kind") == "deletion"};
   if (object->contains("time")) {
     TRY(release.time, parse_timestamp(string_member(*object, "time")));
   }
@@ -65,6 +67,7 @@ json::object source_release_json(const ThirdPartyRelease& release) {
   json::object object{{"author", release.author}, {"comment", release.comment}, {"content", release.content}};
   if (release.time != Timestamp{}) object["time"] = format_timestamp(release.time);
   if (!release.encrypted_data_key.empty()) object["encrypted_data_key"] = release.encrypted_data_key;
+  if (release.is_rollback || release.is_deletion) object["kind"] = release.is_deletion ? "deletion" : "rollback";
   return object;
 }
 

@@ -25,6 +25,8 @@ struct ThirdPartyRelease {
   Timestamp time{};  // the epoch if unknown
   std::string comment{};
   std::string content{}, encrypted_data_key{};  // only set in `earlier_releases`
+  bool is_rollback = false;                     // to the latest release with this content
+  bool is_deletion = false;                     // only in `earlier_releases`
   bool operator==(const ThirdPartyRelease&) const = default;
 };
 

@@ -53,6 +53,26 @@ Result<SourceClient> log_in_to_portal(const SourceOptions& options, json::value&
   return portal;
 }
 
+// The display names of a portal's users. Both are empty if it has a directory, which marks no user as enabled.
+struct PortalUsers {
+  std::map<std::string, std::string> enabled;
+  UserNames disabled;
+};
+
+Result<PortalUsers> fetch_portal_users(SourceClient& portal) {
+  TRY(const json::value listed, portal.get_json("/users?keyword=&includeInactiveUsers=true&limit=100000"));
+  PortalUsers users;
+  for (const json::value& entry : array_or_empty(listed)) {
+    if (string_field(entry, "enabled") == "1") {
+      users.enabled.emplace(string_field(entry, "userId"), string_field(entry, "name"));
+    } else {
+      users.disabled.insert(string_field(entry, "userId"));
+    }
+  }
+  if (users.enabled.empty()) users.disabled.clear();
+  return users;
+}
+
 UserNames parse_user_ids(const json::value& roles, std::string_view member) {
   UserNames names;
   for (const json::value& entry : array_or_empty(roles, member))
@@ -97,6 +117,8 @@ class ApolloPlanBuilder {
   Result<MigrationPlan> build_from_portal() && {
     json::value system;
     TRY(SourceClient portal, log_in_to_portal(options_, system));
+    plan_.server_url = options_.url;
+    plan_.user = options_.user;
     Result<> failure;
     for (const json::value& entry : array_or_empty(system, "environments")) {
       const std::string name = string_field(entry, "env"), addresses = string_field(entry, "metaServerAddress");
@@ -138,6 +160,7 @@ class ApolloPlanBuilder {
  private:
   Result<> add_environment(const std::string& name) {
     TRY(SourceEnvironment source, fetch_source_environment(plan_, name, options_, {}));
+    plan_.environments[name].anonymous_read = !source.needs_credential;
     for (const ApolloApplication& application : source.apollo_applications) {
       const auto [index, is_new] = indexes_.emplace(application.id, applications_.size());
       if (is_new) applications_.push_back({.info = application});
@@ -145,11 +168,11 @@ class ApolloPlanBuilder {
         applications_[index->second].namespaces.push_back({.environment = name, .ns = ns});
         if (ns.is_public)
           plan_.applications[plan_.shared_application].anonymous_read |=
-              !source.auth_by_application[plan_.shared_application].needs_credential;
+              source.needs_credential && !source.auth_by_application[plan_.shared_application].needs_credential;
       }
       PlannedApplication& planned = plan_.applications[application.id];
       const ClientAuthInfo& access = source.auth_by_application[application.id];
-      planned.anonymous_read |= !access.needs_credential;
+      planned.anonymous_read |= source.needs_credential && !access.needs_credential;
       if (!access.secrets_by_key_id.empty())
         planned.comments.emplace_back(
             errors::PlanAccessKeys{.count = access.secrets_by_key_id.size(), .environment = name});
@@ -157,19 +180,13 @@ class ApolloPlanBuilder {
     return {};
   }
 
-  // A portal with a directory marks no user as enabled. A local user would keep such a person from logging in here.
+  // With a directory, a local user would keep a person from logging in here.
   Result<> add_users(SourceClient& portal) {
-    TRY(const json::value users, portal.get_json("/users?keyword=&includeInactiveUsers=true&limit=100000"));
-    const auto is_enabled = [](const json::value& entry) { return string_field(entry, "enabled") == "1"; };
-    uses_ldap_ = std::ranges::none_of(array_or_empty(users), is_enabled);
-    if (uses_ldap_) return {};
-    for (const json::value& entry : array_or_empty(users)) {
-      if (is_enabled(entry)) {
-        plan_.users[string_field(entry, "userId")].display_name = string_field(entry, "name");
-      } else {
-        disabled_users_.insert(string_field(entry, "userId"));
-      }
-    }
+    TRY(const PortalUsers users, fetch_portal_users(portal));
+    uses_ldap_ = users.enabled.empty();
+    for (const auto& [user, display_name] : users.enabled)
+      plan_.users[user].display_name = display_name;
+    disabled_users_ = users.disabled;
     if (!disabled_users_.empty())
       plan_.not_migrated.emplace_back(errors::PlanLeftDisabledUsers{.names = disabled_users_});
     return {};
@@ -222,11 +239,12 @@ class ApolloPlanBuilder {
     std::map<std::string, std::vector<NamespaceRoles>> shared;
     for (const NamespaceRoles& entry : application.namespaces)
       (entry.ns.is_public ? shared[entry.ns.name] : private_namespaces).push_back(entry);
-    add_editors(info.id, {.application = info.id},
-                compute_user_roles(info.id, private_namespaces, application.masters));
+    const UserRoles roles = compute_user_roles(info.id, private_namespaces, application.masters);
+    add_editors(info.id, {.application = info.id}, roles.complete);
+    add_editors(info.id + "-partial", {.application = info.id}, roles.partial, true);
     for (const auto& [name, occurrences] : shared) {
       // Only the roles for a team apply to one shared config, so one with editors needs a team of its own.
-      const RolesByUser editors = compute_user_roles(name, occurrences, application.masters);
+      const RolesByUser editors = compute_user_roles(name, occurrences, application.masters).complete;
       const std::string owner = editors.empty() ? team : add_team(name, owners);
       plan_.teams[owner].shared_configs.insert(occurrences.front().ns.config_name());
       add_editors(name, {.team = owner}, editors);
@@ -236,9 +254,13 @@ class ApolloPlanBuilder {
   using RoleByEnvironment = std::map<std::string, Role>;
   using RolesByUser = std::map<std::string, RoleByEnvironment>;
 
-  // The role that each user has for all of these namespaces in an environment.
-  RolesByUser compute_user_roles(const std::string& subject, const std::vector<NamespaceRoles>& namespaces,
-                                 const UserNames& masters) {
+  // The role that each user has for all namespaces in an environment, and a higher one that they have for only some.
+  struct UserRoles {
+    RolesByUser complete, partial;
+  };
+
+  UserRoles compute_user_roles(const std::string& subject, const std::vector<NamespaceRoles>& namespaces,
+                               const UserNames& masters) {
     std::map<std::string, std::size_t> counts;                                // by environment
     std::map<std::pair<std::string, std::string>, std::multiset<Role>> held;  // by user and environment
     for (const NamespaceRoles& entry : namespaces) {
@@ -247,13 +269,15 @@ class ApolloPlanBuilder {
         if (!masters.contains(user) && !disabled_users_.contains(user)) held[{user, entry.environment}].insert(role);
       }
     }
-    RolesByUser out;
+    UserRoles out;
     UserNames partial;
     for (const auto& [user_environment, roles] : held) {
       const auto& [user, environment] = user_environment;
       const Role lowest = roles.contains(Role::developer) ? Role::developer : Role::publisher;
-      if (roles.size() == counts[environment]) out[user][environment] = lowest;
-      if (roles.count(lowest) < counts[environment]) partial.insert(user);
+      if (roles.size() == counts[environment]) out.complete[user][environment] = lowest;
+      if (roles.count(lowest) == counts[environment]) continue;
+      partial.insert(user);
+      out.partial[user][environment] = roles.contains(Role::publisher) ? Role::publisher : Role::developer;
     }
     if (!partial.empty())
       plan_.not_migrated.emplace_back(errors::PlanLeftPartialRole{.names = partial, .application = subject});
@@ -261,13 +285,16 @@ class ApolloPlanBuilder {
   }
 
   // Users with the same roles become one team.
-  void add_editors(const std::string& subject, const AccessScope& scope, const RolesByUser& editors) {
+  void add_editors(const std::string& subject, const AccessScope& scope, const RolesByUser& editors,
+                   bool is_optional = false) {
     std::map<RoleByEnvironment, PlannedTeam> teams;
     for (const auto& [user, roles] : editors)
       teams[roles].members.insert(user);
     for (auto& [roles, team] : teams) {
       for (const auto& [environment, role] : roles)
         team.roles.insert({role, {environment, scope.application, scope.team}});
+      team.is_optional = is_optional;
+      if (is_optional) team.comments.emplace_back(errors::PlanOptionalTeam{.application = scope.application});
       const bool publishes =
           std::ranges::all_of(team.roles, [](const Grant& grant) { return grant.role == Role::publisher; });
       add_team(subject + (publishes ? "-publishers" : "-developers"), team);
@@ -284,6 +311,13 @@ class ApolloPlanBuilder {
 };
 
 }  // namespace
+
+Result<std::set<std::string>> fetch_disabled_apollo_users(const SourceOptions& options) {
+  json::value system;
+  TRY(SourceClient portal, log_in_to_portal(options, system));
+  TRY(PortalUsers users, fetch_portal_users(portal));
+  return std::move(users.disabled);
+}
 
 Result<MigrationPlan> plan_apollo_migration(const SourceOptions& options, const std::string& config_service_url) {
   return options.user.empty() ? ApolloPlanBuilder(options).build_from_environment(config_service_url)

@@ -41,13 +41,6 @@ bool permission_covers(std::string_view permission, std::string_view resource) {
          std::ranges::equal(resource.substr(resource.size() - permission.size()), permission, is_equal);
 }
 
-// Nacos calls a user of LDAP `LDAP_name`. The prefix stays if another user has that name.
-std::string target_user_name(const std::string& user, const NacosAccounts& accounts) {
-  constexpr std::string_view kLdapPrefix = "LDAP_";
-  if (!user.starts_with(kLdapPrefix) || accounts.password_hashes.contains(user.substr(kLdapPrefix.size()))) return user;
-  return user.substr(kLdapPrefix.size());
-}
-
 class NacosPlanBuilder {
  public:
   NacosPlanBuilder(NacosClient server, const SourceOptions& options, const NameMappings& mappings)
@@ -58,11 +51,14 @@ class NacosPlanBuilder {
               .user = options.user,
               .shared_application = options.target.shared_application} {}
 
-  Result<MigrationPlan> build(const std::set<std::string>& environments) && {
+  Result<MigrationPlan> build(const std::set<std::string>& environments, const std::set<std::string>& whole_groups) && {
     add_environments(environments);
     TRYV(read_accounts());
     TRYV(list_configs());
-    add_mappings();
+    for (auto& [name, environment] : plan_.environments)
+      environment.anonymous_read = allows_anonymous_;
+    if (allows_anonymous_) plan_.not_migrated.emplace_back(errors::PlanLeftAnonymousWrites{});
+    add_mappings(whole_groups);
     add_applications();
     plan_.not_migrated.emplace_back(errors::PlanLeftOfNacos{.count = kMaxHistoryReleases});
     return std::move(plan_);
@@ -112,7 +108,7 @@ class NacosPlanBuilder {
       plan_.not_migrated.emplace_back(errors::PlanLeftAccounts{.cause = accounts.error()});
       return {};
     }
-    permissions_ = std::move(accounts->permissions);
+    permissions_ = accounts->permissions;
     permissions_.push_back({.role = kNacosAdminRole, .resource = "*", .action = "rw"});
     std::erase_if(permissions_, [&](const NacosPermission& permission) {
       return !accounts->members_by_role.contains(permission.role);
@@ -123,13 +119,13 @@ class NacosPlanBuilder {
             errors::PlanLeftExpression{.resource = permission.resource, .role = permission.role});
     }
     for (const auto& [user, hash] : accounts->password_hashes) {
-      const std::string name = target_user_name(user, *accounts);
-      plan_.users[name].use_existing = name != user;
+      const std::string name = accounts->name_here(user);
+      plan_.users[name] = {.permissions = accounts->digest_permissions(user), .use_existing = name != user};
     }
     for (const auto& [role, users] : accounts->members_by_role) {
       std::set<std::string>& members = plan_.teams[role].members;
       for (const std::string& user : users) {
-        if (accounts->password_hashes.contains(user)) members.insert(target_user_name(user, *accounts));
+        if (accounts->password_hashes.contains(user)) members.insert(accounts->name_here(user));
       }
       if (role == kNacosAdminRole) plan_.teams[role].comments.emplace_back(errors::PlanNacosAdministrators{});
     }
@@ -179,7 +175,7 @@ class NacosPlanBuilder {
   }
 
   // Existing mappings are kept. A group that is already split only gains mappings for its new services.
-  void add_mappings() {
+  void add_mappings(const std::set<std::string>& whole_groups) {
     GroupSplitHints hints{.permissions = permissions_, .shared_application = plan_.shared_application};
     for (const auto& [id, name] : environment_names_)
       hints.profiles.insert(name);
@@ -188,7 +184,8 @@ class NacosPlanBuilder {
     }
     std::vector<NacosConfigInfo> unmapped;
     for (const auto& [source, entry] : configs_) {
-      if (existing_mappings_.resolve_nacos_application(entry.group, entry.data_id) == entry.group)
+      if (!whole_groups.contains(entry.group) &&
+          existing_mappings_.resolve_nacos_application(entry.group, entry.data_id) == entry.group)
         unmapped.push_back(entry);
     }
     for (const auto& [name, application] : split_groups_into_applications(unmapped, hints))
@@ -209,7 +206,7 @@ class NacosPlanBuilder {
     for (const NacosGrant& nacos_grant : global_grants)
       add_grant(nacos_grant, "", true);
     for (const auto& [name, configs] : applications) {
-      plan_.applications[name].anonymous_read = allows_anonymous_;
+      plan_.applications.try_emplace(name);
       add_description(name, configs);
       add_roles(name, configs, global_grants);
     }
@@ -276,9 +273,10 @@ class NacosPlanBuilder {
 }  // namespace
 
 Result<MigrationPlan> plan_nacos_migration(const SourceOptions& options, const NameMappings& mappings,
-                                           const std::set<std::string>& environments) {
+                                           const std::set<std::string>& environments,
+                                           const std::set<std::string>& whole_groups) {
   TRY(NacosClient server, NacosClient::connect(options));
-  return NacosPlanBuilder(std::move(server), options, mappings).build(environments);
+  return NacosPlanBuilder(std::move(server), options, mappings).build(environments, whole_groups);
 }
 
 }  // namespace cc::importers

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "documents/keys/nested_keys.h"
 #include "documents/settings/yaml_field_reader.h"
@@ -16,6 +17,23 @@
 namespace cc::importers {
 namespace {
 
+constexpr std::size_t kMaxMigrationName = 64;
+
+bool is_migration_name_character(char c) {
+  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '-' || c == '_';
+}
+
+// Returns the name here of each entry.
+template <class Entry>
+std::map<std::string, std::string> rename_entries(std::map<std::string, Entry>& entries) {
+  std::map<std::string, std::string> names;
+  for (auto& [name, entry] : std::exchange(entries, {})) {
+    names[name] = entry.new_name.empty() ? name : entry.new_name;
+    entries.emplace(names[name], std::move(entry));
+  }
+  return names;
+}
+
 // Names come from the source server, so they are escaped to keep them from breaking out of a value or comment.
 class PlanWriter {
  public:
@@ -23,7 +41,9 @@ class PlanWriter {
 
   std::string write(const MigrationPlan& plan) && {
     write_comment("", errors::PlanAbout{});
-    write_value("", "from", plan.product_name());
+    write_value("", "from", std::string(product_name(plan.kind)));
+    write_comment("", errors::PlanAboutName{});
+    write_value("", "name", plan.name);
     write_value("", "server", plan.server_url);
     write_value("", "user", plan.user);
     write_value("", "shared_application", plan.shared_application);
@@ -76,9 +96,17 @@ class PlanWriter {
     for (const auto& [name, entry] : entries) {
       for (const MessageArg& item : entry.comments)
         write_comment("  ", item);
+      const std::size_t start = out_.size();
       out_ += fmt::format("  {}:", format_yaml_string(name));
       write_entry(entry);
+      if constexpr (requires { entry.is_optional; }) {
+        if (entry.is_optional) comment_out(start);
+      }
     }
+  }
+  void comment_out(std::size_t start) {
+    for (std::size_t line = start; line < out_.size(); line = out_.find('\n', line) + 1)
+      out_.insert(line, "#");
   }
 
   void write_entry(const PlannedMapping& mapping) {
@@ -86,8 +114,11 @@ class PlanWriter {
   }
   void write_entry(const PlannedEnvironment& environment) {
     out_ += fmt::format("\n{}to: {}\n", kEntryIndent, format_yaml_string(environment.target));
+    write_flag("existing", environment.use_existing);
+    write_flag("anonymous_read", environment.anonymous_read);
     write_value(kEntryIndent, "description", environment.description);
     write_value(kEntryIndent, "namespace", environment.nacos_namespace);
+    write_value(kEntryIndent, "new_namespace", environment.new_nacos_namespace);
     write_value(kEntryIndent, "config_service", environment.config_service_url);
     write_value(kEntryIndent, "admin_service", environment.admin_service_url);
   }
@@ -99,11 +130,14 @@ class PlanWriter {
   }
   void write_entry(const PlannedUser& user) {
     out_ += '\n';
+    write_value(kEntryIndent, "to", user.new_name);
     write_value(kEntryIndent, "name", user.display_name);
+    write_value(kEntryIndent, "permissions", user.permissions);
     write_flag("existing", user.use_existing);
   }
   void write_entry(const PlannedTeam& team) {
     out_ += '\n';
+    write_value(kEntryIndent, "to", team.new_name);
     write_value(kEntryIndent, "description", team.description);
     write_flag("existing", team.use_existing);
     write_list("admins", team.admins);
@@ -131,15 +165,25 @@ class PlanReader {
     std::string product;
     root.read_required("from", product, "nacos");
     plan_.kind = product == "nacos" ? SourceKind::nacos : SourceKind::apollo;
-    if (!product.empty() && product != plan_.product_name()) root.add_error("from", errors::PlanProductUnknown{});
+    if (!product.empty() && product != product_name(plan_.kind)) root.add_error("from", errors::PlanProductUnknown{});
+    plan_.name = product_name(plan_.kind);
+    root.read("name", plan_.name);
+    if (const auto valid = validate_migration_name(plan_.name); !valid) root.add_error("name", valid.error());
+    if (plan_.kind == SourceKind::nacos) root.require("server", "http://nacos:8848");
+    root.read("server", plan_.server_url);
+    validate_url(plan_.server_url, root, "server");
+    root.read("user", plan_.user);
     root.read("shared_application", plan_.shared_application);
     root.read("exclude", plan_.exclude);
     root.read_map("environments",
                   [&](const std::string& name, YamlFieldReader& fields) { read_environment(name, fields); });
     if (targets_.empty()) root.add_error("environments", errors::PlanMigratesNothing{});
     root.read_map("users", [&](const std::string& name, YamlFieldReader& fields) {
-      fields.read("name", plan_.users[name].display_name);
-      fields.read("existing", plan_.users[name].use_existing);
+      PlannedUser& user = plan_.users[name];
+      read_new_name(name, fields, user.new_name, user_names_);
+      fields.read("name", user.display_name);
+      fields.read("permissions", user.permissions);
+      fields.read("existing", user.use_existing);
     });
     // Applications and teams refer to each other.
     root.read_section("teams", [&](YamlFieldReader& teams) {
@@ -150,14 +194,12 @@ class PlanReader {
     });
     root.read_map("applications",
                   [&](const std::string& name, YamlFieldReader& fields) { read_application(name, fields); });
-    if (plan_.kind == SourceKind::nacos) {
-      root.read_required("server", plan_.server_url, "http://nacos:8848");
-      validate_url(plan_.server_url, root, "server");
-      root.read("user", plan_.user);
+    if (plan_.kind == SourceKind::nacos)
       root.read_section("mappings", [&](YamlFieldReader& fields) { read_mappings(fields); });
-    }
-    root.read_map("teams",
-                  [&](const std::string& name, YamlFieldReader& fields) { read_team(plan_.teams[name], fields); });
+    root.read_map("teams", [&](const std::string& name, YamlFieldReader& fields) {
+      read_new_name(name, fields, plan_.teams[name].new_name, team_names_);
+      read_team(plan_.teams[name], fields);
+    });
   }
 
  private:
@@ -176,13 +218,24 @@ class PlanReader {
     return {names.begin(), names.end()};
   }
 
+  // `taken` maps each name here to the entry that has it.
+  static void read_new_name(const std::string& name, YamlFieldReader& fields, std::string& new_name,
+                            std::map<std::string, std::string>& taken) {
+    fields.read("to", new_name);
+    if (const auto [other, is_new] = taken.emplace(new_name.empty() ? name : new_name, name); !is_new)
+      fields.add_error("to", errors::PlanNameTwice{.other = other->second});
+  }
+
   void read_environment(const std::string& name, YamlFieldReader& fields) {
     PlannedEnvironment& environment = plan_.environments[name];
     fields.read("to", environment.target);
+    fields.read("existing", environment.use_existing);
+    fields.read("anonymous_read", environment.anonymous_read);
     fields.read("description", environment.description);
     if (plan_.kind == SourceKind::nacos) {
       fields.read_required("namespace", environment.nacos_namespace, "public");
-      if (const auto [other, is_new] = namespaces_.emplace(environment.nacos_namespace, name); !is_new)
+      fields.read("new_namespace", environment.new_nacos_namespace);
+      if (const auto [other, is_new] = namespaces_.emplace(environment.client_namespace(), name); !is_new)
         fields.add_error("namespace", errors::PlanValueTwice{.other = other->second});
     } else {
       if (!environment.target.empty()) fields.require("config_service", "http://apollo-config:8080");
@@ -208,15 +261,12 @@ class PlanReader {
 
   // A target needs no entry under `applications`, so adding one line is enough to split a group further.
   void read_mappings(YamlFieldReader& fields) {
-    const bool are_all_open =
-        !plan_.applications.empty() &&
-        std::ranges::all_of(plan_.applications, [](const auto& item) { return item.second.anonymous_read; });
     for (const YamlFieldReader::Key& item : fields.keys()) {
       std::string& target = plan_.mappings[item.name].application;
       fields.read(item.name, target);
       if (const auto valid = validate(NameMappingEntry{NameMappingKind::nacos_group, item.name, target}); !valid)
         fields.add_error(item.name, valid.error());
-      plan_.applications.emplace(target, PlannedApplication{.anonymous_read = are_all_open});
+      plan_.applications.try_emplace(target);
     }
   }
 
@@ -246,15 +296,60 @@ class PlanReader {
 
   MigrationPlan& plan_;
   std::map<std::string, std::string> targets_, namespaces_;  // Each maps to the plan environment that uses it.
+  std::map<std::string, std::string> user_names_, team_names_;
 };
 
 }  // namespace
+
+std::string default_migration_name(SourceKind kind, std::string_view url) {
+  std::string name(product_name(kind));
+  if (url.empty()) return name;
+  url.remove_prefix(url.find("://") + 3);
+  while (url.ends_with('/'))
+    url.remove_suffix(1);
+  if (url.ends_with("/nacos")) url.remove_suffix(std::string_view("/nacos").size());
+  name += '-';
+  for (const char c : url)
+    name += is_migration_name_character(c) ? to_ascii_lower(c) : '-';
+  constexpr std::size_t kDigestSize = 8;
+  if (name.size() <= kMaxMigrationName) return name;
+  return name.substr(0, kMaxMigrationName - kDigestSize) + sha256_hex(name).substr(0, kDigestSize);
+}
+
+Result<> validate_migration_name(std::string_view name) {
+  if (!name.empty() && name.size() <= kMaxMigrationName && std::ranges::all_of(name, is_migration_name_character))
+    return {};
+  return fail(errors::MigrationNameInvalid{.name = name, .max = kMaxMigrationName});
+}
+
+MigrationPlan apply_new_names(MigrationPlan plan) {
+  for (auto& [name, user] : plan.users)
+    user.source_name = name;
+  auto users = rename_entries(plan.users), teams = rename_entries(plan.teams);
+  for (auto& [name, application] : plan.applications)
+    application.team = teams[application.team];
+  for (auto& [name, team] : plan.teams) {
+    for (std::set<std::string>* const members : {&team.admins, &team.members}) {
+      for (const std::string& user : std::exchange(*members, {}))
+        members->insert(users[user]);
+    }
+    for (Grant grant : std::exchange(team.roles, {})) {
+      grant.scope.team = teams[grant.scope.team];
+      team.roles.insert(std::move(grant));
+    }
+  }
+  return plan;
+}
+
+bool is_excluded(const MigrationPlan& plan, const SourceConfig& config) {
+  return matches_any_pattern(config.source_name, plan.exclude) || matches_any_pattern(config.name, plan.exclude);
+}
 
 std::vector<NameMappingEntry> planned_mappings(const MigrationPlan& plan) {
   std::vector<NameMappingEntry> mappings;
   for (const auto& [name, item] : plan.environments) {
     if (plan.kind == SourceKind::nacos && !item.target.empty())
-      mappings.push_back({NameMappingKind::nacos_namespace, item.nacos_namespace, item.target});
+      mappings.push_back({NameMappingKind::nacos_namespace, item.client_namespace(), item.target});
   }
   for (const auto& [name, item] : plan.mappings)
     mappings.push_back({NameMappingKind::nacos_group, name, item.application});

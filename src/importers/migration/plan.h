@@ -24,11 +24,18 @@ using PlanComments = std::vector<MessageArg>;
 inline constexpr std::string_view kUnnamedEnvironment = "default";
 
 struct PlannedEnvironment {
-  std::string target{};  // The environment to migrate to. If empty, this one is skipped.
+  std::string target{};         // The environment to migrate to. If empty, this one is skipped.
+  bool use_existing = false;    // Share it with another migration.
+  bool anonymous_read = false;  // Applies only while the source needs no credential for any application.
   std::string description{};
   std::string nacos_namespace{};
+  std::string new_nacos_namespace{};                      // What its clients must send here instead, if anything.
   std::string config_service_url{}, admin_service_url{};  // Apollo only. An empty admin URL is discovered.
   PlanComments comments{};
+
+  const std::string& client_namespace() const {
+    return new_nacos_namespace.empty() ? nacos_namespace : new_nacos_namespace;
+  }
 };
 
 struct PlannedMapping {
@@ -43,12 +50,17 @@ struct PlannedApplication {
 };
 
 struct PlannedUser {
+  std::string new_name{};     // Its name here, if that differs.
+  std::string source_name{};  // Set by apply_new_names().
+  std::string permissions{};  // Nacos only: NacosAccounts::digest_permissions() when the plan was written.
   std::string display_name{};
   bool use_existing = false;  // Use the existing user with this name instead of creating one.
   PlanComments comments{};
 };
 
 struct PlannedTeam {
+  std::string new_name{};    // Its name here, if that differs.
+  bool is_optional = false;  // It is written as a comment, because it would give its members more than they had.
   std::string description{};
   bool use_existing = false;  // Use the existing team with this name instead of creating one.
   std::set<std::string> admins{}, members{};
@@ -59,7 +71,8 @@ struct PlannedTeam {
 
 struct MigrationPlan {
   SourceKind kind = SourceKind::apollo;
-  std::string server_url{}, user{};  // Nacos only.
+  std::string name{};                // Of the migration. Everything that it creates records this.
+  std::string server_url{}, user{};  // For Apollo, those of the portal, if any.
   std::string shared_application = "application";
   std::map<std::string, PlannedEnvironment> environments{};  // Keyed by name in the source.
   std::map<std::string, PlannedMapping> mappings{};          // Nacos only; keyed by GROUP or GROUP/PATTERN.
@@ -67,10 +80,17 @@ struct MigrationPlan {
   std::map<std::string, PlannedTeam> teams{};
   std::map<std::string, PlannedUser> users{};
   std::vector<std::string> exclude{};  // Patterns of source names to skip.
+  PlanComments collisions{};           // With what is already here, and how the plan avoids them.
   PlanComments not_migrated{};
-
-  std::string product_name() const { return kind == SourceKind::apollo ? "apollo" : "nacos"; }
 };
+
+// Returns a name for the migration from a server, such as "nacos-config.example-8848". Without a URL it is the product.
+std::string default_migration_name(SourceKind kind, std::string_view url);
+Result<> validate_migration_name(std::string_view name);
+// Returns the plan with its users and teams under the names that they have here.
+MigrationPlan apply_new_names(MigrationPlan plan);
+// Returns true if the config matches one of the plan's exclude patterns.
+bool is_excluded(const MigrationPlan& plan, const SourceConfig& config);
 
 // Returns the plan's mappings for migrated Nacos namespaces and for groups.
 std::vector<NameMappingEntry> planned_mappings(const MigrationPlan& plan);

@@ -16,8 +16,12 @@ namespace cc::importers {
 // config service of one environment, or its admin service if `config_service_url` is not empty.
 Result<MigrationPlan> plan_apollo_migration(const SourceOptions& options, const std::string& config_service_url);
 
-// `mappings` and `environments` are those that already exist in the target cluster.
+// Returns the users that the portal at SourceOptions::url has disabled.
+Result<std::set<std::string>> fetch_disabled_apollo_users(const SourceOptions& options);
+
+// `mappings` and `environments` are those that already exist in the target cluster. `whole_groups` are not split.
 Result<MigrationPlan> plan_nacos_migration(const SourceOptions& options, const NameMappings& mappings,
-                                           const std::set<std::string>& environments);
+                                           const std::set<std::string>& environments,
+                                           const std::set<std::string>& whole_groups);
 
 }  // namespace cc::importers

@@ -17,13 +17,16 @@
 namespace cc::importers {
 
 struct SourceEnvironment {
-  std::string source_id{};                                      // See model/migration.h.
   std::vector<SourceConfig> configs{};                          // Listed without their contents.
   std::map<std::string, ClientAuthInfo> auth_by_application{};  // Keyed by target application.
+  bool needs_credential = true;                                 // For any application, also one that it lacks.
   std::vector<ApolloApplication> apollo_applications{};
   // Fills in the contents of a batch copied from `configs`. Blocks.
   std::function<Result<>(std::span<SourceConfig>, const NeedsHistoryPredicate&)> fetch_configs{};
 };
+
+// Returns the source, as in model/migration.h, of an environment of the plan.
+std::string make_source_id(const MigrationPlan& plan, const std::string& environment_name);
 
 // Returns `base_options` with the URL and target of the given environment, which must be in the plan.
 SourceOptions make_source_options(const MigrationPlan& plan, const std::string& environment_name,

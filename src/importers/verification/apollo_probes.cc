@@ -149,8 +149,11 @@ class ApolloProbePlanner {
       for (const ApolloNamespace& ns : application.namespaces)
         add_instance_probes(ns);
     }
-    plan_.coverage_gaps.try_emplace(plan_.probes.empty() ? CoverageGap::clients_unknown
-                                                         : CoverageGap::apollo_old_clients);
+    if (plan_.probes.empty()) {
+      plan_.coverage_gaps[CoverageGap::clients_unknown].insert(scope_.source_options.target.environment);
+    } else {
+      plan_.coverage_gaps.try_emplace(CoverageGap::apollo_old_clients);
+    }
     for (const auto& [read, own] : reads_)
       add_cluster_probes(read.first, read.second, own);
     add_access_probes();

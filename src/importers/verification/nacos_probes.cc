@@ -46,6 +46,10 @@ std::map<NacosConfigName, ObservedContent> parse_export_contents(std::span<const
   return contents;
 }
 
+const std::string& target_namespace(const VerificationScope& scope, const std::string& namespace_id) {
+  return scope.target_namespace.empty() ? namespace_id : scope.target_namespace;
+}
+
 class NacosProbePlanner {
  public:
   NacosProbePlanner(const VerificationScope& scope, NameMappings mappings, const std::string& namespace_id)
@@ -89,13 +93,14 @@ class NacosProbePlanner {
     add_extra_config_findings(scope_, listed_, plan_);
     report_other_namespaces();
     plan_.coverage_gaps.try_emplace(CoverageGap::nacos_unlisted);
-    if (!catalog_.has_client_list) plan_.coverage_gaps.try_emplace(CoverageGap::clients_unknown);
+    if (!catalog_.has_client_list)
+      plan_.coverage_gaps[CoverageGap::clients_unknown].insert(scope_.source_options.target.environment);
     return std::move(plan_);
   }
 
  private:
   ConfigAddress to_address(const NacosConfigName& name) const {
-    return mappings_.resolve_nacos_address(namespace_id_, name.group, name.data_id);
+    return mappings_.resolve_nacos_address(target_namespace(scope_, namespace_id_), name.group, name.data_id);
   }
   void add_finding(const std::string& subject, Finding::Kind kind) {
     plan_.findings.push_back({.subject = subject, .kind = kind});
@@ -136,14 +141,17 @@ class NacosProbePlanner {
 
   Probe make_probe(const NacosConfigName& name) const {
     const ConfigAddress address = to_address(name);
-    const std::string target = "/v1/cs/configs?" + catalog_.v1_query_string(name);
-    const std::string path = has_v1_api_ ? target : "/v3/client/cs/config?" + catalog_.v3_query_string(name);
+    const auto path = [&](const std::string& tenant) {
+      const NacosCatalog server{.tenant = tenant};
+      return has_v1_api_ ? "/v1/cs/configs?" + server.v1_query_string(name)
+                         : "/v3/client/cs/config?" + server.v3_query_string(name);
+    };
     return {.name = name.to_string(),
             .application = address.application,
             .config_id = name.to_string(),
             .format = has_v1_api_ ? ResponseFormat::nacos_config : ResponseFormat::nacos_v3_config,
-            .source_path = path,
-            .target_path = "/nacos" + path,
+            .source_path = path(catalog_.tenant),
+            .target_path = "/nacos" + path(target_namespace(scope_, catalog_.tenant)),
             .credential = allows_anonymous_ ? anonymous_credential() : nullptr,
             .is_secret_in_target = scope_.target_config(address).is_secret};
   }
@@ -196,11 +204,13 @@ class NacosProbePlanner {
   Result<> add_user_probes(const std::string& user, const std::string& password, std::size_t reads,
                            const RequestSender& send_to_target) {
     TRY(const SourceClient logged_in, connect_as(user, password));
+    const auto renamed = scope_.renamed_users.find(user);
+    const std::string& name = renamed == scope_.renamed_users.end() ? user : renamed->second;
     const http::ClientRequest login{
         .method = "POST",
         .target = "/nacos/v1/auth/login",
         .headers = {{"Content-Type", "application/x-www-form-urlencoded"}},
-        .body = fmt::format("username={}&password={}", percent_encode(user), percent_encode(password))};
+        .body = fmt::format("username={}&password={}", percent_encode(name), percent_encode(password))};
     TRY(const http::ClientResponse response, send_to_target(login));
     const std::string token = importers::string_field(parse_json_or_null(response.body), "accessToken");
     if (token.empty()) {
@@ -246,8 +256,9 @@ Result<ProbePlan> plan_nacos_probes(const VerificationScope& scope, const std::s
                                     const RequestSender& send_to_target) {
   TRY(NameMappings mappings, scope.source_options.target.load_mappings());
   // Each config would differ for this one cause.
-  if (mappings.resolve(NameMappingKind::nacos_namespace, namespace_id) != scope.source_options.target.environment)
-    return ProbePlan{.findings = {{.subject = namespace_id, .kind = Finding::Kind::namespace_not_mapped}}};
+  const std::string& id = target_namespace(scope, namespace_id);
+  if (mappings.resolve(NameMappingKind::nacos_namespace, id) != scope.source_options.target.environment)
+    return ProbePlan{.findings = {{.subject = id, .kind = Finding::Kind::namespace_not_mapped}}};
   NacosProbePlanner planner(scope, std::move(mappings), namespace_id);
   if (scope.source_options.url.empty()) return std::move(planner).build_from_export();
   return std::move(planner).build_from_server(send_to_target);

@@ -53,7 +53,7 @@ struct Probe {
 
 struct TargetConfig {
   bool is_secret = false;
-  bool is_imported = false;           // Whether it was imported from the product being verified.
+  bool is_imported = false;           // Whether it was imported by the migration being verified.
   std::vector<Audience> audiences{};  // Of its changes in progress.
 };
 
@@ -68,7 +68,11 @@ struct VerificationScope {
   std::map<std::string, std::string> source_secrets{};  // Keyed by Apollo application or Nacos user.
   // The access keys that clients will use after the migration, by application.
   std::map<std::string, std::string> target_access_keys{};
-  StringSet skipped_namespaces{};            // namespaces of Nacos  // Nacos only.
+  // Nacos only. Its clients send `target_namespace` to the target unless that is empty, and `renamed_users` as their
+  // names.
+  StringSet skipped_namespaces{};
+  std::string target_namespace{};
+  std::map<std::string, std::string> renamed_users{};
   bool allow_instance_registration = false;  // Also send reads that Apollo records as new instances.
 
   const std::string& source_read_url() const {

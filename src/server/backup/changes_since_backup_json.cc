@@ -157,6 +157,7 @@ state::PolicySnapshot read_policy(const json::object& object) {
     Environment& environment = policy.environments.emplace_back();
     read_change_rules(item.as_object(), environment.name, environment);
     environment.production = item.at("production").as_bool();
+    environment.anonymous_read = item.as_object().contains("anonymous_read");
     read_strings(item.as_object(), "refuse_warnings", environment.refuse_warnings);
     read_strings(item.as_object(), "exempt", environment.exempt_applications);
   }
@@ -182,6 +183,7 @@ json::object policy_to_json(const state::PolicySnapshot& policy) {
   for (const Environment& environment : policy.environments) {
     json::object item = change_rules_to_json(environment.name, environment);
     item["production"] = environment.production;
+    if (environment.anonymous_read) item["anonymous_read"] = true;
     item["refuse_warnings"] = json::value_from(environment.refuse_warnings);
     item["exempt"] = json::value_from(environment.exempt_applications);
     environments.push_back(std::move(item));

@@ -1,6 +1,7 @@
 #include "server/identity/caller.h"
 
 #include <algorithm>
+#include <array>
 #include <set>
 #include <utility>
 
@@ -33,8 +34,10 @@ bool is_public_anywhere(const Caller& caller, std::string_view environment, std:
     return environment.empty() || std::ranges::find(entry.second, environment) != entry.second.end();
   };
   if (application.empty()) return std::ranges::any_of(*caller.public_applications, is_public);
-  const auto it = caller.public_applications->find(application);
-  return it != caller.public_applications->end() && is_public(*it);
+  return std::ranges::any_of(std::array{application, std::string_view()}, [&](std::string_view name) {
+    const auto it = caller.public_applications->find(name);
+    return it != caller.public_applications->end() && is_public(*it);
+  });
 }
 
 MessageArg describe_permission(Permission permission) {
@@ -184,11 +187,17 @@ std::string_view Caller::access_key_application() const {
   return found;
 }
 
+bool Caller::is_public(std::string_view environment, std::string_view application) const {
+  return public_applications &&
+         std::ranges::any_of(std::array{application, std::string_view()}, [&](std::string_view key) {
+           const auto it = public_applications->find(key);
+           return it != public_applications->end() && std::ranges::count(it->second, environment) != 0;
+         });
+}
+
 bool Caller::has_permission(Permission permission, std::string_view environment, std::string_view application) const {
   if (kind == Kind::system || (allow_anonymous_read && permission == Permission::read)) return true;
-  if (permission == Permission::read && !environment.empty() && !application.empty() &&
-      is_public_anywhere(*this, environment, application))
-    return true;
+  if (permission == Permission::read && is_public(environment, application)) return true;
   return has_grant(*this, permission, [&](const AccessScope& granted) {
     return grant_covers(granted.environment, environment) && grant_covers(granted.application, application) &&
            matches_team(*this, application, granted.team);

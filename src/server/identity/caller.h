@@ -41,7 +41,8 @@ struct Caller {
   std::shared_ptr<const Caller> original_caller{};         // the original, set by narrow_to_authorized_access_keys()
   std::vector<std::string> access_key_names{};             // every key that a workload matches, even redundant ones
   std::shared_ptr<const TeamByConfigName> config_teams{};  // users only; teams owning shared configs, or null
-  std::shared_ptr<const EnvironmentsByApplication> public_applications{};  // readable by anyone; may be null
+  // Readable by anyone. The name "" stands for all applications. May be null.
+  std::shared_ptr<const EnvironmentsByApplication> public_applications{};
 
   // Returns true if `actor` names this caller. A workload matches the name of each of its access keys.
   bool matches_actor(std::string_view actor) const;
@@ -58,6 +59,9 @@ struct Caller {
   // Returns the application if the caller is an access key for exactly one, not counting the shared application.
   // Otherwise returns "".
   std::string_view access_key_application() const;
+
+  // Returns true if `public_applications` has the application in that environment. "" asks for all applications.
+  bool is_public(std::string_view environment, std::string_view application) const;
 
   // Returns true if the caller has the permission in the given scope. An empty environment or application requires a
   // grant that is not limited to one.

@@ -374,13 +374,6 @@ std::vector<const AccessKey*> UserDirectory::find_signing_keys(std::string_view 
   return valid;
 }
 
-bool UserDirectory::allows_anonymous_read(std::string_view environment, std::string_view application) const {
-  if (!organization_->public_applications) return false;
-  const auto it = organization_->public_applications->find(application);
-  return it != organization_->public_applications->end() &&
-         std::ranges::find(it->second, environment) != it->second.end();
-}
-
 std::string_view UserDirectory::canonical_application_name(std::string_view name) const {
   const auto matches =
       std::ranges::equal_range(*applications_, lower_case_name(name), {}, &NameIndex::value_type::first);

@@ -125,8 +125,6 @@ class UserDirectory {
   const AccessKeys& access_keys() const { return keys_; }
   const std::shared_ptr<const TeamByApplication>& application_teams() const { return organization_->application_teams; }
   const Caller& anonymous_caller() const { return *anonymous_; }
-  // Considers only Application::anonymous_read_environments, not the node's setting.
-  bool allows_anonymous_read(std::string_view environment, std::string_view application) const;
   // Returns the Application::shared_secret_environments of all applications that have some.
   const EnvironmentsByApplication& shared_secret_grants() const { return organization_->shared_secret_grants; }
   const ConfigPublishRules& publish_rules() const { return organization_->publish_rules; }

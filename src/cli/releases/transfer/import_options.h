@@ -1,4 +1,4 @@
-// The options of the command apply.
+// The options of an import: of the command apply, and of `migrate import`.
 #pragma once
 
 #include <map>
@@ -7,7 +7,6 @@
 
 #include "cli/changes/change_option.h"
 #include "cli/releases/transfer/config_tree.h"
-#include "cli/releases/transfer/import_source.h"
 
 namespace cc::cli {
 
@@ -16,16 +15,15 @@ struct ImportOptions {
   ReviewOptions review;
   TreeReadOptions read_options;
   std::vector<std::string> format_overrides;  // "PATTERN=FORMAT"
-  ImportSourceFlags source_flags;
+  std::vector<std::string> exclude_patterns;
   bool split_by_application = false, allow_split = false, force = false, show_diff = false, as_drafts = false,
        prune = false;
-  bool verify = false, verify_only = false;
-  std::string plan_file;  // the file to write
 
   // These are not set on the command line.
-  std::string migration_source;
-  bool is_part = false;       // the tree is a part of a larger one
-  bool is_migration = false;  // skips conflicts, and prints no line for each config
+  std::string migration_source;  // see model/migration.h; empty unless the configs are from another product
+  bool is_part = false;          // the tree is a part of a larger one
+
+  bool is_migration() const { return !migration_source.empty(); }
 };
 
 // The name of each config in the other product, by its name in the tree. Empty for a tree in the format of export.

@@ -65,19 +65,17 @@ Result<ImportResult> send_zip(Session& session, const ImportOptions& options, co
   TRY(std::string zip, std::move(encoded));
   const WaitIndicator waiting(
       tr_plural(count, "importing {} file, {}", "importing {} files, {}", count, format_byte_size(zip.size())));
-  contract::ImportParams body{
-      .environment = environment,
-      .application = application,
-      .zip = std::move(zip),
-      .comment = options.message,
-      .force = options.force,
-      .migration = !options.source_flags.product.empty(),
-      .source = options.migration_source,
-      .skip_conflicts = options.is_migration,
-      .part = options.is_part,
-      .directory = options.source_flags.product.empty() ? find_path_in_checkout(options.source_path) : "",
-      .title = options.review.title,
-      .reviewers = fmt::to_string(fmt::join(options.review.reviewers, ","))};
+  contract::ImportParams body{.environment = environment,
+                              .application = application,
+                              .zip = std::move(zip),
+                              .comment = options.message,
+                              .force = options.force,
+                              .migration = options.is_migration(),
+                              .source = options.migration_source,
+                              .part = options.is_part,
+                              .directory = options.is_migration() ? "" : find_path_in_checkout(options.source_path),
+                              .title = options.review.title,
+                              .reviewers = fmt::to_string(fmt::join(options.review.reviewers, ","))};
   http::ClientRequest request =
       application.empty() ? api_client::make_request(contract::kImportEnvironment, {std::move(body), session.dry_run})
                           : api_client::make_request(contract::kImportApplication, {std::move(body), session.dry_run});
@@ -97,9 +95,9 @@ Result<ImportResult> send_zip_and_wait(Session& session, const ImportOptions& op
         stderr, "{}\n",
         escape_lines_for_terminal(localize_error(append_file_errors(refused.error).with_context(refused.address))));
   if (outcome.rejection) outcome.rejection = append_file_errors(*std::move(outcome.rejection));
-  if (session.dry_run || (outcome.changes.empty() && options.is_migration)) return outcome;
+  if (session.dry_run) return outcome;
   // The wait can end with a stop or a signal. After a success, this is done again, and an error is reported.
-  if (!outcome.changes.empty() && options.source_flags.product.empty())
+  if (!outcome.changes.empty() && !options.is_migration())
     static_cast<void>(record_imported_revisions(options.source_path, options.target_scope, outcome));
   Result<> waited = wait_for_commit(session, outcome);
   if (waited) return outcome;
@@ -152,10 +150,6 @@ ConfigTree take_second_half(ConfigTree& tree) {
 
 }  // namespace
 
-bool is_too_large_error(const Error& error) {
-  return error.code == Code::exhausted && !parse_error_details(error).contains("retry_after_seconds");
-}
-
 bool is_unpublished(const contract::ImportResponse& response, const std::string& address) {
   return std::ranges::any_of(response.changes, [&](const contract::ChangeStatus& change) {
     return change.state != ChangeState::published &&
@@ -175,7 +169,7 @@ std::vector<std::string> find_kept_removals(Session& session, const ImportOption
 Result<ImportResult> import_tree(Session& session, const ImportOptions& options, const std::string& environment,
                                  const std::string& application, ConfigTree tree) {
   auto outcome = send_zip_and_wait(session, options, environment, application, tree);
-  if (outcome || !is_too_large_error(outcome.error()) || tree.entries.size() < 2) return outcome;
+  if (outcome || !api_client::is_too_large_error(outcome.error()) || tree.entries.size() < 2) return outcome;
   if (!options.allow_split) {
     outcome = fail(std::move(outcome).error().with_advice(
         application.empty() ? tr("\nTo import it in several revisions, each one atomic, add --in-parts or "

@@ -13,9 +13,6 @@ namespace cc::cli {
 
 using ImportResult = api_client::ParsedResponse<contract::ImportResponse>;
 
-// Returns false if the server is merely busy, since the same request can then be retried.
-bool is_too_large_error(const Error& error);
-
 // Returns true if the application of this config has a change in the response that is not published.
 bool is_unpublished(const contract::ImportResponse& response, const std::string& address);
 

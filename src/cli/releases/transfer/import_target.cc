@@ -1,28 +1,39 @@
 #include "cli/releases/transfer/import_target.h"
 
-#include <vector>
+#include <memory>
+#include <utility>
 
+#include <fmt/format.h>
+
+#include "cli/changes/change_wait.h"
 #include "cli/i18n.h"
-#include "contract/configs/mappings.h"
+#include "cli/terminal.h"
 
 namespace cc::cli {
 namespace {
 
-Result<NameMappings> fetch_mappings(Session& session) {
-  // Another node may have just acknowledged a mapping.
-  TRY(const http::ClientResponse response,
-      session.call(
-          api_client::with_consistency(api_client::make_request(contract::kListNameMappings, {}), {"strong", ""})));
-  TRY(const auto list, api_client::parse_response(contract::kListNameMappings, response));
-  std::vector<NameMappingEntry> mappings;
-  for (const contract::NameMappingInfo& mapping : list.items) {
-    if (const auto kind = parse_mapping_kind(mapping.kind))
-      mappings.push_back({.kind = *kind, .name = mapping.name, .target = mapping.target});
-  }
-  return NameMappings(mappings);
+std::string format_for_terminal(const MessageArg& message) {
+  return escape_for_terminal(localize_message(message));
+}
+
+importers::Target::Progress show_progress(const MessageArg& label, std::uint64_t total) {
+  if (total == 0) return [indicator = std::make_shared<WaitIndicator>(format_for_terminal(label))](std::uint64_t) {};
+  return [bar = std::make_shared<ProgressBar>(format_for_terminal(label), total)](std::uint64_t count) {
+    bar->advance(count);
+  };
 }
 
 }  // namespace
+
+importers::Target connect_importers(Session& session) {
+  return {.send = [&session](http::ClientRequest request) { return session.call(std::move(request)); },
+          .wait_for_changes = [&session](auto& response) { return wait_for_commit(session, response); },
+          .confirm = [&session](const MessageArg& action) { return session.confirm(format_for_terminal(action)); },
+          .print = [](const MessageArg& line) { fmt::print(stderr, "{}\n", format_for_terminal(line)); },
+          .show_progress = show_progress,
+          .is_dry_run = session.dry_run,
+          .is_emergency = !session.emergency_reason.empty()};
+}
 
 Result<AddressFilter> parse_import_scope(std::string_view text) {
   TRY(AddressFilter scope, parse_address_filter(text));
@@ -34,7 +45,7 @@ ImportTarget make_import_target(Session& session, const AddressFilter& scope) {
   return {.environment = scope.environment,
           .application = scope.application,
           .cluster = scope.cluster,
-          .load_mappings = [&session] { return fetch_mappings(session); }};
+          .load_mappings = [&session] { return connect_importers(session).fetch_mappings(); }};
 }
 
 }  // namespace cc::cli

@@ -41,16 +41,25 @@ struct SignerCandidates {
   bool allows_anonymous = false;       // without a signer, the client is anonymous
 };
 
+// A client without an application reads only public namespaces. As in Apollo, so does one whose application does not
+// exist, if anybody may read those.
+std::string_view application_to_authorize(const service::ServiceContext& services, std::string_view environment,
+                                          std::string_view application) {
+  const identity::UserDirectory& directory = *services.user_directory;
+  const std::string& shared = directory.auth_policy().shared_application;
+  const bool is_unknown = directory.anonymous_caller().is_public(environment, shared) &&
+                          directory.canonical_application_name(application).empty();
+  return is_unknown || equals_ignore_case(application, kNoAppIdPlaceholder) ? shared : application;
+}
+
 SignerCandidates find_signer_candidates(const service::ServiceContext& services, const http::Request& request,
                                         std::string_view environment, std::string_view application, Timestamp now) {
   auto keys = services.user_directory->find_signing_keys(environment, application, now);
   // Only keys that name the application require a signature, so that a key for the whole environment does not lock out
   // all anonymous clients. If a login is required anyway, the rejection must not reveal whether the application has
   // keys.
-  const std::string_view effective_application = equals_ignore_case(application, kNoAppIdPlaceholder)
-                                                     ? services.user_directory->auth_policy().shared_application
-                                                     : application;
-  const bool allows_anonymous = services.user_directory->allows_anonymous_read(environment, effective_application) ||
+  const bool allows_anonymous = services.user_directory->anonymous_caller().is_public(
+                                    environment, application_to_authorize(services, environment, application)) ||
                                 (keys.empty() && services.user_directory->auth_policy().allow_anonymous_read);
   if (!request.header("Authorization").starts_with(kSignatureScheme))
     return {.keys = {}, .allows_anonymous = allows_anonymous};
@@ -145,11 +154,11 @@ Result<service::RequestContext> authorize_client(service::ServiceContext& servic
   service::RequestContext ctx = make_unauthenticated_context(services, request);
   TRY(ctx.caller, session->resolve_caller(services.user_directory, services.clock.wall_time()));
   ctx.session = std::move(session);
-  if (equals_ignore_case(application, kNoAppIdPlaceholder))
-    application = services.user_directory->auth_policy().shared_application;
-  ctx.instance = identify_apollo_instance(request, *ctx.caller, application);
+  ctx.instance = identify_apollo_instance(request, *ctx.caller,
+                                          equals_ignore_case(application, kNoAppIdPlaceholder) ? "" : application);
   TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
   TRYV(validate_name(application, "application", services.limits.max_name_bytes));
+  application = application_to_authorize(services, environment, application);
   if (ctx.caller->has_permission(Permission::read, environment, application)) return ctx;
   TRYV(service::authorize(services, ctx, Permission::read, AuditAction::config_read,
                           fmt::format("{}/{}", environment, application), environment, application));

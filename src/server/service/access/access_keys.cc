@@ -6,6 +6,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "base/crypto/crypto.h"
+#include "model/apollo_secret.h"
 #include "model/encrypted_content.h"
 #include "model/name_validation.h"
 #include "server/identity/ip_address.h"
@@ -142,9 +143,7 @@ Result<const AccessKey*> check_apollo_secret(ServiceContext& services, const Req
   const std::string& application = request.applications.front();
   TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::key_create, application, request.environment,
                  application));
-  if (secret.size() < 16 || secret.size() > 128 ||
-      !std::ranges::all_of(secret, [](char c) { return c > ' ' && c <= '~'; }))
-    return fail(errors::ApolloSecretInvalid{});
+  if (!is_valid_apollo_secret(secret)) return fail(errors::ApolloSecretInvalid{});
   for (const AccessKey& key : services.user_directory->access_keys()) {
     if (key.environment == request.environment && key.applications == request.applications &&
         constant_time_equals(key.token, secret))

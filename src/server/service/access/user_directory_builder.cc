@@ -10,8 +10,10 @@ identity::UserDirectoryPtr make_user_directory(state::IdentityData identity_data
                                                const identity::UserDirectoryPtr& previous) {
   identity::TeamByApplication teams;
   identity::ConfigPublishRules rules;
+  identity::EnvironmentsByApplication public_applications, shared_secret_grants;
   for (Environment& environment : identity_data.environments) {
     if (environment.steps) rules.step_teams_by_environment[environment.name].emplace_back();
+    if (environment.anonymous_read) public_applications[""].push_back(environment.name);
     if (!environment.refuse_warnings.empty())
       rules.refused_warnings_by_environment.emplace(std::move(environment.name),
                                                     std::move(environment.refuse_warnings));
@@ -22,7 +24,6 @@ identity::UserDirectoryPtr make_user_directory(state::IdentityData identity_data
     }
   }
   std::shared_ptr<const TeamByConfigName> config_teams;
-  identity::EnvironmentsByApplication public_applications, shared_secret_grants;
   std::vector<std::string> applications;
   applications.reserve(identity_data.applications.size());
   for (Application& application : identity_data.applications) {

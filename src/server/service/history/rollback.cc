@@ -406,12 +406,21 @@ Task<Result<RollbackPlan>> plan_change_rollback(ServiceContext& services, const 
   // A migration brings the history of the other product, and the latest change of a config is the last one in there.
   if (target.change == 0 && targets_single_config(target) && change.state == ChangeState::published) {
     const Edit* const edit = change.find_edit(ConfigAddress::from_parts(split_config_address(target.scope)));
-    if (edit != nullptr && is_imported_author(edit->author) && !edit->remove &&
-        edit->release_number > edit->base_release + 1) {
-      part.release_number = edit->release_number - 1;
-      co_return co_await plan_scope_rollback(services, ctx, part);
+    if (edit != nullptr && is_imported_author(edit->author) && !edit->remove) {
+      // After a rollback there, the next one goes further back, and not to the release that was rolled back.
+      const auto find_origin = [&](const HistorySource& source) { return find_origin_release(source, edit->address); };
+      CO_TRY(const ReleaseNumber origin, co_await query_history(services, ctx, WorkKind::sql_query, find_origin));
+      if (origin == 1 && edit->release_number > 1)
+        co_return fail(errors::RollbackOfRollback{.author = edit->author, .number = change.number});
+      if (origin > 1 && origin != edit->base_release + 1) {
+        part.release_number = origin - 1;
+        co_return co_await plan_scope_rollback(services, ctx, part);
+      }
     }
   }
+  if (target.change == 0 && !targets_single_config(target) && change.state == ChangeState::published &&
+      std::ranges::any_of(change.edits, [](const Edit& edit) { return is_imported_author(edit.author); }))
+    co_return fail(errors::RollbackOfMigration{.scope = target.scope, .number = change.number});
   part.change = change.number;
   part.revision = change.published_revision;
   if (target.change == 0 || std::ranges::count(target.scope, '/') < 2) part.scope = change.scope();
@@ -558,12 +567,17 @@ bool partial_mapping_matches(const NameMappings& current, const NameMappingEntry
 
 // Mappings are for all environments, so a rollback of one leaves them.
 Result<> warn_changed_mappings(const identity::Caller& caller, const HistorySource& source, const NameMappings& current,
-                               const std::vector<view::PackedReleasePtr>& configs, const contract::PointInTime& moment,
-                               RollbackPlan& plan) {
+                               const std::string& prefix, const std::vector<view::PackedReleasePtr>& configs,
+                               const contract::PointInTime& moment, RollbackPlan& plan) {
   TRY(const auto changes, source.local_queries().list_name_mapping_changes());
   const ConfigAddressParts scope = split_config_address(configs.front()->address());
+  // With the mappings of a migration, clients read what they read from the old server at any earlier time.
+  TRY(const auto imported, source.local_queries().list_imported_releases(prefix));
+  const Revision migrated =
+      imported.empty() ? 0 : std::ranges::max(imported, {}, &state::ImportedRelease::revision).revision;
   std::set<std::pair<NameMappingKind, std::string>> seen;
   for (const state::NameMappingChange& change : changes) {
+    if (change.revision < migrated) continue;
     if (source.deadline().is_expired()) return fail(errors::CompareTimeout{});
     const auto& [kind, name, target] = change.previous_mapping;
     if (is_committed_as_of(change.revision, change.changed_at, moment) || !seen.emplace(kind, name).second) continue;
@@ -621,7 +635,7 @@ Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const R
     }
     // The name of a mapping could be that of a secret config.
     if (!should_warn || !can_list_secret_configs(caller)) return {};
-    return warn_changed_mappings(caller, source, *mappings, latest, moment, plan);
+    return warn_changed_mappings(caller, source, *mappings, rollback_prefix(target), latest, moment, plan);
   }));
   co_return plan;
 }

@@ -22,7 +22,7 @@ std::set<std::string> granted_application_prefixes(const identity::Caller& calle
   }
   if (caller.public_applications) {
     for (const auto& [application, environments] : *caller.public_applications)
-      directories.insert(application + '/');
+      if (!application.empty()) directories.insert(application + '/');
   }
   return directories;
 }

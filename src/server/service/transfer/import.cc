@@ -280,7 +280,9 @@ Result<> skip_locally_changed(const encryption::Keyring* keyring, const RequestC
     if (file.removed) return !can_be_removed(file, params.source, last) && keep();
     if (last != nullptr && !is_same_migration_source(last->source, params.source))
       return file.exists() &&
-             conflict(foreign, errors::ImportFromOtherSource{.earlier = last->source, .source = params.source});
+             conflict(foreign,
+                      errors::ImportFromOtherSource{
+                          .earlier = last->source, .source = params.source, .migration = migration_name(last->source)});
     const ChangedSide side = changed_side(keyring, ctx, file, last);
     if (side == ChangedSide::source_or_none) return false;
     return side == ChangedSide::local ? keep() : conflict(changed, newer_change_error(file));

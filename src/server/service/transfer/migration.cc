@@ -35,6 +35,7 @@ void encode_origin(const SizeLimits& limits, std::string_view source, const Thir
   out.set_author(make_imported_author(source, release.author));
   out.set_time_ms(release.time.time_since_epoch().count());
   out.set_comment(imported_comment(limits, release.comment));
+  out.set_is_rollback(release.is_rollback);
 }
 
 // A rollback publishes it without further checks, and the data key becomes a header.
@@ -97,6 +98,10 @@ Result<std::uint64_t> add_imported_history(const SizeLimits& limits, const encry
     if (!is_trusted || would_reveal || !can_enter_history(limits, release)) continue;
     log::PublishConfigs::Item& item = *publish_item.add_history();
     encode_origin(limits, source, release, *item.mutable_origin());
+    if (release.is_deletion) {
+      item.mutable_origin()->set_is_deletion(true);
+      continue;
+    }
     item.set_format(std::string(to_string(
         validate_syntax(manifest_entry.format, release.content) ? manifest_entry.format : ConfigFormat::text)));
     item.set_encrypted_data_key(release.encrypted_data_key);

@@ -53,7 +53,8 @@ constexpr auto kEnvironmentTable = make_table<Environment>(
     column<CommaListCodec>("refuse_warnings", &Environment::refuse_warnings),
     column("approvals", &Environment::approvals), column<FreezeWindowsCodec>("freezes", &Environment::freezes),
     column<StepsCodec>("steps", &Environment::steps),
-    column<NameLinesCodec>("exempt", &Environment::exempt_applications));
+    column<NameLinesCodec>("exempt", &Environment::exempt_applications),
+    column("anonymous_read", &Environment::anonymous_read));
 
 struct ConfigTeamsCodec {
   static void read(const RowCursor& rows, int index, TeamByConfigName& value) {
@@ -139,7 +140,7 @@ boost::json::array describe_freezes(const std::vector<FreezeWindow>& freezes) {
 // Omits fields that have no value.
 std::string describe(const Environment& environment, const std::vector<std::string>& weakened = {}) {
   const auto& [name, description, revision, created, order, color, production, refuse_warnings, approvals, freezes,
-               steps, exempt] = environment;
+               steps, exempt, anonymous_read] = environment;
   boost::json::object object{{"description", description}};
   if (order != 0) object["order"] = order;
   if (!color.empty()) object["color"] = color;
@@ -149,6 +150,7 @@ std::string describe(const Environment& environment, const std::vector<std::stri
   if (!freezes.empty()) object["freezes"] = describe_freezes(freezes);
   if (steps) object["steps"] = to_string(*steps);
   if (!exempt.empty()) object["exempt"] = boost::json::array(exempt.begin(), exempt.end());
+  if (anonymous_read) object["anonymous_read"] = true;
   if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
   return to_json_string(object);
 }
@@ -437,7 +439,7 @@ void ensure_application_and_cluster(ApplyContext& context, const std::string& en
 void to_proto(const EnvironmentUpdate& update, log::PutEnvironment& out) {
   // A new member does not compile until it is named here.
   const auto& [name, description, order, color, production, refuse_warnings, approvals, freezes, more_freezes, steps,
-               exempt] = update;
+               exempt, anonymous_read] = update;
   out.set_name(name);
   if (description) out.set_description(*description);
   if (order) out.set_order(static_cast<std::uint32_t>(*order));
@@ -454,6 +456,7 @@ void to_proto(const EnvironmentUpdate& update, log::PutEnvironment& out) {
     to_proto(freeze, *out.add_add_freezes());
   if (steps) out.set_steps(StepsCodec::write(steps->value));
   if (exempt) out.set_exempt_applications(NameLinesCodec::write(*exempt));
+  if (anonymous_read) out.set_anonymous_read(*anonymous_read);
 }
 
 Environment merge_environment_update(const log::PutEnvironment& op, Environment environment) {
@@ -465,6 +468,7 @@ Environment merge_environment_update(const log::PutEnvironment& op, Environment 
   if (op.has_approvals()) environment.approvals = op.approvals();
   if (op.has_steps()) environment.steps = StepsCodec::parse(op.steps());
   if (op.has_exempt_applications()) environment.exempt_applications = NameLinesCodec::parse(op.exempt_applications());
+  if (op.has_anonymous_read()) environment.anonymous_read = op.anonymous_read();
   return environment;
 }
 
@@ -494,7 +498,8 @@ void store_environment(ApplyContext& context, const std::optional<Environment>& 
     ensure_application(context, application);
   save_record<kEnvironmentTable>(context, after);
   const Environment earlier = before.value_or(Environment{});
-  if (earlier.refuse_warnings != after.refuse_warnings || earlier.steps != after.steps)
+  if (earlier.refuse_warnings != after.refuse_warnings || earlier.steps != after.steps ||
+      earlier.anonymous_read != after.anonymous_read)
     context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(before ? AuditAction::environment_update : AuditAction::environment_create, after.name,
                        before ? describe(*before) : "",
@@ -544,6 +549,7 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
   context.db.execute("DELETE FROM environment WHERE name = ?", op.name());
   delete_schemas(context, op.name(), "");
   context.apply_state.pending_changes.deleted_environments.push_back(op.name());
+  if (before->anonymous_read) context.apply_state.pending_changes.identity_changed = true;
   const int teams = context.db.execute(
       "UPDATE team SET revision = ?1 WHERE name IN (SELECT holder FROM team_grant WHERE environment = ?2 UNION SELECT "
       "team FROM team_rule WHERE environment = ?2)",

@@ -21,6 +21,17 @@ Timestamp latest_release_time(Database& db, const std::optional<LatestRelease>& 
   return rows.next() ? rows.get_timestamp(0) : Timestamp{};
 }
 
+// Returns the release that first had the content to which a rollback has returned, if the history has it.
+std::optional<ReleaseNumber> find_rollback_target(ApplyContext& context, const Release& release) {
+  const auto latest = find_latest_release(context, release.address_text);
+  if (!latest) return std::nullopt;
+  RowCursor rows = context.db.query(
+      "SELECT coalesce(rolled_back_from, version) FROM release WHERE config = ? AND sha256 = ? AND NOT deleted "
+      "ORDER BY version DESC LIMIT 1",
+      latest->config_id, release.sha256);
+  return rows.next() ? std::optional<ReleaseNumber>(rows.get_uint(0)) : std::nullopt;
+}
+
 void store_history_release(ApplyContext& context, const Release& current, const log::PublishConfigs::Item& item,
                            Timestamp time) {
   Release release;
@@ -34,8 +45,11 @@ void store_history_release(ApplyContext& context, const Release& current, const 
   release.sha256 = item.sha256();
   release.encrypted_data_key = item.encrypted_data_key();
   release.comment = item.origin().comment();
-  write_release_rows(context, find_latest_release(context, release.address_text), release, {},
-                     {item.origin().author(), time});
+  release.deleted = item.origin().is_deletion();
+  if (item.origin().is_rollback()) release.rolled_back_from = find_rollback_target(context, release);
+  const auto latest = find_latest_release(context, release.address_text);
+  if (release.deleted && !is_published(latest)) return;
+  write_release_rows(context, latest, release, {}, {item.origin().author(), time});
   context.outcome.set_imported_releases(context.outcome.imported_releases() + 1);
 }
 
@@ -43,9 +57,11 @@ void store_history_release(ApplyContext& context, const Release& current, const 
 
 Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item,
                                PlannedRelease& planned_release) {
-  for (const log::PublishConfigs::Item& entry : item.history())
+  for (const log::PublishConfigs::Item& entry : item.history()) {
+    if (entry.origin().is_deletion()) continue;
     TRYV(check_content_encryption(context, planned_release.release.address_text, entry.content(),
                                   planned_release.release.is_secret));
+  }
   if (!item.origin().comment().empty()) planned_release.release.comment = item.origin().comment();
   if (item.has_origin()) planned_release.imported = &item;
   return {};
@@ -65,7 +81,9 @@ void store_imported_history(ApplyContext& context, PlannedRelease& planned_relea
   }
   const log::PublishConfigs::Item::Origin& origin = planned_release.imported->origin();
   if (origin.author().empty()) return;
-  // After a rollback, Apollo serves an old release again, since an unknown time.
+  if (origin.is_rollback())
+    planned_release.release.rolled_back_from = find_rollback_target(context, planned_release.release);
+  // The old server may not know since when it has served the release.
   const Timestamp origin_time = from_unix_ms(origin.time_ms());
   advance_to(origin_time <= known || origin_time < time ? context.now() : origin_time);
   planned_release.authorship = Authorship{origin.author(), time};
@@ -80,7 +98,7 @@ void record_import(ApplyContext& context, const std::string& address, const std:
   std::string known = source;
   // An export does not name its part of the product.
   if (RowCursor rows = context.db.query("SELECT source FROM imported WHERE key = ?", address);
-      rows.next() && (source == kUnknownMigrationSource || source == migration_source_product(rows.get_string_view(0))))
+      rows.next() && migration_source_part(source).empty() && is_same_migration_source(source, rows.get_string_view(0)))
     known = rows.get_string(0);
   context.db.execute("REPLACE INTO imported VALUES (?, ?, ?, ?)", address, current->revision, current->sha256, known);
 }

@@ -49,8 +49,9 @@ using Effect = PlannedChange::Effect;
 ChangeKind classify(const ApplyContext& context, const Release& release) {
   const AuditAction action = context.audit_action();
   if (action == AuditAction::cluster_restore) return ChangeKind::restore;
-  if (action == AuditAction::config_rollback || release.rolled_back_from) return ChangeKind::rollback;
-  return action == AuditAction::config_import ? ChangeKind::import : ChangeKind::publish;
+  if (action == AuditAction::config_import) return ChangeKind::import;  // also of another product's rollback
+  return action == AuditAction::config_rollback || release.rolled_back_from ? ChangeKind::rollback
+                                                                            : ChangeKind::publish;
 }
 
 bool is_emergency(const ApplyContext& context) {

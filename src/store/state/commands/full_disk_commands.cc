@@ -27,6 +27,9 @@ bool is_allowed_on_full_disk(std::string_view bytes) {
       return encoded_command.stop_change().action() == "stop";
     case log::Command::kPutUser:
       return encoded_command.put_user().disabled() || encoded_command.put_user().has_groups();
+    case log::Command::kPutEnvironment:
+      return encoded_command.put_environment().has_anonymous_read() &&
+             !encoded_command.put_environment().anonymous_read();
     case log::Command::kPutApplication:
       return encoded_command.put_application().deny_anonymous_read_size() != 0 ||
              encoded_command.put_application().deny_shared_secrets_size() != 0;
@@ -39,7 +42,6 @@ bool is_allowed_on_full_disk(std::string_view bytes) {
     case log::Command::kRecordAudit:
       return !encoded_command.record_audit().unlocked_user().empty();
     case log::Command::kInitializeCluster:
-    case log::Command::kPutEnvironment:
     case log::Command::kPutImportMarks:
     case log::Command::kPutCluster:
     case log::Command::kSaveDraft:

@@ -44,10 +44,11 @@ void merge_environments(ApplyContext& context, const PolicySnapshot& snapshot) {
     if (later == snapshot.environments.end()) continue;
     // A new member does not compile until it is named here. If it is a rule, merge it below.
     const auto& [name, description, revision, created, order, color, production, refuse_warnings, approvals, freezes,
-                 steps, exempt] = *later;
+                 steps, exempt, anonymous_read] = *later;
     Environment after = before;
     add_change_rules(after, *later, context.now());
     after.production = before.production || production;
+    after.anonymous_read = before.anonymous_read && anonymous_read;
     append_missing(after.refuse_warnings, refuse_warnings);
     if (steps) {  // A state without steps exempts everybody, whatever its list says.
       if (!before.steps) after.exempt_applications = exempt;

@@ -80,6 +80,7 @@ class StricterState : public StateTest {
     switch (random_() % 14) {
       case 0:
         set_random_rules(*command.mutable_put_environment());
+        command.mutable_put_environment()->set_anonymous_read(flip());
         break;
       case 1:
         command.mutable_put_team_rules()->set_team(pick(teams_));
@@ -191,6 +192,9 @@ class StricterState : public StateTest {
     if (release && !release->deleted) EXPECT_EQ(is_encrypted(release->content.unchecked_bytes()), release->is_secret);
     const Application application = find_application(database, address.application).value_or(Application{});
     record("anonymous read", "", std::ranges::count(application.anonymous_read_environments, address.environment) == 0);
+    record("open environment", "", std::ranges::none_of(load_environments(database), [&](const Environment& entry) {
+             return entry.name == address.environment && entry.anonymous_read;
+           }));
     record("shared secrets", "", std::ranges::count(application.shared_secret_environments, address.environment) == 0);
     for (const std::string& user : users_) {
       const std::vector<Grant> grants = load_effective_grants(database, user);

@@ -22,7 +22,7 @@ export const messages = defineMessages("application-access", {
     key: "{{role}} (access key created by {{creator}})",
     implied: "{{role}} (through a team, or access keys that they can create)",
     anonymous: "The security.anonymous_read setting",
-    is_open: "This application allows anonymous reads",
+    is_open: "The application or its environment allows anonymous reads",
     open: "Allow anonymous reads in",
     open_help:
       "Applies to anyone who can reach a node. Secret and shared configs stay private. Only an administrator of the environment can allow it.",
@@ -51,7 +51,7 @@ export const messages = defineMessages("application-access", {
     key: "{{role}}（{{creator}} 创建的访问密钥）",
     implied: "{{role}}（通过团队或其可创建的访问密钥获得）",
     anonymous: "security.anonymous_read 设置",
-    is_open: "此应用允许匿名读取",
+    is_open: "应用或其环境允许匿名读取",
     open: "允许匿名读取的范围",
     open_help: "对所有能访问节点的人生效，不包括机密配置和共享配置。只有环境的管理员才能允许。",
     save: "保存",

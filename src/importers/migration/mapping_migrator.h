@@ -5,15 +5,15 @@
 #include <vector>
 
 #include "base/result.h"
-#include "cli/releases/transfer/migration/migration_context.h"
+#include "importers/migration/context.h"
 #include "model/name_mappings.h"
 
-namespace cc::cli {
+namespace cc::importers {
 
 class MappingMigrator {
  public:
   // `context` must outlive the migrator.
-  MappingMigrator(MigrationContext& context, NameMappings current);
+  explicit MappingMigrator(MigrationContext& context);
 
   const NameMappings& planned_mappings() const { return planned_; }
   // Fails if the planned mappings would redirect clients away from a config that was modified locally.
@@ -30,8 +30,8 @@ class MappingMigrator {
   Result<> put_mapping(const NameMappingEntry& mapping);
 
   MigrationContext& context_;
-  NameMappings current_, planned_;
+  NameMappings planned_;
   std::vector<Change> changes_;
 };
 
-}  // namespace cc::cli
+}  // namespace cc::importers

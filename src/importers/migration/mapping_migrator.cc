@@ -1,48 +1,37 @@
-#include "cli/releases/transfer/migration/mapping_migrator.h"
+#include "importers/migration/mapping_migrator.h"
 
 #include <map>
 #include <utility>
 
-#include <fmt/format.h>
-
-#include "base/text/table.h"
-#include "cli/i18n.h"
-#include "cli/terminal.h"
+#include "base/text/text.h"
 #include "contract/configs/mappings.h"
+#include "importers/migration/errors.h"
 #include "importers/nacos_client.h"
 
-namespace cc::cli {
-namespace {
+namespace cc::importers {
 
-// The value of the mark is the target.
-std::string mapping_mark(const NameMappingEntry& mapping) {
-  return fmt::format("mapping/{}/{}", to_string(mapping.kind), mapping.name);
-}
-
-}  // namespace
-
-MappingMigrator::MappingMigrator(MigrationContext& context, NameMappings current)
-    : context_(context), current_(std::move(current)) {
+// The value of a mapping's mark is its target.
+MappingMigrator::MappingMigrator(MigrationContext& context) : context_(context) {
   std::map<std::string, NameMappingEntry> result;  // by mark
-  for (const NameMappingEntry& mapping : current_.list()) {
+  for (const NameMappingEntry& mapping : context.inventory.mappings.list()) {
     const std::string mark = mapping_mark(mapping);
     const bool was_dropped = mapping.kind == NameMappingKind::nacos_group &&
                              !context.plan.mappings.contains(mapping.name) &&
-                             context.import_state.get(mark) == mapping.target;
+                             context.marks.get(mark) == mapping.target && context.marks.find_others(mark).empty();
     if (was_dropped && context.options.prune) {
       changes_.push_back({{mapping.kind, mapping.name, ""}, mapping.target});
       continue;
     }
-    if (was_dropped)
-      context.report.notes[tr("these mappings are no longer in the plan; to delete them: --prune")].insert(
-          mapping.name);
+    if (was_dropped) context.report.notes.add(errors::MigrationMappingsDropped{}, mapping.name);
     result.emplace(mark, mapping);
   }
   for (const NameMappingEntry& mapping : importers::planned_mappings(context.plan)) {
-    const std::string mark = mapping_mark(mapping), last = context.import_state.get(mark);
+    const std::string mark = mapping_mark(mapping), last = context.marks.get(mark);
+    // check_collisions() has found another migration's mapping to be the same. That of a group gets both marks.
+    if (mapping.kind != NameMappingKind::nacos_group && !context.marks.find_foreign_owner(mark).empty()) continue;
     const std::string current_target = result.contains(mark) ? result[mark].target : mapping.name;
     if (current_target != mapping.target && !last.empty() && last != current_target && !context.options.force) {
-      context.report.record_local_modification(mark);
+      context.record_local_modification(mark);
       continue;
     }
     changes_.push_back({mapping, current_target});
@@ -56,56 +45,58 @@ MappingMigrator::MappingMigrator(MigrationContext& context, NameMappings current
 }
 
 Result<> MappingMigrator::check_conflicts(const EnvironmentMigration& environment) const {
-  if (context_.plan.kind != importers::SourceKind::nacos || context_.options.force) return {};
-  for (const importers::SourceConfig& config : environment.source.configs) {
+  if (context_.plan.kind != SourceKind::nacos || context_.options.force) return {};
+  for (const SourceConfig& config : environment.source.configs) {
     ConfigAddress address = environment.target_address(config);
     address.application =
-        current_.resolve_nacos_application(importers::nacos_group(config), importers::nacos_data_id(config));
+        context_.inventory.mappings.resolve_nacos_application(nacos_group(config), nacos_data_id(config));
     if (address.application == config.application) continue;
     const std::string address_text = address.to_string();
     const auto imported = environment.migrated_by_address.find(address_text);
     if (imported == environment.migrated_by_address.end() ? environment.target_md5_by_address.contains(address_text)
                                                           : imported->second.modified_locally) {
-      return fail(Code::conflict, tr("{} was changed here, and the plan would give its clients the old "
-                                     "server's content in {}. Map it to {} in the plan, or add --force",
-                                     escape_for_terminal(address_text), escape_for_terminal(config.application),
-                                     escape_for_terminal(address.application)));
+      return fail(errors::MigrationMappingHidesChange{.address = escape_unprintable(address_text),
+                                                      .application = escape_unprintable(config.application),
+                                                      .current = escape_unprintable(address.application)});
     }
   }
   return {};
 }
 
 Result<> MappingMigrator::apply() {
-  ProgressBar progress(tr("mappings"), changes_.size());
+  const auto advance = context_.target.show_progress(errors::MigrationProgressMappings{}, changes_.size());
   for (const auto& [desired, current_target] : changes_) {
     if (desired.target != current_target) {
       if (Result<> sent = put_mapping(desired); !sent)
-        return fail(std::move(sent).error().with_context(escape_for_terminal(desired.name)));
+        return fail(std::move(sent).error().with_context(escape_unprintable(desired.name)));
       ++context_.report.non_config_change_count;
     }
-    TRYV(context_.import_state.set(mapping_mark(desired), desired.target));
-    if (desired.target != current_target) TRYV(context_.import_state.flush());
-    progress.advance();
+    TRYV(context_.marks.set(mapping_mark(desired), desired.target));
+    if (desired.target != current_target) TRYV(context_.marks.flush());
+    advance(1);
   }
   return {};
 }
 
 Result<> MappingMigrator::put_mapping(const NameMappingEntry& mapping) {
-  Session& session = context_.session;
+  const Target& target = context_.target;
+  if (target.is_dry_run) return {};
   if (mapping.target.empty()) {
-    TRYV(session.confirm(tr("delete the mapping {} {}", to_string(mapping.kind), escape_for_terminal(mapping.name))));
+    TRYV(target.confirm(
+        errors::MigrationDeleteMapping{.kind = to_string(mapping.kind), .name = escape_unprintable(mapping.name)}));
     return context_.make_send_callback(contract::kDeleteNameMapping, {mapping.kind, mapping.name})();
   }
   http::ClientRequest dry_run = api_client::make_request(contract::kPutNameMapping, mapping);
   dry_run.target += "?dry_run=true";
-  TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
+  TRY(const http::ClientResponse response, target.send(std::move(dry_run)));
   TRY(const auto result, api_client::parse_response(contract::kPutNameMapping, response));
   if (!result.preview.impacts.empty()) {
-    TRYV(session.confirm(tr("map {} to {}, although instances read {}", escape_for_terminal(mapping.name),
-                            escape_for_terminal(mapping.target),
-                            escape_for_terminal(result.preview.impacts.front().address))));
+    TRYV(target.confirm(
+        errors::MigrationRedirectInstances{.name = escape_unprintable(mapping.name),
+                                           .target = escape_unprintable(mapping.target),
+                                           .address = escape_unprintable(result.preview.impacts.front().address)}));
   }
   return context_.make_send_callback(contract::kPutNameMapping, mapping)();
 }
 
-}  // namespace cc::cli
+}  // namespace cc::importers

@@ -1,4 +1,4 @@
-#include "cli/releases/transfer/verification_report.h"
+#include "cli/releases/migration/verification_report.h"
 
 #include <algorithm>
 #include <map>
@@ -42,17 +42,19 @@ CauseDescription describe_finding_kind(const verification::Finding& first) {
       return {"namespace_not_moved", tr("A namespace has configs but is not in the plan"), tr("add it to the plan")};
     case FindingKind::access_widened:
       return {"open", tr("The old server refuses this client, but config-center gives it the config"),
-              tr("turn off anonymous reads of {} (app set --no-anonymous-read, security.anonymous_read), or "
-                 "remove the access key or role listed below",
+              tr("turn off anonymous reads of {} (--no-anonymous-read of `app set` and `env set`, "
+                 "security.anonymous_read), or remove the access key or role listed below",
                  first.application)};
     case FindingKind::anonymous_denied:
       return {"anonymous_refused", tr("Clients without a credential can read from the old server but are refused here"),
-              tr("config-center app set {} --anonymous-read {}, and likewise for the shared application if they read "
+              tr("if the old server has no login: config-center env set {1} --anonymous-read. For one existing "
+                 "application: "
+                 "config-center app set {0} --anonymous-read {1}, and likewise for the shared application if they read "
                  "it. Or give them an access key, which secret configs need, and list it in --source-secrets-file",
                  first.application, first.environment)};
     case FindingKind::credential_denied:
       return {"credential_refused", tr("A client's access key or user is refused here"),
-              tr("migrate it with --plan, or give it the missing role. Or give the clients a new access key, "
+              tr("migrate it with a plan, or give it the missing role. Or give the clients a new access key, "
                  "and list it in --source-secrets-file")};
     case FindingKind::missing:
       return {"missing", tr("A config or a key is missing here"),
@@ -168,7 +170,8 @@ std::pair<std::string_view, std::string> describe_limitation(CoverageGap limit, 
       return {"credentials",
               tr("client credentials that are not in --source-secrets-file. Your login was used to read: {}", sample)};
     case CoverageGap::clients_unknown:
-      return {"clients_unknown", tr("requests from real clients: the old server reported none")};
+      return {"clients_unknown",
+              tr("requests from real clients, of which the old server reported none for: {}", sample)};
     case CoverageGap::export_only:
       return {"export_only", tr("credentials, gray releases and later changes: an export has none. Use the "
                                 "running server as the source")};
@@ -210,7 +213,7 @@ boost::json::object finding_to_json(const verification::Finding& finding, std::s
 
 }  // namespace
 
-VerificationReport build_verification_report(VerificationResults results) {
+VerificationReport build_verification_report(const verification::VerificationResults& results) {
   std::map<std::tuple<bool, verification::ProbeVariant, FindingKind>, std::vector<const verification::Finding*>>
       by_cause;
   for (const verification::Finding& finding : results.findings) {
@@ -219,7 +222,9 @@ VerificationReport build_verification_report(VerificationResults results) {
     by_cause[{finding.is_inconclusive(), finding.variant, kind}].push_back(&finding);
   }
   std::string text;
-  boost::json::array causes, differences, unchecked, limits;
+  boost::json::array causes, differences, unchecked, limits, paths;
+  for (const auto& [name, path] : results.requests)
+    paths.push_back({{"request", name}, {"path", path}});
   for (const auto& [order, findings] : by_cause) {
     const CauseDescription description = describe_cause(*findings.front());
     text += format_cause(description, findings);
@@ -244,7 +249,7 @@ VerificationReport build_verification_report(VerificationResults results) {
                    {"differences", std::move(differences)},
                    {"unchecked", std::move(unchecked)},
                    {"limits", std::move(limits)},
-                   {"requests", std::move(results.requests)}},
+                   {"requests", std::move(paths)}},
           .text = std::move(text),
           .passed = passed};
 }

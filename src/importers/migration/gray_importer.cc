@@ -1,4 +1,4 @@
-#include "cli/releases/transfer/gray_importer.h"
+#include "importers/migration/gray_importer.h"
 
 #include <algorithm>
 #include <set>
@@ -8,10 +8,10 @@
 #include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
-#include "base/text/table.h"
-#include "cli/i18n.h"
+#include "base/system/ip_address.h"
+#include "importers/migration/errors.h"
 
-namespace cc::cli {
+namespace cc::importers {
 namespace {
 
 constexpr auto kImportedGrayTitle = "imported gray release";
@@ -21,29 +21,23 @@ std::string gray_mark_prefix(const ConfigAddress& address) {
   return fmt::format("gray/{}//", address.to_string());
 }
 
-void report_gray_change(const std::string& line) {
-  fmt::print(stderr, "{}\n", escape_for_terminal(line));
-}
-
 }  // namespace
 
-Result<GrayReleaseImporter> GrayReleaseImporter::create(Session& session, ImportStateStore& marks,
-                                                        const std::string& environment, bool force) {
+Result<> GrayReleaseImporter::load(const std::string& environment) {
   TRY(const auto changes,
-      session.list_all(contract::kListChanges, {.environment = environment, .state = "in_progress"}));
-  GrayReleaseImporter grays(session, marks, force);
+      target_.list_all(contract::kListChanges, {.environment = environment, .state = "in_progress"}));
   for (const contract::ChangeResponse& change : changes) {
     for (const contract::EditResponse& edit : change.edits) {
-      if (!change.name.empty()) grays.running_[edit.address.to_string()].emplace(change.name, change);
+      if (!change.name.empty()) running_[edit.address.to_string()].emplace(change.name, change);
     }
   }
-  return grays;
+  return {};
 }
 
-Result<> GrayReleaseImporter::sync(const ConfigAddress& address,
-                                   const std::vector<importers::SourceGrayRelease>& desired, bool is_secret) {
+Result<> GrayReleaseImporter::sync(const ConfigAddress& address, const std::vector<SourceGrayRelease>& desired,
+                                   bool is_secret) {
   const auto has_ended = [&](const std::string& name) {
-    return std::ranges::find(desired, name, &importers::SourceGrayRelease::name) == desired.end();
+    return std::ranges::find(desired, name, &SourceGrayRelease::name) == desired.end();
   };
   auto& running = running_[address.to_string()];
   for (const auto& [name, gray] : std::map(running)) {
@@ -56,7 +50,7 @@ Result<> GrayReleaseImporter::sync(const ConfigAddress& address,
   for (const auto& [name, value] : marks_.list_by_prefix(gray_mark_prefix(address))) {
     if (has_ended(name) && !running.contains(name)) TRYV(marks_.set(gray_mark_prefix(address) + name, ""));
   }
-  for (const importers::SourceGrayRelease& gray : desired)
+  for (const SourceGrayRelease& gray : desired)
     TRYV(upsert(address, gray, is_secret));
   return {};
 }
@@ -66,23 +60,25 @@ bool GrayReleaseImporter::is_locally_modified(const std::string& mark, Revision 
   return !force_ && !last.empty() && !last.ends_with(fmt::format("@{}", current_revision));
 }
 
-Result<> GrayReleaseImporter::upsert(const ConfigAddress& address, const importers::SourceGrayRelease& gray,
-                                     bool is_secret) {
+Result<> GrayReleaseImporter::upsert(const ConfigAddress& address, const SourceGrayRelease& gray, bool is_secret) {
   const std::string config = address.to_string(), mark = gray_mark_prefix(address) + gray.name;
   const auto& running = running_[config];
   const auto local = running.find(gray.name);
   const Revision current_revision = local == running.end() ? 0 : local->second.state_revision;
   if (is_locally_modified(mark, current_revision)) {
-    report_gray_change(tr("{}: the gray release {} was changed or ended here, and is left as is", config, gray.name));
+    target_.print(errors::GrayChangedHere{.address = config, .name = gray.name});
     return {};
   }
   if (current_revision != 0 && local->second.title != kImportedGrayTitle)
-    return fail(Code::conflict, tr("a gray release {} was started here: publish or stop it first", gray.name));
+    return fail(errors::GrayStartedHere{.name = gray.name});
+  for (const std::string& ip : gray.ips) {
+    if (!parse_ip(ip)) return fail(errors::GrayAddressInvalid{.name = gray.name, .address = ip});
+  }
   // The digest of a secret would confirm a guess, so a secret is sent each time.
   const std::string digest = is_secret ? "" : sha256_hex(fmt::format("{}{}{}", gray.ips, gray.labels, gray.content));
   if (!is_secret && marks_.get(mark) == fmt::format("{}@{}", digest, current_revision)) return {};
-  if (session_.dry_run) {
-    report_gray_change(tr("{}: would start the gray release {}", config, gray.name));
+  if (target_.is_dry_run) {
+    target_.print(errors::GrayWouldStart{.address = config, .name = gray.name});
     return {};
   }
   const contract::OpenChangeRequest request{
@@ -93,49 +89,47 @@ Result<> GrayReleaseImporter::upsert(const ConfigAddress& address, const importe
                                        .ip_ranges = gray.ips,
                                        .members = std::vector<std::string>(),
                                        .name = gray.name}};
-  TRY(const auto saved, session_.call(contract::kOpenChange, request));
+  TRY(const auto saved, target_.call(contract::kOpenChange, request));
   ++change_count_;
-  report_gray_change(tr("{}: the gray release {} is running", config, gray.name));
+  target_.print(errors::GrayStarted{.address = config, .name = gray.name});
   TRYV(marks_.set(mark, fmt::format("{}@{}", digest, saved.state_revision)));
   return marks_.flush();
 }
 
 Result<> GrayReleaseImporter::stop(const ConfigAddress& address, const contract::ChangeResponse& gray) {
-  if (session_.dry_run) {
-    report_gray_change(
-        tr("{}: would stop the gray release {}, which has ended on the old server", address.to_string(), gray.name));
+  if (target_.is_dry_run) {
+    target_.print(errors::GrayWouldStop{.address = address.to_string(), .name = gray.name});
     return {};
   }
-  TRYV(session_.call(contract::kStopChange, {.number = gray.number, .comment = "it has ended on the old server"}));
+  TRYV(target_.call(contract::kStopChange, {.number = gray.number, .comment = "it has ended on the old server"}));
   ++change_count_;
-  report_gray_change(
-      tr("{}: stopped the gray release {}, which has ended on the old server", address.to_string(), gray.name));
+  target_.print(errors::GrayStopped{.address = address.to_string(), .name = gray.name});
   return {};
 }
 
-Result<> import_gray_releases(Session& session, const std::string& product, const std::string& environment,
-                              const std::vector<importers::SourceConfig>& configs,
-                              const contract::ImportResponse& import_result, bool force) {
-  if (std::ranges::none_of(configs,
-                           [](const importers::SourceConfig& config) { return config.gray_releases.has_value(); }))
+Result<> import_gray_releases(const Target& target, const std::string& migration, const std::string& environment,
+                              const std::vector<SourceConfig>& configs, const contract::ImportResponse& import_result,
+                              bool force) {
+  if (std::ranges::none_of(configs, [](const SourceConfig& config) { return config.gray_releases.has_value(); }))
     return {};
-  ImportStateStore marks(session, product);
+  Marks marks(target);
+  marks.select(migration);
   if (Result<> loaded = marks.load(); !loaded && loaded.error().code != Code::permission_denied) return loaded;
-  TRY(GrayReleaseImporter grays, GrayReleaseImporter::create(session, marks, environment, force));
+  GrayReleaseImporter grays(target, marks, force);
+  TRYV(grays.load(environment));
   std::set<std::string> imported;
   for (const contract::ImportedConfig& config : import_result.published)
     imported.insert(config.address);
   Result<> result;
-  for (const importers::SourceConfig& config : configs) {
+  for (const SourceConfig& config : configs) {
     const ConfigAddress address{environment, config.application, config.cluster, config.name};
     if (!config.gray_releases || !imported.contains(address.to_string())) continue;
     if (Result<> synced = grays.sync(address, *config.gray_releases, config.is_secret); !synced && result) {
-      result = fail(std::move(synced).error().with_context(
-          tr("the configs were imported, but not the gray release of {}", address.to_string())));
+      result = fail(std::move(synced).error().with_context(errors::GrayNotImported{.address = address.to_string()}));
     }
   }
   TRYV(marks.flush());
   return result;
 }
 
-}  // namespace cc::cli
+}  // namespace cc::importers
