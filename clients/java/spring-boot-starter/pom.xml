@@ -10,7 +10,7 @@
 
   <artifactId>config-center-spring-boot-starter</artifactId>
   <name>config-center Spring Boot starter</name>
-  <description>Imports configs from config-center, and checks each change before a bean sees it</description>
+  <description>Checks each config change before a bean sees it, and reports to config-center</description>
 
   <!-- The jar is compiled against the oldest version. ../test also runs its classes on the later ones. -->
   <properties>
@@ -52,6 +52,18 @@
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-context</artifactId>
       <version>${spring-cloud-context.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.ctrip.framework.apollo</groupId>
+      <artifactId>apollo-client</artifactId>
+      <version>2.4.0</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.alibaba.nacos</groupId>
+      <artifactId>nacos-client</artifactId>
+      <version>3.0.3</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

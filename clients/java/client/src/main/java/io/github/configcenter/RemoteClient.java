@@ -1,7 +1,6 @@
 package io.github.configcenter;
 
 import com.google.gson.JsonObject;
-import java.security.SecureRandom;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.logging.Level;
-import java.util.stream.Collectors;
 
 /**
  * The real client. docs/reference/client-protocol.md is its specification.
@@ -18,10 +16,10 @@ import java.util.stream.Collectors;
  * look like a crash.
  */
 final class RemoteClient<T> extends ConfigClient<T> {
+  static final long GOODBYE_TIMEOUT_MILLIS = 1000;
+
   private static final int LONG_POLL_SECONDS = 10;
   private static final int APPLYING_POLL_SECONDS = 1;
-  private static final long GOODBYE_TIMEOUT_MILLIS = 1000;
-  private static final int MAX_RESTART_KEYS = 20;
   private static final int MAX_LOGGED_ERRORS = 4;
 
   /** Listeners that finish within this time cost no request of their own. */
@@ -31,7 +29,6 @@ final class RemoteClient<T> extends ConfigClient<T> {
   private final ServerPool pool;
   private final DiskCopy copy;
   private final RestartKeys restartKeys;
-  private final String processId = String.format("%016x", new SecureRandom().nextLong());
 
   /** Holds the errors by kind since the last good response. Only the thread that polls uses it. */
   private final Map<String, Set<String>> loggedErrors = new HashMap<>();
@@ -116,7 +113,7 @@ final class RemoteClient<T> extends ConfigClient<T> {
       // An interrupt is the usual way to ask for a planned end, so it must not cancel the goodbye.
       boolean wasInterrupted = Thread.interrupted();
       awaitOutcome(Threads.now() + APPLYING_DELAY_MILLIS);
-      work.probeFinalCounts(Threads.now() + APPLYING_DELAY_MILLIS);
+      work.probeFinalCounts();
       JsonObject report = buildReport();
       report.getAsJsonObject("process").addProperty("goodbye", true);
       pool.sendLast(report, deadline);
@@ -334,15 +331,9 @@ final class RemoteClient<T> extends ConfigClient<T> {
   }
 
   private JsonObject newReport(String after) {
-    JsonObject process = new JsonObject();
-    process.addProperty("id", processId);
-    if (settings.saysGoodbye) {
-      process.addProperty("says_goodbye", true);
-    }
-    work.describe(process);
     JsonObject report = new JsonObject();
     report.addProperty("after", after);
-    report.add("process", process);
+    report.add("process", work.describe(settings.saysGoodbye));
     return report;
   }
 
@@ -365,11 +356,7 @@ final class RemoteClient<T> extends ConfigClient<T> {
     } catch (RuntimeException | LinkageError error) {
       log(Level.FINE, "the supplier of restart keys threw " + error.getClass().getSimpleName());
     }
-    if (!keys.isEmpty()) {
-      report.add(
-          "restart_keys",
-          Json.array(keys.stream().limit(MAX_RESTART_KEYS).collect(Collectors.toList())));
-    }
+    RestartKeys.addTo(report, keys);
     return report;
   }
 

@@ -1,22 +1,36 @@
 package io.github.configcenter;
 
+import com.google.gson.JsonObject;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Finds the keys that have changed since the start, among those that the program only reads then.
  */
 final class RestartKeys {
+  private static final int MAX_REPORTED = 20;
+
   private final Settings settings;
   private Map<String, Object> first;
   private Set<String> changed = Collections.emptySet();
 
   RestartKeys(Settings settings) {
     this.settings = settings;
+  }
+
+  /** Adds the first of the keys to a report, unless there are none. */
+  static void addTo(JsonObject report, Collection<String> keys) {
+    if (!keys.isEmpty()) {
+      report.add(
+          "restart_keys",
+          Json.array(keys.stream().sorted().limit(MAX_REPORTED).collect(Collectors.toList())));
+    }
   }
 
   /**

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.URI;
+import java.security.SecureRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -19,6 +20,7 @@ import javax.net.ssl.SSLSocketFactory;
  */
 final class Work {
   private static final long PROBE_TIMEOUT_MILLIS = 1000;
+  private static final long FINAL_PROBE_TIMEOUT_MILLIS = 100;
 
   /** Asks the program in another thread, so that one that hangs does not stop the reports. */
   private static final class Probe<V> {
@@ -38,6 +40,7 @@ final class Work {
     }
   }
 
+  private final String processId = String.format("%016x", new SecureRandom().nextLong());
   private volatile Probe<Boolean> healthProbe;
   private volatile Probe<RequestCounts> requestsProbe;
   private volatile boolean hasRequestsSupplier;
@@ -107,7 +110,8 @@ final class Work {
   }
 
   /** Asks only a supplier of counts, because the program may have closed its port already. */
-  void probeFinalCounts(long deadline) {
+  void probeFinalCounts() {
+    long deadline = Threads.now() + FINAL_PROBE_TIMEOUT_MILLIS;
     RequestCounts requests =
         hasRequestsSupplier ? resultOf(requestsProbe.start(), deadline, null) : null;
     synchronized (this) {
@@ -115,8 +119,13 @@ final class Work {
     }
   }
 
-  /** Adds what is known to the member {@code process} of a request. */
-  synchronized void describe(JsonObject process) {
+  /** Returns the member {@code process} of a request, with what is known. */
+  synchronized JsonObject describe(boolean saysGoodbye) {
+    JsonObject process = new JsonObject();
+    process.addProperty("id", processId);
+    if (saysGoodbye) {
+      process.addProperty("says_goodbye", true);
+    }
     if (toldHealth != null || probedHealth != null) {
       process.addProperty(
           "healthy", !Boolean.FALSE.equals(toldHealth) && !Boolean.FALSE.equals(probedHealth));
@@ -124,6 +133,7 @@ final class Work {
     if (recorded != null || probedRequests != null) {
       process.add("requests", (recorded != null ? recorded : probedRequests).toJson());
     }
+    return process;
   }
 
   private static <V> V resultOf(Future<V> future, long deadline, V afterFailure) {

@@ -45,7 +45,22 @@ final class BeanRefresher {
 
   /** Throws what the application's beans throw. The opposite change then repairs them. */
   void refresh(ConfigChange change) {
-    boolean withSpringCloud = context.containsLocalBean("configurationPropertiesRebinder");
+    prepare(change);
+    if (hasRebinder(context)) {
+      SpringCloud.refresh(context, new LinkedHashSet<>(change.keys.values()));
+    }
+  }
+
+  /** Tells whether Spring Cloud binds the properties beans again at an EnvironmentChangeEvent. */
+  static boolean hasRebinder(ConfigurableApplicationContext context) {
+    // Spring Cloud Alibaba can replace the bean with its own.
+    return context.containsLocalBean("configurationPropertiesRebinder")
+        || context.containsLocalBean("smartConfigurationPropertiesRebinder");
+  }
+
+  /** Does the part of a refresh that Spring Cloud leaves undone at its EnvironmentChangeEvent. */
+  void prepare(ConfigChange change) {
+    boolean withSpringCloud = hasRebinder(context);
     for (Readers.PropertiesBean bean : readers.get().propertiesBeans) {
       Object object = bound.object(bean.name);
       // Spring Cloud also binds the beans of libraries again, except for the connection pool.
@@ -64,9 +79,6 @@ final class BeanRefresher {
       }
     }
     setLogLevels(change);
-    if (withSpringCloud) {
-      SpringCloud.refresh(context, new LinkedHashSet<>(change.keys.values()));
-    }
   }
 
   /** The binder only sets what is there, so a bean would keep the values of removed keys. */
@@ -161,7 +173,8 @@ final class BeanRefresher {
     ReflectionUtils.setField(property.field, object, value);
   }
 
-  private void setLogLevels(ConfigChange change) {
+  /** Gives each logger that the change names the level that it has afterwards. */
+  void setLogLevels(ConfigChange change) {
     LoggingSystem system = context.getBeanProvider(LoggingSystem.class).getIfUnique();
     LoggerGroups groups =
         context.getBeanProvider(LoggerGroups.class).getIfUnique(LoggerGroups::new);

@@ -9,16 +9,18 @@ import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEven
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Ties the imports of one SpringApplication to its start and its end. Spring Boot creates it. In an
- * application that imports nothing from config-center, it does nothing.
+ * Ties the imports and the guards of one SpringApplication to its start and its end. Spring Boot
+ * creates it. In an application without an import or a known client, it does nothing.
  */
 public final class ConfigCenterLifecycle implements ApplicationListener<ApplicationEvent>, Ordered {
   // The bootstrap context would be the place for this, but its class has moved in Spring Boot 4.
@@ -27,7 +29,9 @@ public final class ConfigCenterLifecycle implements ApplicationListener<Applicat
 
   private final List<ImportedConfig> imports = new CopyOnWriteArrayList<>();
   private volatile ConfigurableApplicationContext context;
-  private BoundBeans bound;
+  private volatile ClientGuards clients;
+  private Guard guard;
+  private ConfigurableEnvironment environment;
   private volatile boolean exitsWithError;
 
   /**
@@ -51,6 +55,11 @@ public final class ConfigCenterLifecycle implements ApplicationListener<Applicat
     return opened.source();
   }
 
+  /** Tells whether SIGTERM closes the context, which Spring's shutdown hook does. */
+  static boolean saysGoodbye(Binder binder) {
+    return binder.bind("spring.main.register-shutdown-hook", Boolean.class).orElse(true);
+  }
+
   /** Comes before the listeners that load config data. */
   @Override
   public int getOrder() {
@@ -60,45 +69,77 @@ public final class ConfigCenterLifecycle implements ApplicationListener<Applicat
   @Override
   public void onApplicationEvent(ApplicationEvent event) {
     if (event instanceof ApplicationEnvironmentPreparedEvent) {
-      // The imports of a bootstrap context belong to the application that it is started for.
-      if (STARTING.get() == null) {
+      environment = ((ApplicationEnvironmentPreparedEvent) event).getEnvironment();
+      // What a bootstrap context reads belongs to the application that it is started for.
+      boolean isBootstrap = environment.getPropertySources().contains("bootstrap");
+      if (!isBootstrap && STARTING.get() == null) {
         STARTING.set(this);
+        clients = new ClientGuards();
       }
     } else if (event instanceof ApplicationPreparedEvent) {
-      leaveThread();
-      if (context == null && !imports.isEmpty()) {
-        context = ((ApplicationPreparedEvent) event).getApplicationContext();
-        bound = BoundBeans.install(context.getBeanFactory());
+      if (leaveThread()) {
+        prepare(((ApplicationPreparedEvent) event).getApplicationContext());
       }
     } else if (event instanceof ApplicationStartedEvent) {
       // The events of child contexts arrive here too.
       if (((ApplicationStartedEvent) event).getApplicationContext() == context) {
-        imports.forEach(each -> each.follow(context, bound));
+        imports.forEach(each -> each.follow(guard));
+        clients.started();
       }
     } else if (event instanceof ApplicationFailedEvent) {
-      leaveThread();
       ApplicationFailedEvent failed = (ApplicationFailedEvent) event;
-      if (context == null || failed.getApplicationContext() == context) {
-        String reason = "the start failed with " + ImportedConfig.describe(failed.getException());
-        end(client -> client.failStart(reason));
+      if (leaveThread()) {
+        clients.findBeforeContext(environment);
+        failStart(failed.getException());
+      } else if (context != null && failed.getApplicationContext() == context) {
+        failStart(failed.getException());
       }
     } else if (event instanceof ExitCodeEvent) {
       if (event.getSource() == context && ((ExitCodeEvent) event).getExitCode() != 0) {
         exitsWithError = true;
       }
     } else if (event instanceof ContextClosedEvent && event.getSource() == context) {
-      end(exitsWithError ? ConfigClient::abort : ConfigClient::close);
+      if (exitsWithError) {
+        end(ConfigClient::abort, Reports::abort);
+      } else {
+        end(ConfigClient::close, Reports::close);
+      }
     }
   }
 
-  private void leaveThread() {
-    if (STARTING.get() == this) {
+  /** Returns whether this application was the one that is starting in this thread. */
+  private boolean leaveThread() {
+    boolean wasStarting = STARTING.get() == this;
+    if (wasStarting) {
       STARTING.remove();
     }
+    return wasStarting;
   }
 
-  private void end(Consumer<ConfigClient<?>> ending) {
-    imports.forEach(each -> ending.accept(each.client));
+  private void prepare(ConfigurableApplicationContext prepared) {
+    boolean hasClients = clients.find(prepared);
+    if (hasClients || !imports.isEmpty()) {
+      context = prepared;
+      guard = new Guard(context);
+    }
+    if (hasClients) {
+      clients.install(guard);
+    }
+  }
+
+  private void failStart(Throwable failure) {
+    if (Failures.canComeFromConfig(failure)) {
+      String reason = "the start failed with " + Failures.describe(failure);
+      end(client -> client.failStart(reason), reports -> reports.failStart(reason));
+    } else {
+      // A silent end would count as a crash, which can roll a change back as a refusal does.
+      end(ConfigClient::close, Reports::close);
+    }
+  }
+
+  private void end(Consumer<ConfigClient<?>> ofImports, Consumer<Reports> ofClients) {
+    clients.end(ofClients);
+    imports.forEach(each -> ofImports.accept(each.client));
     RUNNING.removeAll(imports);
     imports.clear();
   }

@@ -38,9 +38,7 @@ public final class ConfigCenterResource extends ConfigDataResource {
             .configs(list(binder, "configs"))
             .startTimeout(binder.bind("config-center.start-timeout", Duration.class).orElse(null))
             .profiles(profiles.toArray(new String[0]))
-            // Spring's shutdown hook closes the context at SIGTERM.
-            .saysGoodbye(
-                binder.bind("spring.main.register-shutdown-hook", Boolean.class).orElse(true))
+            .saysGoodbye(ConfigCenterLifecycle.saysGoodbye(binder))
             .confirmsStart(true);
   }
 

@@ -15,11 +15,9 @@ import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.EnumerablePropertySource;
-import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.PropertySources;
 
 /**
  * The application's Environment before and after some of its property sources are replaced. Both
@@ -40,15 +38,14 @@ final class ConfigChange {
   /** For each key whose value has placeholders after the change, the keys that they name. */
   final Map<String, Set<ConfigurationPropertyName>> references = new LinkedHashMap<>();
 
-  /** Each of the sources takes the place of the one with its name in {@code running}. */
-  ConfigChange(
-      ConfigurableEnvironment running,
-      List<? extends EnumerablePropertySource<?>> oldSources,
-      List<? extends EnumerablePropertySource<?>> newSources) {
-    before = copy(running, oldSources);
-    after = copy(running, newSources);
-    newSources.forEach(this::compare);
-    oldSources.forEach(this::compare);
+  /** Only the conversion service comes from {@code running}. */
+  ConfigChange(ConfigurableEnvironment running, PropertySources from, PropertySources to) {
+    before = Sources.environment(running, from);
+    after = Sources.environment(running, to);
+    ConfigurationPropertySources.attach(before);
+    ConfigurationPropertySources.attach(after);
+    compare(to, from);
+    compare(from, to);
     followPlaceholders();
   }
 
@@ -107,34 +104,27 @@ final class ConfigChange {
     return null;
   }
 
-  private static ConfigurableEnvironment copy(
-      ConfigurableEnvironment running, List<? extends PropertySource<?>> replacements) {
-    ConfigurableEnvironment copy = new AbstractEnvironment() {};
-    MutablePropertySources sources = copy.getPropertySources();
-    for (PropertySource<?> source : running.getPropertySources()) {
-      // The attached source is a view of the running Environment, and would give its values.
-      if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
-        sources.addLast(source);
+  private void compare(PropertySources these, PropertySources others) {
+    for (PropertySource<?> source : these) {
+      PropertySource<?> other = others.get(source.getName());
+      if (source != other) {
+        Map<String, String> differing = Sources.content(source);
+        differing.entrySet().removeAll(Sources.content(other).entrySet());
+        differing.keySet().forEach(this::compare);
       }
     }
-    replacements.forEach(source -> sources.replace(source.getName(), source));
-    copy.setConversionService(running.getConversionService());
-    ConfigurationPropertySources.attach(copy);
-    return copy;
   }
 
-  private void compare(EnumerablePropertySource<?> source) {
-    for (String key : source.getPropertyNames()) {
-      ConfigurationPropertyName name = name(key);
-      String oldText = text(before, name);
-      String newText = text(after, name);
-      if (!Objects.equals(oldText, newText)) {
-        keys.putIfAbsent(name, key);
-        if (oldText == null) {
-          added.add(name);
-        } else if (newText == null) {
-          removed.add(name);
-        }
+  private void compare(String key) {
+    ConfigurationPropertyName name = name(key);
+    String oldText = text(before, name);
+    String newText = text(after, name);
+    if (!Objects.equals(oldText, newText)) {
+      keys.putIfAbsent(name, key);
+      if (oldText == null) {
+        added.add(name);
+      } else if (newText == null) {
+        removed.add(name);
       }
     }
   }
@@ -142,16 +132,13 @@ final class ConfigChange {
   // Comparing resolved values instead would find a change in every ${random.int}.
   private void followPlaceholders() {
     for (PropertySource<?> source : after.getPropertySources()) {
-      if (source instanceof EnumerablePropertySource) {
-        for (String key : ((EnumerablePropertySource<?>) source).getPropertyNames()) {
-          Object value = source.getProperty(key);
-          if (value instanceof String
-              && ((String) value).contains("${")
-              && value.equals(text(after, name(key)))) {
-            references.putIfAbsent(key, placeholders((String) value));
-          }
-        }
-      }
+      Sources.content(source)
+          .forEach(
+              (key, value) -> {
+                if (value.contains("${") && value.equals(text(after, name(key)))) {
+                  references.putIfAbsent(key, placeholders(value));
+                }
+              });
     }
     for (int known = -1; known != keys.size(); ) {
       known = keys.size();

@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -19,9 +20,22 @@ final class RestartKeys {
   /** Returns the keys in order. The change must begin at the config that the start has used. */
   static SortedSet<String> of(
       ConfigChange sinceStart, Readers readers, ConfigurableListableBeanFactory factory) {
+    return of(sinceStart, readers, factory, expression -> false, true);
+  }
+
+  /**
+   * @param updated the expressions that the application's client injects again
+   * @param rebinds whether properties beans are bound again after a change
+   */
+  static SortedSet<String> of(
+      ConfigChange sinceStart,
+      Readers readers,
+      ConfigurableListableBeanFactory factory,
+      Predicate<Readers.Expression> updated,
+      boolean rebinds) {
     Set<ConfigurationPropertyName> injected = new HashSet<>();
     for (Readers.Expression expression : readers.expressions) {
-      if (factory.containsSingleton(expression.beanName)) {
+      if (factory.containsSingleton(expression.beanName) && !updated.test(expression)) {
         injected.addAll(ConfigChange.placeholders(expression.text));
       }
     }
@@ -30,7 +44,8 @@ final class RestartKeys {
         (name, key) -> {
           if (injected.contains(name)
               || readers.propertiesBeans.stream()
-                  .anyMatch(bean -> !bean.isRefreshed() && bean.reads(name))
+                  .anyMatch(
+                      bean -> (rebinds ? !bean.isRefreshed() : bean.singleton) && bean.reads(name))
               || !readers.read(name) && OF_SPRING_BOOT.matcher(key).matches()) {
             keys.add(key);
           }

@@ -6,7 +6,6 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +30,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.convert.converter.Converter;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.Assert;
 import org.springframework.validation.annotation.Validated;
@@ -426,10 +426,10 @@ class ConfigCheckTest {
   }
 
   private static ConfigChange change(String edits) {
-    return new ConfigChange(
-        context.getEnvironment(),
-        Collections.singletonList(RUNNING),
-        Collections.singletonList(source(new LinkedHashMap<>(RUNNING.getSource()), edits)));
+    MutablePropertySources running = context.getEnvironment().getPropertySources();
+    MutablePropertySources wanted = new MutablePropertySources(running);
+    wanted.replace(RUNNING.getName(), source(new LinkedHashMap<>(RUNNING.getSource()), edits));
+    return new ConfigChange(context.getEnvironment(), running, wanted);
   }
 
   /** Edits are separated by an ampersand. One without a value removes its key. */

@@ -1,0 +1,69 @@
+package io.github.configcenter.spring;
+
+import java.lang.reflect.Method;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.AbstractEnvironment;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.util.ReflectionUtils;
+
+/** Reads property sources without changing them. */
+final class Sources {
+  /** With bootstrap.yml, Spring Cloud puts this before the name of each remote source. */
+  static final String BOOTSTRAP_PREFIX = "bootstrapProperties-";
+
+  /** The source in which Spring Cloud Config's client keeps the version. It is no config. */
+  static final String CONFIG_VERSION = "configClient";
+
+  private static final int MAX_WRAPPERS = 8;
+
+  private Sources() {}
+
+  /** Returns a new Environment with these sources that converts as the running one does. */
+  static ConfigurableEnvironment environment(
+      ConfigurableEnvironment running, Iterable<PropertySource<?>> sources) {
+    ConfigurableEnvironment copy = new AbstractEnvironment() {};
+    for (PropertySource<?> source : sources) {
+      // The attached source is a view of the running Environment, and would give its values.
+      if (!ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
+        copy.getPropertySources().addLast(source);
+      }
+    }
+    copy.setConversionService(running.getConversionService());
+    return copy;
+  }
+
+  /** Returns the name that its client gave to a source. */
+  static String plainName(String name) {
+    return name.startsWith(BOOTSTRAP_PREFIX) ? name.substring(BOOTSTRAP_PREFIX.length()) : name;
+  }
+
+  /** Returns the source inside the wrappers of Jasypt and Spring Cloud. */
+  static PropertySource<?> unwrap(PropertySource<?> source) {
+    for (int i = 0; i < MAX_WRAPPERS; i++) {
+      Method getter = ReflectionUtils.findMethod(source.getClass(), "getDelegate");
+      if (getter == null || !PropertySource.class.isAssignableFrom(getter.getReturnType())) {
+        break;
+      }
+      source = (PropertySource<?>) Reflection.call(source, "getDelegate");
+    }
+    return source;
+  }
+
+  /** Returns a new map of the values, not decrypted. It is empty for null. */
+  static Map<String, String> content(PropertySource<?> source) {
+    Map<String, String> content = new LinkedHashMap<>();
+    if (source != null && !plainName(source.getName()).equals(CONFIG_VERSION)) {
+      PropertySource<?> plain = unwrap(source);
+      if (plain instanceof EnumerablePropertySource) {
+        for (String key : ((EnumerablePropertySource<?>) plain).getPropertyNames()) {
+          content.put(key, String.valueOf(plain.getProperty(key)));
+        }
+      }
+    }
+    return content;
+  }
+}
