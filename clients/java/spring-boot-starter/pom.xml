@@ -111,5 +111,16 @@
         <targetPath>META-INF</targetPath>
       </resource>
     </resources>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- With it, no application starts on Spring Boot 4.2. tests/starter covers its guard. -->
+          <classpathDependencyExcludes>
+            <classpathDependencyExclude>com.ctrip.framework.apollo:*</classpathDependencyExclude>
+          </classpathDependencyExcludes>
+        </configuration>
+      </plugin>
+    </plugins>
   </build>
 </project>

@@ -20,6 +20,7 @@ final class FakeServer implements AutoCloseable {
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<String> reports = new ArrayList<>();
+  volatile boolean takesReports = true;
   private String values;
   private int revision;
 
@@ -27,6 +28,7 @@ final class FakeServer implements AutoCloseable {
     set(values);
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     server.createContext("/v1/merged/prod/shop/default", this::answer);
+    server.createContext("/nacos/", this::takeReport);
     server.setExecutor(threads);
     server.start();
   }
@@ -69,18 +71,35 @@ final class FakeServer implements AutoCloseable {
   }
 
   private void answer(HttpExchange exchange) throws IOException {
-    String report = StreamUtils.copyToString(exchange.getRequestBody(), StandardCharsets.UTF_8);
-    byte[] body =
-        snapshot(report.replace('"', '\'')).replace('\'', '"').getBytes(StandardCharsets.UTF_8);
-    exchange.sendResponseHeaders(200, body.length);
+    respond(exchange, 200, snapshot(bodyOf(exchange)));
+  }
+
+  private void takeReport(HttpExchange exchange) throws IOException {
+    String password = exchange.getRequestHeaders().getFirst("password");
+    keep("POST " + exchange.getRequestURI() + " " + password + " " + bodyOf(exchange));
+    respond(exchange, takesReports ? 200 : 404, takesReports ? "{'interval':1}" : "Not Found");
+  }
+
+  private static String bodyOf(HttpExchange exchange) throws IOException {
+    return StreamUtils.copyToString(exchange.getRequestBody(), StandardCharsets.UTF_8)
+        .replace('"', '\'');
+  }
+
+  private static void respond(HttpExchange exchange, int status, String text) throws IOException {
+    byte[] body = text.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+    exchange.sendResponseHeaders(status, body.length);
     exchange.getResponseBody().write(body);
     exchange.close();
   }
 
-  /** Ends each wait at once. The client then asks ten times a second. */
-  private synchronized String snapshot(String report) {
+  private synchronized void keep(String report) {
     reports.add(report);
     notifyAll();
+  }
+
+  /** Ends each wait at once. The client then asks ten times a second. */
+  private synchronized String snapshot(String report) {
+    keep(report);
     return "{'cursor':'c"
         + revision
         + "','revision':"

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
+import java.net.BindException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -119,6 +120,14 @@ class ImportTest {
     String senders(@Value("${threads:1}") int threads) {
       return "senders";
     }
+
+    @Bean
+    String listener(@Value("${port-is-busy:false}") boolean isBusy) throws BindException {
+      if (isBusy) {
+        throw new BindException("Address already in use");
+      }
+      return "listener";
+    }
   }
 
   private static final String FIRST = "{'shop':{'banner':'hello','limits':{'gold':9}}}";
@@ -208,6 +217,15 @@ class ImportTest {
             report ->
                 report.contains("the start failed with NumberFormatException at shop.retries"))
         .noneMatch(report -> report.matches(".*(many|'goodbye'|'applied').*"));
+  }
+
+  @Test
+  void aBusyPortIsNoRefusal() {
+    assertThatThrownBy(() -> start(FIRST, "--port-is-busy=true"))
+        .isInstanceOf(BeansException.class);
+    assertThat(server.reports())
+        .anyMatch(report -> report.contains("'goodbye':true"))
+        .noneMatch(report -> report.contains("'refusal':'"));
   }
 
   @Test
