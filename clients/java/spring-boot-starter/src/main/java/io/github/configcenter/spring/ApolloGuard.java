@@ -159,7 +159,8 @@ final class ApolloGuard {
     Map<RemoteConfig, String> version = one(namespace.config, release.getReleaseKey());
     MutablePropertySources running = snapshot();
     if (sourcesOf(namespace.config).isEmpty()) {
-      Guard.log.info("Not checked: " + namespace.config.name + " (it is no property source)");
+      Guard.log.info(
+          "Passing, but not checked: " + namespace.config.name + " (it is no property source)");
       pass(namespace, release.getReleaseKey(), null);
       return true;
     }

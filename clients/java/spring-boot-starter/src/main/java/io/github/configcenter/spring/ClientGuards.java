@@ -56,8 +56,10 @@ final class ClientGuards {
     if (guard == null) {
       return;
     }
-    if (refreshGuard != null) {
-      Guard.attempt(UNGUARDED, () -> refreshGuard.started());
+    if (!refreshing.isEmpty() && (refreshGuard == null || !refreshGuard.started())) {
+      Guard.log.warn(UNGUARDED + ", because Spring Cloud's own ContextRefresher is not in use");
+      // The reported versions would not follow the changes.
+      reports.close();
     }
     if (apollo != null) {
       Guard.attempt(UNGUARDED, () -> apollo.started(guard));

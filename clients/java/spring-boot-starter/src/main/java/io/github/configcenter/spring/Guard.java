@@ -98,7 +98,7 @@ final class Guard {
         return String.join("; ", verdict.problems);
       }
       if (!verdict.unchecked.isEmpty()) {
-        log.info("Not checked: " + String.join("; ", verdict.unchecked));
+        log.info("Passing, but not checked: " + String.join("; ", verdict.unchecked));
       }
       return null;
     } catch (RuntimeException | LinkageError e) {
@@ -111,18 +111,17 @@ final class Guard {
   }
 
   /**
-   * Lets {@code refresh} bring the change to the Environment and the beans. If that throws, it gets
-   * the opposite change, and the result is a refusal.
+   * Lets {@code refresh} bring the change to the Environment and the beans. If the change makes it
+   * throw, it gets the opposite change, and the result is a refusal.
    */
   String apply(SourceChange change, Consumer<SourceChange> refresh) {
-    try {
-      refresh.accept(change);
-    } catch (RuntimeException e) {
-      log.error("The refresh failed", e);
-      if (!ranBefore(change)) {
-        attempt("Beans may keep refused values", () -> refresh.accept(change.reversed()));
-        return "the refresh failed with " + Failures.describe(e);
+    String failure = tryRefresh(change, refresh);
+    if (failure != null && !ranBefore(change)) {
+      if (!failure.equals(tryRefresh(change.reversed(), refresh))) {
+        return "the refresh failed with " + failure;
       }
+      log.warn("The change passes, because the refresh also fails without it");
+      tryRefresh(change, refresh);
     }
     remember(change);
     findRestartKeys(change, expression -> false, true);
@@ -163,6 +162,17 @@ final class Guard {
 
   Set<String> restartKeys() {
     return restartKeys;
+  }
+
+  /** Returns how it has failed, or null. */
+  private static String tryRefresh(SourceChange change, Consumer<SourceChange> refresh) {
+    try {
+      refresh.accept(change);
+      return null;
+    } catch (RuntimeException e) {
+      log.error("The refresh failed", e);
+      return Failures.describe(e);
+    }
   }
 
   private synchronized boolean ranBefore(SourceChange change) {

@@ -67,14 +67,10 @@ final class RefreshGuard implements BeanPostProcessor {
     return refresher != null ? refresher : bean;
   }
 
-  void started() {
+  /** Begins to check. Returns false if the application has no refresher, or its own. */
+  boolean started() {
     hasStarted = true;
-    if (refresher == null
-        && context.getBeanNamesForType(ContextRefresher.class, true, false).length > 0) {
-      Guard.log.warn("Changes are not checked, because the ContextRefresher is not a known one");
-      // The versions would not follow the changes.
-      reports.close();
-    }
+    return refresher != null;
   }
 
   private ContextRefresher replace(Object original) {

@@ -17,8 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.Assert;
 import org.springframework.util.DigestUtils;
 
 class RefreshGuardTest {
@@ -91,6 +93,16 @@ class RefreshGuardTest {
     FakeNacos.afterLoad = () -> FakeNacos.CONTENTS.put("a", BAD);
     publish("a", "discount: 15");
     assertThat(context.getBean(Pricing.class).discount()).isEqualTo(15);
+  }
+
+  @Test
+  void aRefreshThatAlwaysFailsIsNoRefusal() throws Exception {
+    start(IMPORT);
+    context.addApplicationListener(
+        event -> Assert.state(!(event instanceof EnvironmentChangeEvent), "cannot refresh"));
+    publish("a", "discount: 15");
+    assertThat(context.getEnvironment().getProperty("discount")).isEqualTo("15");
+    awaitReport(state("a", "discount: 15", "discount: 15"));
   }
 
   @Test
