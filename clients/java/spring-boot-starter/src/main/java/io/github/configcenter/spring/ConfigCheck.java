@@ -5,23 +5,32 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.beans.TypeMismatchException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.PlaceholderConfigurerSupport;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.PropertySource;
+import org.springframework.expression.ParseException;
+import org.springframework.expression.ParserContext;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.ClassUtils;
@@ -37,6 +46,10 @@ final class ConfigCheck {
   static final ConfigurationPropertyName LOG_LEVELS = ConfigurationPropertyName.of("logging.level");
   private static final ConfigurationPropertyName MAIN = ConfigurationPropertyName.of("spring.main");
   private static final String VALIDATOR_BEAN = EnableConfigurationProperties.VALIDATOR_BEAN_NAME;
+
+  /** What any version of Spring takes as a delay besides ISO 8601, such as 500 or 1h 30m. */
+  private static final Pattern DELAY =
+      Pattern.compile("(?i)[-+]?\\(?(\\d++(ns|us|ms|s|m|h|d)? ?)++\\)?");
 
   private final ConfigurableApplicationContext context;
   private final ConfigurableListableBeanFactory factory;
@@ -61,7 +74,15 @@ final class ConfigCheck {
   private void checkAll(ConfigChange change, Verdict verdict) {
     verdict.unchecked.addAll(readers.get().skipped.unchecked);
     for (Readers.PropertiesBean bean : readers.get().propertiesBeans) {
-      if (change.touches(bean.prefix)) {
+      if (!change.touches(bean.prefix)) {
+        continue;
+      }
+      if (!bean.isRefreshed()
+          && (readers.get().maySwitchOff(change, bean.name)
+              || readers.get().conditions.maySwitchOff(change, bean.prefix))) {
+        verdict.unchecked("the constraints of " + bean.prefix, Conditions.MAY_SWITCH_OFF);
+        convert(change, bean.prefix, bean.type, verdict);
+      } else {
         bind(
             change,
             bean.prefix,
@@ -70,11 +91,7 @@ final class ConfigCheck {
       }
     }
     if (change.touches(MAIN)) {
-      bind(
-          change,
-          MAIN,
-          verdict,
-          check -> check.convert(MAIN, SpringApplication.class, null, Collections.emptyList()));
+      convert(change, MAIN, SpringApplication.class, verdict);
     }
     for (Readers.Expression expression : readers.get().expressions) {
       verdict.attempt(
@@ -88,10 +105,17 @@ final class ConfigCheck {
     // A connection is the only step that others can notice, so it is the last resort.
     if (verdict.problems.isEmpty()
         && factory.getBeanNamesForType(DataSource.class, true, false).length > 0) {
-      verdict.attempt(
-          "spring.datasource",
-          () -> DataSourceCheck.check(change, context.getClassLoader(), verdict));
+      DataSourceCheck.check(change, readers.get(), context.getClassLoader(), verdict);
     }
+  }
+
+  private void convert(
+      ConfigChange change, ConfigurationPropertyName prefix, Class<?> type, Verdict verdict) {
+    bind(
+        change,
+        prefix,
+        verdict,
+        check -> check.convert(prefix, type, null, Collections.emptyList()));
   }
 
   private void bind(
@@ -134,16 +158,27 @@ final class ConfigCheck {
       return;
     }
     String subject = subject(expression);
-    if (text == null) {
-      if (resolvesStrictly()) {
-        verdict.problem(subject, unresolved(change, subject, expression.text));
-      } else {
+    if (environment == change.after && isRespelled(change, expression)) {
+      verdict.problem(subject, "must keep this spelling, because a placeholder finds no other");
+    } else if (text == null) {
+      if (readers.get().maySwitchOff(change, expression.beanName)) {
+        verdict.unchecked(subject, Conditions.MAY_SWITCH_OFF);
+      } else if (!resolvesStrictly()) {
         verdict.unchecked(subject, "the application ignores unresolvable placeholders");
+      } else if (hasOwnPlaceholderValues()) {
+        verdict.unchecked(subject, "a placeholder configurer may supply it");
+      } else {
+        verdict.problem(subject, unresolved(change, subject, expression.text));
       }
     } else if (ConfigChange.isEncrypted(text)) {
       verdict.unchecked(subject, "it is encrypted");
     } else if (text.contains("#{")) {
-      verdict.unchecked(subject, "it is part of a SpEL expression");
+      try {
+        new SpelExpressionParser().parseExpression(text, ParserContext.TEMPLATE_EXPRESSION);
+        verdict.unchecked(subject, "it is part of a SpEL expression");
+      } catch (ParseException e) {
+        verdict.problem(subject, "breaks the syntax of a SpEL expression");
+      }
     } else if (!sideEffects.areAbsent(expression.type.getResolvableType())) {
       verdict.unchecked(subject, "its type may have side effects");
     } else if (expression.attribute != null) {
@@ -158,6 +193,16 @@ final class ConfigCheck {
     }
   }
 
+  /** Relaxed binding applies to ${page-size}, but not to ${pageSize}. */
+  private static boolean isRespelled(ConfigChange change, Readers.Expression expression) {
+    return ConfigChange.placeholders(expression.text).stream()
+        .anyMatch(
+            name ->
+                change.before.containsProperty(spelling(name))
+                    && !change.after.containsProperty(spelling(name))
+                    && !change.keys.containsKey(name));
+  }
+
   private static void checkSchedule(String key, String attribute, String text, Verdict verdict) {
     try {
       if (text.isEmpty() || text.equals(Scheduled.CRON_DISABLED) && attribute.equals("cron")) {
@@ -166,7 +211,7 @@ final class ConfigCheck {
         CronExpression.parse(text);
       } else if (attribute.equals("zone")) {
         StringUtils.parseTimeZoneString(text);
-      } else if (attribute.endsWith("String") && !text.matches("-?(\\d+(ns|us|ms|s|m|h|d)? ?)+")) {
+      } else if (attribute.endsWith("String") && !DELAY.matcher(text).matches()) {
         Duration.parse(text);
       }
     } catch (IllegalArgumentException | DateTimeException e) {
@@ -186,6 +231,8 @@ final class ConfigCheck {
       } catch (BindException e) {
         verdict.problem(key, "is not a valid LogLevel");
       }
+    } else if (readers.get().conditions.keys.contains(name)) {
+      verdict.unchecked(key, "a condition reads it");
     } else if (!isRead(change, name)) {
       for (ConfigurationPropertyName gone : change.removed) {
         if (change.added.contains(name) && isMisspelling(name, gone) && isRead(change, gone)) {
@@ -206,6 +253,8 @@ final class ConfigCheck {
 
   private boolean isRead(ConfigChange change, ConfigurationPropertyName name) {
     return readers.get().read(name)
+        || MAIN.isAncestorOf(name)
+        || readers.get().conditions.keys.contains(name)
         || change.references.values().stream().anyMatch(names -> names.contains(name));
   }
 
@@ -257,9 +306,37 @@ final class ConfigCheck {
     }
   }
 
+  /** Tells whether placeholders also see files that are not part of the Environment. */
+  private boolean hasOwnPlaceholderValues() {
+    for (Object configurer :
+        factory.getBeansOfType(PlaceholderConfigurerSupport.class, false, false).values()) {
+      if (!(configurer instanceof PropertySourcesPlaceholderConfigurer)) {
+        return true;
+      }
+      PropertySource<?> local =
+          ((PropertySourcesPlaceholderConfigurer) configurer)
+              .getAppliedPropertySources()
+              .get(PropertySourcesPlaceholderConfigurer.LOCAL_PROPERTIES_PROPERTY_SOURCE_NAME);
+      if (local == null || !((Map<?, ?>) local.getSource()).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns a key as it was written. Its toString would turn pageSize into pagesize. */
+  private static String spelling(ConfigurationPropertyName name) {
+    StringBuilder key = new StringBuilder();
+    for (int i = 0; i < name.getNumberOfElements(); i++) {
+      String element = name.getElement(i, Form.ORIGINAL);
+      key.append(name.isNumericIndex(i) ? "[" + element + "]" : i == 0 ? element : "." + element);
+    }
+    return key.toString();
+  }
+
   private static String subject(Readers.Expression expression) {
     return ConfigChange.placeholders(expression.text).stream()
-        .map(Object::toString)
+        .map(ConfigCheck::spelling)
         .collect(Collectors.joining(" or "));
   }
 

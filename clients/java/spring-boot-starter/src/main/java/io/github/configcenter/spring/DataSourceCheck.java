@@ -3,49 +3,94 @@ package io.github.configcenter.spring;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
-import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.StringUtils;
 
-/** Opens one connection with changed {@code spring.datasource} settings, and closes it. */
+/**
+ * Opens one connection with the changed settings of a database, and closes it. These are the keys
+ * beside any JDBC URL that a bean reads, so they include further data sources.
+ */
 final class DataSourceCheck {
   private static final int TIMEOUT_SECONDS = 5;
-  private static final String SUBJECT = "spring.datasource";
+  private static final ConfigurationPropertyName MAIN =
+      ConfigurationPropertyName.of("spring.datasource");
 
-  /** Connecting to these can create a database, or run a script in it. */
-  private static final Pattern EMBEDDED =
-      Pattern.compile("(?i)jdbc:(h2|hsqldb|derby|sqlite|duckdb|tc):.*");
+  /** The settings of the main data source. Those of its pool take precedence. */
+  private static final List<ConfigurationPropertyName> OF_MAIN =
+      Arrays.asList(MAIN.append("hikari"), MAIN.append("druid"), MAIN);
+
+  private static final Pattern SETTING =
+      Pattern.compile("(jdbc)?url|user(name)?|password|driverclassname");
+
+  /** Connecting to these can create a database. */
+  private static final Pattern CREATING =
+      Pattern.compile(
+          "(?i)jdbc:(h2|hsqldb|derby|sqlite|duckdb|tc):.*|.*createDatabaseIfNotExist=true.*");
+
+  /** With these, a pool sets up TLS or decrypts the password. */
+  private static final Pattern POOL_OPTION = Pattern.compile(".*(properties|public-?key).*");
 
   private final String url;
   private final String username;
   private final String password;
   private final String driver;
 
-  private DataSourceCheck(ConfigurableEnvironment environment) {
-    url = setting(environment, "jdbc-url", "url");
-    username = setting(environment, "username", "username");
-    password = setting(environment, "password", "password");
-    driver = setting(environment, "driver-class-name", "driver-class-name");
+  private DataSourceCheck(ConfigurableEnvironment environment, ConfigurationPropertyName prefix) {
+    url = setting(environment, prefix, "jdbc-url", "url");
+    username = setting(environment, prefix, "username", "user");
+    password = setting(environment, prefix, "password");
+    driver = setting(environment, prefix, "driver-class-name");
   }
 
-  static void check(ConfigChange change, ClassLoader loader, Verdict verdict) {
-    DataSourceCheck before = new DataSourceCheck(change.before);
-    DataSourceCheck after = new DataSourceCheck(change.after);
-    if (before.settings().equals(after.settings())) {
+  static void check(ConfigChange change, Readers readers, ClassLoader loader, Verdict verdict) {
+    Set<ConfigurationPropertyName> prefixes = new LinkedHashSet<>();
+    for (ConfigurationPropertyName key : change.keys.keySet()) {
+      if (SETTING.matcher(key.getLastElement(Form.UNIFORM)).matches() && readers.read(key)) {
+        prefixes.add(OF_MAIN.contains(key.getParent()) ? MAIN : key.getParent());
+      }
+    }
+    for (ConfigurationPropertyName prefix : prefixes) {
+      verdict.attempt(prefix, () -> check(change, prefix, readers.conditions, loader, verdict));
+    }
+  }
+
+  private static void check(
+      ConfigChange change,
+      ConfigurationPropertyName prefix,
+      Conditions conditions,
+      ClassLoader loader,
+      Verdict verdict) {
+    DataSourceCheck before = new DataSourceCheck(change.before, prefix);
+    DataSourceCheck after = new DataSourceCheck(change.after, prefix);
+    boolean isDatabase =
+        prefix.equals(MAIN) || MAIN.isAncestorOf(prefix) || before.isJdbc() && after.isJdbc();
+    if (!isDatabase || before.settings().equals(after.settings())) {
       return;
     }
-    if (before.url == null || after.url == null) {
-      verdict.unchecked(SUBJECT, "it has no URL");
+    if (!before.isJdbc() || !StringUtils.hasText(after.url)) {
+      verdict.unchecked(prefix, "it has no URL");
+    } else if (conditions.maySwitchOff(change, prefix)) {
+      verdict.unchecked(prefix, Conditions.MAY_SWITCH_OFF);
     } else if (after.settings().stream().anyMatch(ConfigChange::isEncrypted)) {
-      verdict.unchecked(SUBJECT, "it is encrypted");
-    } else if (EMBEDDED.matcher(after.url).matches()
-        && (!after.url.equals(before.url) || after.url.matches("(?i).*;INIT=.*"))) {
-      verdict.unchecked(SUBJECT, "connecting to an embedded database may change it");
+      verdict.unchecked(prefix, "it is encrypted");
+    } else if (change.keys.keySet().stream()
+        .anyMatch(
+            key -> prefix.isAncestorOf(key) && POOL_OPTION.matcher(key.toString()).matches())) {
+      verdict.unchecked(prefix, "the connection properties change too");
+    } else if (CREATING.matcher(after.url).matches() && !after.url.equals(before.url)
+        || after.url.matches("(?i).*;INIT=.*")) {
+      verdict.unchecked(prefix, "connecting may create or change a database");
     } else {
       try {
         String failure = after.connect(loader);
@@ -54,16 +99,20 @@ final class DataSourceCheck {
         }
         // The database may be down, or the pool may connect in a way that is not known here.
         if (before.connect(loader) == null) {
-          verdict.problem(SUBJECT, "does not connect: " + failure);
+          verdict.problem(prefix, "does not connect: " + failure);
         } else {
-          verdict.unchecked(SUBJECT, "neither the new nor the running settings connect");
+          verdict.unchecked(prefix, "neither the new nor the running settings connect");
         }
       } catch (TimeoutException | ExecutionException e) {
-        verdict.unchecked(SUBJECT, "the attempt to connect ended with " + e.getClass().getName());
+        verdict.unchecked(prefix, "the attempt to connect ended with " + e.getClass().getName());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
     }
+  }
+
+  private boolean isJdbc() {
+    return url != null && url.startsWith("jdbc:");
   }
 
   private List<String> settings() {
@@ -77,7 +126,7 @@ final class DataSourceCheck {
         new FutureTask<>(
             () -> {
               try {
-                if (driver != null) {
+                if (StringUtils.hasText(driver)) {
                   Class.forName(driver, true, loader);
                 }
                 DriverManager.getConnection(url, username, password).close();
@@ -94,10 +143,17 @@ final class DataSourceCheck {
     return attempt.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
-  private static String setting(ConfigurableEnvironment environment, String ofPool, String common) {
-    Binder binder = Binder.get(environment);
-    return binder
-        .bind(SUBJECT + ".hikari." + ofPool, String.class)
-        .orElseGet(() -> binder.bind(SUBJECT + "." + common, String.class).orElse(null));
+  private static String setting(
+      ConfigurableEnvironment environment, ConfigurationPropertyName prefix, String... names) {
+    for (ConfigurationPropertyName parent :
+        prefix.equals(MAIN) ? OF_MAIN : Collections.singletonList(prefix)) {
+      for (String name : names) {
+        String text = ConfigChange.text(environment, parent.append(name));
+        if (text != null) {
+          return environment.resolvePlaceholders(text);
+        }
+      }
+    }
+    return null;
   }
 }

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -23,6 +25,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.MethodParameter;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.convert.TypeDescriptor;
@@ -59,18 +62,25 @@ final class Readers {
     }
 
     boolean reads(ConfigurationPropertyName key) {
-      return prefix.isAncestorOf(key) && reads(type, prefix, key);
+      return prefix.isAncestorOf(key) && reads(ResolvableType.forClass(type), prefix, key);
     }
 
     private static boolean reads(
-        Class<?> type, ConfigurationPropertyName name, ConfigurationPropertyName key) {
-      if (name.equals(key) || !BeanProperty.isNested(type)) {
-        return name.equals(key) || !SideEffects.isImmutable(type);
+        ResolvableType type, ConfigurationPropertyName name, ConfigurationPropertyName key) {
+      if (name.equals(key)) {
+        return true;
       }
-      for (BeanProperty property : BeanProperty.of(type)) {
+      ResolvableType element = BeanProperty.elementOf(type);
+      if (BeanProperty.isNested(element.toClass())) {
+        return reads(element, key.chop(name.getNumberOfElements() + 1), key);
+      }
+      if (!BeanProperty.isNested(type.toClass())) {
+        return !SideEffects.isImmutable(type.toClass());
+      }
+      for (BeanProperty property : BeanProperty.of(type.toClass())) {
         ConfigurationPropertyName child = property.below(name);
         if (child.equals(key) || child.isAncestorOf(key)) {
-          return reads(property.type.toClass(), child, key);
+          return reads(property.type, child, key);
         }
       }
       return false;
@@ -98,6 +108,8 @@ final class Readers {
   final List<PropertiesBean> propertiesBeans = new ArrayList<>();
   final List<Expression> expressions = new ArrayList<>();
 
+  final Conditions conditions;
+
   /** The beans that could not be inspected. */
   final Verdict skipped = new Verdict();
 
@@ -105,6 +117,7 @@ final class Readers {
 
   Readers(ConfigurableListableBeanFactory factory, BoundBeans bound) {
     this.factory = factory;
+    conditions = new Conditions(factory);
     for (String name : factory.getBeanDefinitionNames()) {
       if (!factory.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(name))) {
         skipped.attempt("the bean " + name, () -> inspect(name, bound.object(name)));
@@ -117,6 +130,17 @@ final class Readers {
     return propertiesBeans.stream().anyMatch(bean -> bean.reads(key))
         || expressions.stream()
             .anyMatch(each -> ConfigChange.placeholders(each.text).contains(key));
+  }
+
+  /** Tells whether a bean keeps its values until a restart, and may not exist after that. */
+  boolean maySwitchOff(ConfigChange change, String beanName) {
+    BeanDefinition definition = factory.getMergedBeanDefinition(beanName);
+    Method method = factoryMethod(definition);
+    String origin =
+        method != null
+            ? method.getDeclaringClass().getName() + "#" + method.getName()
+            : String.valueOf(definition.getBeanClassName());
+    return definition.isSingleton() && conditions.maySwitchOff(change, origin);
   }
 
   /** Returns the {@code @Bean} method, or null. */
@@ -137,11 +161,7 @@ final class Readers {
     if (definition.isAbstract()) {
       return;
     }
-    // The declared type can be an interface, and the factory's answer can be a proxy's class.
-    Class<?> type = running != null ? running.getClass() : definition.getResolvableType().resolve();
-    if (type == null) {
-      type = factory.getType(name, false);
-    }
+    Class<?> type = running != null ? running.getClass() : typeOf(name, definition);
     if (type == null) {
       return;
     }
@@ -172,11 +192,24 @@ final class Readers {
     }
   }
 
+  /** The declared type can be an interface, and the factory's answer can be a proxy's class. */
+  private Class<?> typeOf(String name, BeanDefinition definition) {
+    Class<?> declared = definition.getResolvableType().resolve();
+    if (declared == null) {
+      return factory.getType(name, false);
+    }
+    Object singleton = factory.getSingleton(name);
+    Class<?> actual = singleton == null ? declared : AopProxyUtils.ultimateTargetClass(singleton);
+    return declared.isAssignableFrom(actual) ? actual : declared;
+  }
+
   private void addMembers(String name, Class<?> type, boolean constructedBySpring) {
     Constructor<?>[] constructors = type.getDeclaredConstructors();
     for (Constructor<?> constructor : constructors) {
       if (constructedBySpring
-          && (constructors.length == 1 || constructor.isAnnotationPresent(Autowired.class))) {
+          && (constructors.length == 1
+              || constructor.isAnnotationPresent(Autowired.class)
+              || constructor.equals(BeanUtils.findPrimaryConstructor(type)))) {
         addParameters(name, constructor);
       }
     }
@@ -190,7 +223,8 @@ final class Readers {
       }
       if (method.isAnnotationPresent(Autowired.class)) {
         addParameters(name, method);
-      } else if (method.getParameterCount() == 1) {
+      }
+      if (method.getParameterCount() == 1) {
         addValue(name, method, () -> new TypeDescriptor(new MethodParameter(method, 0)));
       }
       for (Scheduled scheduled :

@@ -17,13 +17,10 @@ final class RestartKeys {
 
   private RestartKeys() {}
 
-  /** Returns the keys in order. The change must begin at the config that the start has used. */
-  static SortedSet<String> of(
-      ConfigChange sinceStart, Readers readers, ConfigurableListableBeanFactory factory) {
-    return of(sinceStart, readers, factory, expression -> false, true);
-  }
-
   /**
+   * Returns the keys in order.
+   *
+   * @param sinceStart begins at the config that the start has used
    * @param updated the expressions that the application's client injects again
    * @param rebinds whether properties beans are bound again after a change
    */
@@ -33,16 +30,16 @@ final class RestartKeys {
       ConfigurableListableBeanFactory factory,
       Predicate<Readers.Expression> updated,
       boolean rebinds) {
-    Set<ConfigurationPropertyName> injected = new HashSet<>();
+    Set<ConfigurationPropertyName> readOnce = new HashSet<>(readers.conditions.keys);
     for (Readers.Expression expression : readers.expressions) {
       if (factory.containsSingleton(expression.beanName) && !updated.test(expression)) {
-        injected.addAll(ConfigChange.placeholders(expression.text));
+        readOnce.addAll(ConfigChange.placeholders(expression.text));
       }
     }
     SortedSet<String> keys = new TreeSet<>();
     sinceStart.keys.forEach(
         (name, key) -> {
-          if (injected.contains(name)
+          if (readOnce.contains(name)
               || readers.propertiesBeans.stream()
                   .anyMatch(
                       bean -> (rebinds ? !bean.isRefreshed() : bean.singleton) && bean.reads(name))

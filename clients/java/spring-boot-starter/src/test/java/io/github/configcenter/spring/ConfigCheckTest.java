@@ -2,6 +2,8 @@ package io.github.configcenter.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariConfig;
+import java.io.File;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -42,7 +44,8 @@ class ConfigCheckTest {
     @Range(min = 1, max = 9)
     private int retries = 1;
 
-    private int maxItems;
+    private int maxItems = Runtime.getRuntime().availableProcessors();
+    private File folder = new File(System.getProperty("java.io.tmpdir"));
     private String banner;
     private Duration timeout;
     private Money price;
@@ -155,6 +158,33 @@ class ConfigCheckTest {
     }
   }
 
+  /** The declared type of its property does not show the static setter. */
+  @ConfigurationProperties("hidden")
+  public static class Hidden {
+    private final Queue queue = new LegacyQueue();
+
+    public Queue getQueue() {
+      return queue;
+    }
+  }
+
+  public static class LegacyQueue extends Legacy implements Queue {}
+
+  @ConfigurationProperties("overridden")
+  public static class Overridden {
+    private final Map<String, String> names =
+        new HashMap<String, String>() {
+          @Override
+          public String put(String key, String value) {
+            return Indirect.SHARED.put(key, value);
+          }
+        };
+
+    public void setName(String name) {
+      names.put("name", name);
+    }
+  }
+
   public static class Tax {
     Tax(int percent) {
       Assert.isTrue(percent <= 100, "too high: " + percent);
@@ -242,6 +272,22 @@ class ConfigCheckTest {
     }
 
     @Bean
+    @ConfigurationProperties("reports")
+    HikariConfig reports() {
+      return new HikariConfig();
+    }
+
+    @Bean
+    Hidden hidden() {
+      return new Hidden();
+    }
+
+    @Bean
+    Overridden overridden() {
+      return new Overridden();
+    }
+
+    @Bean
     Mail mail() {
       return new Mail();
     }
@@ -280,6 +326,9 @@ class ConfigCheckTest {
               + " & shop.limits.gold=9 & legacy.port=80 & indirect.name=old & queue.size=2"
               + " & mail.attempts=2 & mail.factor=1 & mail.threads=2 & mail.cron=0 0 3 * * *"
               + " & pricing.discount=10 & pricing.host=prices & pricing.url=http://${pricing.host}"
+              + " & reports.jdbc-url=jdbc:h2:mem:check & reports.username=shop"
+              + " & reports.password=right & archive.url=jdbc:h2:mem:check"
+              + " & archive.username=shop & archive.password=right"
               + " & spring.datasource.url=jdbc:h2:mem:check;IFEXISTS=TRUE"
               + " & spring.datasource.username=shop & spring.datasource.password=right");
 
@@ -333,6 +382,8 @@ class ConfigCheckTest {
         "logging.level.shop=loud | logging.level.shop is not a valid LogLevel",
         "spring.main.lazy-initialization=maybe | spring.main.lazy-initialization is not a valid boolean",
         "spring.datasource.hikari.maximum-pool-size=many | spring.datasource.hikari.maximum-pool-size is not a valid int",
+        "spring.datasource.hikari.maximum-pool-size=0 | spring.datasource.hikari.maximum-pool-size is refused by its setter with IllegalArgumentException",
+        "reports.password=wrong | reports does not connect: SQLState 28000",
         "spring.datasource.password=wrong | spring.datasource does not connect: SQLState 28000",
       })
   void refusesWithKeyAndConstraint(String edits, String problem) {
@@ -351,6 +402,7 @@ class ConfigCheckTest {
         "shop.timeout=overridden by the command line",
         "shop.tax.percent=7",
         "queue.size",
+        "spring.main.banner-mode=off",
       })
   void passesHarmlessChangesWithoutDoubt(String edits) {
     Verdict verdict = check(edits);
@@ -367,7 +419,10 @@ class ConfigCheckTest {
         "shop.retries=ENC(abc) | shop.retries (it is encrypted",
         "mail.attempts={cipher}abc | mail.attempts (it is encrypted",
         "spring.datasource.password=ENC(abc) | spring.datasource (it is encrypted",
-        "spring.datasource.url=jdbc:h2:mem:other | spring.datasource (connecting to an embedded",
+        "spring.datasource.url=jdbc:h2:mem:other | spring.datasource (connecting may create",
+        "spring.datasource.url=jdbc:mysql://db/a?createDatabaseIfNotExist=true | spring.datasource (connecting may create",
+        "spring.datasource.password=x & spring.datasource.hikari.data-source-properties.ssl=true | spring.datasource (the connection properties",
+        "archive.password=wrong | archive.password (no bean",
         "shop.banner=Hello ${name} | shop.banner (it has a placeholder",
         "legacy.port=81 | Legacy (it may have side effects",
       })
@@ -382,7 +437,8 @@ class ConfigCheckTest {
     Verdict verdict =
         check(
             "shop.retries=7 & shop.limits.new=1 & legacy.port=81 & indirect.name=new"
-                + " & indirect.items[0].port=82 & singleton.size=1 & lazy.size=1 & registry.size=1");
+                + " & indirect.items[0].port=82 & singleton.size=1 & lazy.size=1 & registry.size=1"
+                + " & hidden.queue.port=83 & overridden.name=new");
     assertThat(verdict.problems).isEmpty();
     assertThat(context.getBean(Shop.class).getRetries()).isEqualTo(3);
     assertThat(context.getBean(Shop.class).getLimits()).containsOnlyKeys("gold");
@@ -412,7 +468,7 @@ class ConfigCheckTest {
             "mail.attempts=${n} & n=3 & mail.threads=3 & mail.cron=- & server.port=1"
                 + " & spring.datasource.hikari.maximum-pool-size=8 & shop.retries=4"
                 + " & pricing.discount=1 & logging.level.shop=debug & unknown=1");
-    assertThat(RestartKeys.of(change, readers, context.getBeanFactory()))
+    assertThat(RestartKeys.of(change, readers, context.getBeanFactory(), updated -> false, true))
         .containsExactly(
             "mail.attempts",
             "mail.cron",
@@ -426,14 +482,18 @@ class ConfigCheckTest {
   }
 
   private static ConfigChange change(String edits) {
+    return change(context, source(new LinkedHashMap<>(RUNNING.getSource()), edits));
+  }
+
+  static ConfigChange change(ConfigurableApplicationContext context, MapPropertySource candidate) {
     MutablePropertySources running = context.getEnvironment().getPropertySources();
     MutablePropertySources wanted = new MutablePropertySources(running);
-    wanted.replace(RUNNING.getName(), source(new LinkedHashMap<>(RUNNING.getSource()), edits));
+    wanted.replace(candidate.getName(), candidate);
     return new ConfigChange(context.getEnvironment(), running, wanted);
   }
 
   /** Edits are separated by an ampersand. One without a value removes its key. */
-  private static MapPropertySource source(Map<String, Object> values, String edits) {
+  static MapPropertySource source(Map<String, Object> values, String edits) {
     for (String edit : edits.split(" & ")) {
       String[] parts = edit.split("=", 2);
       values.compute(parts[0], (key, old) -> parts.length == 2 ? parts[1] : null);
