@@ -1,12 +1,19 @@
 package io.github.configcenter.spring;
 
 import java.beans.Introspector;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.AnnotatedParameterizedType;
+import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,14 +39,23 @@ final class BeanProperty {
   /** Null if there is none. */
   final Method setter;
 
-  /** The field of the same name, which can be static. Null if there is none. */
+  /** The field that holds it, which can be static. Null if there is none. */
   final Field field;
+
+  /** Those of the field, or of the constructor's parameter. */
+  private Annotation[] annotations;
 
   private BeanProperty(Class<?> owner, String name, ResolvableType type, Method setter) {
     this.name = name;
     this.type = type;
     this.setter = setter;
-    this.field = ReflectionUtils.findField(owner, name);
+    // Kotlin and Lombok give a field isEnabled the setter setEnabled.
+    Field sameName = ReflectionUtils.findField(owner, name);
+    this.field =
+        sameName != null
+            ? sameName
+            : ReflectionUtils.findField(owner, "is" + StringUtils.capitalize(name));
+    this.annotations = field == null ? new Annotation[0] : field.getAnnotations();
   }
 
   /** Returns the properties that have accessors or, in an immutable class, parameters or fields. */
@@ -112,18 +128,47 @@ final class BeanProperty {
 
   /** Returns a target without an object, with annotations such as {@code @DurationUnit}. */
   Bindable<Object> bindable() {
-    Bindable<Object> bindable = Bindable.of(type);
-    return field == null ? bindable : bindable.withAnnotations(field.getAnnotations());
+    return Bindable.of(type).withAnnotations(annotations);
+  }
+
+  /** Tells whether the field or the type of its elements has {@code @Valid}. */
+  boolean cascadesValidation() {
+    if (field == null) {
+      return false;
+    }
+    List<AnnotatedElement> places = new ArrayList<>();
+    places.add(field);
+    AnnotatedType declared = field.getAnnotatedType();
+    if (declared instanceof AnnotatedParameterizedType) {
+      Collections.addAll(
+          places, ((AnnotatedParameterizedType) declared).getAnnotatedActualTypeArguments());
+    }
+    return places.stream()
+        .flatMap(place -> Arrays.stream(place.getAnnotations()))
+        .anyMatch(each -> each.annotationType().getName().endsWith(".validation.Valid"));
+  }
+
+  /** Returns the type of the values of a map, a collection or an array, or else NONE. */
+  static ResolvableType elementOf(ResolvableType type) {
+    if (type.isArray()) {
+      return type.getComponentType();
+    }
+    return Map.class.isAssignableFrom(type.toClass())
+        ? type.asMap().getGeneric(1)
+        : type.asCollection().getGeneric();
   }
 
   private static void addConstructorParameters(Class<?> owner, Map<String, BeanProperty> found) {
     for (Constructor<?> constructor : owner.getDeclaredConstructors()) {
       String[] names = new DefaultParameterNameDiscoverer().getParameterNames(constructor);
       for (int i = 0; names != null && i < names.length; i++) {
-        Name renamed = constructor.getParameters()[i].getAnnotation(Name.class);
+        Parameter parameter = constructor.getParameters()[i];
+        Name renamed = parameter.getAnnotation(Name.class);
         String name = renamed != null ? renamed.value() : names[i];
         ResolvableType type = ResolvableType.forConstructorParameter(constructor, i);
-        found.put(name, new BeanProperty(owner, name, type, null));
+        BeanProperty property = new BeanProperty(owner, name, type, null);
+        property.annotations = parameter.getAnnotations();
+        found.put(name, property);
       }
     }
   }

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.core.CollectionFactory;
@@ -39,6 +40,10 @@ final class Defaults {
         }
         try {
           Object value = read(field, object);
+          // Copying an injected @Lazy collection would create its beans.
+          if (AopUtils.isAopProxy(value)) {
+            continue;
+          }
           values.put(field, copyOf(value));
           if (depth < MAX_DEPTH && isNestedProperty(field, value)) {
             nested.put(field, new Defaults(value, depth + 1));

@@ -1,5 +1,6 @@
 package io.github.configcenter.spring;
 
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -7,8 +8,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.springframework.beans.BeanInstantiationException;
 import org.springframework.beans.BeanUtils;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -27,7 +31,10 @@ import org.springframework.context.MessageSourceResolvable;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.ConversionException;
+import org.springframework.core.convert.ConverterNotFoundException;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.objenesis.ObjenesisStd;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.validation.Errors;
 import org.springframework.validation.FieldError;
 import org.springframework.validation.MapBindingResult;
@@ -37,6 +44,10 @@ import org.springframework.validation.Validator;
 
 /** Binds and validates one {@code @ConfigurationProperties} class, apart from the running bean. */
 final class PropertiesCheck extends AbstractBindHandler {
+  /** Later versions of Spring Boot validate a nested object only if its field has @Valid. */
+  private static final boolean VALIDATES_ALL_NESTED =
+      String.valueOf(SpringBootVersion.getVersion()).matches("(2|3\\.[0-3])\\..*");
+
   private final ConfigChange change;
   private final SideEffects sideEffects;
   private final ConfigurableEnvironment environment;
@@ -46,7 +57,9 @@ final class PropertiesCheck extends AbstractBindHandler {
   /** These keep their defaults in the fresh object, so their constraints say nothing. */
   private final Set<ConfigurationPropertyName> unbound = new HashSet<>();
 
+  private ConfigurationPropertyName root;
   private boolean ignoresInvalidFields;
+  private boolean ignoresUnknownFields = true;
 
   PropertiesCheck(
       ConfigChange change,
@@ -63,38 +76,128 @@ final class PropertiesCheck extends AbstractBindHandler {
 
   /** The defaults are null for a bean that has not been created. */
   void check(Readers.PropertiesBean bean, Defaults defaults, List<Validator> validators) {
+    root = bean.prefix;
     ignoresInvalidFields = bean.annotation.ignoreInvalidFields();
-    boolean constructible = bean.constructorBound || hasDefaultConstructor(bean.type);
-    if (!constructible || !sideEffects.areAbsent(ResolvableType.forClass(bean.type))) {
-      verdict.unchecked(
-          "the code of " + bean.type.getName(),
-          constructible ? "it may have side effects" : "it has no default constructor");
-      convert(bean.prefix, bean.type, defaults, validators);
-      return;
-    }
-    Bindable<Object> target = Bindable.of(ResolvableType.forClass(bean.type));
+    ignoresUnknownFields = bean.annotation.ignoreUnknownFields();
     List<Validator> all = new ArrayList<>(validators);
-    if (!bean.constructorBound) {
-      // ConfigurationPropertiesBean.asBindTarget would bind the running object.
-      Object fresh = BeanUtils.instantiateClass(bean.type);
-      if (defaults != null) {
-        defaults.copyTo(fresh);
-      }
-      target = target.withExistingValue(fresh);
-    }
     if (Validator.class.isAssignableFrom(bean.type)) {
-      all.add(new SelfValidator(bean.type));
+      all.add(onlyFor(bean.type, PropertiesCheck::validateItself));
     }
+    if (!canCreate(bean.type, bean.constructorBound)) {
+      convert(root, bean.type, defaults, all);
+    } else if (bean.constructorBound) {
+      bind(root, Bindable.of(bean.type), all);
+    } else {
+      bind(root, fresh(bean.type, defaults), all);
+    }
+  }
+
+  /** Checks the changed properties one by one, for a class that must not be created and bound. */
+  void convert(
+      ConfigurationPropertyName prefix,
+      Class<?> type,
+      Defaults defaults,
+      List<Validator> validators) {
+    for (BeanProperty property : BeanProperty.of(type)) {
+      ConfigurationPropertyName name = property.below(prefix);
+      if (!change.touches(name)) {
+        continue;
+      }
+      List<Validator> inner = new ArrayList<>(validators);
+      if (!VALIDATES_ALL_NESTED && !property.cascadesValidation()) {
+        inner.removeIf(SmartValidator.class::isInstance);
+      }
+      if (BeanProperty.isNested(property.type.toClass()) && !change.keys.containsKey(name)) {
+        Defaults within = defaults == null ? null : defaults.within(property.field);
+        checkNested(name, property.type, within, inner);
+        continue;
+      }
+      ResolvableType element = BeanProperty.elementOf(property.type);
+      if (BeanProperty.isNested(element.toClass())) {
+        changedEntries(name).forEach(entry -> checkNested(entry, element, null, inner));
+      }
+      if (!sideEffects.areAbsent(property.type)) {
+        verdict.unchecked(name, "its type may have side effects");
+        continue;
+      }
+      Object value = binder.bind(name, property.bindable(), this).orElse(null);
+      if (value != null) {
+        trySetter(name, type, property, value);
+        validateValue(prefix, type, property, value, validators);
+      } else if (defaults != null && defaults.knows(property.field)) {
+        validateValue(prefix, type, property, defaults.valueOf(property.field), validators);
+      }
+    }
+  }
+
+  private void checkNested(
+      ConfigurationPropertyName name,
+      ResolvableType type,
+      Defaults defaults,
+      List<Validator> validators) {
+    Class<?> raw = type.toClass();
+    boolean immutable =
+        !hasDefaultConstructor(raw)
+            && BeanProperty.of(raw).stream().allMatch(each -> each.setter == null);
+    if (!canCreate(raw, immutable) || !sideEffects.areAbsent(type)) {
+      convert(name, raw, defaults, validators);
+    } else if (immutable || defaults == null) {
+      bind(name, Bindable.of(type), validators);
+    } else {
+      bind(name, fresh(raw, defaults), validators);
+    }
+  }
+
+  /** Returns the entries of a map or a list in which a property has changed. */
+  private Set<ConfigurationPropertyName> changedEntries(ConfigurationPropertyName container) {
+    int size = container.getNumberOfElements() + 1;
+    return change.keys.keySet().stream()
+        .filter(key -> container.isAncestorOf(key) && key.getNumberOfElements() > size)
+        .map(key -> key.chop(size))
+        .collect(Collectors.toSet());
+  }
+
+  private boolean canCreate(Class<?> type, boolean constructorBound) {
+    if (!constructorBound && !hasDefaultConstructor(type)) {
+      verdict.unchecked("the code of " + type.getName(), "it has no default constructor");
+      return false;
+    }
+    if (!sideEffects.areAbsent(ResolvableType.forClass(type))) {
+      verdict.unchecked("the code of " + type.getName(), "it may have side effects");
+      return false;
+    }
+    return true;
+  }
+
+  /** ConfigurationPropertiesBean.asBindTarget would bind the running object. */
+  private static Bindable<?> fresh(Class<?> type, Defaults defaults) {
+    Object fresh = BeanUtils.instantiateClass(type);
+    if (defaults != null) {
+      defaults.copyTo(fresh);
+    }
+    return Bindable.ofInstance(fresh);
+  }
+
+  private void bind(
+      ConfigurationPropertyName name, Bindable<?> target, List<Validator> validators) {
     BindHandler handler = this;
-    if (!bean.annotation.ignoreUnknownFields()) {
+    if (!ignoresUnknownFields) {
       handler = new NoUnboundElementsBindHandler(handler, new UnboundElementsSourceFilter());
     }
-    handler = new ValidationBindHandler(handler, all.toArray(new Validator[0]));
+    Validator[] all =
+        validators.stream()
+            .map(
+                each ->
+                    each instanceof SmartValidator && !VALIDATES_ALL_NESTED
+                        ? onlyFor(target.getType().toClass(), each::validate)
+                        : each)
+            .toArray(Validator[]::new);
+    handler = new ValidationBindHandler(handler, all);
     try {
-      if (bean.constructorBound) {
-        binder.bindOrCreate(bean.prefix, target, handler);
+      if (name.equals(root) && target.getValue() == null) {
+        binder.bindOrCreate(name, target, handler);
       } else {
-        binder.bind(bean.prefix, target, handler);
+        binder.bind(name, target, handler);
       }
     } catch (BindException e) {
       if (e.getCause() instanceof BindValidationException) {
@@ -106,34 +209,22 @@ final class PropertiesCheck extends AbstractBindHandler {
     }
   }
 
-  /** Converts and validates the changed properties one by one, without an object of the class. */
-  void convert(
-      ConfigurationPropertyName prefix,
-      Class<?> type,
-      Defaults defaults,
-      List<Validator> validators) {
-    for (BeanProperty property : BeanProperty.of(type)) {
-      ConfigurationPropertyName name = property.below(prefix);
-      if (!change.touches(name)) {
-        continue;
-      }
-      Class<?> propertyType = property.type.toClass();
-      if (sideEffects.areAbsent(property.type)) {
-        Object value = binder.bind(name, property.bindable(), this).orElse(null);
-        boolean hasDefault = defaults != null && defaults.knows(property.field);
-        if (value != null || hasDefault) {
-          Object effective = value != null ? value : defaults.valueOf(property.field);
-          validateValue(prefix, type, property, effective, validators);
-        }
-      } else if (BeanProperty.isNested(propertyType) && !change.keys.containsKey(name)) {
-        convert(
-            name,
-            propertyType,
-            defaults == null ? null : defaults.within(property.field),
-            validators);
-      } else {
-        verdict.unchecked(name, "its type may have side effects");
-      }
+  /** A setter that only examines and stores its argument needs no constructed object. */
+  private void trySetter(
+      ConfigurationPropertyName name, Class<?> type, BeanProperty property, Object value) {
+    if (property.setter == null
+        || ignoresInvalidFields
+        || isEncrypted(name)
+        || !SideEffects.dependsOnlyOnArguments(type, property.setter)) {
+      return;
+    }
+    try {
+      ReflectionUtils.makeAccessible(property.setter);
+      property.setter.invoke(new ObjenesisStd(false).newInstance(type), value);
+    } catch (InvocationTargetException e) {
+      refusedBy("its setter", name, e.getCause());
+    } catch (IllegalAccessException e) {
+      verdict.unchecked(name, "its setter cannot be called");
     }
   }
 
@@ -145,6 +236,10 @@ final class PropertiesCheck extends AbstractBindHandler {
     Throwable cause = NestedExceptionUtils.getMostSpecificCause(error);
     if (cause instanceof BindValidationException) {
       throw error;
+    }
+    // Spring Boot ignores a value of the prefix itself, which an empty section in YAML has.
+    if (name.equals(root) && error instanceof ConverterNotFoundException) {
+      return null;
     }
     if (cause instanceof UnboundConfigurationPropertiesException) {
       for (ConfigurationProperty property :
@@ -171,11 +266,13 @@ final class PropertiesCheck extends AbstractBindHandler {
       // The binder blames the whole object for an exception in a setter.
       ConfigurationProperty last = context.getConfigurationProperty();
       String code = ofConstructor ? "the constructor of " + type : "its setter";
-      verdict.problem(
-          ofConstructor || last == null ? name : last.getName(),
-          "is refused by " + code + " with " + cause.getClass().getSimpleName());
+      refusedBy(code, ofConstructor || last == null ? name : last.getName(), cause);
     }
     return null;
+  }
+
+  private void refusedBy(String code, ConfigurationPropertyName name, Throwable cause) {
+    verdict.problem(name, "is refused by " + code + " with " + cause.getClass().getSimpleName());
   }
 
   private void validateValue(
@@ -223,7 +320,13 @@ final class PropertiesCheck extends AbstractBindHandler {
         standard && arguments.length == 2 && arguments[1] instanceof Number
             ? "(" + arguments[1] + ")"
             : "";
-    verdict.problem(name, "violates " + (standard ? "@" : "") + error.getCode() + limit);
+    // Some validators put a message with the value in the place of the code.
+    String code = String.valueOf(error.getCode());
+    verdict.problem(
+        name,
+        code.matches("[\\w.-]+")
+            ? "violates " + (standard ? "@" : "") + code + limit
+            : "is refused by a validator");
   }
 
   private boolean isEncrypted(ConfigurationPropertyName name) {
@@ -238,23 +341,23 @@ final class PropertiesCheck extends AbstractBindHandler {
   }
 
   /** Spring Boot lets a properties class that implements Validator validate itself. */
-  private static final class SelfValidator implements Validator {
-    private final Class<?> type;
-
-    SelfValidator(Class<?> type) {
-      this.type = type;
+  private static void validateItself(Object target, Errors errors) {
+    if (((Validator) target).supports(target.getClass())) {
+      ((Validator) target).validate(target, errors);
     }
+  }
 
-    @Override
-    public boolean supports(Class<?> candidate) {
-      return candidate == type;
-    }
-
-    @Override
-    public void validate(Object target, Errors errors) {
-      if (((Validator) target).supports(type)) {
-        ((Validator) target).validate(target, errors);
+  private static Validator onlyFor(Class<?> type, BiConsumer<Object, Errors> validation) {
+    return new Validator() {
+      @Override
+      public boolean supports(Class<?> candidate) {
+        return candidate == type;
       }
-    }
+
+      @Override
+      public void validate(Object target, Errors errors) {
+        validation.accept(target, errors);
+      }
+    };
   }
 }

@@ -2,8 +2,10 @@ package io.github.configcenter.spring;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
@@ -17,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
@@ -54,9 +57,16 @@ final class SideEffects {
               + "|(function|regex|stream)\\..*)"
               + "|org\\.springframework\\.util\\.(Assert|(String|Object|Collection)Utils)"
               + "|org\\.springframework\\.validation\\.(Errors|ValidationUtils)"
-              + "|kotlin\\.jvm\\.internal\\.Intrinsics|\\[.*");
+              + "|kotlin\\.jvm\\.internal\\.Intrinsics"
+              + "|kotlin\\.(Pair|TuplesKt|(collections|ranges|text)\\.\\w+Kt)|\\[.*");
 
-  private final Map<Class<?>, Boolean> known = new HashMap<>();
+  /** The usual sources of defaults, in classes that also have harmful methods. */
+  private static final Pattern HARMLESS_METHODS =
+      Pattern.compile(
+          "java/(io/File\\.<init>|nio/file/Paths?\\.(get|of)"
+              + "|lang/(System\\.(getProperty|getenv)|Runtime\\.(getRuntime|availableProcessors)))");
+
+  private final Map<Class<?>, Scan> scans = new HashMap<>();
 
   static boolean isImmutable(Class<?> type) {
     return type.isPrimitive()
@@ -66,7 +76,25 @@ final class SideEffects {
 
   /** Tells whether binding a new value of this type, with all that it contains, is harmless. */
   boolean areAbsent(ResolvableType type) {
-    return areAbsent(type, new HashSet<>());
+    return unlessUnreadable(() -> areAbsent(type, new HashSet<>()));
+  }
+
+  /** Tells whether a method is harmless and reads no state, so that any object can run it. */
+  static boolean dependsOnlyOnArguments(Class<?> type, Method method) {
+    return !Modifier.isAbstract(type.getModifiers())
+        && unlessUnreadable(
+            () -> {
+              Scan scan = new Scan(type, Collections.singleton(method));
+              return !scan.suspect && !scan.readsState;
+            });
+  }
+
+  private static boolean unlessUnreadable(BooleanSupplier question) {
+    try {
+      return question.getAsBoolean();
+    } catch (RuntimeException | LinkageError unreadable) {
+      return false;
+    }
   }
 
   private boolean areAbsent(ResolvableType type, Set<String> seen) {
@@ -89,53 +117,81 @@ final class SideEffects {
     Collections.addAll(parts, type.asCollection().getGenerics());
     boolean container = Map.class.isAssignableFrom(raw) || Collection.class.isAssignableFrom(raw);
     if (BeanProperty.isNested(raw) || (container && !raw.getName().startsWith("java."))) {
-      if (!known.computeIfAbsent(raw, key -> new Scan(key).findsNothing())) {
+      Scan scan = scans.computeIfAbsent(raw, key -> new Scan(key, entryPoints(key)));
+      if (scan.suspect) {
         return false;
       }
+      // The binder fills the object that a property holds, which can be of a subclass.
+      scan.created.forEach(created -> parts.add(ResolvableType.forClass(created)));
       BeanProperty.of(raw).forEach(property -> parts.add(property.type));
     }
     return parts.stream().allMatch(part -> areAbsent(part, seen));
   }
 
-  /** Follows the calls from all that the binder, a converter or a validator may call in a class. */
+  /** Returns all that the binder, a converter or a validator may call in a class. */
+  private static List<Executable> entryPoints(Class<?> type) {
+    List<Executable> code = new ArrayList<>(BeanProperty.accessors(type));
+    Collections.addAll(code, type.getDeclaredConstructors());
+    for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type)) {
+      // A getter with a constraint can be private.
+      if (method.getName().matches("valueOf|of|from|validate|supports|hashCode|equals")
+          || method.getName().matches("(get|is|has).+") && method.getAnnotations().length > 0) {
+        code.add(method);
+      }
+    }
+    // The binder cannot create an object of an abstract class.
+    code.removeIf(each -> Modifier.isAbstract(each.getModifiers()));
+    return code;
+  }
+
+  /** What some code does, with all that it calls. */
   private static final class Scan extends MethodVisitor {
+    boolean suspect;
+    boolean readsState;
+    final Set<Class<?>> created = new HashSet<>();
+
     private final Class<?> root;
     private final Set<Executable> seen = new HashSet<>();
     private final Deque<Executable> pending = new ArrayDeque<>();
-    private final Map<Class<?>, ClassReader> readers = new HashMap<>();
-    private boolean suspect;
 
-    Scan(Class<?> root) {
+    Scan(Class<?> root, Collection<? extends Executable> entryPoints) {
       super(SpringAsmInfo.ASM_VERSION);
       this.root = root;
+      entryPoints.forEach(this::follow);
+      Method finalizer = ReflectionUtils.findMethod(root, "finalize");
+      if (finalizer != null) {
+        follow(finalizer);
+      }
+      Map<Class<?>, ClassReader> readers = new HashMap<>();
+      while (!suspect && !pending.isEmpty()) {
+        Executable code = pending.remove();
+        read(readers.computeIfAbsent(code.getDeclaringClass(), Scan::readerOf), code);
+      }
     }
 
-    boolean findsNothing() {
-      Arrays.stream(root.getDeclaredConstructors()).forEach(this::follow);
-      for (Method method : BeanProperty.accessors(root)) {
-        // The binder cannot create an object of an abstract class.
-        if (!Modifier.isAbstract(method.getModifiers())) {
+    @Override
+    public void visitTypeInsn(int opcode, String name) {
+      if (opcode != Opcodes.NEW) {
+        return;
+      }
+      Class<?> type = load(Type.getObjectType(name));
+      if (name.startsWith("java/")
+          || Throwable.class.isAssignableFrom(type)
+          || !created.add(type)) {
+        return;
+      }
+      // A call through a supertype, such as Map.put, can end in this class.
+      for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type)) {
+        if (overrides(method) && !ReflectionUtils.isToStringMethod(method)) {
           follow(method);
         }
       }
-      for (Method method : root.getMethods()) {
-        if (method.getName().matches("valueOf|of|from|validate|supports|hashCode|equals")
-            && !Modifier.isAbstract(method.getModifiers())) {
-          follow(method);
-        }
-      }
-      try {
-        while (!suspect && !pending.isEmpty()) {
-          read(pending.remove());
-        }
-      } catch (IOException | RuntimeException | LinkageError unreadable) {
-        return false;
-      }
-      return !suspect;
     }
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
+      readsState |=
+          opcode == Opcodes.GETFIELD || opcode == Opcodes.GETSTATIC && !isFinal(owner, name);
       if (opcode == Opcodes.PUTSTATIC) {
         suspect = true;
       } else if (opcode == Opcodes.GETSTATIC && !name.startsWith("$SwitchMap$")) {
@@ -150,7 +206,7 @@ final class SideEffects {
     public void visitMethodInsn(
         int opcode, String owner, String name, String descriptor, boolean isInterface) {
       Class<?> type = load(Type.getObjectType(owner));
-      if (isHarmless(type)) {
+      if (isHarmless(type) || HARMLESS_METHODS.matcher(owner + "." + name).matches()) {
         // Locale.setDefault and Class.forName are among the exceptions in these classes.
         suspect |= opcode == Opcodes.INVOKESTATIC && name.startsWith("set");
         suspect |= type == Class.class && name.matches("forName|newInstance");
@@ -198,13 +254,15 @@ final class SideEffects {
       pending.add(code);
     }
 
-    private void read(Executable code) throws IOException {
-      Class<?> owner = code.getDeclaringClass();
-      if (!readers.containsKey(owner)) {
-        try (InputStream bytes = owner.getResourceAsStream(ClassUtils.getClassFileName(owner))) {
-          readers.put(owner, new ClassReader(bytes));
-        }
+    private static ClassReader readerOf(Class<?> type) {
+      try (InputStream bytes = type.getResourceAsStream(ClassUtils.getClassFileName(type))) {
+        return new ClassReader(bytes);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
+    }
+
+    private void read(ClassReader reader, Executable code) {
       String wanted = signature(code);
       ClassVisitor visitor =
           new ClassVisitor(SpringAsmInfo.ASM_VERSION) {
@@ -214,11 +272,27 @@ final class SideEffects {
               return wanted.equals(name + descriptor) ? Scan.this : null;
             }
           };
-      readers.get(owner).accept(visitor, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+      reader.accept(visitor, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
     }
 
     private Class<?> load(Type type) {
       return ClassUtils.resolveClassName(type.getClassName(), root.getClassLoader());
+    }
+
+    private boolean isFinal(String owner, String name) {
+      Field field = ReflectionUtils.findField(load(Type.getObjectType(owner)), name);
+      return field != null && Modifier.isFinal(field.getModifiers());
+    }
+
+    private static boolean overrides(Method method) {
+      Class<?> owner = method.getDeclaringClass();
+      List<Class<?>> supertypes = new ArrayList<>(ClassUtils.getAllInterfacesForClassAsSet(owner));
+      supertypes.add(owner.getSuperclass() == null ? Object.class : owner.getSuperclass());
+      return supertypes.stream()
+          .anyMatch(
+              each ->
+                  ReflectionUtils.findMethod(each, method.getName(), method.getParameterTypes())
+                      != null);
     }
 
     private static boolean isHarmless(Class<?> type) {

@@ -56,8 +56,8 @@ class ImportTest {
     }
 
     public void setBanner(String banner) {
-      // The check cannot foresee this, because it calls no code of a class with static state.
-      Assert.isTrue(!"explosive".equals(banner), banner);
+      // The check cannot foresee this, because it depends on static state.
+      Assert.isTrue(!"explosive".equals(banner) || region == null, banner);
       this.banner = banner;
     }
 
