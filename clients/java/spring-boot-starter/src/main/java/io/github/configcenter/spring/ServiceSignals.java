@@ -5,24 +5,28 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.push.PushMeterRegistry;
-import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
+import org.springframework.web.context.support.ServletRequestHandledEvent;
 
 /** Reads Actuator's health and Micrometer's request counts, if the application has them. */
 final class ServiceSignals {
   private static final Log log = LogFactory.getLog(ServiceSignals.class);
   private static final Pattern MONITORING =
       Pattern.compile(
-          "/actuator(/.*)?|.*/(metrics|prometheus|health(/\\*\\*)?|healthz|livez|readyz)");
+          ".*/actuator(/.*)?|.*/(metrics|prometheus|health(/\\*\\*)?|healthz|livez|readyz)");
+
+  private static final long SLOW_MILLIS = 1000;
 
   private ServiceSignals() {}
 
@@ -33,8 +37,8 @@ final class ServiceSignals {
     }
     return Optional.of(
         () -> {
-          Object health = call(context.getBean("healthEndpoint"), "health");
-          String status = String.valueOf(call(health, "getStatus"));
+          Object health = Reflection.call(context.getBean("healthEndpoint"), "health");
+          String status = String.valueOf(Reflection.call(health, "getStatus"));
           // OUT_OF_SERVICE is what a start, a shutdown and a drained instance show.
           return status.equals("UP") ? Boolean.TRUE : status.equals("DOWN") ? Boolean.FALSE : null;
         });
@@ -51,12 +55,6 @@ final class ServiceSignals {
       log.warn("Requests are not reported to config-center: " + e.getClass().getName());
       return Optional.empty();
     }
-  }
-
-  private static Object call(Object target, String name) {
-    Method method = ReflectionUtils.findMethod(target.getClass(), name);
-    ReflectionUtils.makeAccessible(method);
-    return ReflectionUtils.invokeMethod(method, target);
   }
 
   /** A class of its own, so that the rest also loads without Micrometer. */
@@ -81,10 +79,19 @@ final class ServiceSignals {
               "management.observations.http.server.requests.name",
               environment.getProperty(
                   "management.metrics.web.server.request.metric-name", "http.server.requests"));
-      return cumulative.map(registry -> () -> count(registry.find(name).timers()));
+      if (!cumulative.isPresent()) {
+        return Optional.empty();
+      }
+      LongSupplier slow =
+          ClassUtils.isPresent(
+                  "org.springframework.web.context.support.ServletRequestHandledEvent",
+                  context.getClassLoader())
+              ? SlowRequests.count(context)
+              : () -> 0;
+      return Optional.of(() -> count(cumulative.get().find(name).timers(), slow.getAsLong()));
     }
 
-    private static RequestCounts count(Collection<Timer> timers) {
+    private static RequestCounts count(Collection<Timer> timers, long slow) {
       long completed = 0;
       long failed = 0;
       for (Timer timer : timers) {
@@ -95,7 +102,30 @@ final class ServiceSignals {
           failed += String.valueOf(timer.getId().getTag("status")).startsWith("5") ? count : 0;
         }
       }
-      return new RequestCounts(completed, failed, 0);
+      return new RequestCounts(completed, failed, slow);
+    }
+  }
+
+  /**
+   * Counts Spring MVC's events. A timer could only tell slow requests apart with a histogram, which
+   * would change the application's own metrics.
+   */
+  private static final class SlowRequests
+      implements ApplicationListener<ServletRequestHandledEvent> {
+    private final LongAdder slow = new LongAdder();
+
+    static LongSupplier count(ConfigurableApplicationContext context) {
+      SlowRequests listener = new SlowRequests();
+      context.addApplicationListener(listener);
+      return listener.slow::sum;
+    }
+
+    @Override
+    public void onApplicationEvent(ServletRequestHandledEvent event) {
+      if (event.getProcessingTimeMillis() > SLOW_MILLIS
+          && !MONITORING.matcher(String.valueOf(event.getRequestUrl())).matches()) {
+        slow.increment();
+      }
     }
   }
 }
