@@ -60,6 +60,7 @@ AREAS = {area.name: area for area in [
     Area("backends", "PostgreSQL 18, PgBouncer, Valkey, rclone and SeaweedFS", "release", "services clients backends"),
     Area("differential", "the same requests to real Consul and Spring servers", "release", "clients differential"),
     Area("frameworks", "Dubbo, Micronaut, flagd, OpenTofu and others as clients", "release", "clients frameworks"),
+    Area("starter", "our Spring Boot starter in small fleets, beside each client", "release", "java"),
     Area("vault", "the root key in Vault", "release", "vault"),
     Area("artifacts", "packages, generated files, the Helm chart and the playground", "ci", "services operations helm", PROGRAMS),
     Area("cluster", "real clusters under faults", "ci short release stress", "services faults", f"{PROGRAM} disk_faults"),

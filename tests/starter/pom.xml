@@ -1,0 +1,30 @@
+<!-- The libraries of Shop.java. A profile adds a client; test_fleet.py sets the versions and the web stack. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion><groupId>starter</groupId><artifactId>shop</artifactId><version>1</version>
+  <properties><boot>3.5.16</boot><cloud>2025.0.0</cloud><alibaba>2025.0.0.0</alibaba><web>web</web></properties>
+  <dependencyManagement><dependencies>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId><version>${boot}</version><type>pom</type><scope>import</scope></dependency>
+    <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-dependencies</artifactId><version>${cloud}</version><type>pom</type><scope>import</scope></dependency>
+  </dependencies></dependencyManagement>
+  <dependencies>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-${web}</artifactId></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId></dependency>
+    <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-loader</artifactId></dependency>
+    <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-starter</artifactId></dependency>
+    <dependency><groupId>com.github.ulisesbocchio</groupId><artifactId>jasypt-spring-boot-starter</artifactId><version>3.0.5</version></dependency>
+  </dependencies>
+  <profiles>
+    <profile><id>apollo</id><dependencies>
+      <dependency><groupId>com.ctrip.framework.apollo</groupId><artifactId>apollo-client</artifactId><version>2.4.0</version></dependency>
+    </dependencies></profile>
+    <profile><id>nacos</id><dependencies>
+      <dependency><groupId>com.alibaba.cloud</groupId><artifactId>spring-cloud-starter-alibaba-nacos-config</artifactId><version>${alibaba}</version></dependency>
+    </dependencies></profile>
+    <profile><id>consul</id><dependencies>
+      <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-starter-consul-config</artifactId></dependency>
+    </dependencies></profile>
+    <profile><id>spring</id><dependencies>
+      <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-starter-config</artifactId></dependency>
+    </dependencies></profile>
+  </profiles>
+</project>

@@ -1,0 +1,121 @@
+"""Our Spring Boot starter in a small fleet, beside each client. The starter's JUnit tests cover the check itself."""
+
+import contextlib
+
+import pytest
+
+from harness.frameworks.center import SHOP
+from harness.node import wait_until
+from harness.starter_fleet import MAIN, SHARED, Fleet, Setup, build_service, build_starter
+
+pytestmark = pytest.mark.ordered
+
+BOOT_2 = ["-Dboot=2.7.18", "-Dcloud=2021.0.8", "-Dalibaba=2021.0.5.0"]
+
+
+def below(prefix, settings):
+    return {f"{prefix}.{name}": value for name, value in settings.items()}
+
+
+def apollo(node, key, ip):
+    settings = {"meta": f"http://{node}/apollo/prod", "access-key.secret": key, "bootstrap.enabled": "true"}
+    return {"app.id": "shop", "host.ip": ip, "apollo.bootstrap.namespaces": "common,application,limits.yaml"} | below(
+        "apollo", settings
+    )
+
+
+def nacos(node, key, ip):
+    settings = {"server-addr": node, "namespace": "prod", "username": "key", "password": key, "group": "shop"}
+    return {"com.alibaba.nacos.client.local.ip": ip} | below("spring.cloud.nacos.config", settings)
+
+
+def nacos_imports(*arguments):
+    imports = "nacos:application.properties,nacos:limits.yaml"
+    return nacos(*arguments) | {"spring.config.import": imports}
+
+
+def nacos_bootstrap(*arguments):
+    shared = {"data-id": "limits.yaml", "group": "application", "refresh": "true"}
+    return (
+        nacos(*arguments)
+        | {"spring.cloud.bootstrap.enabled": "true", "spring.cloud.nacos.config.name": "application"}
+        | below("spring.cloud.nacos.config.shared-configs[0]", shared)
+    )
+
+
+def consul(node, key, _):
+    settings = {"acl-token": key, "prefixes": "prod", "format": "properties", "watch.wait-time": 1}
+    settings["data-key"] = "default/application.properties"
+    return {"spring.config.import": f"consul:{node}"} | below("spring.cloud.consul.config", settings)
+
+
+def spring(node, key, _):
+    uri = f"configserver:http://{node}/spring/prod"
+    return {"spring.config.import": uri, "spring.cloud.config.token": key, "spring.profiles.active": "eu"}
+
+
+def ours(node, key, ip):
+    return {"spring.config.import": "config-center:prod/shop", "spring.profiles.active": "eu"} | below(
+        "config-center", {"server": node, "token": key, "instance": ip}
+    )
+
+
+SETUPS = {
+    "apollo": Setup(["-Papollo"], SHOP + "limits.yaml", apollo),
+    "nacos": Setup(["-Pnacos"], SHOP + "limits.yaml", nacos_imports),
+    "nacos-bootstrap-2.7": Setup(["-Pnacos", *BOOT_2], SHARED + "limits.yaml", nacos_bootstrap),
+    "consul-webflux": Setup(["-Pconsul", "-Dweb=webflux"], SHARED + "application.properties", consul),
+    "spring": Setup(["-Pspring"], SHOP + "application-eu.yaml", spring),
+    "ours": Setup([], SHOP + "application-eu.yaml", ours),
+}
+
+# These lines mean the same in YAML and in properties.
+GOOD, LIMITS, THREADS = "shop.page-size: 20\n", "shop.limits.gold: 9\n", "mail.threads: 2\n"
+ORDER = {"pages": 5, "banner": "none", "limits": {"gold": 9}}
+# Jasypt has encrypted the word "sale".
+SALE = "ENC(1IPbaX0Um1fg2aHquRfclOdrDIt5VxB3uiaKqXscHwtm5XOLFqH2r1jEXBHk+/sz)"
+FAILING = "shop.page-size: 0\nshop.banner: sale\nshop.limits.trial: 1\n"
+
+
+@pytest.fixture(scope="module")
+def starter(tmp_path_factory):
+    return build_starter(tmp_path_factory.mktemp("starter"))
+
+
+@pytest.fixture(scope="module", params=SETUPS)
+def fleet(request, tmp_path_factory, starter):
+    setup, directory = SETUPS[request.param], tmp_path_factory.mktemp("fleet")
+    with contextlib.closing(Fleet(directory, setup, build_service(directory, setup, starter))) as fleet:
+        yield fleet.start({MAIN: GOOD + THREADS, setup.second: LIMITS})
+
+
+def test_bad_value_is_held_back_and_stops_the_rollout(fleet):
+    reason = str(fleet.roll_out_until_stopped({fleet.setup.second: "shop.limits.gold: plenty\n"}))
+    assert "shop.limits.gold is not a valid Integer" in reason and "plenty" not in reason
+    assert fleet.orders() == [ORDER, ORDER]
+
+
+def test_failing_requests_stop_the_rollout_and_beans_lose_what_it_added(fleet):
+    fleet.roll_out_until_stopped({MAIN: FAILING + THREADS})
+    fleet.wait_for_orders(ORDER)
+
+
+def test_harmless_change_is_published_with_its_restart_keys(fleet):
+    contents, threads = {MAIN: GOOD + f"shop.banner: {SALE}\n"}, "mail.threads: 3\n"
+    if fleet.setup.second.startswith(SHARED):
+        contents[MAIN] += threads
+    else:
+        # The required key moves to the other config, so the change of MAIN is not valid by itself.
+        contents[fleet.setup.second] = LIMITS + threads
+    change = fleet.roll_out(contents, "2s")
+    assert (change["state"], change["evidence"]["restart_keys"]) == ("published", ["mail.threads"])
+    fleet.wait_for_orders(ORDER | {"banner": "sale"})
+
+
+@pytest.mark.parametrize("fleet", ["apollo"], indirect=True)
+def test_stop_undoes_the_creation_of_an_apollo_namespace(fleet):
+    before = fleet.instances[0].order()
+    change = fleet.start_rollout({SHARED + "common.properties": FAILING}, "1h")
+    wait_until(lambda: 500 in fleet.orders(), "an instance has taken it")
+    fleet.stop(change)
+    fleet.wait_for_orders(before)
