@@ -83,7 +83,8 @@ public final class Reporter implements AutoCloseable {
   }
 
   /**
-   * Replaces the report, which is sent at once if it differs. It does not block.
+   * Replaces the report, and sends it at once without blocking. An equal one is sent too: the
+   * response tells an instance that a rollout has begun elsewhere.
    *
    * @param refusal why the configs whose versions differ are refused, or null
    */
@@ -93,7 +94,7 @@ public final class Reporter implements AutoCloseable {
     if (latest == null) {
       Threads.start("report", this::repeat);
     }
-    hasNews |= !report.equals(latest);
+    hasNews = true;
     latest = report;
     notifyAll();
   }
