@@ -73,6 +73,11 @@ def apollo_open_api(rest):
     ]
 
 
+def reports(path, configs, **query):
+    versions = {"received": "1", "applied": ""}
+    return [request(path, {"configs": [config | versions], "refusal": "no"}, **query) for config in configs]
+
+
 def constant(*patterns):
     return {pattern: [request(pattern.replace("{env}", "dev").replace("{what...}", "x"))] for pattern in patterns}
 
@@ -119,6 +124,16 @@ REQUESTS = {
     "/apollo/{env}/notifications": apollo_polls("/apollo/dev/notifications"),
     "/apollo/{env}/notifications/v2": apollo_polls("/apollo/dev/notifications/v2"),
     "/apollo/{env}/incremental/notifications/v2": apollo_polls("/apollo/dev/incremental/notifications/v2"),
+    "/apollo/{env}/reports/{app}/{cluster}": reports(
+        "/apollo/dev/reports/app1/default", [{"name": "a.yaml"}, {"name": "secret.yaml"}]
+    ),
+    "/nacos/v1/cs/reports": reports(
+        "/nacos/v1/cs/reports", [{"name": name, "group": "app1"} for name in ("a.yaml", "secret.yaml")], tenant="dev"
+    ),
+    "/spring/{env}/reports": reports(
+        "/spring/dev/reports", [{"name": "app1/default"}, {"name": "another,app1/default"}]
+    ),
+    "/v1/kv-reports": reports("/v1/kv-reports", [{"name": key} for key in (CONFIG, SECRET, *PREFIXES[1:])]),
     "/spring/{env}/{file}": [request("/spring/dev/app1-default.yml")],
     "/spring/{env}/{application}/{profiles}": [
         request("/spring/dev/" + path) for path in ("app1/default", "another,app1/default", "beijing/app1-default.json")

@@ -56,6 +56,8 @@ TEST_F(NodeBehind, RefusesEveryChangeBeforeItLooksAtTheCredential) {
       "POST /v1/check", "POST /v1/entries", "POST /v1/schemas/propose", "POST /v1/encrypt/{env}/{app}",
       "POST /v1/decrypt/{env}/{app}", "POST /v1/changes/audience", "POST /v1/watch",
       "POST /v1/merged/{env}/{app}/{cluster}", "POST /nacos/v1/cs/configs/listener", "POST /v1/instances/reports",
+      "POST /apollo/{env}/reports/{app}/{cluster}", "POST /apollo/{env}//reports/{app}/{cluster}",
+      "POST /nacos/v1/cs/reports", "POST /spring/{env}/reports", "POST /spring/{env}//reports", "POST /v1/kv-reports",
       // A site that is cut off accepts logins.
       "POST /v1/login", "POST /v1/login/proof", "POST /v1/session", "PUT /v1/session", "POST /nacos/v1/auth/login",
       "POST /nacos/v1/auth/users/login", "POST /nacos/v3/auth/user/login",
