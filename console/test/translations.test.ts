@@ -12,7 +12,7 @@ const console = setUpConsole({ empty: true, keepPages: true });
 // Names that people use as they are in Chinese too.
 const terms =
   `Apollo Nacos Consul Spring Boot Cloud Config Namespace Data AppId Java Python Node Docker Kubernetes Properties OpenID Connect
-  Env Schema Profile agent Webhook Slack Microsoft Teams
+  Env Schema Profile agent starter Bean Webhook Slack Microsoft Teams
   leader Windows Unix PostgreSQL Redis Prometheus Raft Ctrl Enter Esc zip Shell curl`.split(/\s+/);
 
 // All that the page says, to eyes and ears. Code and what is marked as another language (lang) is left out.
