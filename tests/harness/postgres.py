@@ -32,6 +32,7 @@ SETTINGS = {
     "wal_level": "replica",
     "wal_log_hints": "on",
     "max_wal_size": "256MB",
+    "wal_keep_size": "16MB",  # as in a deployment: after a promotion, the other replicas have no slot at first
     "hot_standby": "on",
     "wal_receiver_status_interval": "1s",
     "wal_retrieve_retry_interval": "100ms",
