@@ -350,14 +350,10 @@ test("a document of 1 MiB is quick to type in", async () => {
   await session.send("Performance.enable", { timeDomain: "threadTicks" });
   const processorTime = async () =>
     (await session.send("Performance.getMetrics")).metrics.find(({ name }) => name === "TaskDuration")?.value ?? 0;
-  // Even processor time grows on a busy machine, so the best of up to four rounds counts.
-  let perKey = Infinity;
-  for (let round = 1; round <= 4 && perKey >= 0.05; round++) {
-    const startedAt = await processorTime();
-    for (let key = 0; key < 10; key++) await page.keyboard.press("1");
-    await page.locator(".cm-line", { hasText: `port: 0${"1".repeat(10 * round)}` }).waitFor();
-    perKey = ((await processorTime()) - startedAt) / 10;
-  }
+  const startedAt = await processorTime();
+  for (let key = 0; key < 20; key++) await page.keyboard.press("1");
+  await page.locator(".cm-line", { hasText: `port: 0${"1".repeat(20)}` }).waitFor();
+  const perKey = ((await processorTime()) - startedAt) / 20;
   assert.ok(perKey < 0.05, `${perKey} s of processor time for a key`);
 });
 
