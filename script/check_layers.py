@@ -16,6 +16,7 @@ BANNED_APIS = [
     (re.compile(r"\basio::detached\b"), (), "TaskGroup::spawn (base/async/task.h)"),
     (re.compile(r"system_clock::now|\btime\(nullptr\)|gettimeofday"), ("src/base/",), "Clock (base/clock.h)"),
     (re.compile(r"\bstd::regex\b"), (), "plain parsing"),
+    (re.compile(r"\bpthread_setname_np\b"), ("src/base/system/",), "set_thread_name (base/system/thread_name.h)"),
     (
         re.compile(r"\bstd::(\w*mutex|lock_guard|(scoped|unique|shared)_lock|condition_variable(_any)?)\b"),
         ("src/base/mutex.h",),

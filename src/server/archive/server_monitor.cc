@@ -1,12 +1,11 @@
 #include "server/archive/server_monitor.h"
 
-#include <pthread.h>
-
 #include <algorithm>
 #include <numeric>
 
 #include "base/async/interruptible_sleep.h"
 #include "base/mutex.h"
+#include "base/system/thread_name.h"
 #include "server/archive/errors.h"
 
 namespace cc::archive {
@@ -100,7 +99,7 @@ void ServerMonitor::mark_failed(std::size_t server_index, const Error& error) {
 }
 
 void ServerMonitor::run(const std::stop_token& stop) {
-  ::pthread_setname_np(::pthread_self(), "cc-archive");
+  set_thread_name("cc-archive");
   while (!stop.stop_requested()) {
     for (std::size_t server = 0; server < pool_.servers().size() && !stop.stop_requested(); ++server)
       check_server(server, stop);

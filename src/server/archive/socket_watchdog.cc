@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/mutex.h"
+#include "base/system/thread_name.h"
 
 namespace cc::archive {
 
@@ -31,6 +32,7 @@ void SocketWatchdog::remove(std::uint64_t id) {
 }
 
 void SocketWatchdog::run(const std::stop_token& stop) {
+  set_thread_name("cc-pg-watchdog");
   MutexLock lock(mutex_);
   while (!stop.stop_requested()) {
     const SteadyTime now = clock_.now();

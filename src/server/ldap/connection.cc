@@ -19,6 +19,7 @@
 
 #include "base/async/interruptible_sleep.h"
 #include "base/mutex.h"
+#include "base/system/thread_name.h"
 #include "base/text/text.h"
 #include "server/ldap/errors.h"
 
@@ -134,6 +135,7 @@ bool is_connection_error(const Error& error) {
 
 Connection::Connection(const Server& server, UniqueFd socket, const Timeouts& timeouts)
     : server_(server), timeouts_(timeouts), socket_(std::move(socket)), watchdog_([this](const std::stop_token& stop) {
+        set_thread_name("cc-ldap-timeout");
         while (!timeouts_.deadline.is_expired() && steady_now() < operation_deadline_.load()) {
           interruptible_sleep(kDeadlinePollInterval, stop);
           if (stop.stop_requested()) return;

@@ -13,6 +13,7 @@
 
 #include "base/async/interruptible_sleep.h"
 #include "base/system/errors.h"
+#include "base/system/thread_name.h"
 #include "base/text/text.h"
 #include "contract/identity/audit.h"
 #include "server/node/logger.h"
@@ -42,6 +43,7 @@ AuditFileWriter::AuditFileWriter(const Settings& settings, EventNotifier& commit
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
 void AuditFileWriter::run(const std::stop_token& stop) {
+  set_thread_name("cc-audit-file");
   const std::string position = read_file(position_file_).value_or("");
   if (const auto fields = split(trim(position), ' '); fields.size() == 2) {
     cluster_id_ = fields[0];

@@ -15,6 +15,7 @@
 #include <fmt/format.h>
 
 #include "base/error_json.h"
+#include "base/system/thread_name.h"
 #include "base/system/unique_fd.h"
 #include "base/text/text.h"
 #include "model/encrypted_content.h"
@@ -142,6 +143,7 @@ ControlSocket::~ControlSocket() {
 }
 
 void ControlSocket::run(const std::stop_token& stop) {
+  set_thread_name("cc-control");
   while (!stop.stop_requested()) {
     const UniqueFd connection(::accept4(socket_fd_, nullptr, nullptr, SOCK_CLOEXEC));
     if (connection.get() < 0) {

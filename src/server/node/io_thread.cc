@@ -1,7 +1,5 @@
 #include "server/node/io_thread.h"
 
-#include <pthread.h>
-
 #include <algorithm>
 #include <exception>
 #include <future>
@@ -12,6 +10,7 @@
 
 #include "base/crypto/signature.h"
 #include "base/system/resources.h"
+#include "base/system/thread_name.h"
 #include "server/api/apollo/routes.h"
 #include "server/api/authentication.h"
 #include "server/api/cached_response.h"
@@ -382,7 +381,7 @@ void IoThread::start() {
   if (metrics_server_) metrics_server_->start();
   asio::post(io_, [this] { spawn_task("accept clients", accept_when_caught_up()); });  // after the first message
   thread_ = std::thread([this] {
-    ::pthread_setname_np(::pthread_self(), server_->port() == 0 ? "cc-background" : "cc-io");
+    set_thread_name(server_->port() == 0 ? "cc-background" : "cc-io");
     view_.set_owner_thread(std::this_thread::get_id());
     io_.run();
     view_.set_owner_thread({});  // another thread destroys the requests that are left

@@ -9,6 +9,7 @@
 #include "base/async/interruptible_sleep.h"
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
+#include "base/system/thread_name.h"
 #include "base/text/text.h"
 #include "net/curl/client.h"
 #include "server/node/errors.h"
@@ -110,6 +111,7 @@ void IssuerKeyRefresher::request_refresh(std::size_t issuer_index) {
 }
 
 void IssuerKeyRefresher::run_refresh_loop(std::size_t issuer_index, const std::stop_token& stop) {
+  set_thread_name("cc-issuer-keys");
   const std::string& name = issuers_[issuer_index].name;
   for (bool was_requested = false, failing = false; !stop.stop_requested();) {
     const Result<> result = refresh(issuer_index, stop);

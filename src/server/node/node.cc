@@ -16,6 +16,7 @@
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
 #include "base/system/host_port.h"
+#include "base/system/thread_name.h"
 #include "base/system/thread_priority.h"
 #include "base/text/text.h"
 #include "model/errors.h"
@@ -117,7 +118,9 @@ struct Node::Impl {
         clock(clock_),
         callbacks(std::move(callbacks_)),
         lockout(clock, lockout_options(settings)),
-        rate_limiters({settings.limits.requests_per_user, settings.limits.requests_per_address}, clock) {}
+        rate_limiters({settings.limits.requests_per_user, settings.limits.requests_per_address}, clock) {
+    set_pool_thread_names(metrics_worker, 1, "cc-metrics");
+  }
 
   ~Impl() {
     stop();
@@ -592,20 +595,24 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataDirectory data_
                                .get_keyring = [node = impl.get()] { return node->state_machine->keyring(); },
                                .ldap = impl->ldap.get()});
   impl->keyring_thread = std::jthread([node = impl.get()](const std::stop_token& stop) {
+    set_thread_name("cc-keyring");
     if (const auto result = node->keyring_monitor->run(stop); !result) node->callbacks.on_fatal_error(result.error());
   });
   impl->index_thread = std::jthread([node = impl.get()](const std::stop_token& stop) {
+    set_thread_name("cc-index");
     set_thread_background_priority();
     run_search_index_updater(node->settings, node->commit_notifier, node->counters.search_index_lag, stop);
   });
   if (impl->maintenance) {
     impl->maintenance_thread = std::jthread([maintenance = &*impl->maintenance](const std::stop_token& stop) {
+      set_thread_name("cc-maintenance");
       set_thread_background_priority();
       maintenance->run(stop);
     });
   }
   if (const auto& raft = impl->settings.raft; !raft.admit_voters.empty() || !raft.admit_observers.empty()) {
     impl->admission_thread = std::jthread([node = impl.get(), &raft](const std::stop_token& stop) {
+      set_thread_name("cc-admission");
       run_admission_loop({.voter_patterns = raft.admit_voters, .observer_patterns = raft.admit_observers}, *node->log,
                          *node->audit, node->clock, stop);
     });

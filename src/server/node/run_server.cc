@@ -23,6 +23,7 @@
 
 #include "base/mutex.h"
 #include "base/system/host_port.h"
+#include "base/system/thread_name.h"
 #include "server/node/backup/bootstrap_restore.h"
 #include "server/node/disk_reserve.h"
 #include "server/node/errors.h"
@@ -261,6 +262,7 @@ void NodeRunner::serve() {
 // The empty node keeps running meanwhile, to respond to probes and peers.
 void NodeRunner::start_restore() {
   restore_thread_ = std::jthread([this, generation = generation_](const std::stop_token& stop) {
+    set_thread_name("cc-restore");
     boost::asio::post(io_, [this, generation, prepared = prepare_bootstrap_restore(settings_, clock_, stop)] {
       if (generation != generation_) return;
       restored_ = prepared.has_value();

@@ -15,6 +15,7 @@
 #include "base/async/backoff.h"
 #include "base/async/interruptible_sleep.h"
 #include "base/log.h"
+#include "base/system/thread_name.h"
 #include "server/notifications/delivery_job_limiter.h"
 #include "server/notifications/events.h"
 #include "server/notifications/outbound_client.h"
@@ -287,6 +288,7 @@ void Dispatcher::start_run(Channel& channel, const std::stop_token& stop) {
     channel.active_run =
         std::async(std::launch::async, [this, subscription = channel.subscription, receiver = *channel.receiver,
                                         retry_bound, stop, cancel = channel.stop_source] {
+          set_thread_name("cc-notification");
           std::stop_source source = cancel;
           const std::stop_callback at_stop(stop, [&source] { source.request_stop(); });
           return execute_run(subscription, receiver, retry_bound, cancel.get_token());

@@ -1,11 +1,10 @@
 #include "server/redis/edge_copy_monitor.h"
 
-#include <pthread.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "base/async/interruptible_sleep.h"
+#include "base/system/thread_name.h"
 #include "server/redis/logger.h"
 
 namespace cc::redis {
@@ -33,7 +32,7 @@ EdgeCopyMonitor::EdgeCopyMonitor(ConnectOptions options, KeyBuilder key_builder,
 EdgeCopyMonitor::~EdgeCopyMonitor() = default;
 
 void EdgeCopyMonitor::run(const std::stop_token& stop) {
-  ::pthread_setname_np(::pthread_self(), "cc-edge-watch");
+  set_thread_name("cc-edge-watch");
   for (; !stop.stop_requested(); interruptible_sleep(kMonitorInterval, stop)) {
     const auto polled = poll(stop);
     const std::string error = polled ? "" : polled.error().message;

@@ -1,7 +1,5 @@
 #include "server/redis/shared_counters.h"
 
-#include <pthread.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -9,6 +7,7 @@
 
 #include "base/async/backoff.h"
 #include "base/mutex.h"
+#include "base/system/thread_name.h"
 #include "base/text/text.h"
 #include "server/redis/logger.h"
 
@@ -66,7 +65,7 @@ void SharedCounters::broadcast(Broadcast message) {
 }
 
 void SharedCounters::run(const std::stop_token& stop) {
-  ::pthread_setname_np(::pthread_self(), "cc-edge-count");
+  set_thread_name("cc-edge-count");
   Backoff backoff;
   for (; !stop.stop_requested(); pause(stop)) {
     if (callbacks_.on_before_sync) callbacks_.on_before_sync();

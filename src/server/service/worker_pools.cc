@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <future>
 #include <optional>
+#include <string_view>
 
 #include <boost/asio/associated_executor.hpp>
 #include <boost/asio/async_result.hpp>
@@ -13,6 +14,7 @@
 
 #include "base/mutex.h"
 #include "base/system/resources.h"
+#include "base/system/thread_name.h"
 #include "base/system/thread_priority.h"
 
 namespace cc::service {
@@ -52,6 +54,38 @@ std::size_t pool_size(WorkKind kind) {
   return 2;
 }
 
+std::string_view pool_thread_name(WorkKind kind) {
+  switch (kind) {
+    case WorkKind::sql_query:
+      return "cc-sql-query";
+    case WorkKind::scan:
+      return "cc-scan";
+    case WorkKind::parse:
+      return "cc-parse";
+    case WorkKind::password_hash:
+      return "cc-password";
+    case WorkKind::archive_query:
+      return "cc-archive-sql";
+    case WorkKind::sso:
+      return "cc-sso";
+    case WorkKind::outbound_request:
+      return "cc-outbound";
+    case WorkKind::fan_out:
+      return "cc-fan-out";
+    case WorkKind::validate:
+      return "cc-validate";
+    case WorkKind::config_read:
+      return "cc-config-read";
+    case WorkKind::ldap:
+      return "cc-ldap";
+    case WorkKind::urgent:
+      return "cc-urgent";
+    case WorkKind::urgent_preview:
+      return "cc-urgent-dry";
+  }
+  std::unreachable();
+}
+
 std::size_t max_threads_per_owner(WorkKind kind) {
   // A team has several owners, so two must not be enough to occupy these pools.
   if (kind == WorkKind::urgent || kind == WorkKind::urgent_preview) return pool_size(kind) / 3;
@@ -67,7 +101,12 @@ bool is_cpu_bound(WorkKind kind) {
 void run_at_low_priority(const std::function<void()>& work) {
   thread_local std::optional<asio::thread_pool> background;
   try {
-    if (!background) asio::post(background.emplace(1), set_thread_background_priority);
+    if (!background) {
+      asio::post(background.emplace(1), [] {
+        set_thread_name("cc-low-priority");
+        set_thread_background_priority();
+      });
+    }
   } catch (const boost::system::system_error&) {
     return work();
   }
@@ -92,8 +131,11 @@ std::size_t WorkerPools::thread_count() {
 }
 
 WorkerPools::WorkerPools() {
-  for (std::size_t i = 0; i < kWorkKindCount; ++i)
-    pools_[i] = std::make_unique<asio::thread_pool>(pool_size(static_cast<WorkKind>(i)));
+  for (std::size_t i = 0; i < kWorkKindCount; ++i) {
+    const auto kind = static_cast<WorkKind>(i);
+    pools_[i] = std::make_unique<asio::thread_pool>(pool_size(kind));
+    set_pool_thread_names(*pools_[i], pool_size(kind), pool_thread_name(kind));
+  }
 }
 
 Task<> WorkerPools::run(WorkKind kind, identity::QuotaOwner owner, std::function<void()> work, std::stop_token stop,

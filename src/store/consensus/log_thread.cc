@@ -10,6 +10,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
+#include "base/system/thread_name.h"
 #include "store/consensus/storage/file_log_storage.h"
 
 namespace cc::consensus {
@@ -48,7 +49,7 @@ void LogThread::run(std::promise<Result<>> opened) {
   sigfillset(&all_signals);
   // Signals are for the main thread; the threads of the disk inherit this.
   pthread_sigmask(SIG_BLOCK, &all_signals, nullptr);
-  pthread_setname_np(pthread_self(), "cc-log");
+  set_thread_name("cc-log");
 
   const auto work = boost::asio::make_work_guard(io_);
   Result<> outcome = open();

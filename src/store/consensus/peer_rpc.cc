@@ -8,6 +8,7 @@
 #include <boost/asio/thread_pool.hpp>
 
 #include "base/mutex.h"
+#include "base/system/thread_name.h"
 #include "store/consensus/errors.h"
 
 namespace cc::consensus {
@@ -118,7 +119,10 @@ void PeerRpc::handle_request(const NodeId& from, PeerQueryRequest request, Stead
   }
   if (!handler || pending_query_count_ >= kMaxPendingCalls || request.query.payload.size() > PeerQuery::kMaxBytes)
     return respond(no_response_error(self_));
-  if (!handler_pool_) handler_pool_ = std::make_unique<boost::asio::thread_pool>(1);
+  if (!handler_pool_) {
+    handler_pool_ = std::make_unique<boost::asio::thread_pool>(1);
+    set_pool_thread_names(*handler_pool_, 1, "cc-peer-query");
+  }
   ++pending_query_count_;
   boost::asio::post(*handler_pool_,
                     [this, respond, deadline, handler = std::move(handler), query = std::move(request.query)] {

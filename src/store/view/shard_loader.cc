@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "base/mutex.h"
+#include "base/system/thread_name.h"
 
 namespace cc::view {
 
@@ -20,6 +21,7 @@ ShardLoader::ShardLoader(std::vector<std::string> shard_start_addresses, std::si
 void ShardLoader::load_in_background(unsigned thread_count) {
   while (threads_.size() < std::min<std::size_t>(thread_count, shard_count())) {
     threads_.emplace_back([this](const std::stop_token& stop) {
+      set_thread_name("cc-loader");
       for (std::size_t shard = next_shard_++; shard < shard_count() && !stop.stop_requested(); shard = next_shard_++)
         static_cast<void>(get_or_load(shard));
     });

@@ -7,6 +7,7 @@
 
 #include "base/async/interruptible_sleep.h"
 #include "base/mutex.h"
+#include "base/system/thread_name.h"
 #include "base/text/text.h"
 #include "server/backup/local_storage.h"
 #include "server/node/backup/archive_backup.h"
@@ -120,6 +121,7 @@ BackupScheduler::BackupScheduler(const Settings& settings, const Path& state_fil
 
 // A backup in a local directory is known only to the node that has made it, which may no longer be the leader.
 void BackupScheduler::run_refresh_loop(const std::stop_token& stop) {
+  set_thread_name("cc-backup-list");
   const auto storage = open_backup_storage(settings_, clock_, stop);
   if (!storage) return;  // run() logs it
   while (!stop.stop_requested())

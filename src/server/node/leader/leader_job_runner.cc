@@ -1,11 +1,10 @@
 #include "server/node/leader/leader_job_runner.h"
 
-#include <pthread.h>
-
 #include <exception>
 #include <utility>
 
 #include "base/mutex.h"
+#include "base/system/thread_name.h"
 #include "server/node/logger.h"
 
 namespace cc::node {
@@ -38,7 +37,7 @@ void LeaderJobRunner::start() {
 }
 
 void LeaderJobRunner::run(const Worker& worker) {
-  ::pthread_setname_np(::pthread_self(), "cc-leader-job");
+  set_thread_name("cc-leader-job");
   consensus::Term last_run_term = 0;
   MutexLock lock(mutex_);
   for (;;) {

@@ -11,6 +11,7 @@
 #include "base/system/file.h"
 #include "base/system/host_port.h"
 #include "base/system/local_addresses.h"
+#include "base/system/thread_name.h"
 #include "base/text/text.h"
 #include "monitoring/runbooks.h"
 #include "server/notifications/outbound_client.h"
@@ -119,6 +120,7 @@ void AlertSender::stop_evaluating() {
 }
 
 void AlertSender::evaluate_rules(const std::stop_token& stop) {
+  set_thread_name("cc-alert-rules");
   while (!stop.stop_requested()) {
     for (const monitoring::AlertNotification& alert :
          evaluator_.evaluate(monitoring::parse_exposition(scrape_metrics_()), clock_.now(), clock_.wall_time())) {
@@ -146,6 +148,7 @@ void AlertSender::enqueue(WebhookQueue& queue, const std::string& notification) 
 }
 
 void AlertSender::send_queued(WebhookQueue& queue, const std::stop_token& stop) {
+  set_thread_name("cc-alert-send");
   notifications::OutboundClient outgoing(kWebhookOptions);
   const std::string server = notifications::url_origin(queue.url);  // without the path, which often contains a token
   while (true) {

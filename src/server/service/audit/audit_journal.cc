@@ -13,6 +13,7 @@
 #include "base/little_endian.h"
 #include "base/log.h"
 #include "base/mutex.h"
+#include "base/system/thread_name.h"
 #include "base/text/text.h"
 #include "server/service/cluster/errors.h"
 #include "store/proto/command.pb.h"
@@ -186,6 +187,7 @@ bool AuditJournal::has_finished_file() const {
 }
 
 void AuditJournal::run_proposer() {
+  set_thread_name("cc-audit-commit");
   MutexLock lock(mutex_);
   for (;;) {
     changed_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || !frames_.empty() || has_finished_file(); });

@@ -7,6 +7,7 @@
 
 #include "base/log.h"
 #include "base/mutex.h"
+#include "base/system/thread_name.h"
 #include "base/text/text.h"
 #include "model/workload_rule.h"
 #include "server/identity/ip_address.h"
@@ -306,6 +307,7 @@ void AuditWriter::flush() {
 }
 
 void AuditWriter::run() {
+  set_thread_name("cc-audit");
   MutexLock lock(mutex_);
   const auto should_flush = [this]() REQUIRES(mutex_) { return stopping_ || flushes_requested_ > flushes_completed_; };
   const auto is_urgent = [&]() REQUIRES(mutex_) { return should_flush() || !pending_callbacks_.empty(); };

@@ -13,6 +13,7 @@
 #include <boost/asio/post.hpp>
 
 #include "base/check.h"
+#include "base/system/thread_name.h"
 #include "base/system/unique_fd.h"
 
 namespace cc::consensus {
@@ -59,6 +60,7 @@ boost::asio::thread_pool& DiskIo::workers() {
   pthread_sigmask(SIG_BLOCK, &all_signals, &before);  // signals are for the main thread; the new threads inherit this
   workers_.emplace(kDiskThreads);
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  set_pool_thread_names(*workers_, kDiskThreads, "cc-disk");
   return *workers_;
 }
 

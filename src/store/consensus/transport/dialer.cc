@@ -7,6 +7,7 @@
 #include <boost/asio/redirect_error.hpp>
 
 #include "base/system/host_port.h"
+#include "base/system/thread_name.h"
 #include "base/text/text.h"
 #include "store/consensus/transport/errors.h"
 
@@ -40,7 +41,10 @@ Result<IpAddresses> resolve_blocking(const std::string& host) {
 // A lookup cannot be interrupted, and takes many seconds if DNS does not respond. On a thread of its own it delays
 // neither other lookups nor the end of the process.
 std::future<Result<IpAddresses>> start_lookup(std::string host) {
-  std::packaged_task<Result<IpAddresses>()> task([host = std::move(host)] { return resolve_blocking(host); });
+  std::packaged_task<Result<IpAddresses>()> task([host = std::move(host)] {
+    set_thread_name("cc-dns");
+    return resolve_blocking(host);
+  });
   auto result = task.get_future();
   std::thread(std::move(task)).detach();
   return result;

@@ -17,6 +17,7 @@
 #include "base/clock.h"
 #include "base/crypto/certificate.h"
 #include "base/system/host_port.h"
+#include "base/system/thread_name.h"
 #include "base/text/text.h"
 #include "store/consensus/logger.h"
 #include "store/consensus/transport/dialer.h"
@@ -116,7 +117,8 @@ class TcpNetwork final : public Network {
   Task<> fetch_and_notify(Peer from, std::string name, Path destination, DoneCallback callback);
   Task<Result<>> fetch_from(Peer from, std::string name, Path destination);
   asio::thread_pool& workers() {
-    if (!workers_) workers_.emplace(kWorkers);  // created here, so that they inherit the blocked signals
+    // They are created here, so that they inherit the blocked signals.
+    if (!workers_) set_pool_thread_names(workers_.emplace(kWorkers), kWorkers, "cc-transfer");
     return *workers_;
   }
 
@@ -192,7 +194,7 @@ void TcpNetwork::run() {
   sigset_t all_signals;
   sigfillset(&all_signals);
   pthread_sigmask(SIG_BLOCK, &all_signals, nullptr);  // signals are for the main thread
-  pthread_setname_np(pthread_self(), "cc-peers");
+  set_thread_name("cc-peers");
   tasks_.spawn("accept nodes", accept());
   tasks_.spawn("look after connections", sweep());
   io_.run();

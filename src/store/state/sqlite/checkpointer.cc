@@ -11,6 +11,7 @@
 
 #include "base/log.h"
 #include "base/mutex.h"
+#include "base/system/thread_name.h"
 
 namespace cc::state {
 namespace {
@@ -75,7 +76,7 @@ void Checkpointer::run() {
   sigset_t signals;
   sigfillset(&signals);
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
-  pthread_setname_np(pthread_self(), "cc-checkpoint");
+  set_thread_name("cc-checkpoint");
   try {
     const Database database(file_, Database::OpenMode::checkpoint);
     for (MutexLock lock(mutex_);;) {

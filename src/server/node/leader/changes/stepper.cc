@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/async/interruptible_sleep.h"
+#include "base/system/thread_name.h"
 #include "model/changes/errors.h"
 #include "server/node/leader/changes/stop_command.h"
 #include "server/node/logger.h"
@@ -385,8 +386,10 @@ void Stepper::query_guards(std::vector<const Change*> changes) {
   for (const Change* const change : changes) {
     if (guard_queries_.size() >= kMaxGuardQueries) return;
     if (guard_queries_.contains(change->number)) continue;  // the guards have not responded yet
-    auto response =
-        std::async(std::launch::async, [this, queried = *change] { return dependencies_.query_guard(queried); });
+    auto response = std::async(std::launch::async, [this, queried = *change] {
+      set_thread_name("cc-guard-query");
+      return dependencies_.query_guard(queried);
+    });
     guard_queries_.emplace(change->number,
                            GuardQuery{.revision = change->state_revision, .response = std::move(response)});
   }
