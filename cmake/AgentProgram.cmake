@@ -3,7 +3,7 @@
 # Its files are compiled once more: each function gets a section of its own, so that the linker drops what is not used
 # with the libraries that it would need. fmt and spdlog are header-only here, since Debian has them as shared libraries only.
 set(names_base asio_impl async/deadline check clock compression crypto/certificate crypto/crypto error log system/file
-  system/host_port system/local_addresses text/table text/text)
+  system/host_port system/local_addresses system/thread_name text/table text/text)
 set(names_model encrypted_content noun quote types)
 set(names_documents formats/document formats/format formats/format_check formats/format_env formats/format_json
   formats/format_properties formats/format_toml formats/format_yaml formats/scalars keys/env_keys keys/flat_keys

@@ -14,6 +14,7 @@
 #include "base/async/interruptible_sleep.h"
 #include "base/clock.h"
 #include "base/mutex.h"
+#include "base/system/thread_name.h"
 
 namespace cc::agent {
 namespace {
@@ -106,6 +107,7 @@ void ConfigWatcher::publish_update(const ConfigSet& configs) {
 }
 
 void ConfigWatcher::run(const std::stop_token& stop, ConfigSet configs, bool from_disk) {
+  set_thread_name("cc-watch");
   Backoff backoff;
   SteadyTime resynced_at = steady_now();
   std::string last_rejection;  // the last permanent error that was logged

@@ -6,6 +6,7 @@
 #include "agent/logger.h"
 #include "agent/metrics_page.h"
 #include "base/async/interruptible_sleep.h"
+#include "base/system/thread_name.h"
 
 namespace cc::agent {
 namespace {
@@ -60,6 +61,7 @@ std::optional<RequestCounts> ProgramMonitor::read_counts() {
 }
 
 void ProgramMonitor::run(const std::stop_token& stop) {
+  set_thread_name("cc-monitor");
   while (!stop.stop_requested()) {
     const SteadyTime next = steady_now() + kProbeInterval;
     MutexLock lock(mutex_);

@@ -13,6 +13,7 @@
 #include "api_client/call.h"
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
+#include "base/system/thread_name.h"
 
 namespace cc::agent {
 namespace {
@@ -165,6 +166,7 @@ Result<> StatusReporter::send(const std::vector<ConfigApplyReport>& reports, con
 }
 
 void StatusReporter::run() {
+  set_thread_name("cc-status");
   std::string logged;
   MutexLock lock(mutex_);
   while (!is_stopped_) {

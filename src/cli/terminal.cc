@@ -19,6 +19,7 @@
 #include "base/error_json.h"
 #include "base/mutex.h"
 #include "base/system/file.h"
+#include "base/system/thread_name.h"
 #include "base/text/table.h"
 #include "cli/deferred_signals.h"
 #include "cli/i18n.h"
@@ -214,6 +215,7 @@ void CountdownProgressBar::set_remaining(std::uint64_t remaining) {
 
 WaitIndicator::WaitIndicator(std::string label) : label_(std::move(label)), is_tty_(is_stderr_tty()) {
   thread_ = std::jthread([this](const std::stop_token& stop) {
+    set_thread_name("cc-progress");
     const std::chrono::seconds interval = is_tty_ ? std::chrono::seconds(1) : kProgressLineInterval;
     MutexLock lock(mutex_);
     for (std::chrono::seconds elapsed{0};; elapsed += interval) {

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/errors.h"
+#include "base/system/thread_name.h"
 #include "base/text/text.h"
 #include "importers/errors.h"
 #include "net/http/client/url.h"
@@ -113,6 +114,7 @@ Result<> parallel_for(std::size_t count, const std::function<Result<>(std::size_
     std::array<std::jthread, kMaxConcurrentRequests> threads;
     for (std::size_t thread = 0; thread < std::min(count, kMaxConcurrentRequests); ++thread) {
       threads[thread] = std::jthread([&, thread] {
+        set_thread_name("cc-import");
         for (std::size_t index = next++; index < count; index = next++) {
           results[thread] = task(index, thread);
           if (!results[thread]) next = count;

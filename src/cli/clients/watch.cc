@@ -20,6 +20,7 @@
 #include "base/crypto/crypto.h"
 #include "base/lru_cache.h"
 #include "base/mutex.h"
+#include "base/system/thread_name.h"
 #include "base/system/unique_fd.h"
 #include "base/text/text.h"
 #include "cli/address.h"
@@ -119,6 +120,7 @@ class ExecReporter {
 
  private:
   void end_at_signal(const std::stop_token& stop) {
+    set_thread_name("cc-signals");
     const UniqueFd stopped(::eventfd(0, EFD_CLOEXEC));
     const std::stop_callback wake_up(stop, [&] { ::eventfd_write(stopped.get(), 1); });
     while (DeferredSignals::pending_signal() == 0 && !stop.stop_requested())

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/system/thread_name.h"
 #include "cli/commands.h"
 #include "cli/i18n.h"
 #include "cli/servers/cluster/errors.h"
@@ -34,7 +35,10 @@ Result<> run_probe_round(std::vector<ProbeTarget>& servers, ProbeTarget& writer,
   std::vector<std::future<Result<ProbeClient::ReadResult>>> results;
   results.reserve(servers.size());
   for (ProbeTarget& server : servers)
-    results.push_back(std::async(std::launch::async, [&] { return server.reader.read_probe(id, delay + timeout); }));
+    results.push_back(std::async(std::launch::async, [&] {
+      set_thread_name("cc-probe");
+      return server.reader.read_probe(id, delay + timeout);
+    }));
   std::this_thread::sleep_for(delay);
   if (const Result<> written = writer.writer.write_probe(id); !written) {
     for (ProbeTarget& server : servers)

@@ -14,6 +14,7 @@
 
 #include "api_client/call.h"
 #include "base/async/interruptible_sleep.h"
+#include "base/system/thread_name.h"
 #include "base/text/text.h"
 #include "cli/i18n.h"
 #include "contract/changes/changes.h"
@@ -154,6 +155,7 @@ template <class Actor>
 std::jthread start_actor_loop(Actor actor, Result<> (*step)(Actor&, const EventCallback&),
                               std::chrono::seconds interval, const EventCallback& on_event) {
   return std::jthread([actor = std::move(actor), step, interval, on_event](const std::stop_token& stop) mutable {
+    set_thread_name("cc-demo-client");
     constexpr std::chrono::seconds kErrorBackoff{10};
     const std::stop_callback interrupt(stop, [&] { actor.server.interrupt(); });
     while (!stop.stop_requested())

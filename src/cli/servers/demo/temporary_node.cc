@@ -12,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include "base/system/thread_name.h"
 #include "cli/i18n.h"
 #include "net/http/errors.h"
 #include "server/node/run_server.h"
@@ -56,6 +57,7 @@ std::string format_startup_error(const Error& error) {
 [[noreturn]] void run_child(int parent_fd, const Path& directory, const node::SettingSources& settings) noexcept {
   ::setsid();  // signals for the terminal or the process group reach only the parent
   std::thread([&] {
+    set_thread_name("cc-parent-watch");
     char byte = 0;
     while (::read(parent_fd, &byte, 1) < 0 && errno == EINTR) {
     }
