@@ -33,6 +33,26 @@ std::string target_mark(const std::string& environment_name) {
   return "target/" + environment_name;
 }
 
+std::string team_role_mark_prefix(const std::string& team) {
+  return fmt::format("team/{}/role/", team);
+}
+
+// Returns the environments of the marks that team_role_mark() has named.
+std::set<std::string> list_role_environments(const Marks& marks, const std::string& team) {
+  std::set<std::string> environments;
+  for (const auto& [role, value] : marks.list_by_prefix(team_role_mark_prefix(team)))
+    environments.emplace(split(role, '/').at(1));
+  return environments;
+}
+
+// Returns true if a user or team has this name, and is not of the selected migration. `kind` is "user" or "team".
+// A name stays with its migration after a deletion, because that one would take a new user of that name for its own.
+bool is_foreign_principal(const Inventory& inventory, const std::string& kind, const std::string& name) {
+  const std::string mark = claim_mark(kind, name);
+  const bool exists = kind == "user" ? inventory.users.contains(name) : inventory.teams.contains(name);
+  return inventory.marks.get(mark).empty() && (exists || !inventory.marks.find_others(mark).empty());
+}
+
 // The configs of other migrations.
 auto foreign_configs(const Inventory& inventory) {
   return inventory.migrated_configs | std::views::filter([&](const MigratedConfig& config) {
@@ -222,29 +242,20 @@ Result<Inventory> Inventory::load(const Target& target) {
   return inventory;
 }
 
-// A name stays with its migration after a deletion, because that one would take a new user of that name for its own.
-bool Inventory::is_taken(const std::string& kind, const std::string& name) const {
-  const std::string mark = claim_mark(kind, name);
-  return marks.get(mark).empty() &&
-         ((kind == "user" ? users.contains(name) : teams.contains(name)) || !marks.find_others(mark).empty());
-}
-
 bool is_taken(const Inventory& inventory, const MigrationPlan&, const std::string& name, const PlannedUser&) {
-  return inventory.is_taken("user", name);
+  return is_foreign_principal(inventory, "user", name);
 }
 
 bool is_taken(const Inventory& inventory, const MigrationPlan& plan, const std::string& name, const PlannedTeam& team) {
-  if (inventory.is_taken("team", name)) return true;
+  if (is_foreign_principal(inventory, "team", name)) return true;
   std::set<std::string> members;
   for (const std::set<std::string>& users : {team.admins, team.members}) {
     for (const std::string& user : users)
       members.insert(plan.users.at(user).new_name.empty() ? user : plan.users.at(user).new_name);
   }
-  const auto earlier_members = inventory.marks.list_by_prefix(fmt::format("team/{}/member/", name));
-  const auto roles = inventory.marks.list_by_prefix(fmt::format("team/{}/role/", name));
+  const auto earlier_members = inventory.marks.list_by_prefix(team_member_mark(name, ""));
   return !std::ranges::equal(members, earlier_members | std::views::keys) &&
-         std::ranges::any_of(roles | std::views::keys, [&](const std::string& role) {
-           const std::string_view environment = split(role, '/').at(1);  // ROLE/ENVIRONMENT/SCOPE
+         std::ranges::any_of(list_role_environments(inventory.marks, name), [&](const std::string& environment) {
            return std::ranges::count(plan.environments | std::views::values, environment,
                                      &PlannedEnvironment::target) == 0;
          });
@@ -261,6 +272,16 @@ std::string find_application_owner(const Inventory& inventory, const std::string
 
 std::string claim_mark(const std::string& kind, const std::string& name) {
   return fmt::format("claim/{}/{}", kind, name);
+}
+
+std::string team_member_mark(const std::string& team, const std::string& user) {
+  return fmt::format("team/{}/member/{}", team, user);
+}
+
+std::string team_role_mark(const std::string& team, const Grant& grant) {
+  const AccessScope& scope = grant.scope;
+  return fmt::format("{}{}/{}/{}", team_role_mark_prefix(team), to_string(grant.role), scope.environment,
+                     scope.team.empty() ? scope.application : "team/" + scope.team);
 }
 
 std::string mapping_mark(const NameMappingEntry& mapping) {
@@ -284,7 +305,7 @@ void resolve_collisions(const Inventory& inventory, MigrationPlan& plan) {
     if (!environment.target.empty()) resolve_environment(inventory, plan, name);
   }
   for (auto& [name, user] : plan.users) {
-    if (!inventory.is_taken("user", name) || !is_same_person(inventory, plan, name)) continue;
+    if (!is_foreign_principal(inventory, "user", name) || !is_same_person(inventory, plan, name)) continue;
     user.use_existing = true;
     if (plan.server_url.empty()) {
       add_collision(plan, user.comments, errors::PlanUserAssumedSame{.name = name});
@@ -353,7 +374,7 @@ bool would_gain_rights(const Inventory& inventory, const std::string& owning_tea
                        const std::string& planned_team) {
   if (owning_team.empty() || !inventory.teams.contains(owning_team)) return false;
   if (owning_team == planned_team)
-    return !plan.teams.at(planned_team).use_existing && inventory.is_taken("team", owning_team);
+    return !plan.teams.at(planned_team).use_existing && is_foreign_principal(inventory, "team", owning_team);
   const Team& team = inventory.teams.at(owning_team);
   const auto is_new_admin = [&](const TeamMember& member) {
     return member.is_admin && (planned_team.empty() || !plan.teams.at(planned_team).admins.contains(member.name) ||

@@ -29,9 +29,6 @@ struct Inventory {
   std::set<std::string> users{};
   NameMappings mappings{};
   std::vector<MigratedConfig> migrated_configs{};  // of all migrations
-
-  // Returns true if a user or team has this name, and is not of the selected migration. `kind` is "user" or "team".
-  bool is_taken(const std::string& kind, const std::string& name) const;
 };
 
 // Returns true if the plan must not use the name for this user or team. A team of the plan's own migration is taken
@@ -41,8 +38,10 @@ bool is_taken(const Inventory& inventory, const MigrationPlan& plan, const std::
 // Returns the other migration that has created the application or one of its configs, or "".
 std::string find_application_owner(const Inventory& inventory, const std::string& name);
 
-// The names of marks that other migrations look for.
+// The names of marks that other migrations and later plans look for.
 std::string claim_mark(const std::string& kind, const std::string& name);
+std::string team_member_mark(const std::string& team, const std::string& user);
+std::string team_role_mark(const std::string& team, const Grant& grant);
 std::string mapping_mark(const NameMappingEntry& mapping);
 
 // Returns the name of the earlier migration from the same server, or else a new one.

@@ -186,7 +186,7 @@ Result<> migrate_members(MigrationContext& context, const Team& team, const Sort
                                                                  : "";
     if (!desired.empty() && !users.contains(user)) continue;
     TRYV(context.reconcile_property(
-        fmt::format("team/{}/member/{}", team.name, user), desired, current,
+        team_member_mark(team.name, user), desired, current,
         context.make_send_callback(desired.empty() ? contract::kRemoveTeamMember : contract::kAddTeamMember,
                                    {.team = {team.name}, .user = user, .admin = desired == "admin"})));
   }
@@ -219,10 +219,8 @@ Result<> migrate_roles(MigrationContext& context, const Team& team, const Sorted
       }
       return context.make_send_callback(contract::kGrantTeamRole, {{team.name}, grant})();
     };
-    const std::string scope_name = scope_team.empty() ? application : "team/" + scope_team;
-    TRYV(context.reconcile_property(
-        fmt::format("team/{}/role/{}/{}/{}", team.name, to_string(grant.role), environment, scope_name),
-        desired.contains(grant) ? "yes" : "", existing.contains(grant) ? "yes" : "", change));
+    TRYV(context.reconcile_property(team_role_mark(team.name, grant), desired.contains(grant) ? "yes" : "",
+                                    existing.contains(grant) ? "yes" : "", change));
   }
   return {};
 }
