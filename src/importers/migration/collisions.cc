@@ -62,13 +62,18 @@ auto foreign_configs(const Inventory& inventory) {
 }
 
 // These return the other migration that has it, or "".
-std::string find_environment_owner(const Inventory& inventory, const std::string& name) {
-  const std::string mark = "environment/" + name;
-  if (!inventory.environments.contains(name) || !inventory.marks.get(mark).empty()) return "";
+std::string find_scope_owner(const Inventory& inventory, const std::string& mark,
+                             std::string_view ConfigAddressParts::* part, const std::string& name) {
+  if (!inventory.marks.get(mark).empty()) return "";
   for (const MigratedConfig& config : foreign_configs(inventory)) {
-    if (split_config_address(config.address).environment == name) return std::string(migration_name(config.source));
+    if (split_config_address(config.address).*part == name) return std::string(migration_name(config.source));
   }
   return inventory.marks.find_foreign_owner(mark);
+}
+
+std::string find_environment_owner(const Inventory& inventory, const std::string& name) {
+  if (!inventory.environments.contains(name)) return "";
+  return find_scope_owner(inventory, "environment/" + name, &ConfigAddressParts::environment, name);
 }
 
 std::string find_namespace_owner(const Inventory& inventory, const std::string& id) {
@@ -262,12 +267,7 @@ bool is_taken(const Inventory& inventory, const MigrationPlan& plan, const std::
 }
 
 std::string find_application_owner(const Inventory& inventory, const std::string& name) {
-  const std::string mark = "application/" + name;
-  if (!inventory.marks.get(mark).empty()) return "";
-  for (const MigratedConfig& config : foreign_configs(inventory)) {
-    if (split_config_address(config.address).application == name) return std::string(migration_name(config.source));
-  }
-  return inventory.marks.find_foreign_owner(mark);
+  return find_scope_owner(inventory, "application/" + name, &ConfigAddressParts::application, name);
 }
 
 std::string claim_mark(const std::string& kind, const std::string& name) {
