@@ -223,6 +223,11 @@ void resolve_application(const Inventory& inventory, const MigrationPlan& rename
   }
 }
 
+Result<> refuse_if_open(const Environment& environment) {
+  if (environment.anonymous_read) return fail(errors::MigrationEnvironmentOpen{.environment = environment.name});
+  return {};
+}
+
 }  // namespace
 
 Result<Inventory> Inventory::load(const Target& target) {
@@ -359,6 +364,17 @@ Result<> check_collisions(const Inventory& inventory, const MigrationPlan& plan,
           .group = group, .address = config->address, .migration = migration_name(config->source)});
   }
   return {};
+}
+
+Result<> check_not_open(const Inventory& inventory, const std::string& environment) {
+  const auto existing = inventory.environments.find(environment);
+  if (existing == inventory.environments.end() || !inventory.marks.get("environment/" + environment).empty()) return {};
+  return refuse_if_open(existing->second);
+}
+
+Result<> check_not_open(const Target& target, const std::string& environment) {
+  const auto existing = target.call(contract::kReadEnvironment, {environment});
+  return existing ? refuse_if_open(*existing) : Result<>();
 }
 
 Result<> claim_sources(Marks& marks, const MigrationPlan& plan) {

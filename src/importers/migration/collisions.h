@@ -54,6 +54,11 @@ std::set<std::string> list_groups_of_other_migrations(const Inventory& inventory
 // Fails with conflict if the plan would change what the clients of another migration read, or has the name of a
 // migration from another address, unless `is_same_server`.
 Result<> check_collisions(const Inventory& inventory, const MigrationPlan& plan, bool is_same_server);
+// Configs that needed a credential must not arrive in an environment that anyone can read. These fail for such an
+// environment. The first is for a plan, and accepts one that its migration has created. The second is for a single
+// import, whose user may lack the right to see the environment's settings: it succeeds if it cannot read them.
+Result<> check_not_open(const Inventory& inventory, const std::string& environment);
+Result<> check_not_open(const Target& target, const std::string& environment);
 // Records where the plan's environments come from and go to, so that later plans can tell which server is the same.
 Result<> claim_sources(Marks& marks, const MigrationPlan& plan);
 

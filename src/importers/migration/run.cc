@@ -7,6 +7,7 @@
 #include "base/text/text.h"
 #include "contract/configs/configs.h"
 #include "contract/scopes/environments.h"
+#include "importers/migration/collisions.h"
 #include "importers/migration/context.h"
 #include "importers/migration/errors.h"
 #include "importers/migration/mapping_migrator.h"
@@ -74,15 +75,6 @@ Result<EnvironmentMigration> read_environment(MigrationContext& context, const s
   return environment;
 }
 
-// Configs that needed a credential must not arrive in an environment that somebody else has opened.
-Result<> check_not_open(const MigrationContext& context, const EnvironmentMigration& environment) {
-  const auto existing = context.inventory.environments.find(environment.name);
-  if (existing == context.inventory.environments.end() || !existing->second.anonymous_read ||
-      !environment.source.needs_credential || !context.marks.get("environment/" + environment.name).empty())
-    return {};
-  return fail(errors::MigrationEnvironmentOpen{.environment = environment.name});
-}
-
 Result<> create_environment(MigrationContext& context, const EnvironmentMigration& environment) {
   const EnvironmentUpdate created{.name = environment.name, .description = environment.planned.description};
   TRY(const bool exists, context.ensure_exists("environment/" + environment.name,
@@ -120,7 +112,7 @@ Result<> run_plan(const Target& target, const MigrationPlan& plan, const RunOpti
   for (const auto& [name, planned] : plan.environments) {
     if (planned.target.empty()) continue;
     TRY(EnvironmentMigration environment, read_environment(context, name, mappings.planned_mappings()));
-    TRYV(check_not_open(context, environment));
+    if (environment.source.needs_credential) TRYV(check_not_open(inventory, environment.name));
     TRYV(mappings.check_conflicts(environment));
     environments.emplace(planned.target, std::move(environment));
   }

@@ -11,8 +11,7 @@
 #include "cli/releases/transfer/import_drafts.h"
 #include "cli/releases/transfer/import_flow.h"
 #include "cli/releases/transfer/import_target.h"
-#include "contract/scopes/environments.h"
-#include "importers/migration/errors.h"
+#include "importers/migration/collisions.h"
 #include "importers/migration/gray_importer.h"
 #include "importers/migration/plan.h"
 #include "model/migration.h"
@@ -71,11 +70,8 @@ Result<> import_environment(Session& session, const SourceFlags& flags, ImportOp
   const bool publishes = !options.as_drafts && !options.review.is_set(), is_dry_run = session.dry_run;
   if (verifies) TRYV(validate_verification_flags(flags, options.source_path));
   TRY(const AddressFilter scope, begin_import(session, options));
-  if (!flags.user.empty() || !flags.token_file.empty()) {
-    const auto environment = session.call(contract::kReadEnvironment, {scope.environment});
-    if (environment && environment->anonymous_read && !options.force)
-      return fail(errors::MigrationEnvironmentOpen{.environment = scope.environment});
-  }
+  const bool has_credential = !flags.user.empty() || !flags.token_file.empty();
+  if (has_credential && !options.force) TRYV(importers::check_not_open(connect_importers(session), scope.environment));
   const SourceSelection selection{options.source_path, options.read_options.include_glob, options.exclude_patterns,
                                   publishes};
   TRY(const auto source, read_third_party_source(flags, selection, make_import_target(session, scope)));
