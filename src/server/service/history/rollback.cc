@@ -569,7 +569,11 @@ bool partial_mapping_matches(const NameMappings& current, const NameMappingEntry
 Result<> warn_changed_mappings(const identity::Caller& caller, const HistorySource& source, const NameMappings& current,
                                const std::string& prefix, const std::vector<view::PackedReleasePtr>& configs,
                                const contract::PointInTime& moment, RollbackPlan& plan) {
-  TRY(const auto changes, source.local_queries().list_name_mapping_changes());
+  TRY(auto changes, source.local_queries().list_name_mapping_changes());
+  std::erase_if(changes, [&](const state::NameMappingChange& change) {
+    return is_committed_as_of(change.revision, change.changed_at, moment);
+  });
+  if (changes.empty()) return {};
   const ConfigAddressParts scope = split_config_address(configs.front()->address());
   // With the mappings of a migration, clients read what they read from the old server at any earlier time.
   TRY(const auto imported, source.local_queries().list_imported_releases(prefix));
@@ -580,7 +584,7 @@ Result<> warn_changed_mappings(const identity::Caller& caller, const HistorySour
     if (change.revision < migrated) continue;
     if (source.deadline().is_expired()) return fail(errors::CompareTimeout{});
     const auto& [kind, name, target] = change.previous_mapping;
-    if (is_committed_as_of(change.revision, change.changed_at, moment) || !seen.emplace(kind, name).second) continue;
+    if (!seen.emplace(kind, name).second) continue;
     const std::string before = target.empty() ? name : target, after = current.resolve(kind, name);
     if (before == after || !(maps_to_any(kind, before, configs) || maps_to_any(kind, after, configs) ||
                              partial_mapping_matches(current, change.previous_mapping, configs)))
