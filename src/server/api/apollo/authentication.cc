@@ -36,11 +36,6 @@ std::unexpected<Error> reject_signature(service::ServiceContext& services, const
   return rejection;
 }
 
-struct SignerCandidates {
-  std::vector<const AccessKey*> keys;  // point into the user directory; likeliest first
-  bool allows_anonymous = false;       // without a signer, the client is anonymous
-};
-
 // A client without an application reads only public namespaces. As in Apollo, so does one whose application does not
 // exist, if anybody may read those.
 std::string_view application_to_authorize(const service::ServiceContext& services, std::string_view environment,
@@ -52,17 +47,29 @@ std::string_view application_to_authorize(const service::ServiceContext& service
   return is_unknown || equals_ignore_case(application, kNoAppIdPlaceholder) ? shared : application;
 }
 
-SignerCandidates find_signer_candidates(const service::ServiceContext& services, const http::Request& request,
-                                        std::string_view environment, std::string_view application, Timestamp now) {
-  auto keys = services.user_directory->find_signing_keys(environment, application, now);
+// Returns true if a client without a valid signature is anonymous, and false if it is rejected.
+bool allows_unsigned_client(const service::ServiceContext& services, std::string_view environment,
+                            std::string_view application, Timestamp now) {
+  const identity::UserDirectory& directory = *services.user_directory;
   // Only keys that name the application require a signature, so that a key for the whole environment does not lock out
   // all anonymous clients. If a login is required anyway, the rejection must not reveal whether the application has
   // keys.
-  const bool allows_anonymous = services.user_directory->anonymous_caller().is_public(
-                                    environment, application_to_authorize(services, environment, application)) ||
-                                (keys.empty() && services.user_directory->auth_policy().allow_anonymous_read);
-  if (!request.header("Authorization").starts_with(kSignatureScheme))
-    return {.keys = {}, .allows_anonymous = allows_anonymous};
+  if (directory.auth_policy().allow_anonymous_read &&
+      directory.find_signing_keys(environment, application, now).empty())
+    return true;
+  const identity::Caller& anonymous = directory.anonymous_caller();
+  // For a public application, it does not matter whether it exists, which saves most reads the lookup.
+  if (anonymous.is_public(environment, application) && !equals_ignore_case(application, kNoAppIdPlaceholder))
+    return true;
+  return anonymous.is_public(environment, application_to_authorize(services, environment, application));
+}
+
+// The keys point into the user directory. The likeliest come first.
+std::vector<const AccessKey*> find_signer_candidates(const service::ServiceContext& services,
+                                                     const http::Request& request, std::string_view environment,
+                                                     std::string_view application, Timestamp now) {
+  if (!request.header("Authorization").starts_with(kSignatureScheme)) return {};
+  auto keys = services.user_directory->find_signing_keys(environment, application, now);
   std::ranges::copy(services.user_directory->find_signing_keys(environment, "", now), std::back_inserter(keys));
   if (keys.size() > kMaxInlineKeyAttempts) {
     std::ranges::stable_partition(keys, [](const AccessKey* key) { return !key->delegated; });
@@ -70,7 +77,7 @@ SignerCandidates find_signer_candidates(const service::ServiceContext& services,
       return services.sessions.has_access_key_session(*key, request.remote_address);
     });
   }
-  return {.keys = std::move(keys), .allows_anonymous = allows_anonymous};
+  return keys;
 }
 
 const AccessKey* find_signer(const http::Request& request, std::span<const AccessKey* const> keys, Timestamp now) {
@@ -84,12 +91,12 @@ const AccessKey* find_signer(const http::Request& request, std::span<const Acces
 }
 
 Result<service::SessionPtr> open_signer_session(service::ServiceContext& services, const http::Request& request,
-                                                const AccessKey* signer, bool allows_anonymous,
-                                                std::string_view environment, Timestamp now) {
+                                                const AccessKey* signer, std::string_view environment,
+                                                std::string_view application, Timestamp now) {
   Result<service::SessionPtr> session;
   if (signer != nullptr) {
     session = services.sessions.get_or_create(services.user_directory, *signer, request.remote_address, now);
-  } else if (allows_anonymous) {
+  } else if (allows_unsigned_client(services, environment, application, now)) {
     TRY(session, authenticate_session(services, request, {}, now));
   }
   if (!session || !*session) {
@@ -126,11 +133,11 @@ std::optional<Result<service::SessionPtr>> try_authenticate_with_likely_keys(ser
     return Result<service::SessionPtr>(std::move(ctx.session));
   }
   const Timestamp now = services.clock.wall_time();
-  const SignerCandidates candidates = find_signer_candidates(services, request, environment, application, now);
-  const auto likely = std::span(candidates.keys).first(std::min(candidates.keys.size(), kMaxInlineKeyAttempts));
+  const auto candidates = find_signer_candidates(services, request, environment, application, now);
+  const auto likely = std::span(candidates).first(std::min(candidates.size(), kMaxInlineKeyAttempts));
   const AccessKey* const signer = find_signer(request, likely, now);
-  if (signer == nullptr && likely.size() < candidates.keys.size()) return std::nullopt;
-  return open_signer_session(services, request, signer, candidates.allows_anonymous, environment, now);
+  if (signer == nullptr && likely.size() < candidates.size()) return std::nullopt;
+  return open_signer_session(services, request, signer, environment, application, now);
 }
 
 Task<Result<service::SessionPtr>> authenticate_with_all_keys(service::ServiceContext& services,
@@ -138,14 +145,12 @@ Task<Result<service::SessionPtr>> authenticate_with_all_keys(service::ServiceCon
                                                              std::string application) {
   const Timestamp now = services.clock.wall_time();
   const identity::UserDirectoryPtr directory = services.user_directory;  // owns the keys
-  const SignerCandidates candidates = find_signer_candidates(services, request, environment, application, now);
+  const auto candidates = find_signer_candidates(services, request, environment, application, now);
   const service::RequestContext ctx = make_unauthenticated_context(services, request);
   const AccessKey* signer = nullptr;
-  CO_TRYV(co_await service::run_worker_job(services, ctx, service::WorkKind::config_read, [&](const Deadline&) {
-    signer = find_signer(request, candidates.keys, now);
-  }));
-  co_return open_signer_session(services, request, signer, candidates.allows_anonymous, environment,
-                                services.clock.wall_time());
+  CO_TRYV(co_await service::run_worker_job(services, ctx, service::WorkKind::config_read,
+                                           [&](const Deadline&) { signer = find_signer(request, candidates, now); }));
+  co_return open_signer_session(services, request, signer, environment, application, services.clock.wall_time());
 }
 
 Result<service::RequestContext> authorize_client(service::ServiceContext& services, const http::Request& request,
