@@ -72,8 +72,11 @@ struct MigrationReport {
   Remarks notes{};
 };
 
-// Takes all steps of the plan, which must come from apply_new_names(). A dry run takes the same steps without their
-// changes, so it has the same problems. `report` also says what was done before an error; a new call resumes there.
+// Takes all steps of the plan, which must come from apply_new_names(). `report` also says what was done before an
+// error; a new call resumes there.
+//
+// A dry run changes nothing, and can miss problems. The server checks only some of its steps, and the import into an
+// environment that does not exist yet is simulated.
 Result<> run_plan(const Target& target, const MigrationPlan& plan, const RunOptions& options, MigrationReport& report);
 
 }  // namespace cc::importers
