@@ -28,7 +28,7 @@ from harness.node import Node, wait_until
 ELECTION_SECONDS = 1.0  # seconds: raft.election_timeout
 
 
-def start_cluster(directory, **settings):
+def prepare_cluster(directory, **settings):
     """Three nodes of one cluster, with default timeouts."""
     return Cluster(
         directory,
@@ -36,7 +36,11 @@ def start_cluster(directory, **settings):
         raft_election_timeout=f"{ELECTION_SECONDS * 1000:.0f}ms",
         raft_heartbeat_interval="100ms",
         **settings,
-    ).start()
+    )
+
+
+def start_cluster(directory, **settings):
+    return prepare_cluster(directory, **settings).start()
 
 
 def other_nodes(cluster, number):

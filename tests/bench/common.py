@@ -36,6 +36,7 @@ class Measurement:
         self.description, self.ours, self.theirs, self.figure = description, ours, theirs, figure
         self.minimum, self.maximum, self.unit = minimum, maximum, unit
         self.before = None  # the same figure of another build
+        self.is_lost = False  # another product is better
 
     @property
     def is_met(self):
@@ -131,11 +132,13 @@ NGINX = shutil.which("nginx") or "/usr/sbin/nginx"
 
 
 class Process:
-    def __init__(self, arguments, directory, url):
+    def __init__(self, arguments, directory, url, env=None):
         directory.mkdir(parents=True, exist_ok=True)
         self.directory, self.url = directory, url
         with open(directory / "log", "ab") as log:
-            self.process = subprocess.Popen(arguments, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=directory)
+            self.process = subprocess.Popen(
+                arguments, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=directory, env=env
+            )
 
     def wait_ready(self):
         wait_until(self._is_ready, f"{self.process.args[0]} serves (see {self.directory}/log)")
@@ -261,11 +264,11 @@ def build_go(name, directory):
     return directory / name
 
 
-def wrk_report(url, seconds, headers, threads=2, connections=CLIENTS):
+def wrk_report(url, seconds, headers, threads=2, connections=CLIENTS, flags=()):
     """What wrk prints after a load over keep-alive connections. Any status but 200 is an error."""
     fields = [word for name, value in headers.items() for word in ("-H", f"{name}: {value}")]
     text = subprocess.run(
-        ["wrk", "-t", str(threads), "-c", str(connections), "-d", f"{seconds}s", *fields, url],
+        ["wrk", "-t", str(threads), "-c", str(connections), "-d", f"{seconds}s", *fields, *flags, url],
         capture_output=True,
         text=True,
         check=True,
