@@ -1,5 +1,6 @@
-# cc_library(<name> [EXTERNAL <targets>...] [PRECOMPILED <headers>...])
+# cc_library(<name> [OPTIMIZE <level>] [EXTERNAL <targets>...] [PRECOMPILED <headers>...])
 #
+# OPTIMIZE: see cmake/Optimization.cmake.
 # PRECOMPILED: headers that most of its files include, beside those that all have precompiled.
 #
 # The static library of a directory of cmake/Layers.cmake, from every *.cc below it; every *_test.cc
@@ -51,7 +52,7 @@ function(cc_test_program target name)
 endfunction()
 
 function(cc_library name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "EXTERNAL;PRECOMPILED")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "OPTIMIZE" "EXTERNAL;PRECOMPILED")
   cc_check_layer(${name})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
   # A directory below with a CMakeLists.txt builds its own files.
@@ -71,7 +72,8 @@ function(cc_library name)
   list(FILTER tests EXCLUDE REGEX "_large_test\\.cc$")
   list(FILTER large_tests INCLUDE REGEX "_large_test\\.cc$")
 
-  cc_group_by_optimization(sources ${name})
+  cc_unity_sources(sources ${name})
+  cc_optimize(${name} "${arg_OPTIMIZE}" ${sources})
   add_library(cc_${name} STATIC ${sources})
   target_include_directories(cc_${name} PUBLIC ${PROJECT_SOURCE_DIR}/src)
   foreach(dependency IN LISTS CC_LAYER_${name})

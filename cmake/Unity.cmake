@@ -6,7 +6,7 @@
 #
 # CMake's UNITY_BUILD does the same with absolute paths, which would become part of the program, and prevent ccache from
 # using the results of another clone.
-set(CC_UNITY_BATCH_SIZE 80 CACHE STRING "How many files of a directory are compiled offset once")
+set(CC_UNITY_BATCH_SIZE 120 CACHE STRING "How many files of a directory are compiled at once")
 
 function(cc_unity_sources variable name)
   if(CC_UNITY_BATCH_SIZE LESS 2 OR NOT ${variable})

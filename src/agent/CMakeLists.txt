@@ -1,1 +1,1 @@
-cc_library(agent)
+cc_library(agent OPTIMIZE package)

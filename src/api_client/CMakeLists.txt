@@ -1,1 +1,1 @@
-cc_library(api_client)
+cc_library(api_client OPTIMIZE package)

@@ -1,4 +1,4 @@
-cc_library(base EXTERNAL OpenSSL::SSL PkgConfig::sodium PkgConfig::archive PkgConfig::zlib PkgConfig::zstd cc_icu spdlog::spdlog)
+cc_library(base OPTIMIZE full EXTERNAL OpenSSL::SSL PkgConfig::sodium PkgConfig::archive PkgConfig::zlib PkgConfig::zstd cc_icu spdlog::spdlog)
 target_link_libraries(cc_base PUBLIC Boost::headers Boost::json fmt::fmt Threads::Threads)
 if(BUILD_TESTING)
   target_compile_definitions(cc_base_testing PRIVATE CC_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

@@ -1,6 +1,6 @@
 # Of Boost.Locale only what reads gettext's catalogs, and no more: as a shared library it would bring all of ICU to each node.
 find_library(CC_BOOST_LOCALE libboost_locale.a REQUIRED)
-cc_library(cli EXTERNAL CLI11::CLI11 ${CC_BOOST_LOCALE} cc_icu PRECOMPILED <CLI/CLI.hpp>)
+cc_library(cli OPTIMIZE package EXTERNAL CLI11::CLI11 ${CC_BOOST_LOCALE} cc_icu PRECOMPILED <CLI/CLI.hpp>)
 target_compile_definitions(cc_cli PRIVATE CC_VERSION="${PROJECT_VERSION}")
 
 # po/zh_CN.po: what src/cli/i18n.h finds.

@@ -1,1 +1,1 @@
-cc_library(importers)
+cc_library(importers OPTIMIZE package)

@@ -1,1 +1,1 @@
-cc_library(model EXTERNAL PkgConfig::absl_time)
+cc_library(model OPTIMIZE full EXTERNAL PkgConfig::absl_time)

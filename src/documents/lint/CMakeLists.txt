@@ -1,1 +1,1 @@
-cc_library(lint)
+cc_library(lint OPTIMIZE full)

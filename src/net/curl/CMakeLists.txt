@@ -1,2 +1,2 @@
-cc_library(curl EXTERNAL CURL::libcurl OpenSSL::SSL)
+cc_library(curl OPTIMIZE package EXTERNAL CURL::libcurl OpenSSL::SSL)
 target_compile_definitions(cc_curl PRIVATE CC_VERSION="${PROJECT_VERSION}")

@@ -1,1 +1,1 @@
-cc_library(grpc EXTERNAL OpenSSL::SSL PkgConfig::nghttp2)
+cc_library(grpc OPTIMIZE full EXTERNAL OpenSSL::SSL PkgConfig::nghttp2)

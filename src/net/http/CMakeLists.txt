@@ -1,1 +1,1 @@
-cc_library(http EXTERNAL OpenSSL::SSL PkgConfig::zlib)
+cc_library(http OPTIMIZE full EXTERNAL OpenSSL::SSL PkgConfig::zlib)

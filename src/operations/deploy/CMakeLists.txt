@@ -1,4 +1,4 @@
-cc_library(deploy EXTERNAL yaml-cpp crypt)
+cc_library(deploy OPTIMIZE package EXTERNAL yaml-cpp crypt)
 file(GLOB topologies CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/examples/topologies/*.yaml)
 cc_embed(cc_deploy topologies ${topologies})
 file(GLOB rules CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/monitoring/rules/*.yml)

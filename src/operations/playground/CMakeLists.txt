@@ -1,1 +1,1 @@
-cc_library(playground)
+cc_library(playground OPTIMIZE package)

@@ -1,2 +1,2 @@
-cc_library(backup EXTERNAL PkgConfig::archive PkgConfig::sodium PkgConfig::absl_time OpenSSL::Crypto pugixml::pugixml)
+cc_library(backup OPTIMIZE package EXTERNAL PkgConfig::archive PkgConfig::sodium PkgConfig::absl_time OpenSSL::Crypto pugixml::pugixml)
 target_compile_definitions(cc_backup PRIVATE CC_VERSION="${PROJECT_VERSION}")

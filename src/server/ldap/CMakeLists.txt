@@ -1,1 +1,1 @@
-cc_library(ldap EXTERNAL PkgConfig::ldap OpenSSL::Crypto)
+cc_library(ldap OPTIMIZE package EXTERNAL PkgConfig::ldap OpenSSL::Crypto)

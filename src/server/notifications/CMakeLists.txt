@@ -1,1 +1,1 @@
-cc_library(notifications)
+cc_library(notifications OPTIMIZE package)

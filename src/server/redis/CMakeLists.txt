@@ -1,1 +1,1 @@
-cc_library(redis EXTERNAL PkgConfig::hiredis OpenSSL::SSL)
+cc_library(redis OPTIMIZE package EXTERNAL PkgConfig::hiredis OpenSSL::SSL)

@@ -1,1 +1,1 @@
-cc_library(view EXTERNAL PkgConfig::absl_throw_delegate)
+cc_library(view OPTIMIZE full EXTERNAL PkgConfig::absl_throw_delegate)

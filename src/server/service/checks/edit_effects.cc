@@ -273,7 +273,7 @@ class HiddenKeyFinder {
     std::unordered_set<const FlatDocument*> merged;
     for (const MergedDocumentRef& ref : documents_)
       merged.insert(ref.document);
-    for (const ChangedKey& key : edited_.changed_keys) {
+    for (const EditedKey& key : edited_.changed_keys) {
       const bool is_directive =
           key.entry->key.starts_with("spring.config.") || key.entry->key.starts_with("spring.profiles");
       if (merged.contains(key.document) && !is_directive) pending_.emplace(merged_unit(key.entry->key), key);
@@ -307,7 +307,7 @@ class HiddenKeyFinder {
            layer_of(upper) > layer_of(lower) || extends_name || has_imports;
   }
 
-  void judge(std::string_view unit, const ChangedKey& key, const ComparedConfig& other, const FlatKeyValue& entry,
+  void judge(std::string_view unit, const EditedKey& key, const ComparedConfig& other, const FlatKeyValue& entry,
              bool is_above) {
     if (unit == entry.key && entry == *key.entry) return;  // Readers get this value either way.
     const bool is_changed_too = all_changed_.contains(&entry);
@@ -328,7 +328,7 @@ class HiddenKeyFinder {
   const NamedConfigs named_;
   MergeOrder order_;  // points into `named_`
   std::vector<MergedDocumentRef> documents_;
-  std::unordered_map<std::string_view, ChangedKey> pending_;  // by merged_unit()
+  std::unordered_map<std::string_view, EditedKey> pending_;  // by merged_unit()
 };
 
 // --- placeholders ---
@@ -541,7 +541,7 @@ void warn_of_hidden_keys(std::span<ComparedConfig> configs, bool is_for_spring) 
   for (ComparedConfig& config : configs) {
     if (!competes(config)) continue;
     std::string_view last_unit;
-    for (const ChangedKey& key : config.changed_keys) {
+    for (const EditedKey& key : config.changed_keys) {
       all_changed.insert(key.entry);
       const std::string_view unit = merged_unit(key.entry->key);
       if (unit != std::exchange(last_unit, unit)) by_unit.emplace(unit, &config);

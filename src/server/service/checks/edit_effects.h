@@ -14,7 +14,7 @@
 namespace cc::service {
 
 // A key whose value a publish sets or changes. It points into ComparedConfig::after.
-struct ChangedKey {
+struct EditedKey {
   const FlatDocument* document = nullptr;
   const FlatKeyValue* entry = nullptr;
   bool is_new = false;
@@ -31,7 +31,7 @@ struct ComparedConfig {
   bool is_edited = false;   // the publish has this config, so that it can get warnings
 
   // The results.
-  std::vector<ChangedKey> changed_keys{};
+  std::vector<EditedKey> changed_keys{};
   std::vector<std::string_view> removed_keys{};
   std::vector<lint::Problem> warnings{};
 };

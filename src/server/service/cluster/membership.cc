@@ -16,39 +16,39 @@ namespace {
 
 using MemberChange = consensus::MembershipChange;
 using consensus::MemberType;
-using Kind = MemberChange::Kind;
+using MembershipKind = MemberChange::Kind;
 
-AuditAction membership_audit_action(Kind kind) {
+AuditAction membership_audit_action(MembershipKind kind) {
   switch (kind) {
-    case Kind::add_voter:
-    case Kind::add_observer:
+    case MembershipKind::add_voter:
+    case MembershipKind::add_observer:
       return AuditAction::node_add;
-    case Kind::promote:
+    case MembershipKind::promote:
       return AuditAction::node_promote;
-    case Kind::demote:
+    case MembershipKind::demote:
       return AuditAction::node_demote;
-    case Kind::remove:
+    case MembershipKind::remove:
       return AuditAction::node_remove;
-    case Kind::transfer_leadership:
+    case MembershipKind::transfer_leadership:
       return AuditAction::node_transfer;
-    case Kind::update_address:
-    case Kind::step_down:
+    case MembershipKind::update_address:
+    case MembershipKind::step_down:
       break;  // not requested by users
   }
   std::unreachable();
 }
 
 std::string membership_audit_target(const MemberChange& change) {
-  if (change.kind == Kind::transfer_leadership && change.node_id.empty()) return "any node";
+  if (change.kind == MembershipKind::transfer_leadership && change.node_id.empty()) return "any node";
   return change.address.empty() ? fmt::format("node {}", change.node_id)
                                 : fmt::format("node {} at {}", change.node_id, change.address);
 }
 
 Result<> validate_membership_change(const MemberChange& change) {
-  if (change.node_id.empty() && change.kind != Kind::transfer_leadership) {
+  if (change.node_id.empty() && change.kind != MembershipKind::transfer_leadership) {
     return fail(errors::MemberNodeMissing{});
   }
-  if (change.kind != Kind::add_voter && change.kind != Kind::add_observer) return {};
+  if (change.kind != MembershipKind::add_voter && change.kind != MembershipKind::add_observer) return {};
   if (const auto address = parse_host_and_port(change.address); address && address->port != 0) return {};
   return fail(errors::InvalidMemberAddress{.address = change.address});
 }
@@ -61,17 +61,18 @@ Result<> check_new_voter_key(const ServiceContext& services, const NodeId& node)
 }
 
 bool is_already_applied(const consensus::Status& status, const MemberChange& change) {
-  if (change.kind == Kind::transfer_leadership) return !change.node_id.empty() && status.leader_id == change.node_id;
+  if (change.kind == MembershipKind::transfer_leadership)
+    return !change.node_id.empty() && status.leader_id == change.node_id;
   const auto member = std::ranges::find(status.members, change.node_id, &consensus::Status::MemberStatus::id);
   if (member == status.members.end()) return false;
   switch (change.kind) {
-    case Kind::add_voter:
+    case MembershipKind::add_voter:
       return member->address == change.address && member->type != MemberType::observer;
-    case Kind::add_observer:
+    case MembershipKind::add_observer:
       return member->address == change.address && member->type == MemberType::observer;
-    case Kind::promote:
+    case MembershipKind::promote:
       return member->type == MemberType::voter;
-    case Kind::demote:
+    case MembershipKind::demote:
       return member->type == MemberType::observer;
     default:
       return false;
@@ -103,7 +104,7 @@ Task<Result<>> change_membership(ServiceContext& services, const RequestContext&
   const std::string target = membership_audit_target(change);
   CO_TRYV(authorize(services, ctx, Permission::operate, action, target));
   CO_TRYV(validate_membership_change(change));
-  if (change.kind == Kind::promote) CO_TRYV(check_new_voter_key(services, change.node_id));
+  if (change.kind == MembershipKind::promote) CO_TRYV(check_new_voter_key(services, change.node_id));
   auto result = co_await submit_membership_change(services, ctx, change);
   record_audit(services, ctx, ctx.caller->name, action, target, result ? nullptr : &result.error());
   co_return result;
