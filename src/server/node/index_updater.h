@@ -1,5 +1,5 @@
-// Keeps the index of this node's state up to date (src/store/state/index). Under heavy write load it throttles itself
-// and falls behind, so that searches slow down rather than writes.
+// Keeps the index of this node's state up to date (src/store/state/index). It runs at a low priority, so on a saturated
+// machine searches slow down rather than reads and writes.
 #pragma once
 
 #include <atomic>

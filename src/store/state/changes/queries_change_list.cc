@@ -96,7 +96,7 @@ class ChangeLister {
     } else if (scopes.contains({"", ""}) || (has_environment && index.last_indexed_id(IndexedTable::changes) != 0)) {
       index.for_each_candidate_range(
           {.table = IndexedTable::changes,
-           .fts_query = build_change_index_query(scopes, filter_.author),
+           .query = build_change_index_query(scopes, filter_.author),
            .since = filter_.since,
            .until = filter_.until,
            .before_id = before.first + 1},

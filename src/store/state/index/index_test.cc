@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/crypto/crypto.h"
 #include "store/state/changes/change_list.h"
 #include "store/state/index/search_index_reader.h"
 #include "store/state/index/search_index_writer.h"
@@ -59,6 +60,8 @@ class SearchIndex : public StateTest {
             .search_text = std::move(text),
             .search_target = in};
   }
+
+  static IndexQuery word_query(const std::string& word) { return build_config_index_query({{"", ""}}, {&word, 1}); }
 
   std::size_t candidates(const SearchIndexReader::CandidateFilter& selection) {
     Database index(search_index_path(file), Database::OpenMode::read), database(file, Database::OpenMode::read);
@@ -132,8 +135,13 @@ TEST_F(SearchIndex, LooksOnlyAtConfigsWithTheWords) {
 TEST_F(SearchIndex, HasTheNameOfASecretConfigButNotItsContent) {
   run_ok(commands.publish(kTestConfigAddress, "password: swordfish\n"));
   catch_up();
-  const SearchIndexReader::CandidateFilter password{.table = IndexedTable::releases, .fts_query = "swordf"};
+  const SearchIndexReader::CandidateFilter password{.table = IndexedTable::releases, .query = word_query("swordf")};
   EXPECT_EQ(candidates(password), 1u);
+  const std::string stored_terms = [&] {
+    Database index(search_index_path(file), Database::OpenMode::read);
+    RowCursor rows = index.query("SELECT deltas FROM postings JOIN segments ON id = segment WHERE list = 0");
+    return rows.next() ? rows.get_string(0) : "";
+  }();
 
   run_ok(commands.publish_uncompressed(kTestConfigAddress, "password: swordfish\n"));
   catch_up();
@@ -141,7 +149,7 @@ TEST_F(SearchIndex, HasTheNameOfASecretConfigButNotItsContent) {
   EXPECT_THAT(search("application.yaml"), ElementsAre(kTestConfigAddress));
   EXPECT_THAT(search("swordfish"), ElementsAre(kTestConfigAddress)) << "it is opened";
   for (const char* suffix : {"", "-wal"})
-    EXPECT_FALSE(read_file(search_index_path(file).string() + suffix).value().contains("ordfi")) << suffix;
+    EXPECT_FALSE(read_file(search_index_path(file).string() + suffix).value().contains(stored_terms)) << suffix;
 }
 
 TEST_F(SearchIndex, DropsReplacedReleases) {
@@ -153,8 +161,25 @@ TEST_F(SearchIndex, DropsReplacedReleases) {
     purge.mutable_purge_history()->set_max_audit_id(audit_records().at(1).id);
     run_ok(purge);
   }
-  EXPECT_LT(candidates({.table = IndexedTable::releases, .fts_query = "timeou"}), 150u);
+  EXPECT_LT(candidates({.table = IndexedTable::releases, .query = word_query("timeou")}), 150u);
   EXPECT_EQ(search("timeout").size(), 10u);
+}
+
+TEST_F(SearchIndex, ConfigWithTooManyTermsIsACandidateOfEachSearch) {
+  run_ok(commands.publish(kTestConfigAddress, "needle: " + to_base64url(random_bytes(300'000))));
+  catch_up();
+  EXPECT_THAT(search("needle"), ElementsAre(kTestConfigAddress));
+  EXPECT_THAT(search("nowhere-at-all"), IsEmpty());
+  EXPECT_EQ(scanned, 1u);
+}
+
+TEST_F(SearchIndex, LeavesNothingOfAnotherFormat) {
+  run_ok(commands.publish(kTestConfigAddress, "color: green\n"));
+  Database(search_index_path(file), Database::OpenMode::write)
+      .execute_script("CREATE TABLE position AS SELECT 3 AS format; CREATE TABLE terms AS SELECT 'swordfish'");
+  catch_up();
+  EXPECT_EQ(candidates({.table = IndexedTable::releases, .query = word_query("green")}), 1u);
+  EXPECT_FALSE(read_file(search_index_path(file)).value().contains("swordfish"));
 }
 
 TEST_F(SearchIndex, IsNotUsedForAnotherHistory) {
@@ -166,7 +191,7 @@ TEST_F(SearchIndex, IsNotUsedForAnotherHistory) {
   run_ok(commands.publish(kTestConfigAddress, "color: yellow\n"));  // with the same id
   EXPECT_THAT(search("yellow"), ElementsAre(kTestConfigAddress));
   catch_up();
-  EXPECT_EQ(candidates({.table = IndexedTable::releases, .fts_query = "yellow"}), 1u);
+  EXPECT_EQ(candidates({.table = IndexedTable::releases, .query = word_query("yellow")}), 1u);
 }
 
 TEST_F(SearchIndex, IsBuiltAgainIfItIsCorruptOrLost) {
@@ -183,7 +208,7 @@ TEST_F(SearchIndex, IsBuiltAgainIfItIsCorruptOrLost) {
                 ElementsAre(kTestConfigAddress));
     SearchIndexWriter next(file);
     EXPECT_TRUE(next.index_next_batch() || next.index_next_batch());
-    EXPECT_EQ(candidates({.table = IndexedTable::releases, .fts_query = "green"}), 1u);
+    EXPECT_EQ(candidates({.table = IndexedTable::releases, .query = word_query("green")}), 1u);
   }
 }
 
@@ -221,7 +246,7 @@ TEST_F(SearchIndex, SelectsTheAuditRecordsAndChangesThatAScanSelects) {
     EXPECT_FALSE(records(plain, filter).empty());
     EXPECT_EQ(records(queries, filter), records(plain, filter));
   }
-  EXPECT_LT(candidates({.table = IndexedTable::audit, .fts_query = build_audit_index_query(rare_filter)}), 20u);
+  EXPECT_LT(candidates({.table = IndexedTable::audit, .query = build_audit_index_query(rare_filter)}), 20u);
   EXPECT_LE(candidates({.table = IndexedTable::audit, .since = late}), kEntriesPerTimeIndexBlock);
 
   const auto revisions = [](const Queries& in, const ChangeFilter& filter) {

@@ -7,6 +7,7 @@
 #include <sqlite3.h>
 
 #include "base/crypto/crypto.h"
+#include "store/state/index/postings.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/tables/audit_columns.h"
 
@@ -93,20 +94,20 @@ void SearchIndexReader::for_each_candidate_range(
   if (before - 1 > last_indexed && !visitor(std::max(last_indexed, filter.after_id) + 1, before - 1)) return;
   if (filter.after_id >= last_indexed) return;
   const NumberRange indexed{filter.after_id + 1, std::min(last_indexed, before - 1)};
-  const std::uint64_t base = index_row_id(filter.table, 0);
+  std::optional<SegmentMatches> segment = SegmentMatches{.first_id = kMaxEntryId, .ids = {}};
   for (const NumberRange range :
        translate_index_errors([&] { return filter_ranges_by_time(*index_, filter, indexed); })) {
-    if (filter.fts_query.empty()) {
+    if (filter.query.empty()) {
       if (!visitor(range.first, range.last)) return;
       continue;
     }
-    RowCursor rows = translate_index_errors([&] {
-      return index_->query("SELECT rowid FROM terms WHERE terms MATCH ? AND rowid BETWEEN ? AND ? ORDER BY rowid DESC",
-                           filter.fts_query, base + range.first, base + range.last);
-    });
-    while (translate_index_errors([&] { return rows.next(); })) {
-      const std::uint64_t number = rows.get_uint(0) - base;
-      if (!visitor(number, number)) return;
+    for (std::uint64_t last = range.last; last >= range.first; last = segment->first_id - 1) {
+      if (last < segment->first_id)
+        segment = translate_index_errors([&] { return search_segment(*index_, filter.table, last, filter.query); });
+      if (!segment) return;
+      for (auto& ids = segment->ids; !ids.empty() && ids.back() >= range.first; ids.pop_back()) {
+        if (ids.back() <= last && !visitor(ids.back(), ids.back())) return;
+      }
     }
   }
 }

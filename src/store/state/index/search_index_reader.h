@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
-#include <string>
+#include <utility>
 
 #include "base/clock.h"
 #include "base/system/file.h"
@@ -45,11 +45,11 @@ class SearchIndexReader {
 
   struct CandidateFilter {
     IndexedTable table;
-    std::string fts_query{};                              // see terms.h
+    IndexQuery query{};
     std::optional<Timestamp> since{}, until{};            // since <= time < until
     std::uint64_t after_id = 0, before_id = kMaxEntryId;  // both exclusive
   };
-  static constexpr std::uint64_t kMaxEntryId = index_row_id(IndexedTable::audit, 0);
+  static constexpr std::uint64_t kMaxEntryId = std::uint64_t{1} << 56;
   // Calls `visitor` with inclusive ranges of candidate IDs, latest first, until it returns false. Not every ID in a
   // range exists. `visitor` must not use this object.
   void for_each_candidate_range(const CandidateFilter& filter,

@@ -1,6 +1,7 @@
 #include "store/state/index/search_index_writer.h"
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <filesystem>
 #include <map>
@@ -10,9 +11,11 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <sqlite3.h>
 
 #include "base/mutex.h"
 #include "documents/search/text_search.h"
+#include "store/state/index/postings.h"
 #include "store/state/index/search_index_reader.h"
 #include "store/state/sqlite/corruption_listener.h"
 #include "store/state/sqlite/reader_pool.h"
@@ -23,12 +26,13 @@ namespace cc::state {
 namespace {
 
 // Limits for one batch.
-constexpr std::uint64_t kRowsPerStep = 2000, kBytesPerStep = 512u << 10;
+constexpr std::uint64_t kRowsPerStep = 20'000, kBytesPerStep = 8u << 20;
 
 constexpr std::uint64_t kEntryOverhead = 200;  // estimated bytes per entry, excluding content
 
 // The tables of an index have one of these prefixes.
 constexpr std::string_view kCurrentIndex = "", kNextIndex = "next_";
+constexpr std::array kIndexTables{"segments", "postings", "spans", "position"};
 
 // The row of the table `position`.
 struct StoredIndex {
@@ -41,9 +45,9 @@ struct StoredIndex {
 
 // What one step adds.
 struct IndexBatch {
-  std::vector<std::pair<std::uint64_t, std::string>> entries;  // rows and their terms, in order
+  SegmentBuilder releases, records, changes;
   std::map<std::pair<IndexedTable, std::uint64_t>, std::pair<Timestamp, Timestamp>> spans;  // oldest and latest time
-  std::uint64_t content_bytes = 0;
+  std::uint64_t entry_count = 0, content_bytes = 0;
 
   void add_time(IndexedTable list, std::uint64_t number, Timestamp time) {
     auto& [oldest, latest] = spans.try_emplace({list, number / kEntriesPerTimeIndexBlock}, time, time).first->second;
@@ -52,44 +56,43 @@ struct IndexBatch {
   }
 };
 
-// These three add the entries after `after` to the batch. They return the last ID read, or nullopt if they reached the
-// end.
+// These three add the entries after `after` to the batch. They return the last ID that it covers, or nullopt if they
+// reached the end.
 
 std::optional<std::uint64_t> read_releases_to_index(Database& state, std::uint64_t after, IndexBatch& batch) {
-  std::uint64_t count = 0;
+  CompressedContentReader contents(state);
+  Release release;
   RowCursor ids = state.query(
       "SELECT r.id, c.key, c.release = r.id AND NOT r.deleted, r.secret FROM release r CROSS JOIN config c "
       "ON c.number = r.config WHERE r.id > ? ORDER BY r.id",
       after);
-  while (ids.next()) {
+  for (std::uint64_t count = 0; ids.next(); ++count) {
     const std::uint64_t id = ids.get_uint(0);
-    if (ids.get_bool(2)) {
-      ReleasePtr release;
-      if (!ids.get_bool(3)) {
-        RowCursor row = select_releases<" FROM release WHERE id = ?">(state, id);
-        if (row.next()) release = read_release_or_mark(state, row, ids.get_string_view(1));
-      }
-      std::optional<std::string> content;
-      if (release) {
-        const std::string& bytes = release->content.unchecked_bytes();
-        content = bytes + '\n' + unescaped_strings(release->format, bytes);
-      }
-      batch.entries.emplace_back(index_row_id(IndexedTable::releases, id),
-                                 build_config_index_terms(ids.get_string_view(1), content));
-      batch.content_bytes += release ? release->content.size() : 0;
+    if (count == kRowsPerStep || batch.content_bytes >= kBytesPerStep || !batch.releases.has_room_for(id))
+      return id - 1;
+    if (!ids.get_bool(2)) continue;
+    std::optional<std::string> content;
+    if (RowCursor row = select_releases<" FROM release WHERE id = ?">(state, id); !ids.get_bool(3) && row.next()) {
+      read_release_or_mark(contents, row, ids.get_string_view(1), release);
+      const std::string& bytes = release.content.unchecked_bytes();
+      content = unescaped_strings(release.format, bytes) + bytes;
+      batch.content_bytes += bytes.size();
     }
-    if (++count == kRowsPerStep || batch.content_bytes >= kBytesPerStep) return id;
+    batch.releases.add(id, build_config_index_terms(ids.get_string_view(1), content));
+    ++batch.entry_count;
   }
   return std::nullopt;
 }
 
 std::optional<std::uint64_t> read_records_to_index(Database& state, std::uint64_t after, IndexBatch& batch) {
-  std::uint64_t count = 0;
-  for (RowCursor rows = state.query(CC_ALL_AUDITS("id > ?1") " ORDER BY id", after); rows.next();) {
-    const AuditRecord record = kAuditTable.read(rows);
-    batch.entries.emplace_back(index_row_id(IndexedTable::audit, record.id), build_audit_index_terms(record));
+  AuditRecord record;
+  RowCursor rows = state.query(CC_ALL_AUDITS("id > ?1") " ORDER BY id", after);
+  for (std::uint64_t count = 0; rows.next(); ++count) {
+    kAuditTable.read(rows, record);
+    if (count == kRowsPerStep || !batch.records.has_room_for(record.id)) return record.id - 1;
+    batch.records.add(record.id, build_audit_index_terms(record));
     batch.add_time(IndexedTable::audit, record.id, record.time);
-    if (++count == kRowsPerStep) return record.id;
+    ++batch.entry_count;
   }
   return std::nullopt;
 }
@@ -102,12 +105,12 @@ std::optional<std::uint64_t> read_changes_to_index(Database& state, Revision aft
       after);
   for (Revision last = after; rows.next(); ++count) {
     if (const Revision revision = rows.get_uint(0); revision != last) {
-      if (count >= kRowsPerStep) return last;
+      if (count >= kRowsPerStep || !batch.changes.has_room_for(revision)) return last;
       last = revision;
-      batch.entries.emplace_back(index_row_id(IndexedTable::changes, revision), "");
+      ++batch.entry_count;
     }
-    batch.entries.back().second +=
-        build_change_index_terms(rows.get_string_view(1), rows.get_string_view(2), rows.get_string_view(3)) + ' ';
+    batch.changes.add(
+        last, build_change_index_terms(rows.get_string_view(1), rows.get_string_view(2), rows.get_string_view(3)));
     batch.add_time(IndexedTable::changes, last, rows.get_timestamp(4));
   }
   return std::nullopt;
@@ -146,7 +149,7 @@ IndexBatch read_index_batch(Database& state, const SearchIndexPosition& latest, 
               read_changes_to_index(state, revision, batch).value_or(last_ids[2])};
   if (has_config_that_became_secret(state, std::max(release, stored.first_release), last_ids[0]))
     stored.needs_rebuild = true;
-  stored.weight += kEntryOverhead * batch.entries.size() + batch.content_bytes;
+  stored.weight += kEntryOverhead * batch.entry_count + batch.content_bytes;
   if (stored.weight > stored.recheck_weight) {
     const std::uint64_t limit = 2 * estimate_index_weight(state) + max_stale_bytes;
     if (stored.weight > limit) stored.needs_rebuild = true;
@@ -170,29 +173,24 @@ std::optional<StoredIndex> read_stored_index(Database& index, std::string_view p
 }
 
 void drop_index(Database& index, std::string_view prefix) {
-  for (const auto* table : {"terms", "spans", "position"})
+  for (const auto* table : kIndexTables)
     index.execute_script(fmt::format("DROP TABLE IF EXISTS {}{}", prefix, table));
 }
 
 void create_index(Database& index, std::string_view prefix) {
   drop_index(index, prefix);
+  create_posting_tables(index, prefix);
   index.execute_script(fmt::format(
-      "CREATE VIRTUAL TABLE {0}terms USING fts5(text, content='', detail=none, columnsize=0, tokenize=\"ascii "
-      "tokenchars '-_'\");"
       "CREATE TABLE {0}spans (list, span, oldest, newest, PRIMARY KEY (list, span)) WITHOUT ROWID;"
       "CREATE TABLE {0}position (format, release, audit, revision, witness, witness_hash, first_release, weight, "
       "weigh_at, needs_rebuild);",
       prefix));
 }
 
-void write_index_batch(Database& index, std::string_view prefix, const IndexBatch& batch, const StoredIndex& stored) {
-  SQLite::Statement entry = index.prepare(fmt::format("INSERT INTO {}terms (rowid, text) VALUES (?, ?)", prefix));
-  for (const auto& [row, terms] : batch.entries) {
-    const RowCursor reset_after(entry);
-    entry.bind(1, static_cast<std::int64_t>(row));
-    entry.bindNoCopy(2, terms);
-    entry.exec();
-  }
+void write_index_batch(Database& index, std::string_view prefix, IndexBatch batch, const StoredIndex& stored) {
+  std::move(batch.releases).write(index, prefix, IndexedTable::releases);
+  std::move(batch.records).write(index, prefix, IndexedTable::audit);
+  std::move(batch.changes).write(index, prefix, IndexedTable::changes);
   for (const auto& [span, times] : batch.spans) {
     index.execute_script(fmt::format(
         "INSERT INTO {}spans VALUES ({}, {}, {}, {}) ON CONFLICT DO UPDATE "
@@ -210,7 +208,7 @@ void write_index_batch(Database& index, std::string_view prefix, const IndexBatc
 
 void replace_current_index(Database& index) {
   drop_index(index, kCurrentIndex);
-  for (const auto* table : {"terms", "spans", "position"})
+  for (const auto* table : kIndexTables)
     index.execute_script(fmt::format("ALTER TABLE {0}{1} RENAME TO {1}", kNextIndex, table));
   index.execute_script("PRAGMA incremental_vacuum");
 }
@@ -246,14 +244,20 @@ void SearchIndexWriter::Impl::open() {
   if (is_corrupt.exchange(false)) {
     index.reset();
     const WriterMutexLock lock(state_file_replacement_mutex());
-    std::error_code missing;
+    std::error_code error;
     for (const auto* suffix : {"-wal", "-shm", ""})
-      std::filesystem::remove(file.string() + suffix, missing);
+      std::filesystem::remove(file.string() + suffix, error);
+    if (error) throw SQLite::Exception(error.message(), SQLITE_IOERR);
   }
   if (std::error_code unknown; index && std::filesystem::exists(file, unknown)) return;
   index.reset();
   index = std::make_unique<Database>(file, Database::OpenMode::write);
   index->execute_script("PRAGMA secure_delete = ON; PRAGMA cache_size = -2000; PRAGMA journal_size_limit = 4194304");
+  // Another format can have tables that this version would never drop.
+  if (index->query_uint("SELECT count(*) FROM sqlite_master") != 0 && !read_stored_index(*index, kCurrentIndex)) {
+    is_corrupt = true;
+    open();
+  }
 }
 
 StoredIndex SearchIndexWriter::Impl::advance(std::string_view prefix, SearchIndexPosition& latest) {
@@ -269,7 +273,7 @@ StoredIndex SearchIndexWriter::Impl::advance(std::string_view prefix, SearchInde
     batch = read_index_batch(*state, latest, max_stale_bytes, *stored);
   }
   if (is_new) create_index(*index, prefix);
-  write_index_batch(*index, prefix, batch, *stored);
+  write_index_batch(*index, prefix, std::move(batch), *stored);
   return *stored;
 }
 
@@ -279,8 +283,7 @@ SearchIndexWriter::Progress SearchIndexWriter::Impl::step() {
   SearchIndexPosition latest;
   const StoredIndex current = advance(kCurrentIndex, latest);
   Progress progress{.pending_entry_count = entries_between(current.position.last_ids, latest.last_ids),
-                    .revision = latest.last_ids[2]};
-  progress.is_rebuilding = current.needs_rebuild;
+                    .is_rebuilding = current.needs_rebuild};
   bool was_replaced = false;
   if (!progress.is_rebuilding) {
     drop_index(*index, kNextIndex);

@@ -22,9 +22,8 @@ class SearchIndexWriter {
   struct Progress {
     std::uint64_t pending_entry_count = 0;  // releases, audit records and revisions not yet indexed
     bool is_rebuilding = false;
-    std::uint64_t revision = 0;  // the state's latest revision
   };
-  // Indexes one batch, blocking for some tens of milliseconds at most. Recreates the index if it is missing, corrupt or
+  // Indexes one batch, blocking for about a tenth of a second at most. Recreates the index if it is missing, corrupt or
   // from another history. Safe to retry after an error.
   Result<Progress> index_next_batch();
   // Returns the number of entries that the last successful batch does not cover. Reads only the state, so it works

@@ -6,11 +6,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
-#include <utility>
+#include <vector>
 
 #include "model/audit_filter.h"
 #include "model/scopes.h"
@@ -19,7 +18,7 @@
 namespace cc::state {
 
 // Increment this whenever the terms or the tables change. Nodes then rebuild their index.
-inline constexpr std::uint64_t kSearchIndexFormatVersion = 3;
+inline constexpr std::uint64_t kSearchIndexFormatVersion = 4;
 
 // The kinds of indexed entries. IDs only increase within each kind.
 enum class IndexedTable : unsigned char {
@@ -30,27 +29,34 @@ enum class IndexedTable : unsigned char {
 inline constexpr std::size_t kIndexedTableCount = 3;
 using LastIdsByTable = std::array<std::uint64_t, kIndexedTableCount>;  // indexed by IndexedTable
 
-// Returns the entry's rowid in the table `terms`.
-constexpr std::uint64_t index_row_id(IndexedTable table, std::uint64_t entry_id) {
-  return std::uint64_t{std::to_underlying(table)} << 56 | entry_id;
-}
 // The index stores the oldest and the latest time for each span of this many consecutive IDs.
 inline constexpr std::uint64_t kEntriesPerTimeIndexBlock = 256;
 
-// Terms are separated by spaces. Queries are SQLite FTS5 expressions, and "" matches everything.
+// A hash of a part of a word, or of an attribute such as the author.
+using Term = std::uint64_t;
+inline constexpr unsigned kTermBits = 33;
+using Terms = std::vector<Term>;  // in any order, and possibly repeated
+
+struct TermRange {
+  Term first = 0, last = 0;  // inclusive
+  auto operator<=>(const TermRange&) const = default;
+};
+// Matches the entries that have any of these terms. The ranges are sorted, and do not overlap.
+using TermClause = std::vector<TermRange>;
+// Matches the entries that match all clauses, so an empty query matches everything.
+using IndexQuery = std::vector<TermClause>;
 
 // Pass nullopt as the `content` of a secret config.
-std::string build_config_index_terms(std::string_view address, std::optional<std::string_view> content);
+Terms build_config_index_terms(std::string_view address, std::optional<std::string_view> content);
 // Matches the secret configs in `scopes`.
-std::string build_secret_config_index_query(const ScopeSet& scopes);
+IndexQuery build_secret_config_index_query(const ScopeSet& scopes);
 // Matches the configs whose address or content contains all `search_texts`, ignoring case.
-std::string build_config_index_query(const ScopeSet& scopes, std::span<const std::string> search_texts);
+IndexQuery build_config_index_query(const ScopeSet& scopes, std::span<const std::string> search_texts);
 
-std::string build_audit_index_terms(const AuditRecord& record);
-std::string build_audit_index_query(const AuditFilter& filter);
+Terms build_audit_index_terms(const AuditRecord& record);
+IndexQuery build_audit_index_query(const AuditFilter& filter);
 
-std::string build_change_index_terms(std::string_view environment, std::string_view application,
-                                     std::string_view author);
-std::string build_change_index_query(const ScopeSet& scopes, std::string_view author);
+Terms build_change_index_terms(std::string_view environment, std::string_view application, std::string_view author);
+IndexQuery build_change_index_query(const ScopeSet& scopes, std::string_view author);
 
 }  // namespace cc::state

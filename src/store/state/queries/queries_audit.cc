@@ -12,7 +12,7 @@ Result<Page<AuditRecord>> Queries::list_audit_records(const AuditFilter& filter,
   TRY(const std::uint64_t before,
       decode_numeric_cursor(page, kAuditPageCursorTag, std::numeric_limits<std::int64_t>::max()));
   const SearchIndexReader::CandidateFilter selection{.table = IndexedTable::audit,
-                                                     .fts_query = build_audit_index_query(filter),
+                                                     .query = build_audit_index_query(filter),
                                                      .since = filter.start_time,
                                                      .until = filter.end_time,
                                                      .after_id = after_id,

@@ -109,15 +109,15 @@ std::vector<std::uint64_t> find_searchable_secrets(Database& db, const SearchInd
     return found.size() <= ConfigFilter::kMaxSearchedSecrets;
   };
   if (!scopes.empty())
-    index.for_each_candidate_range(
-        {.table = IndexedTable::releases, .fts_query = build_secret_config_index_query(scopes)}, add);
+    index.for_each_candidate_range({.table = IndexedTable::releases, .query = build_secret_config_index_query(scopes)},
+                                   add);
   return found;
 }
 
-// Returns "" if the index cannot help. One application's configs are an address range anyway, and their secret contents
-// are not indexed.
-std::string build_search_query(const ConfigFilter& filter) {
-  if (!filter.application.empty()) return "";
+// Returns an empty query if the index cannot help. One application's configs are an address range anyway, and their
+// secret contents are not indexed.
+IndexQuery build_search_query(const ConfigFilter& filter) {
+  if (!filter.application.empty()) return {};
   const bool has_text = filter.search_target != SearchTarget::plaintext_passwords;
   return build_config_index_query(filter.visible_scopes,
                                   TextSearch(has_text ? filter.search_text : "").required_substrings());
@@ -131,10 +131,10 @@ void for_each_candidate(Database& db, const SearchIndexReader& index, const Conf
   // Up to this many candidates are looked up and sorted. With more, scanning the addresses fills a page sooner.
   constexpr std::uint64_t kMaxSortedCandidates = 2000;
   std::uint64_t last_indexed = 0;
-  if (const std::string query = build_search_query(filter); !query.empty()) {
+  if (const IndexQuery query = build_search_query(filter); !query.empty()) {
     last_indexed = index.last_indexed_id(IndexedTable::releases);
     index.for_each_candidate_range(
-        {.table = IndexedTable::releases, .fts_query = query, .before_id = last_indexed + 1},
+        {.table = IndexedTable::releases, .query = query, .before_id = last_indexed + 1},
         [&](std::uint64_t release, std::uint64_t) { return found.push_back(release), true; });
   }
   std::ranges::sort(found, std::greater());
