@@ -50,28 +50,37 @@ class PropertiesParser {
     pos_ = end;
   }
 
-  void read_entry() {
+  // Reads up to the end of the logical line, or to a delimiter. Only a text with a backslash is copied to `buffer`.
+  std::pair<std::string_view, TextRange> read_text(std::string& buffer, auto is_delimiter) {
     TextRange range{pos_, pos_};
-    std::string key;
-    for (; !at_end() && !is_space(content_[pos_]) && content_[pos_] != '=' && content_[pos_] != ':'; range.end = pos_)
-      append_character(key);
+    for (const char c : content_.substr(pos_)) {
+      if (c == '\\' || is_line_end(c) || is_delimiter(c)) break;
+      ++range.end;
+    }
+    const std::string_view plain = content_.substr(pos_, range.size());
+    pos_ = range.end;
+    if (pos_ == content_.size() || content_[pos_] != '\\') return {plain, range};
+    for (buffer = plain; !at_end() && !is_delimiter(content_[pos_]); range.end = pos_)
+      append_character(buffer);
+    return {buffer, range};
+  }
+
+  void read_entry() {
+    const auto [key, range] = read_text(key_buffer_, [](char c) { return is_space(c) || c == '=' || c == ':'; });
     skip_spaces();
     if (!at_end() && (content_[pos_] == '=' || content_[pos_] == ':')) ++pos_;
     if (!key.ends_with("[]")) return read_value(key, range, false);
-    key.pop_back();
+    const std::string list(key.substr(0, key.size() - 1));
     std::size_t index = 0;
     do {
-      read_value(key + std::to_string(index++) + "]", range, true);
+      read_value(list + std::to_string(index++) + "]", range, true);
       if (!at_end()) ++pos_;  // the comma
     } while (!at_end() && !builder_.error());
   }
 
   void read_value(std::string_view key, TextRange key_range, bool is_list_item) {
     skip_spaces();
-    const std::size_t begin = pos_;
-    value_.clear();
-    while (!at_end() && !(is_list_item && content_[pos_] == ','))
-      append_character(value_);
+    const auto [value, range] = read_text(value_buffer_, [&](char c) { return is_list_item && c == ','; });
     if (key.empty()) return;
     if (std::exchange(after_separator_, false) && std::exchange(is_open_, false)) builder_.close();
     if (!std::exchange(is_open_, true)) {
@@ -81,7 +90,7 @@ class PropertiesParser {
                      .range = key_range});
     }
     builder_.add_scalar(builder_.make_scalar(key_range, NodeStyle::plain, key));
-    builder_.add_scalar(builder_.make_scalar({begin, pos_}, NodeStyle::plain, value_));
+    builder_.add_scalar(builder_.make_scalar({range.begin, pos_}, NodeStyle::plain, value));
   }
 
   // Whether the logical line ends here. Skips a backslash at the end of a line, and the leading whitespace of the next
@@ -152,7 +161,7 @@ class PropertiesParser {
   DocumentBuilder& builder_;
   const std::string_view content_;
   std::size_t pos_;
-  std::string value_;
+  std::string key_buffer_, value_buffer_;
   char last_comment_ = '\0';  // first character of the last line, if it was a comment
   bool is_open_ = false, after_separator_ = false;
 };

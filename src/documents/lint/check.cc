@@ -94,7 +94,7 @@ Result<> lint_format(ConfigFormat format, ProblemCollector& problems) {
       lint_flagd(document, problems);
       break;
     case ConfigFormat::properties:
-      lint_properties(problems);
+      lint_properties(document, problems);
       lint_spring_profiles(document, problems);
       break;
     case ConfigFormat::json:

@@ -8,7 +8,7 @@ namespace cc::lint {
 
 void lint_yaml(const Document& document, ProblemCollector& problems);
 void lint_env(const Document& document, ProblemCollector& problems);
-void lint_properties(ProblemCollector& problems);
+void lint_properties(const Document& document, ProblemCollector& problems);
 void lint_json(const Document& document, ProblemCollector& problems);
 void lint_toml(ProblemCollector& problems);
 void lint_xml(ProblemCollector& problems);

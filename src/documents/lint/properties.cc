@@ -1,4 +1,5 @@
-// Properties files: text that java.util.Properties and Spring Boot read in an unexpected way.
+// Properties files: text that java.util.Properties and Spring Boot read in an unexpected way. Keys and the
+// starts of values come from the document. Comments and the ends of lines are not in it, and are found in the text.
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
@@ -55,19 +56,26 @@ bool is_blank(char c) {
   return c == ' ' || c == '\t' || c == '\f';
 }
 
-bool ends_key(char c) {
-  return is_blank(c) || c == ':' || c == '=' || c == '\r' || c == '\n';
+bool is_ascii_text(std::string_view text) {
+  unsigned char bits = 0;
+  for (const char c : text)
+    bits |= static_cast<unsigned char>(c);
+  return bits < 0x80;
 }
 
 class PropertiesLinter {
  public:
-  explicit PropertiesLinter(ProblemCollector& problems)
+  PropertiesLinter(const Document& document, ProblemCollector& problems)
       : problems_(problems),
         content_(problems.content()),
         has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &ParserSpec::is_user_specified)),
         reads_tree_(problems.has_matching_quirk(kParentKey)),
         has_cr_(content_.contains('\r')),
-        is_ascii_(std::ranges::all_of(content_, [](char c) { return static_cast<unsigned char>(c) < 0x80; })) {}
+        is_ascii_(is_ascii_text(content_)) {
+    for (const DocumentNode* root : document.roots)
+      entries_.insert(entries_.end(), root->children.begin(), root->children.end());
+    keys_.reserve(entries_.size());
+  }
 
   void run() {
     while (pos_ < content_.size()) {
@@ -144,37 +152,32 @@ class PropertiesLinter {
 
   // A property with its continuation lines.
   void check_property(std::size_t start) {
-    std::size_t separator = start;
-    while (separator < content_.size() && !ends_key(content_[separator]))
-      separator += content_[separator] == '\\' ? 2 : 1;
-    separator = std::min(separator, content_.size());
-    const std::string_view key = content_.substr(start, separator - start);
-    std::size_t value = separator;
-    while (value < content_.size() && is_blank(content_[value]))
-      ++value;
-    if (value < content_.size() && (content_[value] == '=' || content_[value] == ':')) {
-      if (key.empty()) problems_.add(kNoKey, start);
-      if (content_.substr(value).starts_with("://")) problems_.add(kUrlKey, value);
-      ++value;
-      while (value < content_.size() && is_blank(content_[value]))
-        ++value;
+    while (next_entry_ < entries_.size() && entries_[next_entry_].key->offset < start)
+      ++next_entry_;
+    if (next_entry_ == entries_.size() || entries_[next_entry_].key->offset != start) {
+      if (content_[start] == '=' || content_[start] == ':') problems_.add(kNoKey, start);
+      return check_lines(start, std::min(content_.find_first_not_of(" \t\f", start + 1), content_.size()));
     }
-    if (key.ends_with("[]")) problems_.add(kBrackets, start);
-    if (has_explicit_parsers_) lint_spring_key(problems_, key, start);
-    record_key(key, start);
-    check_lines(start, value);
+    const auto [key, value] = entries_[next_entry_];
+    const std::string_view written = content_.substr(start, key->range.size());
+    if (const std::size_t separator = value->range.begin - 1;
+        separator >= key->range.end && content_.substr(separator).starts_with("://"))
+      problems_.add(kUrlKey, separator);
+    if (written.ends_with("[]")) problems_.add(kBrackets, start);
+    if (has_explicit_parsers_) lint_spring_key(problems_, written, start);
+    record_key(written.ends_with("[]") ? written : key->text, start);
+    check_lines(start, value->range.begin);
   }
 
   void record_key(std::string_view key, std::size_t start) {
+    keys_.emplace_back(std::hash<std::string_view>()(key), start);
+    if (!reads_tree_ && !key.contains('[')) return;
     std::uint64_t hash = kFnvOffsetBasis;  // of the key up to `pos`, so that a key with many parts takes one pass
     for (std::size_t pos = 0; pos < key.size(); ++pos) {
-      // log\.level is log.level.
-      if (key[pos] == '\\' && pos + 1 < key.size() && !std::string_view("tnrfu").contains(key[pos + 1])) ++pos;
       if (key[pos] == '[') record_item(hash, key.substr(pos + 1), start);
       if (key[pos] == '.' && reads_tree_) parents_.push_back(hash);
       hash = (hash ^ static_cast<unsigned char>(key[pos])) * 0x100000001B3;
     }
-    keys_.emplace_back(hash, start);
     if (reads_tree_) values_.emplace_back(hash, start);
   }
 
@@ -190,8 +193,8 @@ class PropertiesLinter {
 
   void check_lines(std::size_t start, std::size_t value) {
     const std::string_view rest = content_.substr(value);
-    const bool is_path = rest.size() > 3 && std::isalpha(static_cast<unsigned char>(rest[0])) != 0 &&
-                         rest.substr(1, 2) == ":\\" && rest[3] != '\\';
+    const bool is_path = rest.size() > 3 && rest.substr(1, 2) == ":\\" && value < line_end(start) &&
+                         std::isalpha(static_cast<unsigned char>(rest[0])) != 0 && rest[3] != '\\';
     bool is_first = true;
     for (std::size_t line = start;; is_first = false) {
       const std::size_t end = line_end(line);
@@ -233,7 +236,8 @@ class PropertiesLinter {
   ProblemCollector& problems_;
   std::string_view content_;
   bool has_explicit_parsers_, reads_tree_, has_cr_, is_ascii_;
-  std::size_t pos_ = 0;
+  std::vector<ChildNode> entries_;  // of all documents
+  std::size_t pos_ = 0, next_entry_ = 0;
   bool after_comment_ = false;
   using Key = std::pair<std::uint64_t, std::size_t>;  // hash, offset
   std::vector<Key> keys_;                             // of this document
@@ -251,8 +255,8 @@ class PropertiesLinter {
 
 }  // namespace
 
-void lint_properties(ProblemCollector& problems) {
-  PropertiesLinter(problems).run();
+void lint_properties(const Document& document, ProblemCollector& problems) {
+  PropertiesLinter(document, problems).run();
 }
 
 }  // namespace cc::lint

@@ -54,9 +54,7 @@ bool are_profile_expressions(const DocumentNode& value) {
 }  // namespace
 
 void lint_spring_profiles(const Document& parsed, ProblemCollector& problems) {
-  const std::string_view content = problems.content();
-  if (!content.contains("spring") || !content.contains("profile") || !problems.has_matching_quirk(kProfileInclude))
-    return;
+  if (!problems.content().contains("profile") || !problems.has_matching_quirk(kProfileInclude)) return;
   const auto add = [&](const Rule& rule, const ProfileKey& key) { problems.add(rule, key.offset); };
   for (const DocumentNode* document : parsed.roots) {
     const auto old = find_profile_key(*document, "spring.profiles");
