@@ -45,6 +45,17 @@ bool is_cheap_to_parse(std::string_view content) noexcept {
   return content.size() <= kMaxCheapBytes && !might_have_yaml_aliases(content);
 }
 
+bool is_cheap_to_validate(ConfigFormat format, std::string_view content) noexcept {
+  constexpr std::size_t kMaxFastFormatBytes = 8192;
+  // `key[]=a,b` repeats its key for each item, and escapes can hide the brackets.
+  constexpr std::ptrdiff_t kMaxListItems = 128;
+  if (content.size() > kMaxFastFormatBytes) return false;
+  // These parsers are several times as fast as that of YAML.
+  const bool is_fast = format == ConfigFormat::json ||
+                       (format == ConfigFormat::properties && std::ranges::count(content, ',') <= kMaxListItems);
+  return is_fast || is_cheap_to_parse(content);
+}
+
 bool is_json_with_comments(std::string_view content) {
   // A trailing comma without a comment is probably a mistake, so the content is not treated as JSON with comments.
   if (!content.contains("//") && !content.contains("/*")) return false;

@@ -43,6 +43,8 @@ constexpr bool might_have_yaml_aliases(std::string_view content) noexcept {
 }
 // Returns true if `content` is safe to parse on an I/O thread in any format, because it is short and has no aliases.
 bool is_cheap_to_parse(std::string_view content) noexcept;
+// Likewise for validating and linting it in one format. Properties and JSON can then be longer.
+bool is_cheap_to_validate(ConfigFormat format, std::string_view content) noexcept;
 
 // Returns true if `content` is valid JSON except for comments and possibly trailing commas. .NET, TypeScript and VS
 // Code accept such files.

@@ -208,9 +208,14 @@ bool try_extract_nacos_metadata(std::vector<ZipEntry>& files, ExportManifest& ma
   return true;
 }
 
+ConfigFormat expected_nacos_format(const std::string& type, std::string_view name) {
+  const ConfigFormat format = nacos_type_to_format(type.empty() ? "text" : type, name);
+  return format == ConfigFormat::text && type != "html" ? infer_validation_format(name) : format;
+}
+
 ConfigFormat detect_nacos_format(const std::string& type, std::string_view name, std::string_view content) {
-  const ConfigFormat format = nacos_type_to_format(type, name), by_name = infer_validation_format(name);
-  return format == ConfigFormat::text && type != "html" && validate_syntax(by_name, content) ? by_name : format;
+  const ConfigFormat declared = nacos_type_to_format(type, name), expected = expected_nacos_format(type, name);
+  return expected != declared && validate_syntax(expected, content) ? expected : declared;
 }
 
 bool is_encrypted_in_nacos(std::string_view data_id) {

@@ -42,6 +42,8 @@ bool try_extract_nacos_metadata(std::vector<ZipEntry>& files, ExportManifest& ma
 // The format of a config whose type in Nacos is `type`. Nacos also reports `text` if the user chose no type or an
 // unsupported one, such as `yml`. In that case the file name decides, if the content is valid in that format.
 ConfigFormat detect_nacos_format(const std::string& type, std::string_view name, std::string_view content);
+// Likewise, assuming that the content is valid.
+ConfigFormat expected_nacos_format(const std::string& type, std::string_view name);
 // Whether Nacos stores the content of this config encrypted.
 bool is_encrypted_in_nacos(std::string_view data_id);
 

@@ -46,6 +46,7 @@ struct HttpBackground : ServerTest {
   void add_routes(Router& to, const std::string& name) {
     const auto respond_with_thread_name = [name](Request&) -> Task<Response> { co_return Response::text(200, name); };
     to.add(Method::get, "/cheap", respond_with_thread_name, HandlerCost::bounded);
+    to.add(Method::post, "/write", respond_with_thread_name, HandlerCost::bounded_write);
     to.add(Method::get, "/expensive", respond_with_thread_name);
     to.add(
         Method::get, "/deferred",
@@ -92,6 +93,16 @@ TEST_F(HttpBackground, OneConnectionGetsEachResponseFromTheRightThreadInOrder) {
               request_for("/cheap?" + std::string(Server::kMaxInlineRequestBytes, 'a')) + request_for("/cheap"));
   for (const char* expected : {"background", "home", "reads", "reads", "home"})
     EXPECT_EQ(client.read_response().body, expected);
+}
+
+TEST_F(HttpBackground, SmallWriteStaysOnItsThreadAndALargeOneAvoidsThatOfReads) {
+  RawClient client(port());
+  const auto write = [&](std::size_t size) {
+    const std::string head = "POST /write HTTP/1.1\r\nHost: a\r\nContent-Length: " + std::to_string(size) + "\r\n\r\n";
+    return client.round_trip(head + std::string(size, 'x')).body;
+  };
+  EXPECT_EQ(write(Server::kMaxSmallBodyBytes), "home");
+  EXPECT_EQ(write(Server::kMaxSmallBodyBytes + 1), "background");
 }
 
 TEST_F(HttpBackground, RequestThatHoldsItsThreadDelaysNoCheapOne) {

@@ -170,7 +170,8 @@ Task<> Connection::resume_after_move() {
     if (received == ReceiveResult::rejected) {
       send_rejection();
     } else if (const Handler* handler = route_request()) {
-      if (request_->method == Method::put && !offloaded_ && !manager_->write_request_limiter().try_acquire()) {
+      if (handler_cost_ == HandlerCost::bounded_write && !offloaded_ &&
+          !manager_->write_request_limiter().try_acquire()) {
         co_await manager_->write_request_limiter().acquire();
         if (aborted_) co_return;
       }

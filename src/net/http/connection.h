@@ -37,7 +37,8 @@ class Connection final : private LongPollObserver {
   // These support handing the connection to another thread. Call them only while its coroutine is not running.
   ConnectionManager& owning_manager() const { return owner_; }  // Returns the manager that accepted it.
   bool has_offloaded_request() const { return offloaded_ && request_ && !aborted_; }
-  bool is_cheap_read_request() const { return cheap_read_request_; }  // Selects the background server for reads.
+  // Selects the background server for reads.
+  bool is_cheap_read_request() const { return handler_cost_ == HandlerCost::bounded; }
   void move_to(ConnectionManager& manager, asio::io_context& context);
   bool is_aborted() const { return aborted_; }
   void mark_aborted() { aborted_ = true; }
@@ -150,7 +151,7 @@ class Connection final : private LongPollObserver {
   bool aborted_ = false;
   bool seen_by_sweep_ = false;  // See detect_long_running_handler().
   bool offloaded_ = false;      // The current request is going to a background thread, or has been on one.
-  bool cheap_read_request_ = false;
+  HandlerCost handler_cost_ = HandlerCost::unbounded;
   bool admitted_ = false;  // The current request has passed admit_large_body.
 };
 

@@ -65,11 +65,13 @@ const Handler* Connection::route_request() {
   if (match.handler != nullptr) {
     if (!offloaded_ && manager_->options().on_health_probe && manager_->is_health_probe_path(match.pattern))
       manager_->options().on_health_probe(*request_);
+    handler_cost_ = match.cost;
     if (offloaded_ || !manager_->can_offload_requests()) return match.handler;
-    // Long polls can be POST.
-    cheap_read_request_ = match.cost == HandlerCost::bounded && request_->method != Method::put;
-    offloaded_ = match.cost == HandlerCost::unbounded ||
-                 request_->target.size() + request_->body.size() > Server::kMaxInlineRequestBytes;
+    const bool has_small_content =
+        match.cost == HandlerCost::bounded_write && request_->body.size() <= Server::kMaxSmallBodyBytes;
+    offloaded_ =
+        match.cost == HandlerCost::unbounded ||
+        request_->target.size() + (has_small_content ? 0 : request_->body.size()) > Server::kMaxInlineRequestBytes;
     if (offloaded_) return nullptr;
     request_->deferral_ = Request::DeferralState::allowed;
     return match.handler;

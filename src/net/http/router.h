@@ -19,9 +19,16 @@
 
 namespace cc::http {
 
-// A `bounded` handler occupies its I/O thread for at most about 0.1 ms on a request of up to
-// Server::kMaxInlineRequestBytes. It passes larger work to a worker or calls Request::try_defer_to_background().
-enum class HandlerCost : unsigned char { unbounded, bounded };
+// Decides on which thread a handler runs (server.h).
+enum class HandlerCost : unsigned char {
+  unbounded,
+  // Occupies its I/O thread for at most about 0.1 ms on a request of up to Server::kMaxInlineRequestBytes. It passes
+  // larger work to a worker or calls Request::try_defer_to_background().
+  bounded,
+  // Likewise, but with a body of up to Server::kMaxSmallBodyBytes on top. Such requests share a time slice in each
+  // round of the thread, so that reads do not wait for many of them.
+  bounded_write,
+};
 
 class Router {
  public:

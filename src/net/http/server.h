@@ -4,7 +4,7 @@
 //
 // An expensive request must not delay the thread's other connections. Its connection therefore moves to a background
 // server, which has the same routes on another thread, and returns after the response. This happens if the route is
-// HandlerCost::unbounded, the request exceeds kMaxInlineRequestBytes, or the handler calls
+// HandlerCost::unbounded, the request is too large for its HandlerCost, or the handler calls
 // Request::try_defer_to_background(). Reads on bounded routes come from applications, and get a second background
 // server so that they never wait behind other work. That server also compresses large responses.
 #pragma once

@@ -40,10 +40,7 @@ void append_json_string(std::string& out, std::string_view text) {
 
 // Calls `visit(name, value)`, still encoded, for each parameter until it returns true.
 template <class Visit>
-void for_each_query_param(std::string_view target, Visit visit) {
-  const auto query_start = target.find('?');
-  if (query_start == std::string_view::npos) return;
-  std::string_view rest = target.substr(query_start + 1);
+void for_each_query_param(std::string_view rest, Visit visit) {
   while (!rest.empty()) {
     const auto end = std::min(rest.find('&'), rest.size());
     const std::string_view parameter = rest.substr(0, end);
@@ -57,7 +54,7 @@ void for_each_query_param(std::string_view target, Visit visit) {
 // Decodes a form-encoded parameter, in which '+' is a space. Invalid percent-encoding is left as it is.
 std::string decode_parameter(std::string_view text) {
   std::string out(text);
-  std::ranges::replace(out, '+', ' ');
+  if (text.contains('+')) std::ranges::replace(out, '+', ' ');
   if (out.find('%') == std::string::npos) return out;
   return percent_decode(out).value_or(out);
 }
@@ -135,8 +132,25 @@ Code status_to_error_code(unsigned status) noexcept {
   }
 }
 
+std::optional<std::vector<FormField>> parse_form(std::string_view text, std::size_t max_fields) {
+  constexpr std::size_t kTypicalFieldCount = 8;
+  std::vector<FormField> fields;
+  fields.reserve(kTypicalFieldCount);
+  for_each_query_param(text, [&](std::string_view name, std::string_view value) {
+    fields.push_back({decode_parameter(name), decode_parameter(value)});
+    return fields.size() > max_fields;
+  });
+  if (fields.size() > max_fields) return std::nullopt;
+  return fields;
+}
+
 std::string_view Request::path() const {
-  return std::string_view(target).substr(0, target.find_first_of("?#"));
+  return std::string_view(target).substr(0, std::min(target.find('?'), target.find('#')));
+}
+
+std::string_view Request::query() const {
+  const std::size_t start = target.find('?');
+  return start == std::string::npos ? std::string_view() : std::string_view(target).substr(start + 1);
 }
 
 std::string_view Request::header(std::string_view name) const {
@@ -175,7 +189,7 @@ std::vector<std::pair<std::string_view, std::string_view>> Request::all_headers(
 
 std::optional<std::string> Request::query_param(std::string_view name) const {
   std::optional<std::string> found;
-  for_each_query_param(target, [&](std::string_view key, std::string_view value) {
+  for_each_query_param(query(), [&](std::string_view key, std::string_view value) {
     const auto is_escape = [](char c) { return c == '%' || c == '+'; };
     if (key != name && (std::ranges::none_of(key, is_escape) || decode_parameter(key) != name)) return false;
     found = decode_parameter(value);
@@ -186,7 +200,7 @@ std::optional<std::string> Request::query_param(std::string_view name) const {
 
 std::optional<std::string> Request::find_unknown_query_param(std::span<const std::string_view> known_names) const {
   std::optional<std::string> unknown;
-  for_each_query_param(target, [&](std::string_view key, std::string_view) {
+  for_each_query_param(query(), [&](std::string_view key, std::string_view) {
     std::string decoded = decode_parameter(key);
     if (std::ranges::find(known_names, std::string_view(decoded)) != known_names.end()) return false;
     unknown = std::move(decoded);
@@ -198,7 +212,7 @@ std::optional<std::string> Request::find_unknown_query_param(std::span<const std
 std::optional<std::string> Request::find_duplicate_query_param() const {
   std::set<std::string> seen;
   std::optional<std::string> repeated;
-  for_each_query_param(target, [&](std::string_view key, std::string_view) {
+  for_each_query_param(query(), [&](std::string_view key, std::string_view) {
     std::string decoded = decode_parameter(key);
     if (!seen.contains(decoded)) {
       seen.insert(std::move(decoded));
@@ -223,8 +237,9 @@ bool Request::is_query_valid_utf8() const {
     if (!text.contains('%')) return find_invalid_utf8(text) == std::string_view::npos;
     return find_invalid_utf8(decode_parameter(text)) == std::string_view::npos;
   };
+  if (!target.contains('%')) return is_utf8(query());
   bool valid = true;
-  for_each_query_param(target, [&](std::string_view key, std::string_view value) {
+  for_each_query_param(query(), [&](std::string_view key, std::string_view value) {
     valid = is_utf8(key) && is_utf8(value);
     return !valid;
   });

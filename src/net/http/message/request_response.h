@@ -79,7 +79,8 @@ class Request {
   std::vector<std::string> path_params;
   std::string_view route_pattern;  // For example, "/v1/configs/{env}/{app}/{cluster}/{name...}".
 
-  std::string_view path() const;  // Returns `target` without the query, still percent-encoded.
+  std::string_view path() const;   // Returns `target` without the query, still percent-encoded.
+  std::string_view query() const;  // Returns what follows the "?", still percent-encoded.
   // Returns the first value of a header, or "". Names are case-insensitive. The views that these three return are
   // invalidated by add_header(), start_long_poll() and free_buffers().
   std::string_view header(std::string_view name) const;
@@ -211,5 +212,11 @@ Code status_to_error_code(unsigned status) noexcept;
 
 // Handlers should not throw. An exception is logged and results in a 500 response.
 using Handler = std::function<Task<Response>(Request&)>;
+
+struct FormField {
+  std::string name, value;
+};
+// Decodes a query, or a body of type application/x-www-form-urlencoded. Returns nullopt if it has too many fields.
+std::optional<std::vector<FormField>> parse_form(std::string_view text, std::size_t max_fields);
 
 }  // namespace cc::http

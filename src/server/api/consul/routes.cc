@@ -125,7 +125,7 @@ void add_routes(http::Router& router, service::ServiceContext& services, Options
                                        return handle_get(services, *served_queries, request);
                                      }),
                http::HandlerCost::bounded);
-    router.add(Method::put, keys, make_write_handler(services, options, handle_put), http::HandlerCost::bounded);
+    router.add(Method::put, keys, make_write_handler(services, options, handle_put), http::HandlerCost::bounded_write);
     router.add(Method::delete_, keys, make_write_handler(services, options, handle_delete));
     for (const Method method : {Method::head, Method::post})
       router.add(method, keys, reject_method);

@@ -101,7 +101,7 @@ void add_config_routes(http::Router& router, const RouteContextPtr& route_contex
        {std::pair("/nacos/v1/cs/configs", ApiVersion::v1), std::pair("/nacos/v2/cs/config", ApiVersion::v2)}) {
     router.add(Method::get, path, make_handler(route_context, get_config, version), http::HandlerCost::bounded);
     router.add(Method::post, path, make_write_handler(route_context, handle_post_config, version),
-               http::HandlerCost::bounded);
+               http::HandlerCost::bounded_write);
     router.add(Method::delete_, path, make_write_handler(route_context, handle_delete_config, version));
   }
   router.add(Method::get, "/nacos/v3/client/cs/config", make_handler(route_context, get_config, ApiVersion::v3),

@@ -62,25 +62,31 @@ Result<Audience> parse_beta_rule(std::string_view addresses) {
   return rule;
 }
 
+struct FormatChoice {
+  ConfigFormat preferred = ConfigFormat::text;
+  ConfigFormat fallback = ConfigFormat::text;  // for content that is invalid in the preferred format
+};
+
 // Nacos does not validate content, so a new config that is invalid in the format of its type is stored as text. An
 // existing config keeps its format, and its content is validated as usual, unless the writer chose another type.
-ConfigFormat choose_format(const Release* existing, const std::string& name, const std::string& type,
-                           std::string_view content) {
-  const std::string_view default_type = "text";
-  const ConfigFormat requested = detect_nacos_format(type.empty() ? std::string(default_type) : type, name, content);
-  const bool is_valid = validate_syntax(requested, content).has_value();
-  if (existing == nullptr || existing->deleted || existing->format == ConfigFormat::text)
-    return is_valid ? requested : ConfigFormat::text;
-  return is_valid && type != default_type && parse_format(type) ? requested : existing->format;
+FormatChoice choose_formats(const service::ServiceContext& services, const ConfigAddress& address,
+                            const PublishRequest& request) {
+  if (!request.encrypted_data_key.empty()) return {};
+  const std::string& type = request.content_type;
+  const ConfigFormat requested = expected_nacos_format(type, address.name);
+  const view::PackedRelease* const existing = services.view.find_packed(address.to_string());
+  if (existing == nullptr || existing->is_deleted() || existing->format() == ConfigFormat::text)
+    return {.preferred = requested};
+  const bool is_chosen = !type.empty() && type != "text" && parse_format(type);
+  return {.preferred = is_chosen ? requested : existing->format(), .fallback = existing->format()};
 }
 
 Task<Result<ConfigFormat>> find_format(service::ServiceContext& services, const service::RequestContext& ctx,
-                                       const ConfigAddress& address, const PublishRequest& request) {
-  if (!request.encrypted_data_key.empty()) co_return ConfigFormat::text;
-  const ReleasePtr existing = services.view.find(address.to_string());
-  const auto find = [&] { return choose_format(existing.get(), address.name, request.content_type, request.content); };
-  if (!service::should_parse_on_worker(request.content)) co_return find();
-  co_return co_await service::run_on_worker(services, ctx, service::select_parse_work_kind(request.content),
+                                       FormatChoice formats, std::string_view content) {
+  if (formats.preferred == formats.fallback) co_return formats.preferred;
+  const auto find = [&] { return validate_syntax(formats.preferred, content) ? formats.preferred : formats.fallback; };
+  if (!service::should_parse_on_worker(content)) co_return find();
+  co_return co_await service::run_on_worker(services, ctx, service::select_parse_work_kind(content),
                                             [&](const Deadline&) -> Result<ConfigFormat> { return find(); });
 }
 
@@ -122,7 +128,8 @@ Task<Result<service::PublishResult>> publish_beta(service::ServiceContext& servi
     co_return fail(Code::invalid_argument,
                    "encryptedDataKey is not supported for a beta release: publish the content for all clients");
   CO_TRY(Audience rule, parse_beta_rule(request.beta_ips));
-  CO_TRY(const ConfigFormat format, co_await find_format(services, ctx, address, request));
+  CO_TRY(const ConfigFormat format,
+         co_await find_format(services, ctx, choose_formats(services, address, request), request.content));
   contract::OpenChangeRequest beta{.title = std::move(request.description),
                                    .targeting = contract::Targeting{.percent = contract::Percent{kSlotCount},
                                                                     .ip_ranges = std::move(rule.ip_ranges),
@@ -180,11 +187,11 @@ Task<Result<service::PublishResult>> publish_config(service::ServiceContext& ser
   CO_TRYV(service::authorize(services, ctx, Permission::publish, AuditAction::config_publish, address));
   if (!request.beta_ips.empty()) co_return co_await publish_beta(services, ctx, address, std::move(request));
   CO_TRY(const auto expected, co_await resolve_expected_revision(services, ctx, address, request.expected_md5));
-  CO_TRY(const ConfigFormat format, co_await find_format(services, ctx, address, request));
+  const FormatChoice formats = choose_formats(services, address, request);
   service::PublishRequest release{
       .address = address,
       .content = std::move(request.content),
-      .format = format,
+      .format = formats.preferred,
       .secret = infer_secret_flag(services, address, request.data_id),
       .comment = std::move(request.description),
       .expected_revision = expected,
@@ -192,6 +199,11 @@ Task<Result<service::PublishResult>> publish_config(service::ServiceContext& ser
       .declared_type = is_nacos_config_type(request.content_type) ? request.content_type : "text",
       .encrypted_data_key = std::move(request.encrypted_data_key)};
   auto published = co_await service::publish_config(services, ctx, release);
+  // Trying first saves valid content a second parse. Invalid content was rejected before anything was proposed.
+  if (!published && published.error().code == Code::invalid_argument) {
+    CO_TRY(release.format, co_await find_format(services, ctx, formats, release.content));
+    if (release.format != formats.preferred) published = co_await service::publish_config(services, ctx, release);
+  }
   if (!published && published.error().code == Code::not_found && co_await create_environment(services, ctx, address))
     published = co_await service::publish_config(services, ctx, std::move(release));
   co_return published;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
@@ -16,6 +17,7 @@ namespace {
 
 constexpr char kEndOfField = '\x02', kEndOfEntry = '\x01';
 constexpr std::size_t kMaxMd5 = 32;
+constexpr std::size_t kMaxFormFields = 1000;
 
 // As in Nacos: the response is sent kResponseMargin earlier than the client's timeout, and a poll waits for at least
 // kMinPoll.
@@ -25,22 +27,22 @@ std::unexpected<Error> invalid_list_error(std::string_view reason) {
   return fail(Code::invalid_argument, fmt::format("Listening-Configs is invalid: {}", reason));
 }
 
-// The first parameter with this name in upper or lower case, as Nacos finds credentials; "" if there is none.
-std::string find_parameter_ignoring_case(const http::Request& request, std::string_view name) {
-  const std::string_view target = request.target;
-  for (std::size_t at = target.find('?'); at != std::string_view::npos; at = target.find('&', at + 1)) {
-    const std::string_view sent = target.substr(at + 1, name.size());
-    if (equals_ignore_case(sent, name) && target.substr(at + 1 + sent.size()).starts_with('='))
-      return request.query_param(sent).value_or("");
+// Returns the first value, or "" if there is none.
+std::string_view find_field(std::span<const http::FormField> fields, std::string_view name, bool ignore_case = false) {
+  for (const http::FormField& field : fields) {
+    if (field.name.size() == name.size() && (ignore_case ? equals_ignore_case(field.name, name) : field.name == name))
+      return field.value;
   }
-  return "";
+  return {};
 }
 
-Credential find_credential(const http::Request& request, const http::Request& form) {
+// Nacos ignores the case of these names.
+Credential find_credential(const http::Request& request, std::span<const http::FormField> query,
+                           std::span<const http::FormField> form) {
   const auto find = [&](std::string_view name) {
-    std::string value = find_parameter_ignoring_case(request, name);
-    if (value.empty()) value = find_parameter_ignoring_case(form, name);
-    return value.empty() ? std::string(request.header(name)) : value;
+    std::string_view value = find_field(query, name, true);
+    if (value.empty()) value = find_field(form, name, true);
+    return value.empty() ? request.header(name) : value;
   };
   return choose_credential({.authorization = find("Authorization"),
                             .access_token = find("accessToken"),
@@ -97,32 +99,40 @@ std::optional<std::string> multipart_to_query(std::string_view content_type, std
 }
 
 RequestParameters::RequestParameters(http::Request& request) : request_(request) {
+  const auto parse = [this](std::string_view text) {
+    auto fields = http::parse_form(text, kMaxFormFields);
+    if (!fields)
+      problem_ = "The request has too many parameters: URL-encode the content, as curl --data-urlencode does";
+    return std::move(fields).value_or(std::vector<http::FormField>());
+  };
+  query_ = parse(request.query());
   if (request.body.empty()) return;
-  if (const std::string_view type = request.header("Content-Type"); type.starts_with("multipart/")) {
-    const auto query = multipart_to_query(type, request.body);
-    is_well_formed_ = query.has_value();
-    if (query) form_.target = '?' + *query;
-    return;
+  if (const std::string_view type = request.header("Content-Type"); !type.starts_with("multipart/")) {
+    form_ = parse(request.body);
+  } else if (const auto query = multipart_to_query(type, request.body)) {
+    form_ = parse(*query);
+  } else {
+    problem_ =
+        "The multipart form is invalid or incomplete: send it as curl -F does, or send "
+        "application/x-www-form-urlencoded";
   }
   // Other requests may be deferred, and are then parsed again. With a key, the body is needed for the fingerprint.
-  const bool is_last_use = request.method == http::Method::post && request.header("Idempotency-Key").empty();
-  form_.target = is_last_use ? std::move(request.body) : request.body;
-  form_.target.insert(form_.target.begin(), '?');
+  if (request.method == http::Method::post && request.header("Idempotency-Key").empty())
+    std::string().swap(request.body);
 }
 
 Result<> RequestParameters::validate() const {
-  if (!is_well_formed_) {
-    return fail(Code::invalid_argument,
-                "The multipart form is invalid or incomplete: send it as curl -F does, or send "
-                "application/x-www-form-urlencoded");
+  if (!problem_.empty()) return fail(Code::invalid_argument, std::string(problem_));
+  for (const auto& [name, value] : form_) {
+    if (find_invalid_utf8(name) != std::string_view::npos || find_invalid_utf8(value) != std::string_view::npos)
+      return fail(Code::invalid_argument, "The form is not valid UTF-8: send its names and values as UTF-8");
   }
-  if (form_.is_query_valid_utf8()) return {};
-  return fail(Code::invalid_argument, "The form is not valid UTF-8: send its names and values as UTF-8");
+  return {};
 }
 
 std::string RequestParameters::get(std::string_view name) const {
-  if (auto value = request_.query_param(name); value && !value->empty()) return *std::move(value);
-  return form_.query_param(name).value_or("");
+  const std::string_view value = find_field(query_, name);
+  return std::string(value.empty() ? find_field(form_, name) : value);
 }
 
 std::string RequestParameters::get(std::string_view name, std::string_view fallback_name) const {
@@ -140,11 +150,12 @@ std::string RequestParameters::header_or_parameter(std::string_view name) const 
 }
 
 Credential RequestParameters::credential() const {
-  return find_credential(request_, form_);
+  return find_credential(request_, query_, form_);
 }
 
 std::string peek_authorization(const http::Request& request) {
-  return find_credential(request, http::Request()).authorization;
+  const auto query = http::parse_form(request.query(), kMaxFormFields).value_or(std::vector<http::FormField>());
+  return find_credential(request, query, {}).authorization;
 }
 
 InstanceIdentity identify_http_instance(const http::Request& request, const identity::Caller& caller) {

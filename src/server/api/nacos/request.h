@@ -38,8 +38,8 @@ class RequestParameters {
 
  private:
   const http::Request& request_;
-  http::Request form_;  // the form as its query
-  bool is_well_formed_ = true;
+  std::vector<http::FormField> query_, form_;
+  std::string_view problem_;  // for validate()
 };
 
 // Converts multipart/form-data (RFC 7578) to "a=1&b=2". nullopt if it is invalid, or has more than 64 parts.

@@ -19,8 +19,8 @@ namespace {
 constexpr std::size_t kLargeContentBytes = 32 * 1024;
 
 // Rules can ask for a check in another format than the declared one.
-bool needs_no_parser(const ContentPolicy& policy, ConfigFormat format) {
-  return format == ConfigFormat::text && policy.refused_warnings.empty() && policy.schemas.empty();
+bool needs_only_declared_format(const ContentPolicy& policy) {
+  return policy.refused_warnings.empty() && policy.schemas.empty();
 }
 
 }  // namespace
@@ -94,16 +94,13 @@ Result<ContentCheckResult> check_content(const ContentPolicy& policy, ConfigForm
 Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, const RequestContext& ctx,
                                                      const ContentPolicy& policy, ConfigFormat format,
                                                      std::string_view content, std::string_view display_name) {
-  if (needs_no_parser(policy, format) && content.size() < kLargeContentBytes)
+  if (needs_only_declared_format(policy) && format == ConfigFormat::text && content.size() < kLargeContentBytes)
     co_return check_content(policy, format, content, display_name);
-  // A check can take milliseconds. Queueing on this thread would not help: other owners' reads would still wait for
-  // one.
-  const identity::QuotaOwner owner = ctx.quota_owner();
-  if (policy.schemas.empty() && !should_parse_on_worker(content) &&
-      !services.cpu_budget.is_exhausted(services.clock, owner)) {
+  if (needs_only_declared_format(policy) ? is_cheap_to_validate(format, content)
+                                         : policy.schemas.empty() && is_cheap_to_parse(content)) {
     Result<ContentCheckResult> checked;
-    services.cpu_budget.run_and_charge(services.clock, owner,
-                                       [&] { checked = check_content(policy, format, content, display_name); });
+    CO_TRYV(co_await run_with_cpu_budget(services, ctx,
+                                         [&] { checked = check_content(policy, format, content, display_name); }));
     co_return checked;
   }
   co_return co_await run_on_worker(

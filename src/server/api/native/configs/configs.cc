@@ -304,7 +304,7 @@ void add_config_routes(RouteRegistry& routes) {
       },
       http::HandlerCost::bounded);
   routes.add_to_openapi(contract::kHeadConfig);
-  routes.add_route(contract::kPublishConfig, put_config, {.cost = http::HandlerCost::bounded});
+  routes.add_route(contract::kPublishConfig, put_config, {.cost = http::HandlerCost::bounded_write});
   routes.add_route(contract::kDeleteConfig, delete_config, {.cost = http::HandlerCost::bounded});
   routes.add_route(contract::kListConfigs, list_configs);
   routes.add_route(contract::kEncryptValue, handle_encrypt_value, {.forward_to_voter = true});
