@@ -41,7 +41,8 @@ struct PlannedChange {
   std::optional<Change> change{};
   ChangeNumber blocked_by = 0;
   std::vector<Change> superseded{};
-  std::set<ChangeNumber> undone{};  // For a rollback, the changes whose releases it replaces.
+  // For a rollback, the changes whose releases it replaces, and how many of each.
+  std::map<ChangeNumber, std::uint64_t> undone{};
   std::chrono::milliseconds bake_time{0};
 };
 using Effect = PlannedChange::Effect;
@@ -393,15 +394,25 @@ Result<> plan_change(ApplyContext& context, PlannedChange& planned, const Commit
   std::unreachable();
 }
 
-void find_undone_changes(Database& db, PlannedChange& planned) {
-  for (const PlannedRelease* const plan : planned.plans) {
-    if (plan->unchanged || !plan->before) continue;
-    const ReleaseNumber target = plan->release.rolled_back_from.value_or(plan->before->number);
-    RowCursor rows =
-        db.query("SELECT change FROM release WHERE config = ?1 AND version >= ?2 AND (version > ?2 OR id = ?3)",
-                 plan->before->config_id, target, plan->before->release_id);
-    while (rows.next())
-      planned.undone.insert(rows.get_uint(0));
+// Fills in PlannedChange::undone. The releases are read in the order in which they are stored.
+void find_undone_changes(ApplyContext& context, std::span<PlannedChange> changes) {
+  std::vector<std::pair<std::uint64_t, PlannedChange*>> releases;
+  for (PlannedChange& planned : changes) {
+    if (planned.effect != Effect::publish || !is_rollback(context, planned)) continue;
+    for (const PlannedRelease* const plan : planned.plans) {
+      if (plan->unchanged || !plan->before) continue;
+      const ReleaseNumber target = plan->release.rolled_back_from.value_or(plan->before->number);
+      RowCursor rows =
+          context.db.query("SELECT id FROM release WHERE config = ?1 AND version >= ?2 AND (version > ?2 OR id = ?3)",
+                           plan->before->config_id, target, plan->before->release_id);
+      while (rows.next())
+        releases.emplace_back(rows.get_uint(0), &planned);
+    }
+  }
+  std::ranges::sort(releases);
+  for (const auto& [id, planned] : releases) {
+    if (RowCursor rows = context.db.query("SELECT change FROM release WHERE id = ?", id); rows.next())
+      ++planned->undone[rows.get_uint(0)];
   }
 }
 
@@ -585,30 +596,35 @@ void end_superseded(ApplyContext& context, PlannedChange& planned, ChangeNumber 
   }
 }
 
-void mark_rolled_back(ApplyContext& context, const std::set<ChangeNumber>& undone, ChangeNumber rollback,
-                      const log::StopChange* failure) {
-  for (const ChangeNumber number : undone) {
-    std::optional<Change> change = find_change(context.db, number);
-    if (!change || change->state != ChangeState::published) continue;
-    const bool is_partly_live =
-        context.db
-            .query(
-                "SELECT 1 FROM release r CROSS JOIN config c ON c.number = r.config AND c.release = r.id "
-                "WHERE r.id >= ?1 AND r.id < ?1 + ?2 AND r.change = ?3",
-                change->first_release_id, change->edit_count, number)
-            .next();
-    if (is_partly_live) continue;
-    set_state(context, *change, ChangeState::rolled_back);
-    change->rolled_back_by = rollback;
-    if (failure != nullptr && failure->number() == number) {
-      update_evidence(*change, failure->evidence());
-      record_failure(context, *change, parse_stop(failure->stop()).value_or(Stop()), failure->encrypted_report());
-    }
-    record_event(context, *change, AuditAction::change_roll_back, std::to_string(rollback), {{"by", rollback}});
-  }
+struct UndoneChange {
+  ChangeNumber number = 0, rollback = 0;
+  std::uint64_t replaced_release_count = 0;
+};
+
+bool has_live_release(Database& db, const Change& change) {
+  return db
+      .query(
+          "SELECT 1 FROM release r CROSS JOIN config c ON c.number = r.config AND c.release = r.id "
+          "WHERE r.id >= ?1 AND r.id < ?1 + ?2 AND r.change = ?3",
+          change.first_release_id, change.edit_count, change.number)
+      .next();
 }
 
-void write_planned_change(ApplyContext& context, PlannedChange& planned, const Commit& commit) {
+void mark_rolled_back(ApplyContext& context, const UndoneChange& undone, const log::StopChange* failure) {
+  std::optional<Change> change = find_change(context.db, undone.number);
+  if (!change || change->state != ChangeState::published) return;
+  if (undone.replaced_release_count != change->edit_count && has_live_release(context.db, *change)) return;
+  set_state(context, *change, ChangeState::rolled_back);
+  change->rolled_back_by = undone.rollback;
+  if (failure != nullptr && failure->number() == undone.number) {
+    update_evidence(*change, failure->evidence());
+    record_failure(context, *change, parse_stop(failure->stop()).value_or(Stop()), failure->encrypted_report());
+  }
+  record_rollback(context, *change);
+}
+
+// Returns the number of the change, or 0 if there is none.
+ChangeNumber write_planned_change(ApplyContext& context, PlannedChange& planned, const Commit& commit) {
   ChangeNumber number = 0;
   if (planned.effect == Effect::publish && !commit.stored) {
     number = write_releases(context, planned, context.audit_action(), commit.migration);
@@ -620,7 +636,7 @@ void write_planned_change(ApplyContext& context, PlannedChange& planned, const C
     number = change.number;
   }
   end_superseded(context, planned, number, commit.title);
-  mark_rolled_back(context, planned.undone, number, commit.failure);
+  return number;
 }
 
 std::vector<PlannedChange> split_by_application(std::span<PlannedRelease> plans) {
@@ -651,9 +667,9 @@ Result<> commit_changes(ApplyContext& context, std::span<PlannedRelease> plans, 
   }
   for (PlannedChange& planned : changes) {
     TRYV(plan_change(context, planned, commit));
-    if (planned.effect == Effect::publish && is_rollback(context, planned)) find_undone_changes(context.db, planned);
     report_plan(context, planned);
   }
+  find_undone_changes(context, changes);
 
   // Imported history goes first, because the releases of a change need consecutive IDs.
   for (PlannedChange& planned : changes) {
@@ -661,8 +677,16 @@ Result<> commit_changes(ApplyContext& context, std::span<PlannedRelease> plans, 
     for (PlannedRelease* const plan : planned.plans)
       store_imported_history(context, *plan);
   }
-  for (PlannedChange& planned : changes)
-    write_planned_change(context, planned, commit);
+  std::vector<UndoneChange> undone;
+  for (PlannedChange& planned : changes) {
+    const ChangeNumber written = write_planned_change(context, planned, commit);
+    for (const auto& [number, count] : planned.undone)
+      undone.push_back({.number = number, .rollback = written, .replaced_release_count = count});
+  }
+  // The rollback of an environment undoes many thousands. In this order, it reads and writes each page once.
+  std::ranges::sort(undone, {}, &UndoneChange::number);
+  for (const UndoneChange& change : undone)
+    mark_rolled_back(context, change, commit.failure);
   if (!context.has_changes()) context.audit_no_op();
 
   // Callers expect the results in the order of their items.

@@ -46,6 +46,17 @@ void add_audience_details(const Change& change, boost::json::object& details) {
   if (!audience.members.empty()) details["members"] = boost::json::value_from(audience.members);
 }
 
+void add_event(ApplyContext& context, const Change& change, AuditAction action, const std::string& text,
+               boost::json::object details) {
+  write_event(context.db, change.number,
+              {.time = context.now(),
+               .user = context.command.actor(),
+               .action = std::string(audit_action_verb(action)),
+               .text = text,
+               .revision = change.revision});
+  audit_change_event(context, change, action, std::move(details));
+}
+
 void record_stop(ApplyContext& context, Change& change, AuditAction action, Stop stop, std::string encrypted_report) {
   stop.actor = context.command.actor();
   stop.time = context.now();
@@ -110,13 +121,15 @@ void audit_change_event(ApplyContext& context, const Change& change, AuditAction
 void record_event(ApplyContext& context, Change& change, AuditAction action, const std::string& text,
                   boost::json::object details) {
   write_change(context.db, change);
-  write_event(context.db, change.number,
-              {.time = context.now(),
-               .user = context.command.actor(),
-               .action = std::string(audit_action_verb(action)),
-               .text = text,
-               .revision = change.revision});
-  audit_change_event(context, change, action, std::move(details));
+  add_event(context, change, action, text, std::move(details));
+}
+
+void record_rollback(ApplyContext& context, const Change& change) {
+  // Unlike write_change(), this leaves the indexes alone.
+  context.db.execute("UPDATE OR FAIL change SET state = ?, step_due = 0, rolled_back_by = ? WHERE number = ?",
+                     std::string(to_string(change.state)), change.rolled_back_by, change.number);
+  add_event(context, change, AuditAction::change_roll_back, std::to_string(change.rolled_back_by),
+            {{"by", change.rolled_back_by}});
 }
 
 void enter_step(ApplyContext& context, Change& change, AuditAction action) {

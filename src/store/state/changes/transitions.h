@@ -27,6 +27,8 @@ void report_change(ApplyContext& context, const Change& change, ChangeNumber blo
 // progress, "percent" and what else its audience has; and all of `details`.
 void record_event(ApplyContext& context, Change& change, AuditAction action, const std::string& text = {},
                   boost::json::object details = {});
+// Likewise for a published change that has only been set to `rolled_back`, with Change::rolled_back_by.
+void record_rollback(ApplyContext& context, const Change& change);
 // Like record_event(), but without the event.
 void audit_change_event(ApplyContext& context, const Change& change, AuditAction action, boost::json::object details);
 
