@@ -18,7 +18,9 @@ namespace {
 // Limits of one transaction of the machine, and so of the replay after a crash.
 constexpr std::size_t kMaxUncommitted = 8192;
 constexpr std::size_t kMaxBytesUncommitted = 16u << 20;
-constexpr auto kMaxTransactionAge = std::chrono::milliseconds(250);
+// Projections wait for the commit. But at thousands of commands a second, each commit rewrites the same pages of the
+// indexes, so a transaction then stays open for longer.
+constexpr std::chrono::microseconds kUsualTransactionAge{250'000}, kMaxTransactionAge{1'000'000}, kAgePerCommand{500};
 // A batch of this size is committed before the node reports it. Peers tolerate our silence only until that report, and
 // writing the pages can take much longer than applying.
 constexpr std::size_t kLargeBatchBytes = 512u << 10;
@@ -318,7 +320,9 @@ SteadyTime CommitPipeline::transaction_commit_deadline() const {
   if (uncommitted_count_ >= kMaxUncommitted || uncommitted_bytes_ >= kMaxBytesUncommitted ||
       last_batch_bytes_ >= kLargeBatchBytes)
     return {};
-  return std::min(batch_finished_at_ + kIdleCommitDelay, transaction_started_at_ + kMaxTransactionAge);
+  const auto max_age =
+      std::clamp(kAgePerCommand * static_cast<int>(uncommitted_count_), kUsualTransactionAge, kMaxTransactionAge);
+  return std::min(batch_finished_at_ + kIdleCommitDelay, transaction_started_at_ + max_age);
 }
 
 std::size_t CommitPipeline::roll_back_and_reject_proposals(const Error& error) {

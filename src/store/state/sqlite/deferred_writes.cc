@@ -1,6 +1,7 @@
 #include "store/state/sqlite/deferred_writes.h"
 
 #include <algorithm>
+#include <cstring>
 #include <span>
 #include <utility>
 
@@ -16,8 +17,13 @@ namespace {
 
 // Longer statements are hardly faster, and leave more rows for single statements.
 constexpr std::size_t kRowsPerInsert = 8;
-// Limits for each table. Writing that much takes about a millisecond.
-constexpr std::size_t kMaxRows = 256, kMaxBytes = 256u << 10;
+// Limits for each table. Writing more rows at once would take longer than a write of the log, which it can overlap.
+constexpr std::size_t kMaxRows = 32, kMaxBytes = 256u << 10;
+
+// It runs for each statement, and memmem() is several times as fast as string_view::contains().
+bool names_table(std::string_view sql, std::string_view table) {
+  return ::memmem(sql.data(), sql.size(), table.data(), table.size()) != nullptr;
+}
 
 }  // namespace
 
@@ -29,12 +35,18 @@ void DeferredWrites::insert(std::string_view table, std::initializer_list<Column
   auto inserts = std::ranges::find(inserts_, table, &PendingInserts::table);
   if (inserts == inserts_.end()) inserts = inserts_.insert(inserts, {.table = table, .column_count = row.size()});
   CHECK(row.size() == inserts->column_count, table, row.size(), inserts->column_count);
+  std::size_t offset = inserts->bytes.size(), size = offset;
+  for (const ColumnValue& value : row)
+    size += value.bytes.size();
+  inserts->bytes.resize(size);
+  inserts->values.resize(inserts->values.size() + row.size());
+  StoredValue* stored = &inserts->values[inserts->values.size() - row.size()];
   for (const ColumnValue& value : row) {
     const bool is_integer = value.type == ColumnValue::Type::integer;
-    inserts->values.push_back({.type = value.type,
-                               .size = static_cast<std::uint32_t>(value.bytes.size()),
-                               .integer_or_offset = is_integer ? value.integer : std::ssize(inserts->bytes)});
-    if (!value.bytes.empty()) inserts->bytes += value.bytes;
+    *stored++ = {.type = value.type,
+                 .size = static_cast<std::uint32_t>(value.bytes.size()),
+                 .integer_or_offset = is_integer ? value.integer : static_cast<std::int64_t>(offset)};
+    if (!value.bytes.empty()) offset += value.bytes.copy(&inserts->bytes[offset], value.bytes.size());
   }
   if (inserts->values.size() >= kMaxRows * inserts->column_count || inserts->bytes.size() >= kMaxBytes) flush(*inserts);
 }
@@ -51,10 +63,10 @@ void DeferredWrites::update(std::string_view table, std::string_view sql, const 
 
 void DeferredWrites::flush_referenced_tables(std::string_view sql) {
   for (PendingInserts& inserts : inserts_) {
-    if (!inserts.values.empty() && sql.contains(inserts.table)) flush(inserts);
+    if (!inserts.values.empty() && names_table(sql, inserts.table)) flush(inserts);
   }
   for (PendingUpdates& updates : updates_) {
-    if (!updates.values_by_key.empty() && sql.contains(updates.table)) flush(updates);
+    if (!updates.values_by_key.empty() && names_table(sql, updates.table)) flush(updates);
   }
 }
 
