@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include <fmt/compile.h>
+
 namespace cc {
 namespace {
 
@@ -31,10 +33,11 @@ bool is_ipv4(const IpAddress& address) noexcept {
 }
 
 std::string to_string(const IpAddress& address) {
+  // Each read names its instance, and inet_ntop() takes several times as long.
+  if (is_ipv4(address))
+    return fmt::format(FMT_COMPILE("{}.{}.{}.{}"), address[12], address[13], address[14], address[15]);
   std::array<char, INET6_ADDRSTRLEN> text{};
-  const bool v4 = is_ipv4(address);
-  const unsigned char* const bytes = address.data() + (v4 ? kIpv4MappedPrefix.size() : 0);
-  inet_ntop(v4 ? AF_INET : AF_INET6, bytes, text.data(), text.size());
+  inet_ntop(AF_INET6, address.data(), text.data(), text.size());
   return text.data();
 }
 

@@ -178,7 +178,8 @@ struct ServiceContext : ServiceSettings, SharedDependencies {
   // Caches and counters.
   FlatConfigCache flat_config_cache{};
   ResponseCache::ThreadCache& thread_response_cache = response_cache.add_thread_cache();
-  ReleaseSelectionCache<ResolvedPropertySources> sources_cache{};
+  // For some thousand applications. Most of what it counts is shared with `flat_config_cache`.
+  ReleaseSelectionCache<ResolvedPropertySources> sources_cache{64u << 20};
   ReleaseSelectionCache<ConfigListing> listing_cache{};
   ReleaseSelectionCache<ApplicationConfigs> application_configs_cache{};
   // Reads of existing configs by environment; notifications of watchers are not counted.

@@ -21,7 +21,9 @@ template <class Selection>
 class ReleaseSelectionCache {
  public:
   using Ptr = std::shared_ptr<const Selection>;
-  static constexpr std::size_t kMaxBytes = 16u << 20;
+
+  explicit ReleaseSelectionCache(std::size_t max_bytes = 16u << 20)
+      : entries_(clamp_per_thread_cache_bytes(max_bytes)) {}
 
   Ptr find(std::string_view key, std::uint64_t generation) {
     const Entry* const entry = entries_.find(key);
@@ -41,7 +43,7 @@ class ReleaseSelectionCache {
     std::uint64_t generation;
     Ptr selection;
   };
-  LruCache<Entry> entries_{clamp_per_thread_cache_bytes(kMaxBytes)};
+  LruCache<Entry> entries_;
 };
 
 }  // namespace cc::service

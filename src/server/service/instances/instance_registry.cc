@@ -7,8 +7,10 @@
 
 #include <boost/intrusive/list.hpp>
 #include <boost/intrusive/set.hpp>
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <fmt/format.h>
 
+#include "base/crypto/crypto.h"
 #include "base/mutex.h"
 #include "server/service/checks/client_language.h"
 
@@ -108,6 +110,17 @@ struct InstanceRegistry::Table {
     const std::string& operator()(const Entry& entry) const { return entry.record.record_key; }
   };
 
+  static std::string_view key_of(std::string_view record_key) { return record_key; }
+  static std::string_view key_of(const Entry* entry) { return entry->record.record_key; }
+  struct KeyHash {
+    using is_transparent = void;
+    std::size_t operator()(const auto& item) const { return hash128(key_of(item)).low; }
+  };
+  struct KeyEqual {
+    using is_transparent = void;
+    bool operator()(const auto& a, const auto& b) const { return key_of(a) == key_of(b); }
+  };
+
   explicit Table(std::size_t limit) : max_records(limit) {}
 
   Entry& touch(std::string record_key, const InstanceDescriptor& descriptor, RecordDetail detail, TimeAndRevision now,
@@ -135,6 +148,8 @@ struct InstanceRegistry::Table {
   intrusive::set<Entry, intrusive::member_hook<Entry, decltype(Entry::by_key), &Entry::by_key>,
                  intrusive::key_of_value<GetRecordKey>>
       entries GUARDED_BY(mutex);
+  // The same entries. Each read finds its own here, without touching the others.
+  boost::unordered_flat_set<Entry*, KeyHash, KeyEqual> hashed_entries GUARDED_BY(mutex);
   // Entries without a handle, least recently seen first.
   intrusive::list<Entry, intrusive::member_hook<Entry, intrusive::list_member_hook<>, &Entry::by_age>> idle
       GUARDED_BY(mutex);
@@ -163,6 +178,12 @@ InstanceRegistry::Entry& InstanceRegistry::Table::add(std::string record_key, co
   entries.insert(entry);
   owned.push_back(entry);
   idle.push_back(entry);
+  try {
+    hashed_entries.insert(&entry);
+  } catch (const std::bad_alloc&) {
+    evict(entry);
+    throw;
+  }
   return entry;
 }
 
@@ -177,6 +198,7 @@ void InstanceRegistry::Table::evict(Entry& entry) {
     shares.insert(std::move(share));
   }
   entries.erase(entries.iterator_to(entry));
+  hashed_entries.erase(&entry);
   process_count -= entry.record.processes.records.size();
   if (entry.handle_count != 0) {
     ++evicted;
@@ -209,8 +231,8 @@ InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, 
   };
   for (int i = 0; i < kEvictionBatch && !idle.empty() && is_expired(idle.front()); ++i)
     evict(idle.front());
-  const auto it = entries.find(record_key);
-  Entry* existing = it == entries.end() ? nullptr : &*it;
+  const auto it = hashed_entries.find(record_key);
+  Entry* existing = it == hashed_entries.end() ? nullptr : *it;
   if (existing != nullptr && is_expired(*existing)) evict(*std::exchange(existing, nullptr));
   Entry& entry = existing != nullptr ? *existing : add(std::move(record_key), descriptor.quota_owner.id(), now);
   InstanceRecord& record = entry.record;

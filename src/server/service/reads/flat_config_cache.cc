@@ -68,11 +68,12 @@ void FlatConfigCache::store(std::string_view key, const ReleasePtr& release, con
 Task<Result<>> FlatConfigCache::parse_once(ServiceContext& services, const RequestContext& ctx, std::string_view key,
                                            const ReleasePtr& release, const std::function<void()>& parse,
                                            ParseResultPtr& result) {
+  const std::string release_key = release->address_text + release->etag;
   std::optional<ResponseQueueTicket> ticket;
   for (;;) {
     result = find(key, release);
     if (result) co_return Result<>{};
-    if (const auto it = in_flight_.find(release); it != in_flight_.end()) {
+    if (const auto it = in_flight_.find(release_key); it != in_flight_.end()) {
       ticket.reset();
       const auto done = it->second;
       co_await done->async_wait(asio::as_tuple(asio::deferred));
@@ -84,11 +85,12 @@ Task<Result<>> FlatConfigCache::parse_once(ServiceContext& services, const Reque
   }
   struct InFlightGuard {
     FlatConfigCache& configs;
-    const ReleasePtr& release;
-    ~InFlightGuard() { configs.in_flight_.extract(release).mapped()->cancel(); }
+    const std::string& release_key;
+    ~InFlightGuard() { configs.in_flight_.extract(release_key).mapped()->cancel(); }
   };
-  in_flight_.emplace(release, std::make_shared<asio::steady_timer>(services.io, asio::steady_timer::time_point::max()));
-  const InFlightGuard guard{*this, release};
+  in_flight_.emplace(release_key,
+                     std::make_shared<asio::steady_timer>(services.io, asio::steady_timer::time_point::max()));
+  const InFlightGuard guard{*this, release_key};
   CO_TRYV(co_await ticket->await_turn_and_run(parse));
   store(key, release, result);
   co_return Result<>{};

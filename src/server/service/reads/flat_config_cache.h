@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <string>
 #include <string_view>
 
 #include <boost/asio/steady_timer.hpp>
@@ -57,7 +58,8 @@ class FlatConfigCache {
                             const ReleasePtr& release, const std::function<void()>& parse, ParseResultPtr& result);
 
   LruCache<Entry> configs_;  // the latest requested release of each config, and of each variant that an overlay serves
-  std::map<ReleasePtr, std::shared_ptr<asio::steady_timer>> in_flight_;  // cancelled when parsing is done
+  // By address and entity tag. A timer is cancelled when parsing is done.
+  std::map<std::string, std::shared_ptr<asio::steady_timer>> in_flight_;
 };
 
 }  // namespace cc::service

@@ -258,6 +258,7 @@ Result<> record_snapshot_apply_report(ServiceContext& services, const RequestCon
   const std::set<std::string> in_use = parse_release_hashes(services, request.applied_cursor);
   const std::set<std::string> received = parse_release_hashes(
       services, request.refusal_reason.empty() && !request.is_applying ? "" : request.after_cursor);
+  if (in_use.empty() && received.empty() && request.refusal_reason.empty()) return {};
   const std::vector<ReleasePtr>& releases = snapshot.releases;
   const auto is_own = [&](const ReleasePtr& release) { return release->address.application == request.application; };
   // A program that refuses a snapshot with no new release must be missing a deleted config. If that is not one of its
