@@ -11,6 +11,10 @@ namespace cc {
 namespace {
 
 constexpr int kZstdFastLevel = 1;
+// This level builds no Huffman table, which takes most of the time for a small input: 1 kB is compressed in half the
+// time, and decompressed in a quarter, for 130 more bytes.
+constexpr int kZstdSmallInputLevel = -1;
+constexpr std::size_t kMaxSmallInputBytes = 2048;
 // With a longer dictionary, the fast level's hash table no longer finds matches near its start.
 constexpr std::size_t kLongPrefixBytes = 16u << 10;
 constexpr int kMinWindowLog = 10;
@@ -28,7 +32,9 @@ std::string zstd_compress(std::string_view bytes, std::string_view dictionary) {
   if (!context) context.reset(ZSTD_createCCtx());
   if (!context) throw std::bad_alloc();
   ZSTD_CCtx_reset(context.get(), ZSTD_reset_session_and_parameters);
-  ZSTD_CCtx_setParameter(context.get(), ZSTD_c_compressionLevel, kZstdFastLevel);
+  ZSTD_CCtx_setParameter(
+      context.get(), ZSTD_c_compressionLevel,
+      bytes.size() + dictionary.size() <= kMaxSmallInputBytes ? kZstdSmallInputLevel : kZstdFastLevel);
   if (dictionary.size() > kLongPrefixBytes) {
     const int window_log = static_cast<int>(std::bit_width(dictionary.size() + bytes.size()));
     ZSTD_CCtx_setParameter(context.get(), ZSTD_c_windowLog, std::clamp(window_log, kMinWindowLog, kMaxWindowLog));

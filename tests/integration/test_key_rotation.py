@@ -80,6 +80,7 @@ def test_nothing_needs_the_old_key_after_a_rotation(make_node, tmp_path):
         r"SEALED\(.*\)", admin.get(config_path(VALUES), headers={"X-Config-Values": "encrypted"}).text
     )
     assert renewed != value and admin.publish(VALUES, admin.read(VALUES).body)["unchanged"]
+    assert renewed in admin.get(config_path(SECRET), headers={"X-Config-Values": "encrypted"}).text
 
     del node.settings["security_previous_encryption_key"]
     node.restart()

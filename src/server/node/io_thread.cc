@@ -414,6 +414,8 @@ void IoThread::apply_state_update(const StateUpdate& update, SteadyTime committe
   } else {
     view_.update(update.releases, update.revision);
   }
+  for (const view::PackedReleasePtr& release : update.reencrypted_releases)
+    view_.rewrite(release);
   for (const state::PurgedConfig& config : update.purged_configs)
     view_.remove_tombstone(config.address, config.revision);
   if (update.purged_revision) services_.purged_revision = *update.purged_revision;

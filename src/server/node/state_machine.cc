@@ -36,10 +36,11 @@ constexpr unsigned kMaxLoadThreads = 4;
 // This many configs load in under 100 ms. A node with more serves while it loads them.
 constexpr std::size_t kMaxEagerLoadConfigs = 10'000;
 
-view::PackedReleasePtr decrypt_and_pack(const encryption::Keyring* keyring, const ReleasePtr& release) {
+view::PackedReleasePtr decrypt_and_pack(const encryption::Keyring* keyring, const ReleasePtr& release,
+                                        std::string_view frame = {}) {
   const ReleasePtr decrypted = encryption::decrypt_release_or_mark(keyring, release);
   if (decrypted->load_error) kLog.error("cannot serve a config", {{"reason", *decrypted->load_error}});
-  return view::PackedRelease::pack(decrypted);
+  return view::PackedRelease::pack(decrypted, decrypted == release ? frame : "");
 }
 
 // Saves an allocation for the many releases that have nothing to decrypt.
@@ -129,14 +130,17 @@ Result<> StateMachine::read_keyring() {
   return {};
 }
 
-// Returns whether the views must be loaded again: they and the events have values of a retired key, or an observer
-// serves other environments.
-Result<bool> StateMachine::update_keyring(const state::ChangeSet& changes) {
+// Returns whether the views must be loaded again, because an observer may serve other environments now.
+Result<bool> StateMachine::update_keyring(state::ChangeSet& changes) {
   if (!changes.keyring_changed) return false;
   const encryption::KeyringPtr before = keyring_;
   TRYV(read_keyring());
   if (!before) return !changes.events.empty();
-  return !keyring_->contains_all_keys(*before) || (!before->has_root_keys() && !before->contains_all_keys(*keyring_));
+  const bool has_lost_keys = !keyring_->contains_all_keys(*before);
+  if (!before->has_root_keys() || !keyring_->has_root_keys())
+    return has_lost_keys || !before->contains_all_keys(*keyring_);
+  if (has_lost_keys) changes.identity_changed = true;  // The user directory keeps its keyring alive.
+  return false;
 }
 
 encryption::KeyringPtr StateMachine::keyring() const {
@@ -213,7 +217,17 @@ Result<StateUpdatePtr> StateMachine::build_update(state::ChangeSet& changes, boo
   update->logins = changes.logins;
   for (const ConfigChangeEvent& event : changes.events) {
     if (!with_releases) break;
-    update->releases.push_back(decrypt_and_pack(keyring_.get(), event.release));
+    if (changes.keyring_changed && (!event.release->deleted || event.release->overlay)) {
+      // The event may need a key that the same batch has retired.
+      TRY(const ReleasePtr release, state_.read_config(event.release->address_text));
+      update->releases.push_back(decrypt_and_pack(keyring_.get(), release));
+    } else {
+      update->releases.push_back(decrypt_and_pack(keyring_.get(), event.release, event.zstd_frame));
+    }
+  }
+  for (const std::string& address : changes.reencrypted_configs) {
+    TRY(const ReleasePtr release, state_.read_config(address));
+    update->reencrypted_releases.push_back(decrypt_and_pack(keyring_.get(), release));
   }
   update->unlocked_users = changes.unlocked_users;
   update->deleted_environments = changes.deleted_environments;

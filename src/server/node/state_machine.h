@@ -30,11 +30,12 @@ namespace cc::node {
 // A batch of changes, delivered in order to every I/O thread. Contents are decrypted. Immutable, and shared between the
 // threads.
 struct StateUpdate {
-  std::vector<view::PackedReleasePtr> releases;     // the changed releases and tombstones, or all releases
-  bool full_reload = false;                         // replaces the whole view by `releases`
-  std::shared_ptr<view::ShardLoader> shard_loader;  // replaces `releases` in a full reload; first update only
-  std::vector<state::PurgedConfig> purged_configs;  // their tombstones are removed after applying `releases`
-  std::optional<Revision> purged_revision;          // PurgeWatermark::revision, if it has changed
+  std::vector<view::PackedReleasePtr> releases;              // the changed releases and tombstones, or all releases
+  std::vector<view::PackedReleasePtr> reencrypted_releases;  // for ConfigView::rewrite(), after `releases`
+  bool full_reload = false;                                  // replaces the whole view by `releases`
+  std::shared_ptr<view::ShardLoader> shard_loader;           // replaces `releases` in a full reload; first update only
+  std::vector<state::PurgedConfig> purged_configs;           // their tombstones are removed after applying `releases`
+  std::optional<Revision> purged_revision;                   // PurgeWatermark::revision, if it has changed
   std::shared_ptr<const ChangedResourceSet> changed_resources;  // since the previous update; null in a full reload
   identity::UserDirectoryPtr user_directory;                    // set if it has changed
   encryption::KeyringPtr keyring;                               // set if it has changed
@@ -108,7 +109,7 @@ class StateMachine final : public consensus::StateMachine {
   Result<StateUpdatePtr> build_update(state::ChangeSet& changes, bool with_releases);
   Result<identity::UserDirectoryPtr> read_user_directory(bool full_reload);
   Result<> read_keyring();
-  Result<bool> update_keyring(const state::ChangeSet& changes);
+  Result<bool> update_keyring(state::ChangeSet& changes);
   std::string visible_cluster_id() const;
   Result<std::shared_ptr<const state::SchemaSet>> read_schemas();
   Result<std::shared_ptr<const NameMappings>> read_mappings();

@@ -15,6 +15,7 @@
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply.h"
 #include "store/state/apply/apply_state.h"
+#include "store/state/changes/overlay_rows.h"
 #include "store/state/hash_mix.h"
 #include "store/state/outcome_error.h"
 #include "store/state/sqlite/checkpointer.h"
@@ -319,6 +320,15 @@ Result<IdentityUpdate> State::take_identity_update(bool force_full_reload) {
   return catch_sqlite_errors(impl_->file, [&]() -> Result<IdentityUpdate> {
     if (!impl_->database) TRYV(impl_->open());
     return take_identity_changes(*impl_->database, force_full_reload);
+  });
+}
+
+Result<ReleasePtr> State::read_config(const std::string& address) {
+  return catch_sqlite_errors(impl_->file, [&]() -> Result<ReleasePtr> {
+    if (!impl_->database) TRYV(impl_->open());
+    std::shared_ptr<Release> release = read_latest_release(*impl_->database, address);
+    load_overlay_or_mark(*impl_->database, *release);
+    return release;
   });
 }
 

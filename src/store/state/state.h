@@ -10,6 +10,7 @@
 #include <cstdlib>
 #include <memory>
 #include <optional>
+#include <set>
 #include <stop_token>
 #include <string>
 #include <string_view>
@@ -57,6 +58,7 @@ struct FailedCommand {
 struct ChangeSet {
   std::vector<ConfigChangeEvent> events;  // in order of revision
   std::vector<PurgedConfig> purged_configs;
+  std::set<std::string> reencrypted_configs;  // reload with State::read_config()
   ChangedResourceSet changed_resources;
   bool keyring_changed = false;              // reload with State::read_wrapped_keyring()
   bool schemas_changed = false;              // reload with State::read_schemas()
@@ -167,6 +169,8 @@ class State {
   // Returns what changed in read_identity_data() since the last call. The update is always full if `force_full_reload`
   // is set or the file was just opened.
   Result<IdentityUpdate> take_identity_update(bool force_full_reload);
+  // Returns the latest release or tombstone of a config, with its overlay. Its revision is 0 if there is none.
+  Result<ReleasePtr> read_config(const std::string& address);
   // Returns the encrypted keyring (see log::PutKeyring), or "" if there is none.
   Result<std::string> read_wrapped_keyring();
   // Returns all schemas, sharing the unchanged ones with `previous`, which must come from the same history.

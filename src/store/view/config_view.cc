@@ -45,7 +45,7 @@ std::size_t size_with_overlay(const Release& release) {
   return 2 * bytes;  // instances get copies: Overlay::select_release
 }
 
-// Memory for unpacked copies of frequently read releases, for each I/O thread.
+// Memory for unpacked copies of frequently read releases that are costly to unpack, for each I/O thread.
 constexpr std::size_t kUnpackedCacheSize = 64u << 20;
 
 // Only every Nth unpacked release is cached, so that a client that reads everything evicts little.
@@ -104,6 +104,7 @@ struct ConfigView::Impl {
   void unlink(Registration& registration);
   void update_stats(const PackedRelease& release, bool add);
   bool put(const PackedReleasePtr& release);
+  void replace(const PackedRelease* existing, const PackedReleasePtr& release);  // `existing` may be null
   const PackedRelease* find(std::string_view address);
   ReleasePtr find_unpacked(std::string_view address);
   static void add_due(const WaitList& list, Revision revision, std::vector<Waiter*>& due_waiters);
@@ -132,7 +133,7 @@ struct ConfigView::Impl {
   }
   std::vector<std::size_t> missing_shards(std::span<const WatchKey> watch_keys) const;
   // Returns the first release whose address is >= `text`, or > `text` if `is_after` is set.
-  AddressIndex::const_iterator seek(std::string_view text, bool is_after);
+  AddressIndex::Iterator seek(std::string_view text, bool is_after);
 
   std::optional<LoadState> loading;
   AddressIndex by_address;    // every release and tombstone
@@ -228,7 +229,7 @@ std::vector<std::size_t> ConfigView::Impl::missing_shards(std::span<const WatchK
   return missing;
 }
 
-AddressIndex::const_iterator ConfigView::Impl::seek(std::string_view text, bool is_after) {
+AddressIndex::Iterator ConfigView::Impl::seek(std::string_view text, bool is_after) {
   const auto search = [&] { return is_after ? by_address.upper_bound(text) : by_address.lower_bound(text); };
   if (!loading) return search();
   const ShardLoader& shards = *loading->shards;
@@ -243,37 +244,42 @@ AddressIndex::const_iterator ConfigView::Impl::seek(std::string_view text, bool 
 
 bool ConfigView::Impl::put(const PackedReleasePtr& release) {
   if (!merge_containing_shard(release->address())) return false;  // Every read of this address fails too.
-  if (const auto existing = by_address.find(release->address()); existing != by_address.end()) {
-    if ((*existing)->last_change_revision() >= release->last_change_revision()) return false;
-    update_stats(**existing, false);
-    if ((*existing)->overlay() != nullptr) {
-      const ReleasePtr replaced = (*existing)->unpack();
-      replaced_cache.put(replaced->address_text, replaced, size_with_overlay(*replaced));
-    }
-    revision_index(**existing).erase({(*existing)->last_change_revision(), existing->get()});
-    const_cast<PackedReleasePtr&>(*existing) = release;  // Safe: the set is ordered by address, which is unchanged.
+  const PackedRelease* const existing = by_address.find(release->address());
+  if (existing != nullptr && existing->last_change_revision() >= release->last_change_revision()) return false;
+  if (existing != nullptr && existing->overlay() != nullptr) {
+    const ReleasePtr replaced = existing->unpack();
+    replaced_cache.put(replaced->address_text, replaced, size_with_overlay(*replaced));
+  }
+  replace(existing, release);
+  return true;
+}
+
+void ConfigView::Impl::replace(const PackedRelease* existing, const PackedReleasePtr& release) {
+  if (existing != nullptr) {
+    update_stats(*existing, false);
+    revision_index(*existing).erase({existing->last_change_revision(), existing});
     if (ReleasePtr* const before = unpacked_cache.find(release->address())) *before = nullptr;
+    by_address.replace(release);
   } else {
-    by_address.insert(release);
+    by_address.insert(by_address.end(), release);
   }
   RevisionIndex& order = revision_index(*release);
   order.emplace_hint(order.end(), release->last_change_revision(), release.get());
   update_stats(*release, true);
   change_counters.add(release->address());
-  return true;
 }
 
 const PackedRelease* ConfigView::Impl::find(std::string_view address) {
   if (loading) throw_if_failed(merge_containing_shard(address));
-  const auto it = by_address.find(address);
-  return it == by_address.end() ? nullptr : it->get();
+  return by_address.find(address);
 }
 
 ReleasePtr ConfigView::Impl::find_unpacked(std::string_view address) {
-  const ReleasePtr* const known = unpacked_cache.find(address);
-  if (known != nullptr && *known) return *known;
   const PackedRelease* const release = find(address);
   if (release == nullptr) return nullptr;
+  if (!release->is_costly_to_unpack()) return release->unpack();
+  const ReleasePtr* const known = unpacked_cache.find(address);
+  if (known != nullptr && *known) return *known;
   ReleasePtr unpacked = release->unpack();
   if (known != nullptr || ++unpack_count % kCacheAdmissionInterval == 0)
     unpacked_cache.put(address, unpacked, release->unpacked_size());
@@ -340,7 +346,8 @@ void ConfigView::load(std::span<const PackedReleasePtr> releases, Revision revis
   assert_owner_thread();
   ++load_generation_;
   impl_->loading.reset();
-  impl_->by_address.clear();
+  impl_->by_address = {};
+  impl_->by_address.reserve(releases.size());
   impl_->by_revision.clear();
   impl_->overlays_by_revision.clear();
   impl_->unpacked_cache = LruCache<ReleasePtr>(clamp_per_thread_cache_bytes(kUnpackedCacheSize));
@@ -386,6 +393,7 @@ void ConfigView::load_on_demand(std::shared_ptr<ShardLoader> shard_loader, Revis
   CHECK(waiter_count() == 0, waiter_count());
   load({}, revision);
   impl_->config_count = shard_loader->config_count();
+  impl_->by_address.reserve(impl_->config_count);
   std::vector<bool> is_merged(shard_loader->shard_count());
   impl_->loading = {.shards = std::move(shard_loader), .revision = revision, .is_merged = std::move(is_merged)};
 }
@@ -433,14 +441,22 @@ void ConfigView::update(std::span<const PackedReleasePtr> releases, Revision rev
     on_wake();
 }
 
+void ConfigView::rewrite(const PackedReleasePtr& release) {
+  assert_owner_thread();
+  if (!impl_->merge_containing_shard(release->address())) return;
+  const PackedRelease* const existing = impl_->by_address.find(release->address());
+  if (existing == nullptr || existing->last_change_revision() != release->last_change_revision()) return;
+  impl_->replace(existing, release);
+  ++load_generation_;
+}
+
 void ConfigView::remove_tombstone(std::string_view address, Revision revision) {
   assert_owner_thread();
   if (!impl_->merge_containing_shard(address)) return;
-  const auto existing = impl_->by_address.find(address);
-  if (existing == impl_->by_address.end() || !(*existing)->is_deleted() || (*existing)->revision() != revision) return;
-  impl_->revision_index(**existing).erase({(*existing)->last_change_revision(), existing->get()});
-  impl_->by_address.erase(existing);
-  if (ReleasePtr* const unpacked = impl_->unpacked_cache.find(address)) *unpacked = nullptr;
+  const PackedRelease* const existing = impl_->by_address.find(address);
+  if (existing == nullptr || !existing->is_deleted() || existing->revision() != revision) return;
+  impl_->revision_index(*existing).erase({existing->last_change_revision(), existing});
+  impl_->by_address.erase(address);
   impl_->change_counters.add(address);
 }
 

@@ -98,6 +98,9 @@ class ConfigView {
   // Applies a commit's releases and tombstones in order, and then wakes the affected waiters. Ignores any release that
   // is not newer than the one in the view.
   void update(std::span<const PackedReleasePtr> releases, Revision revision);
+  // Replaces a release by a copy whose values are encrypted with another key. Does nothing unless the view has it at
+  // the same revision. Wakes no waiters.
+  void rewrite(const PackedReleasePtr& release);
   // Purges the config's tombstone if it still has this `revision`. Wakes no waiters.
   void remove_tombstone(std::string_view address, Revision revision);
 
@@ -122,7 +125,8 @@ class ConfigView {
   // deleted, or its overlay changes. It also increases for other configs of the same application, and on hash
   // collisions.
   std::uint64_t prefix_generation(std::string_view prefix) const;
-  // Returns how often load() was called. An address and a revision identify a release only while this stays the same.
+  // Increases with each load() and rewrite(). An address and a revision identify a release only while this stays the
+  // same.
   std::uint64_t load_generation() const { return load_generation_; }
 
   struct ChangeBatch {

@@ -349,5 +349,24 @@ TEST(View, ListsPublishedConfigsInPagesByKey) {
   EXPECT_THAT(format_releases(view.list_by_prefix("zz", "", 9)), IsEmpty());
 }
 
+TEST(ConfigViewRewrite, ReplacesOnlyTheSameRevisionAndWakesNobody) {
+  ConfigView view;
+  const std::string address = "dev/shop/default/a";
+  apply_events(view, {make_event(address, 2, "old key")});
+  CountingWaiter watcher;
+  watcher.start_watching(view, {make_address_watch_key(address, 2)});
+  const std::uint64_t generation = view.load_generation();
+
+  view.rewrite(PackedRelease::pack(make_release(address, 2, "new key")));
+  view.rewrite(PackedRelease::pack(make_release(address, 1, "replaced")));
+  view.rewrite(PackedRelease::pack(make_release("dev/shop/default/purged", 0)));
+
+  EXPECT_EQ(view.find(address)->content.unchecked_bytes(), "new key");
+  EXPECT_EQ(format_changes(view, {make_prefix_watch_key("dev/")}), std::vector{address + "@2"});
+  EXPECT_EQ(view.config_count(), 1u);
+  EXPECT_EQ(watcher.wake_count, 0);
+  EXPECT_GT(view.load_generation(), generation) << "cached responses have the old bytes";
+}
+
 }  // namespace
 }  // namespace cc::view

@@ -4,7 +4,6 @@
 #include <array>
 #include <charconv>
 #include <cstring>
-#include <limits>
 #include <new>
 #include <string>
 #include <utility>
@@ -13,6 +12,7 @@
 #include <fmt/compile.h>
 #include <fmt/format.h>
 
+#include "base/compression.h"
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
 
@@ -23,6 +23,9 @@ namespace {
 constexpr std::size_t kMaxPackedSecretBytes = 4096;
 // The SHA-256 of smaller contents is computed again when unpacking, which takes half a microsecond.
 constexpr std::size_t kMaxRehashedBytes = 512;
+constexpr std::size_t kMinCompressedBytes = 1000;
+// These fit the fields of InlineHeader.
+constexpr std::size_t kMaxPackedAuthorBytes = 2047, kMaxPackedCommentBytes = 65'535;
 constexpr std::size_t kMd5Size = 16, kSha256Size = 32;
 
 static_assert(boost::pfr::tuple_size_v<ReleaseInfo> == 20,
@@ -80,7 +83,7 @@ bool can_be_packed(const Release& release) {
   const bool has_checksums = release.md5.size() == 2 * kMd5Size && release.sha256.size() == 2 * kSha256Size;
   return (has_checksums || release.deleted) && !release.revealed_copy && !release.is_revealed &&
          !release.has_undecryptable_values && !release.overlay && !release.is_candidate && !release.load_error &&
-         std::max(release.author.size(), release.comment.size()) <= std::numeric_limits<std::uint16_t>::max();
+         release.author.size() <= kMaxPackedAuthorBytes && release.comment.size() <= kMaxPackedCommentBytes;
 }
 
 // Whether the content is stored in the block. A secret is neither compressed nor compared with other contents.
@@ -124,23 +127,30 @@ PackedReleasePtr PackedRelease::wrap_unpacked(const ReleasePtr& release) {
   return make(*release, release, std::array{std::string_view(release->address_text)});
 }
 
-PackedReleasePtr PackedRelease::pack_inline(const Release& release, std::optional<SharedContent> shared) {
+PackedReleasePtr PackedRelease::pack_inline(const Release& release, std::string_view zstd_frame,
+                                            std::optional<SharedContent> shared) {
   const std::string_view content = shared ? std::string_view() : release.content.unchecked_bytes();
+  const bool compresses = !release.is_secret && content.size() >= kMinCompressedBytes;
+  std::string new_frame;
+  if (compresses && zstd_frame.empty()) zstd_frame = new_frame = zstd_compress(content);
+  if (!compresses || zstd_frame.size() >= content.size()) zstd_frame = {};
+  const std::string_view stored = zstd_frame.empty() ? content : zstd_frame;
   const std::string md5 = from_hex(release.md5);
   const std::string sha256 = release.content.size() > kMaxRehashedBytes ? from_hex(release.sha256) : "";
   const std::string from = release.rolled_back_from ? std::to_string(*release.rolled_back_from) : "";
   const std::string change = pack_number(release.change_number), details = pack_details(release);
   const std::array<std::string_view, 9> trailing_fields{
-      release.address_text, content, release.author, release.comment, from, change, md5, sha256, details};
+      release.address_text, stored, release.author, release.comment, from, change, md5, sha256, details};
   const InlineHeader header{.number = release.number,
                             .time = release.published_at,
                             .create_revision = release.create_revision,
                             .flags = release.consul_flags,
-                            .content_size = static_cast<std::uint16_t>(content.size()),
-                            .author_size = static_cast<std::uint16_t>(release.author.size()),
-                            .comment_size = static_cast<std::uint16_t>(release.comment.size()),
-                            .rolled_back_from_size = static_cast<std::uint8_t>(from.size()),
-                            .change_number_size = static_cast<std::uint8_t>(change.size()),
+                            .content_size = content.size(),
+                            .frame_size = zstd_frame.size(),
+                            .author_size = release.author.size(),
+                            .comment_size = release.comment.size(),
+                            .rolled_back_from_size = from.size(),
+                            .change_number_size = change.size(),
                             .format = static_cast<std::uint8_t>(release.format)};
   return shared ? make(release, std::make_unique<ExternalContent>(header, *std::move(shared)), trailing_fields)
                 : make(release, header, trailing_fields);
@@ -148,14 +158,14 @@ PackedReleasePtr PackedRelease::pack_inline(const Release& release, std::optiona
 
 PackedReleasePtr PackedRelease::pack(const ReleasePtr& release, std::string_view zstd_frame) {
   if (!can_be_packed(*release)) return wrap_unpacked(release);
-  if (is_small(*release)) return pack_inline(*release);
+  if (is_small(*release)) return pack_inline(*release, zstd_frame);
   if (release->is_secret) return wrap_unpacked(release);
   SharedContent content = SharedContent::intern(release, zstd_frame);
-  return content.shares_buffer_with(*release) ? wrap_unpacked(release) : pack_inline(*release, std::move(content));
+  return content.shares_buffer_with(*release) ? wrap_unpacked(release) : pack_inline(*release, {}, std::move(content));
 }
 
 PackedReleasePtr PackedRelease::pack(Release&& release, std::string_view zstd_frame) {
-  if (can_be_packed(release) && is_small(release)) return pack_inline(release);
+  if (can_be_packed(release) && is_small(release)) return pack_inline(release, zstd_frame);
   return pack(std::make_shared<const Release>(std::move(release)), zstd_frame);
 }
 
@@ -235,8 +245,13 @@ void PackedRelease::unpack_into(Release& release) const {
   release.deleted = deleted_;
   release.format = static_cast<ConfigFormat>(header.format);
   release.is_secret = secret_;
-  release.content = next(header.content_size);
-  if (external_content() != nullptr) release.content = external_content()->content.to_string();
+  if (external_content() != nullptr) {
+    release.content = external_content()->content.to_string();
+  } else if (header.frame_size != 0) {
+    release.content = zstd_decompress(next(header.frame_size), header.content_size).value();
+  } else {
+    release.content = next(header.content_size);
+  }
   release.size_bytes = release.content.size();
   release.author = next(header.author_size);
   release.comment = next(header.comment_size);

@@ -25,9 +25,10 @@ namespace cc::view {
 class PackedRelease;
 using PackedReleasePtr = boost::intrusive_ptr<const PackedRelease>;
 
-// Immutable, reference-counted and thread-safe. Small content is stored inline, and larger content is deduplicated
-// (shared_content.h). Some releases just wrap the original Release: large secrets, those with encrypted values or an
-// overlay, and the first to hold a given content that is too large to compress.
+// Immutable, reference-counted and thread-safe. Content of up to 2 KiB is stored inline, compressed from 1,000 bytes
+// on, and larger content is deduplicated (shared_content.h). Some releases just wrap the original Release: large
+// secrets, those with encrypted values or an overlay, and the first to hold a given content that is too large to
+// compress.
 class PackedRelease {
  public:
   // If the caller already has zstd_compress() of the content, passing it as `zstd_frame` avoids compressing it again.
@@ -57,6 +58,8 @@ class PackedRelease {
 
   // Returns the full Release. Unless the content is inline, all threads share one copy for as long as any holds it.
   ReleasePtr unpack() const;
+  // Returns true if unpack() takes more than about a microsecond, so that its result is worth keeping.
+  bool is_costly_to_unpack() const { return external_content() != nullptr; }
   // Estimates the additional bytes of memory that the result of unpack() uses.
   std::size_t unpacked_size() const;
 
@@ -68,8 +71,9 @@ class PackedRelease {
     Timestamp time;
     Revision create_revision;
     std::uint64_t flags;
-    std::uint16_t content_size, author_size, comment_size;
-    std::uint8_t rolled_back_from_size, change_number_size : 4, format : 4;
+    std::uint64_t content_size : 13;
+    std::uint64_t frame_size : 11;  // Nonzero if the content is compressed.
+    std::uint64_t author_size : 11, comment_size : 16, rolled_back_from_size : 5, change_number_size : 4, format : 4;
   };
   struct ExternalContent {
     InlineHeader header;  // Its content_size is 0.
@@ -84,7 +88,8 @@ class PackedRelease {
   static PackedReleasePtr make(const Release& release, Storage storage,
                                std::span<const std::string_view> trailing_fields);
   static PackedReleasePtr wrap_unpacked(const ReleasePtr& release);
-  static PackedReleasePtr pack_inline(const Release& release, std::optional<SharedContent> shared = {});
+  static PackedReleasePtr pack_inline(const Release& release, std::string_view zstd_frame,
+                                      std::optional<SharedContent> shared = {});
   const InlineHeader* inline_header() const;  // Returns null if this wraps a Release.
   ExternalContent* external_content() const;
   void unpack_into(Release& release) const;

@@ -53,7 +53,7 @@ ReleasePtr not_secret(std::string content, Revision revision = 77) {
 }
 
 TEST(PackedRelease, RoundTripsEqualContentsOfAnySize) {
-  for (const std::size_t size : {0, 999, 1000, 16'384, 16'385, 100'000}) {
+  for (const std::size_t size : {0, 999, 1000, 2047, 2048, 16'384, 16'385, 100'000}) {
     SCOPED_TRACE(size);
     const ReleasePtr first = not_secret(std::string(size, 'x')), second = not_secret(std::string(size, 'x'), 78);
     PackedReleasePtr packed_first = PackedRelease::pack(first);
@@ -63,6 +63,17 @@ TEST(PackedRelease, RoundTripsEqualContentsOfAnySize) {
     EXPECT_EQ(packed_second->content_size(), size);
     EXPECT_EQ(packed_second->format(), ConfigFormat::yaml);
     expect_equal(*packed_second->unpack(), *second);
+  }
+}
+
+TEST(PackedRelease, RoundTripsIncompressibleContentAndLongFields) {
+  for (const std::size_t size : {1000, 2047, 2048, 65'535, 65'536}) {
+    SCOPED_TRACE(size);
+    for (const auto field : {&Release::author, &Release::comment}) {
+      Release release = *not_secret(random_bytes(std::min<std::size_t>(size, 2047)));
+      release.*field = std::string(size, 'a');
+      expect_equal(*PackedRelease::pack(Release(release))->unpack(), release);
+    }
   }
 }
 
@@ -79,7 +90,7 @@ TEST(PackedRelease, KeepsEqualContentsOnceAndOnlyWhileTheyAreUsed) {
 }
 
 TEST(PackedRelease, DoesNotShareContentsWhoseChecksumsOnlyAreEqual) {
-  for (const std::size_t size : {2000, 100'000}) {
+  for (const std::size_t size : {3000, 100'000}) {
     const ReleasePtr first = not_secret(std::string(size, 'a'));
     Release other = *first;
     other.content = other.content.unchecked_bytes().substr(0, other.content.size() - 1) + 'b';

@@ -14,7 +14,7 @@ namespace cc::view {
 class SharedContent {
  public:
   // Sharing smaller content is not worth the overhead.
-  static constexpr std::size_t kMinBytesToShare = 1000;
+  static constexpr std::size_t kMinBytesToShare = 2048;
   // Decompressing this much takes an I/O thread about as long as handling a small request.
   static constexpr std::size_t kMaxBytesToCompress = 16u << 10;
 

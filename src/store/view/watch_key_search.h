@@ -14,21 +14,12 @@
 
 #include <absl/container/btree_set.h>
 
+#include "store/view/address_index.h"
 #include "store/view/config_view.h"
 #include "store/view/packed_release.h"
 
 namespace cc::view {
 
-struct AddressLess {
-  using is_transparent = void;
-  static std::string_view get_address(std::string_view text) { return text; }
-  static std::string_view get_address(const PackedReleasePtr& release) { return release->address(); }
-  template <class A, class B>
-  bool operator()(const A& a, const B& b) const {
-    return get_address(a) < get_address(b);
-  }
-};
-using AddressIndex = absl::btree_set<PackedReleasePtr, AddressLess>;
 using RevisionIndex = absl::btree_set<std::pair<Revision, const PackedRelease*>>;
 
 struct ReleaseMatch {
@@ -101,7 +92,8 @@ class WatchKeyScanner {
   bool scan_next(const ConfigView::ReleaseFilter& filter, ReleaseMatches& matches) {
     if (index_ == watch_keys_.size()) return false;
     const WatchKey& watch_key = watch_keys_[index_];
-    const PackedRelease* release = watch_key.is_prefix ? next_with_prefix(watch_key.address) : find(watch_key.address);
+    const PackedRelease* release =
+        watch_key.is_prefix ? next_with_prefix(watch_key.address) : releases_.find(watch_key.address);
     if (release == nullptr || !watch_key.is_prefix) {
       ++index_;
       in_prefix_ = false;
@@ -114,10 +106,6 @@ class WatchKeyScanner {
   }
 
  private:
-  const PackedRelease* find(std::string_view address) const {
-    const auto pos = releases_.find(address);
-    return pos == releases_.end() ? nullptr : pos->get();
-  }
   const PackedRelease* next_with_prefix(std::string_view prefix) {
     cursor_ = std::exchange(in_prefix_, true) ? std::next(cursor_) : releases_.lower_bound(prefix);
     return cursor_ == releases_.end() || !(*cursor_)->address().starts_with(prefix) ? nullptr : cursor_->get();
@@ -127,7 +115,7 @@ class WatchKeyScanner {
   std::span<const WatchKey> watch_keys_;
   const InstanceIdentity& instance_;
   std::size_t index_ = 0;
-  AddressIndex::const_iterator cursor_;
+  AddressIndex::Iterator cursor_;
   bool in_prefix_ = false;
 };
 

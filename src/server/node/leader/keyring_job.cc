@@ -27,7 +27,9 @@ constexpr std::chrono::milliseconds kKeyringInterval{200};  // bounds how long a
 // Requests that started before a rotation are rejected once the old key is retired. Nearly all finish within this time.
 constexpr std::chrono::seconds kKeyRetirementDelay{1};
 constexpr std::chrono::seconds kKeyringRetryDelay{2};
-constexpr std::size_t kReencryptBatchBytes = 256u << 10;
+constexpr std::size_t kReencryptBatchBytes = 128u << 10;
+// Each batch is followed by a pause this many times as long, which leaves the log to publishes.
+constexpr int kReencryptPauseFactor = 4;
 
 class KeyringJob {
  public:
@@ -107,9 +109,13 @@ class KeyringJob {
     std::uint64_t count = 0;
     std::size_t bytes = 0;
     log::Command batch;
-    const auto send = [&] {
+    const auto send = [&]() -> Result<> {
       bytes = 0;
-      return propose(std::exchange(batch, {}));
+      const SteadyTime started_at = context_.clock.now();
+      TRYV(propose(std::exchange(batch, {})));
+      const auto elapsed = std::chrono::ceil<std::chrono::milliseconds>(context_.clock.now() - started_at);
+      interruptible_sleep(std::min(kReencryptPauseFactor * elapsed, kKeyringInterval), stop_);
+      return {};
     };
     TRYV(context_.queries.with_deadline(stop_deadline())
              .for_each_encrypted_item([&](const EncryptedItem& item) -> Result<> {

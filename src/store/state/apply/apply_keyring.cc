@@ -1,6 +1,4 @@
 // Stores the keyring, replaces the ciphertexts of its older keys, and checks that secrets are encrypted.
-#include <algorithm>
-
 #include "model/encrypted_content.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/errors.h"
@@ -58,25 +56,30 @@ Result<> apply(ApplyContext& context, const log::PutKeyring& op) {
 }
 
 Result<> apply(ApplyContext& context, const log::Reencrypt& op) {
+  using Kind = EncryptedItem::Kind;
+  ApplyState& apply_state = context.apply_state;
+  EncryptedItemWriter writer(context.db);
   for (const log::Reencrypt::Item& item : op.items()) {
-    replace_encrypted_item(context.db,
-                           {.kind = static_cast<EncryptedItem::Kind>(item.kind()),
-                            .key = item.address(),
-                            .name = item.name(),
-                            .number = item.number(),
-                            .encryption_context = "",
-                            .bytes = item.content()},
-                           item.old_sha256());
+    const auto kind = static_cast<Kind>(item.kind());
+    writer.replace({.kind = kind,
+                    .key = item.address(),
+                    .name = item.name(),
+                    .number = item.number(),
+                    .encryption_context = "",
+                    .bytes = item.content()},
+                   item.old_sha256());
+    // The views have encrypted values as they are stored, also those within a secret content.
+    if (kind == Kind::edit ||
+        (kind == Kind::release &&
+         context.db.query("SELECT 1 FROM config WHERE key = ? AND release = ?", item.address(), item.number()).next()))
+      apply_state.pending_changes.reencrypted_configs.insert(item.address());
+    // The policies, here and in the memory of the node, have the credentials of their guards.
+    if (kind == Kind::environment_guard || kind == Kind::team_guard) {
+      apply_state.policies = {};
+      apply_state.pending_changes.identity_changed = true;
+    }
   }
-  context.apply_state.latest_releases = {};  // it caches checksums of the replaced bytes
-  // The policies, here and in the memory of the node, have the credentials of their guards.
-  if (std::ranges::any_of(op.items(), [](const log::Reencrypt::Item& item) {
-        const auto kind = static_cast<EncryptedItem::Kind>(item.kind());
-        return kind == EncryptedItem::Kind::environment_guard || kind == EncryptedItem::Kind::team_guard;
-      })) {
-    context.apply_state.policies = {};
-    context.apply_state.pending_changes.identity_changed = true;
-  }
+  apply_state.latest_releases = {};  // it caches checksums of the replaced bytes
   return {};
 }
 

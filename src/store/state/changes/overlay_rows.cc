@@ -30,18 +30,6 @@ void write_overlay_history(ApplyContext& context, const std::string& address, co
   context.apply_state.addresses_with_overlay.insert(address);
 }
 
-// Returns the latest release or tombstone of the config, without its overlay.
-std::shared_ptr<Release> read_latest_release(Database& db, const std::string& address) {
-  RowCursor rows =
-      select_releases<", c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key = ?">(
-          db, address);
-  if (!rows.next()) return make_absent_release(address);
-  auto release = read_release_or_mark(db, rows, address);
-  release->create_revision = rows.get_uint(kReleaseColumnCount);
-  release->consul_flags = rows.get_uint(kReleaseColumnCount + 1);
-  return release;
-}
-
 ReleasePtr load_candidate(Database& db, ChangeNumber number, const Release& published) {
   const auto change = find_row<kChangeTable, "WHERE number = ?">(db, number);
   const auto edit = find_row<kEditTable, "WHERE change = ? AND key = ?">(db, number, published.address_text);
@@ -203,6 +191,26 @@ void load_overlay(Database& db, Release& published) {
   }
   if (!published.load_error)
     published.overlay = std::make_shared<const Overlay>(*std::move(history), std::move(contents));
+}
+
+std::shared_ptr<Release> read_latest_release(Database& db, const std::string& address) {
+  RowCursor rows =
+      select_releases<", c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key = ?">(
+          db, address);
+  if (!rows.next()) return make_absent_release(address);
+  auto release = read_release_or_mark(db, rows, address);
+  release->create_revision = rows.get_uint(kReleaseColumnCount);
+  release->consul_flags = rows.get_uint(kReleaseColumnCount + 1);
+  return release;
+}
+
+void load_overlay_or_mark(Database& db, Release& published) {
+  try {
+    load_overlay(db, published);
+  } catch (const std::exception& exception) {
+    if (is_local_failure(exception)) throw;
+    mark_unloadable(published, exception.what());
+  }
 }
 
 Revision find_published_content_id(Database& db, const std::string& address, Revision release_revision) {

@@ -21,12 +21,7 @@ Result<> read_shard_rows(Database& database, const std::string& start, std::stri
   const auto visit = [&](Release& release, std::string_view zstd_frame) {
     if (!overlays.empty() && overlays.front() == release.address_text) {
       overlays.pop_front();
-      try {
-        load_overlay(database, release);
-      } catch (const std::exception& exception) {
-        if (is_local_failure(exception)) throw;
-        mark_unloadable(release, exception.what());
-      }
+      load_overlay_or_mark(database, release);
     }
     return visitor(release, zstd_frame);
   };

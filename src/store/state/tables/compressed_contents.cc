@@ -1,6 +1,7 @@
 #include "store/state/tables/compressed_contents.h"
 
 #include <ranges>
+#include <utility>
 #include <vector>
 
 #include "base/compression.h"
@@ -11,6 +12,8 @@ namespace {
 
 // A release's other rows take about this much space, so compressing smaller contents would only cost time.
 constexpr std::uint64_t kMinCompressBytes = 1000;
+// Smaller contents compress to less than that, so rewriting them as deltas would only cost time too.
+constexpr std::uint64_t kMinDeltaBytes = 2000;
 // Larger than any content. Limits what a corrupt frame can allocate.
 constexpr std::size_t kMaxDecompressedBytes = 256u << 20;
 
@@ -27,8 +30,7 @@ std::optional<ContentRow> find_content_row(Database& db, std::uint64_t release_i
 }
 
 void insert_content_row(Database& db, const ContentRow& row) {
-  db.execute("INSERT INTO compressed_content VALUES (?, ?, ?, ?)", row.release_id, row.base, row.dependents,
-             Blob{row.frame});
+  db.defer_insert("compressed_content", {row.release_id, row.base, row.dependents, Blob{row.frame}});
 }
 
 void delete_content_row(Database& db, std::uint64_t release_id) {
@@ -68,19 +70,17 @@ std::optional<ContentRow> find_dependent(Database& db, std::uint64_t release_id)
 
 }  // namespace
 
-bool is_compressible(std::uint64_t size_bytes, bool is_secret) {
-  return size_bytes >= kMinCompressBytes && !is_secret;
-}
-
 bool should_compress(std::string_view content, bool is_secret) {
-  return is_compressible(content.size(), is_secret) && !content.contains(kEncryptedValuePrefix);
+  return content.size() >= kMinCompressBytes && !is_secret && !content.contains(kEncryptedValuePrefix);
 }
 
-void add_compressed_content(Database& db, std::uint64_t release_id, std::string_view content,
-                            std::optional<std::uint64_t> previous_release_id) {
-  const std::uint64_t dependents =
-      previous_release_id ? convert_to_delta(db, *previous_release_id, release_id, content) : 0;
-  insert_content_row(db, {.release_id = release_id, .dependents = dependents, .frame = zstd_compress(content)});
+std::string add_compressed_content(Database& db, std::uint64_t release_id, std::string_view content,
+                                   const std::optional<LatestRelease>& previous_release) {
+  ContentRow row{.release_id = release_id, .frame = zstd_compress(content)};
+  if (previous_release && previous_release->size_bytes >= kMinDeltaBytes)
+    row.dependents = convert_to_delta(db, previous_release->release_id, release_id, content);
+  insert_content_row(db, row);
+  return std::move(row.frame);
 }
 
 void delete_compressed_content(Database& db, std::uint64_t release_id) {

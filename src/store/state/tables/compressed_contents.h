@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "model/types.h"
+#include "store/state/apply/latest_release_cache.h"
 #include "store/state/sqlite/database.h"
 
 namespace cc::state {
@@ -17,17 +18,15 @@ namespace cc::state {
 // Reading any content takes one standalone frame and at most this many deltas.
 constexpr std::uint64_t kMaxDeltaChainLength = 31;
 
-// Returns true if a content of this size may be stored in the table. Secrets never are, because the compressed size
-// would leak information.
-bool is_compressible(std::uint64_t size_bytes, bool is_secret);
-// Like is_compressible(), but also excludes contents with encrypted values, which a key rotation must be able to find
-// and replace in the table `release`.
+// Returns true if the content belongs in the table. Secrets never do, because the compressed size would leak
+// information. Nor do contents with encrypted values, which a key rotation must find and replace in the table
+// `release`.
 bool should_compress(std::string_view content, bool is_secret);
 
-// Stores the content of a release. Pass the config's previous release if that may have a row; it is converted to a
-// delta if this saves enough space.
-void add_compressed_content(Database& db, std::uint64_t release_id, std::string_view content,
-                            std::optional<std::uint64_t> previous_release_id);
+// Stores the content of a release, and returns its zstd frame. The config's previous release is converted to a delta if
+// this saves enough space.
+std::string add_compressed_content(Database& db, std::uint64_t release_id, std::string_view content,
+                                   const std::optional<LatestRelease>& previous_release);
 
 // Deletes the release's content, if it has a row. A delta based on it is first made standalone, so all other contents
 // stay readable. Call it before deleting the row in `release`.

@@ -124,13 +124,19 @@ Result<> visit_encrypted_items(Database& db, const std::function<Result<>(Encryp
   return {};
 }
 
-void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string_view expected_sha256) {
+void EncryptedItemWriter::replace(const EncryptedItem& item, std::string_view expected_sha256) {
   const auto stored = std::ranges::find(kEncryptedColumns, item.kind, &EncryptedColumn::kind);
   if (stored == kEncryptedColumns.end()) return;
+  if (!statements_ || statements_->kind != item.kind) {
+    statements_.emplace(Statements{
+        .kind = item.kind,
+        .select =
+            db_.prepare(fmt::format("SELECT * FROM ({}) WHERE key = ?1 AND name = ?2 AND number = ?3", stored->select)),
+        .update = db_.prepare(std::string(stored->update))});
+  }
+  auto& [kind, select, update] = *statements_;
   std::string cell;
   {
-    SQLite::Statement select =
-        db.prepare(fmt::format("SELECT * FROM ({}) WHERE key = ?1 AND name = ?2 AND number = ?3", stored->select));
     bind_item(select, item);
     RowCursor rows(select);
     if (!rows.next()) return;
@@ -142,15 +148,15 @@ void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string
     cell = replace_in_cell(item, old->bytes, rows.get_string(3));
   }
   const std::string checksum = sha256_hex(cell);
-  SQLite::Statement update = db.prepare(std::string(stored->update));
+  const RowCursor reset_after(update);
   bind_item(update, item);
   update.bind(4, static_cast<const void*>(cell.data()), static_cast<int>(cell.size()));
   if (update.getBindParameterCount() >= 5) update.bind(5, md5_hex(cell));
   if (update.getBindParameterCount() >= 6) update.bind(6, checksum);
   update.exec();
   if (item.kind == ItemKind::release)
-    db.execute("UPDATE imported SET sha256 = ? WHERE key = ? AND sha256 = ?", checksum, item.key,
-               to_hex(expected_sha256));
+    db_.execute("UPDATE imported SET sha256 = ? WHERE key = ? AND sha256 = ?", checksum, item.key,
+                to_hex(expected_sha256));
 }
 
 }  // namespace cc::state

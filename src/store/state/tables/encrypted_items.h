@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string_view>
 
 #include "base/result.h"
@@ -14,8 +15,23 @@ namespace cc::state {
 // Calls `visitor` for every item. Stops at its first error and returns it.
 Result<> visit_encrypted_items(Database& db, const std::function<Result<>(EncryptedItem&)>& visitor);
 
-// Replaces the item's stored bytes and their checksums. Does nothing unless the stored bytes have the same length and
-// the binary digest `expected_sha256`, so it cannot overwrite a change made since the item was read.
-void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string_view expected_sha256);
+// Replaces items within one command, and prepares the statements once for each run of items of the same kind. `db` must
+// outlive it.
+class EncryptedItemWriter {
+ public:
+  explicit EncryptedItemWriter(Database& db) : db_(db) {}
+
+  // Replaces the item's stored bytes and their checksums. Does nothing unless the stored bytes have the same length and
+  // the binary digest `expected_sha256`, so it cannot overwrite a change made since the item was read.
+  void replace(const EncryptedItem& item, std::string_view expected_sha256);
+
+ private:
+  struct Statements {
+    EncryptedItem::Kind kind;
+    SQLite::Statement select, update;
+  };
+  Database& db_;
+  std::optional<Statements> statements_;
+};
 
 }  // namespace cc::state

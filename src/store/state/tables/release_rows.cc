@@ -49,6 +49,8 @@ void delete_releases_up_to(ApplyContext& context, std::uint64_t config_id, Relea
 
 std::optional<LatestRelease> find_latest_release(ApplyContext& context, const std::string& address) {
   if (const LatestRelease* known = context.apply_state.latest_releases.find(address)) return *known;
+  // The next query flushes the deferred releases, which an import of new configs would then write one at a time.
+  if (!context.db.query("SELECT 1 FROM config WHERE key = ?", address).next()) return std::nullopt;
   RowCursor rows = context.db.query(
       "SELECT c.number, c.version, c.deleted, r.revision, r.format, r.md5, r.sha256, r.size, r.secret, c.created, "
       "c.flags, c.release, r.declared_type, r.encrypted_data_key FROM config c "
@@ -172,9 +174,9 @@ std::string resolve_declared_type(const std::optional<LatestRelease>& previous_r
   return release.declared_type == format ? "" : release.declared_type;
 }
 
-std::uint64_t write_release_rows(ApplyContext& context, const std::optional<LatestRelease>& previous_release,
-                                 Release& release, std::optional<std::uint64_t> consul_flags,
-                                 const Authorship& authorship) {
+std::string write_release_rows(ApplyContext& context, const std::optional<LatestRelease>& previous_release,
+                               Release& release, std::optional<std::uint64_t> consul_flags,
+                               const Authorship& authorship) {
   const std::uint64_t id = ++context.apply_state.last_release_id;
   const std::uint64_t config_id = previous_release ? previous_release->config_id : id;
   const ReleaseNumber last = previous_release ? previous_release->number : 0;
@@ -197,12 +199,8 @@ std::uint64_t write_release_rows(ApplyContext& context, const std::optional<Late
     context.db.defer_insert("release",
                             {id, config_id, values..., compressed ? Blob{} : Blob{release.content.unchecked_bytes()}});
   });
-  if (compressed) {
-    const bool follows_compressed =
-        previous_release && is_compressible(previous_release->size_bytes, previous_release->is_secret);
-    add_compressed_content(context.db, id, release.content.unchecked_bytes(),
-                           follows_compressed ? std::optional(previous_release->release_id) : std::nullopt);
-  }
+  std::string frame =
+      compressed ? add_compressed_content(context.db, id, release.content.unchecked_bytes(), previous_release) : "";
   if (previous_release) {
     context.db.defer_update(
         "config", "UPDATE config SET version = ?, deleted = ?, release = ?, created = ?, flags = ? WHERE key = ?",
@@ -230,14 +228,14 @@ std::uint64_t write_release_rows(ApplyContext& context, const std::optional<Late
                                                                  .consul_flags = release.consul_flags,
                                                                  .declared_type = release.declared_type,
                                                                  .encrypted_data_key = release.encrypted_data_key});
-  return id;
+  return frame;
 }
 
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& previous_release, Release release,
                  std::optional<std::uint64_t> consul_flags, const std::optional<Authorship>& authorship) {
   release.change_number = assign_change(context, release);
-  write_release_rows(context, previous_release, release, consul_flags,
-                     authorship.value_or(Authorship{context.author(), context.now()}));
+  std::string frame = write_release_rows(context, previous_release, release, consul_flags,
+                                         authorship.value_or(Authorship{context.author(), context.now()}));
   if (context.apply_state.addresses_with_overlay.contains(release.address_text))
     context.touched_configs.try_emplace(release.address_text);
 
@@ -251,8 +249,9 @@ void add_release(ApplyContext& context, const std::optional<LatestRelease>& prev
   published.set_sha256(release.sha256);
   published.set_format(std::string(to_string(release.format)));
   published.set_size(release.content.size());
-  context.apply_state.pending_changes.events.push_back(
-      {.revision = release.revision, .release = std::make_shared<const Release>(std::move(release))});
+  context.apply_state.pending_changes.events.push_back({.revision = release.revision,
+                                                        .release = std::make_shared<const Release>(std::move(release)),
+                                                        .zstd_frame = std::move(frame)});
 }
 
 bool is_published(const std::optional<LatestRelease>& latest_release) {

@@ -70,11 +70,11 @@ struct Authorship {
 // the config's current flags, and `authorship` to the command's.
 void add_release(ApplyContext& context, const std::optional<LatestRelease>& previous_release, Release release,
                  std::optional<std::uint64_t> consul_flags = {}, const std::optional<Authorship>& authorship = {});
-// Writes the release without notifying clients, and returns its ID. The same command must then call add_release() for
-// the config.
-std::uint64_t write_release_rows(ApplyContext& context, const std::optional<LatestRelease>& previous_release,
-                                 Release& release, std::optional<std::uint64_t> consul_flags,
-                                 const Authorship& authorship);
+// Writes the release without notifying clients, and returns the zstd frame of its content, or "". The same command must
+// then call add_release() for the config.
+std::string write_release_rows(ApplyContext& context, const std::optional<LatestRelease>& previous_release,
+                               Release& release, std::optional<std::uint64_t> consul_flags,
+                               const Authorship& authorship);
 
 bool is_published(const std::optional<LatestRelease>& latest_release);
 // Returns {"version":…,"revision":…,"format":…,"size":…,"md5":…,"sha256":…}, or "" if the config is not published. A
