@@ -32,7 +32,7 @@ from common import (
 )
 from company import MAIN, PLAIN, SHARED, Builder, Company, Request, config_address, format_time, forwarded_for, send_all
 from harness.client import Client, log_in
-from harness.node import ADMIN_PASSWORD, Node
+from harness.node import ADMIN_PASSWORD, Node, wait_until
 from installations import SETTINGS, Installation, programs, wait_idle
 
 APPLICATIONS = 3000  # the size that the guards are for
@@ -384,6 +384,31 @@ def measure_rollback(installation, directory, options):
     yield Figure(description, beside / alone, "×", guard=2, note=f"{beside:,.1f} ms, alone {alone:.1f} ms")
 
 
+@compare_builds
+def measure_stalls(installation, directory, options):
+    admin = installation.admin
+    query = {parameter_name(admin, "scope"): "staging", "to": installation.facts["halfway"]}
+    before = installation.log_seconds()
+    revision = admin.post("/v1/rollback", query=query, expect=200).json()["revision"]
+    cost = (installation.log_seconds() - before) * 1000
+    admin.post(f"/v1/revisions/{revision}/rollback", expect=200)  # for the next run with --keep
+    yield Figure("the rollback of an environment: publishes wait", cost, guard=300 * installation.scale)
+
+    # The last step of a rotation rewrites this file. Asking for its status would scan the whole state each time.
+    marker = installation.node.data / "only-key"
+    marker.unlink(missing_ok=True)
+    admin.post("/v1/encryption/rotate", expect=200)
+    waits = []
+
+    def publish_until_retired():
+        address, content = f"test/{installation.company.measured}/default/serial.txt", str(time.time_ns())
+        waits.append(installation.measure_once(lambda: admin.publish(address, content), time.monotonic))
+        return marker.exists()
+
+    wait_until(publish_until_retired, "the old key is retired", 600 * installation.scale)
+    yield Figure("the slowest publish during a key rotation, elapsed", max(waits), guard=250 * installation.scale)
+
+
 # --- sizes, and the start ---
 
 
@@ -503,5 +528,6 @@ MEASUREMENTS = {
     "publishes": measure_publishes,
     "start": measure_start,
     "others": measure_others,
+    "stalls": measure_stalls,
     "soak": growth.measure_soak,
 }
