@@ -1,8 +1,8 @@
 # How much a library is optimized: cc_library(<name> OPTIMIZE <level>). Optimizing takes half of the compile time.
 #
 #   level      script/server       script/package       for
-#   full       -O2                 the same             small libraries whose loops run for each request
-#   (default)  -O2, less inlining  the same
+#   full       -O2                 -O2                  small libraries whose loops run for each request
+#   (default)  -O2, less inlining  -O2
 #   package    -O0                 -O2, less inlining   libraries that no read, watch or publish runs
 option(CC_OPTIMIZE_ALL "Optimize all libraries, as in the packages" OFF)
 
@@ -19,7 +19,7 @@ endif()
 function(cc_optimize name level)
   if(NOT level MATCHES "^(full|package|)$")
     message(FATAL_ERROR "${name}: OPTIMIZE is `full` or `package`, not `${level}`")
-  elseif(CC_UNOPTIMIZED AND level STREQUAL "full")
+  elseif(CC_UNOPTIMIZED AND (level STREQUAL "full" OR (CC_OPTIMIZE_ALL AND NOT level)))
     set_property(GLOBAL APPEND PROPERTY CC_FULLY_OPTIMIZED ${name})
   elseif(CC_UNOPTIMIZED AND level STREQUAL "package" AND NOT CC_OPTIMIZE_ALL)
     set_source_files_properties(${ARGN} PROPERTIES COMPILE_OPTIONS "${CC_UNOPTIMIZED}")
