@@ -344,7 +344,7 @@ void ConfigView::assert_owner_thread() const {
 
 void ConfigView::load(std::span<const PackedReleasePtr> releases, Revision revision) {
   assert_owner_thread();
-  ++load_generation_;
+  ++load_count_;
   impl_->loading.reset();
   impl_->by_address = {};
   impl_->by_address.reserve(releases.size());
@@ -447,7 +447,7 @@ void ConfigView::rewrite(const PackedReleasePtr& release) {
   const PackedRelease* const existing = impl_->by_address.find(release->address());
   if (existing == nullptr || existing->last_change_revision() != release->last_change_revision()) return;
   impl_->replace(existing, release);
-  ++load_generation_;
+  ++rewrite_count_;
 }
 
 void ConfigView::remove_tombstone(std::string_view address, Revision revision) {
@@ -509,7 +509,7 @@ std::uint64_t ConfigView::content_bytes() const {
 
 std::uint64_t ConfigView::prefix_generation(std::string_view prefix) const {
   assert_owner_thread();
-  return load_generation_ + impl_->change_counters.get(prefix);
+  return load_count_ + impl_->change_counters.get(prefix);
 }
 
 // Scans the address index and the revision index in lockstep, and uses whichever scan finishes first. The cost is thus

@@ -127,7 +127,7 @@ class ConfigView {
   std::uint64_t prefix_generation(std::string_view prefix) const;
   // Increases with each load() and rewrite(). An address and a revision identify a release only while this stays the
   // same.
-  std::uint64_t load_generation() const { return load_generation_; }
+  std::uint64_t load_generation() const { return load_count_ + rewrite_count_; }
 
   struct ChangeBatch {
     std::vector<ReleasePtr> releases;  // Oldest first, without duplicates. A revision is never split across batches.
@@ -181,7 +181,7 @@ class ConfigView {
   struct Impl;
   std::unique_ptr<Impl> impl_;
   Revision revision_ = 0;
-  std::uint64_t load_generation_ = 0;
+  std::uint64_t load_count_ = 0, rewrite_count_ = 0;
   std::thread::id owner_thread_;
 };
 

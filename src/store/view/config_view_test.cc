@@ -87,7 +87,7 @@ TEST(View, ServesLoadedAndChangedReleases) {
   EXPECT_EQ(view.config_count(), 3u);
 }
 
-TEST(View, SharesOneCopyOfAFrequentlyReadReleaseUntilItChanges) {
+TEST(View, KeepsOneCopyOfAFrequentlyReadLargeReleaseUntilItChanges) {
   const auto published = [](Revision revision, std::string content) {
     Release created = *make_release("a", revision, std::move(content));
     created.md5 = md5_hex(created.content.unchecked_bytes());
@@ -96,15 +96,16 @@ TEST(View, SharesOneCopyOfAFrequentlyReadReleaseUntilItChanges) {
     return std::make_shared<const Release>(std::move(created));
   };
   ConfigView view;
-  load_view(view, {published(1, "old")}, 1);
-  const ReleasePtr first = view.find("a");
+  const std::string padding(SharedContent::kMinBytesToShare, ' ');
+  load_view(view, {published(1, "old" + padding)}, 1);
+  std::weak_ptr<const Release> last_read;
   for (int i = 0; i < 10; ++i)
-    EXPECT_TRUE(is_same_release(view.find("a"), first));
-  const ReleasePtr before = view.find("a");
+    last_read = view.find("a");
+  const ReleasePtr before = last_read.lock();
   EXPECT_EQ(view.find("a"), before);
 
-  apply_events(view, {{.revision = 2, .release = published(2, "new")}});
-  EXPECT_EQ(view.find("a")->content.unchecked_bytes(), "new");
+  apply_events(view, {{.revision = 2, .release = published(2, "new" + padding)}});
+  EXPECT_EQ(view.find("a")->content.unchecked_bytes(), "new" + padding);
   EXPECT_FALSE(is_same_release(view.find("a"), before));
   EXPECT_EQ(view.find_packed("a")->revision(), 2u);
   EXPECT_EQ(view.find_packed("b"), nullptr);

@@ -238,7 +238,7 @@ Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySourc
     ++out.equal_count;
   }
   if (is_hidden) return read_cost;
-  if (!before.release || !after.release || before.release == after.release)
+  if (!before.release || !after.release || view::is_same_release(before.release, after.release))
     return read_cost + size_or_zero(before.release) + size_or_zero(after.release);
   // Only aliases let a text have more keys than bytes. Measuring all other texts would parse them once more.
   const auto diff_cost = [&](const Release& release) -> std::uint64_t {
