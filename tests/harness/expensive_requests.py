@@ -121,6 +121,7 @@ def expensive_changes(admin):
     too_large = f"password: {encrypted}\n{large}"
     return {
         "publish of small YAML": ("PUT", f"/v1/configs/{PREFIX}published.yaml", small),
+        "publish with many warnings": ("PUT", f"/v1/configs/{PREFIX}warned.yaml", "[" + "no," * 600 + "1]"),
         "publish of aliases": ("PUT", f"/v1/configs/{PREFIX}published.yaml", aliases(5)),
         "publish of aliases in a set": ("PUT", f"/v1/configs/{PREFIX}published.yaml", in_set),
         "publish with an encrypted value": ("PUT", f"/v1/configs/{PREFIX}sealed.yaml", with_value + "n: {n}\n"),

@@ -71,12 +71,24 @@ def test_io_thread_does_not_parse_the_published_config_for_a_small_publish(node,
 
 
 @pytest.mark.unsanitized
-def test_io_thread_leaves_the_checks_of_many_small_publishes_to_a_worker(node, admin, changes):
-    responses = repeat_request(changes["publish of small YAML"], node.port, admin.token, [200, 201])
+def test_io_thread_leaves_the_slow_checks_of_small_publishes_to_a_worker(node, admin, changes):
+    responses = repeat_request(changes["publish with many warnings"], node.port, admin.token, [200, 201])
     before = cpu_time(node)
     while (used := cpu_time(node) - before).total() < 300e6:
         next(responses)
     assert used["cc-io"] < used.total() / 2, used
+
+
+@pytest.mark.unsanitized
+def test_ordinary_small_publishes_need_no_worker(make_node):
+    node = make_node()
+    content = "n={n}\n" + "".join(f"service{number}.host=host{number}.internal\n" for number in range(80))
+    responses = repeat_request(("PUT", "/v1/kv/dev/shop/default/a.properties", content), node.port, log_in(node).token)
+    before = cpu_time(node)
+    for _ in range(1000):
+        next(responses)
+    used = cpu_time(node) - before
+    assert used["cc-validate"] < used["cc-io"] / 10 and used["cc-background"] < used["cc-io"], used
 
 
 def test_search_on_a_worker_finds_the_same_sources(node):

@@ -35,11 +35,6 @@ struct ThreadUsage {
 };
 thread_local ThreadUsage last_usage;  // as of the last call of throttle_background_work()
 
-nanoseconds thread_cpu_time() {
-  timespec cpu_time{};
-  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &cpu_time);
-  return std::chrono::seconds(cpu_time.tv_sec) + nanoseconds(cpu_time.tv_nsec);
-}
 long count_preemptions() {
   rusage usage{};
   ::getrusage(RUSAGE_THREAD, &usage);
@@ -53,6 +48,12 @@ ThreadUsage sample_thread_usage() {
 }
 
 }  // namespace
+
+nanoseconds thread_cpu_time() {
+  timespec cpu_time{};
+  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &cpu_time);
+  return std::chrono::seconds(cpu_time.tv_sec) + nanoseconds(cpu_time.tv_nsec);
+}
 
 void set_thread_background_priority() {
   constexpr int kNice = 10;  // 1/9 of the share of an ordinary thread

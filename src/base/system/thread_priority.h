@@ -1,7 +1,12 @@
 // Scheduling of threads, and throttling of background work.
 #pragma once
 
+#include <chrono>
+
 namespace cc {
+
+// Returns the CPU time that the calling thread has used. It takes a system call.
+std::chrono::nanoseconds thread_cpu_time();
 
 // Lowers the priority of the calling thread. Without privileges this cannot be undone: use it for threads that do
 // nothing else.

@@ -173,6 +173,7 @@ struct ServiceContext : ServiceSettings, SharedDependencies {
   // Separate from response_queues, because a slow source selection holds its ticket while it waits in those.
   ResponseWaitersByOwner property_source_queues{};
   CpuBudget cpu_budget{};
+  CpuBudget check_budget{};  // only for content checks that were unusually slow
   WatchMemoryBudget watch_memory{};
 
   // Caches and counters.

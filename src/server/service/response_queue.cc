@@ -64,18 +64,22 @@ Task<Result<>> ResponseQueueTicket::await_turn_and_run(std::function<void()> job
 
 void CpuBudget::run_and_charge(const Clock& clock, const identity::QuotaOwner& owner,
                                const std::function<void()>& job) {
+  const SteadyTime start = clock.now();
+  job();
+  charge(clock, owner, clock.now() - start);
+}
+
+void CpuBudget::charge(const Clock& clock, const identity::QuotaOwner& owner, SteadyTime::duration cost) {
   constexpr int kCostFactor = 200;
   constexpr std::size_t kMinSweepThreshold = 1024;
   constexpr std::chrono::minutes kMaxDebt{1};
-  const SteadyTime start = clock.now();
-  job();
   const SteadyTime now = clock.now();
   if (refilled_at_.size() >= sweep_threshold_) {
     std::erase_if(refilled_at_, [&](const auto& entry) { return entry.second <= now; });
     sweep_threshold_ = std::max(kMinSweepThreshold, 2 * refilled_at_.size());
   }
   SteadyTime& refilled_at = refilled_at_[owner];
-  refilled_at = std::min<SteadyTime>(std::max(refilled_at, start) + kCostFactor * (now - start), now + kMaxDebt);
+  refilled_at = std::min<SteadyTime>(std::max(refilled_at, now - cost) + kCostFactor * cost, now + kMaxDebt);
 }
 
 bool CpuBudget::is_exhausted(const Clock& clock, const identity::QuotaOwner& owner) const {

@@ -65,6 +65,7 @@ class CpuBudget {
  public:
   // Runs `job` and charges its duration to `owner`.
   void run_and_charge(const Clock& clock, const identity::QuotaOwner& owner, const std::function<void()>& job);
+  void charge(const Clock& clock, const identity::QuotaOwner& owner, SteadyTime::duration cost);
   // Returns true if the owner has recently used more than 0.5% of the thread's time, and more than 5 ms. Its jobs must
   // then queue.
   bool is_exhausted(const Clock& clock, const identity::QuotaOwner& owner) const;

@@ -1,8 +1,11 @@
 #include "server/service/checks/content_check.h"
 
+#include <chrono>
+
 #include <boost/json.hpp>
 
 #include "base/crypto/crypto.h"
+#include "base/system/thread_priority.h"
 #include "base/text/text.h"
 #include "documents/formats/format.h"
 #include "model/name_validation.h"
@@ -17,6 +20,8 @@ namespace {
 
 // A smaller document is parsed in a few milliseconds. A smaller text needs no worker.
 constexpr std::size_t kLargeContentBytes = 32 * 1024;
+// About the time slice that writes get in each round of an I/O thread anyway.
+constexpr std::chrono::microseconds kFreeCheckTime{300};
 
 // Rules can ask for a check in another format than the declared one.
 bool needs_only_declared_format(const ContentPolicy& policy) {
@@ -96,11 +101,16 @@ Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, c
                                                      std::string_view content, std::string_view display_name) {
   if (needs_only_declared_format(policy) && format == ConfigFormat::text && content.size() < kLargeContentBytes)
     co_return check_content(policy, format, content, display_name);
-  if (needs_only_declared_format(policy) ? is_cheap_to_validate(format, content)
-                                         : policy.schemas.empty() && is_cheap_to_parse(content)) {
-    Result<ContentCheckResult> checked;
-    CO_TRYV(co_await run_with_cpu_budget(services, ctx,
-                                         [&] { checked = check_content(policy, format, content, display_name); }));
+  const bool is_small = needs_only_declared_format(policy) ? is_cheap_to_validate(format, content)
+                                                           : policy.schemas.empty() && is_cheap_to_parse(content);
+  // A usual check costs less than the way to a worker and back. But one with many warnings takes milliseconds, and
+  // queueing those on this thread would not help: other owners' reads would still wait for one.
+  const identity::QuotaOwner owner = ctx.quota_owner();
+  if (is_small && !services.check_budget.is_exhausted(services.clock, owner)) {
+    const std::chrono::nanoseconds started_at = thread_cpu_time();  // Being preempted is not the owner's fault.
+    Result<ContentCheckResult> checked = check_content(policy, format, content, display_name);
+    if (const auto excess = thread_cpu_time() - started_at - kFreeCheckTime; excess.count() > 0)
+      services.check_budget.charge(services.clock, owner, excess);
     co_return checked;
   }
   co_return co_await run_on_worker(
