@@ -1,7 +1,7 @@
 # How much a library is optimized: cc_library(<name> OPTIMIZE <level>). Optimizing takes half of the compile time.
 #
 #   level      script/server       script/package       for
-#   full       -O2                 -O2                  small libraries whose loops run for each request
+#   full       -O2                 -O2                  libraries whose loops run for each request
 #   (default)  -O2, less inlining  -O2
 #   package    -O0                 -O2, less inlining   libraries that no read, watch or publish runs
 option(CC_OPTIMIZE_ALL "Optimize all libraries, as in the packages" OFF)

@@ -1,1 +1,1 @@
-cc_library(documents EXTERNAL PkgConfig::yaml EXPAT::EXPAT)
+cc_library(documents OPTIMIZE full EXTERNAL PkgConfig::yaml EXPAT::EXPAT)
