@@ -2,6 +2,7 @@
 
 #include <array>
 #include <chrono>
+#include <limits>
 #include <memory>
 
 #include <openssl/evp.h>
@@ -9,6 +10,7 @@
 #include <sodium.h>
 #include <zlib.h>
 
+#include "base/check.h"
 #include "base/little_endian.h"
 
 namespace cc {
@@ -145,7 +147,12 @@ std::string to_hex(std::string_view bytes) {
 }
 
 std::string to_base64(std::string_view bytes) {
-  return encode_base64(bytes, sodium_base64_VARIANT_ORIGINAL);
+  // Consul's protocol encodes each content that is read, and OpenSSL is several times as fast as libsodium.
+  CHECK(bytes.size() <= std::numeric_limits<int>::max() / 2, bytes.size());
+  std::string out((bytes.size() + 2) / 3 * 4, '\0');
+  EVP_EncodeBlock(reinterpret_cast<unsigned char*>(out.data()), reinterpret_cast<const unsigned char*>(bytes.data()),
+                  static_cast<int>(bytes.size()));
+  return out;
 }
 std::optional<std::string> from_base64(std::string_view text) {
   return decode_base64(text, sodium_base64_VARIANT_ORIGINAL);

@@ -54,6 +54,13 @@ bool try_set_cached_body(service::ServiceContext& services, const http::Request&
   return true;
 }
 
+bool is_worth_caching(const http::Request& request, std::uint64_t content_bytes) {
+  // Compressing is far slower than encoding. The body for this much content is too short to be compressed.
+  constexpr std::uint64_t kMaxUncompressedContentBytes = 512;
+  const bool may_compress = request.preferred_encoding != http::ContentEncoding::identity;
+  return content_bytes > (may_compress ? kMaxUncompressedContentBytes : service::kCacheBypassThresholdBytes);
+}
+
 Task<Result<http::Response>> make_cached_response(service::ServiceContext& services, http::Request& request,
                                                   http::Response response, CachedBodySpec body_spec) {
   if (try_set_cached_body(services, request, body_spec.cache_key, response)) co_return response;

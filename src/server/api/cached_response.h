@@ -26,6 +26,9 @@ struct CachedBodySpec {
 // done once per published release.
 identity::QuotaOwner application_quota_owner(const service::ServiceContext& services, const ConfigAddress& address);
 
+// Returns false if a body that only encodes this much content is better built for each request.
+bool is_worth_caching(const http::Request& request, std::uint64_t content_bytes);
+
 // Completes `response`, which already has its status and headers, with the body in an encoding that the client accepts.
 // Bodies with secrets are never compressed: their size would help an attacker who controls another part to guess them.
 //

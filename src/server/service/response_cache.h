@@ -43,8 +43,8 @@ using ResponseBuilder = std::function<Result<CachedResponse>()>;
 Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::QuotaOwner& owner,
                                                       const ResponseCacheKey& key, std::uint64_t estimated_bytes,
                                                       const ResponseBuilder& builder);
-// Below this size, encoding the content is faster than a cache lookup.
-inline constexpr std::size_t kCacheBypassThresholdBytes = 512;
+// Up to this size, encoding the content is about as fast as a lookup in a full cache.
+inline constexpr std::size_t kCacheBypassThresholdBytes = 2048;
 // Returns the cached response without waiting, or null if there is none or an error was cached.
 CachedResponsePtr find_cached_response(ServiceContext& services, const ResponseCacheKey& key);
 

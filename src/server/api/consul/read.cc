@@ -56,7 +56,7 @@ Task<http::Response> value_response(service::ServiceContext& services, http::Req
     response.add_header_lines(kSandboxHeaderLine).set_release_body(std::move(release));
     return make_ready_task(std::move(response));
   }
-  if (release->content.size() > service::kCacheBypassThresholdBytes)
+  if (is_worth_caching(request, release->content.size()))
     return cached_value_response(services, request, std::move(release), read_options.pretty);
   return make_ready_task(make_read_response(services, 200, release->revision)
                              .set_body(value_json(request, *release, read_options.pretty)));

@@ -231,7 +231,7 @@ Task<Result<http::Response>> handle_txn(service::ServiceContext& services, Optio
   if (outcome.change) add_gray_releases_header(response, *outcome.change);
   const std::uint64_t bytes =
       outcome.plan.value_bytes + outcome.plan.results.size() * service::kEstimatedResponseBytesPerItem;
-  if (!outcome.change && bytes > service::kCacheBypassThresholdBytes) {
+  if (!outcome.change && is_worth_caching(request, bytes)) {
     request.response_reservation.release();  // a shared body is not counted for each request
     co_return co_await make_cached_response(
         services, request, std::move(response),

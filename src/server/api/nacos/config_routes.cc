@@ -41,7 +41,7 @@ Task<Result<http::Response>> get_config(HttpExchange& exchange) {
     record_instance_read(services, request, ctx, *release, kProtocol.name, ConditionalReadMode::infer_from_header,
                          parameters.config_id().to_requested_names());
   http::Response response;
-  if (release && version != ApiVersion::v1 && release->content.size() > service::kCacheBypassThresholdBytes) {
+  if (release && version != ApiVersion::v1 && is_worth_caching(request, release->content.size())) {
     CachedBodySpec body{
         .cache_key = service::ResponseCacheKey(version == ApiVersion::v2 ? "nacos v2" : "nacos v3"),
         .quota_owner = ctx.quota_owner(),

@@ -107,9 +107,11 @@ Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, c
   // queueing those on this thread would not help: other owners' reads would still wait for one.
   const identity::QuotaOwner owner = ctx.quota_owner();
   if (is_small && !services.check_budget.is_exhausted(services.clock, owner)) {
-    const std::chrono::nanoseconds started_at = thread_cpu_time();  // Being preempted is not the owner's fault.
+    const SteadyTime started_at = services.clock.now();
+    const std::chrono::nanoseconds cpu_before = thread_cpu_time();  // Being preempted is not the owner's fault.
     Result<ContentCheckResult> checked = check_content(policy, format, content, display_name);
-    if (const auto excess = thread_cpu_time() - started_at - kFreeCheckTime; excess.count() > 0)
+    if (services.clock.now() - started_at <= kFreeCheckTime) co_return checked;
+    if (const auto excess = thread_cpu_time() - cpu_before - kFreeCheckTime; excess.count() > 0)
       services.check_budget.charge(services.clock, owner, excess);
     co_return checked;
   }

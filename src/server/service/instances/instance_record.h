@@ -129,7 +129,7 @@ struct InstanceRecord {
   Timestamp first_seen_at{}, last_seen_at{}, last_alive_at{};
   Timestamp watching_since{};
   // Oldest first. The first period absorbs those that are dropped, so a gap between two periods is always real.
-  boost::container::static_vector<ActivePeriod, kMaxActivePeriods> active_periods{};
+  std::vector<ActivePeriod> active_periods{};  // at most kMaxActivePeriods
   // Reads between waits, oldest first.
   boost::container::static_vector<Timestamp, kMaxInitialReads> initial_read_times{};
   std::uint32_t open_wait_count = 0;  // if there are any, the last period lasts until now
