@@ -7,7 +7,6 @@
 
 #include "base/text/text.h"
 #include "cli/i18n.h"
-#include "cli/suggestion.h"
 
 namespace cc::cli {
 namespace {
@@ -21,14 +20,8 @@ bool is_release_ref(std::string_view text) {
 
 Result<ConfigAddress> parse_config_address(std::string_view text) {
   auto address = ConfigAddress::parse(text);
-  if (address) return address;
-  // The cluster is the part that is most often left out.
-  const std::vector<std::string_view> parts = split(text, '/');
-  if (parts.size() != 3 || parts[2] == "default") return usage_error(std::move(address).error());
-  const std::string suggestion = fmt::format("{}/{}/default/{}", parts[0], parts[1], parts[2]);
-  if (!ConfigAddress::parse(suggestion)) return usage_error(std::move(address).error());
-  return usage_error(tr("\"{}\" is not a config address; use environment/application/cluster/name", text) +
-                     format_suggestion(suggestion));
+  if (!address) return usage_error(std::move(address).error());
+  return address;
 }
 
 Result<AddressFilter> parse_address_filter(std::string_view text) {

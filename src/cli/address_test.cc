@@ -50,12 +50,5 @@ TEST(ParseRange, RejectsOtherText) {
   }
 }
 
-TEST(ParseKey, SuggestsTheDefaultCluster) {
-  EXPECT_TRUE(
-      parse_config_address("dev/shop/a.yaml").error().message.ends_with("did you mean \"dev/shop/default/a.yaml\"?"));
-  for (const char* text : {"dev/shop/default", "dev/shop/", "dev/shop"})
-    EXPECT_FALSE(parse_config_address(text).error().message.contains("did you mean")) << text;
-}
-
 }  // namespace
 }  // namespace cc::cli

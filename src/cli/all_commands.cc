@@ -85,7 +85,7 @@ int run_cli(int argc, char** argv) {
                       "  config-center demo                     try it with sample data; leaves nothing behind\n"
                       "  config-center serve                    or run your own node\n"
                       "  config-center login --username admin\n"
-                      "  config-center publish dev/shop/default/application.yaml --file application.yaml",
+                      "  config-center publish dev/shop/application.yaml --file application.yaml",
        .groups = kCommandGroups,
        .options_footer =
            "Verbs: add, list, show, set, delete. Also accepted: create, put, ls, get, update, remove, rm, revoke.\n"

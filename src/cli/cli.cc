@@ -16,6 +16,7 @@
 #include "cli/option_advice.h"
 #include "cli/option_validators.h"
 #include "cli/session.h"
+#include "cli/short_address.h"
 #include "cli/terminal.h"
 #include "cli/usage_errors.h"
 #include "cli/verb_aliases.h"
@@ -134,6 +135,7 @@ int run_cli(int argc, char** argv, const ProgramSpec& program) {
   add_global_options(root, session);
   add_commands(root, session, program, argc > 1 ? argv[1] : "");
   add_verb_aliases(root);
+  accept_short_addresses(root);
   forbid_empty_option_values(root);
   root.footer(program.options_footer +
               "Exit status: 0 success, 1 failure, 2 usage error, 3 a change was stopped or paused.");

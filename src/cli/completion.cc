@@ -1,6 +1,7 @@
 #include "cli/completion.h"
 
 #include <CLI/CLI.hpp>
+#include <fmt/format.h>
 
 #include "base/text/text.h"
 #include "cli/address.h"
@@ -8,6 +9,7 @@
 #include "cli/completion_engine.h"
 #include "cli/option_validators.h"
 #include "cli/session.h"
+#include "cli/short_address.h"
 #include "cli/terminal.h"
 #include "contract/identity/users.h"
 #include "contract/scopes/applications.h"
@@ -80,7 +82,13 @@ std::vector<CompletionCandidate> complete_config_address(Session& session, std::
   // The server filters by complete segments. The incomplete last segment is compared here.
   const auto filter = parse_address_filter(prefix.substr(0, prefix.rfind('/') + 1));
   if (!filter) return {};
-  return complete_path_segment(prefix, server.list_names(kConfigNames, {.filter = *filter, .page = max_page}));
+  std::vector<std::string> addresses = server.list_names(kConfigNames, {.filter = *filter, .page = max_page});
+  for (std::size_t i = 0, count = addresses.size(); i < count; ++i) {
+    const ConfigAddressParts parts = split_config_address(addresses[i]);
+    std::string short_address = fmt::format("{}/{}/{}", parts.environment, parts.application, parts.name);
+    if (expand_short_address(short_address) == addresses[i]) addresses.push_back(std::move(short_address));
+  }
+  return complete_path_segment(prefix, addresses);
 }
 
 std::vector<CompletionCandidate> filter_by_prefix(std::string_view prefix, const std::vector<std::string>& names) {

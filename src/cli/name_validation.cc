@@ -90,7 +90,7 @@ std::optional<UnknownName> find_unknown_cluster(Session& session, const AddressF
   UnknownName unknown{filter.cluster,
                       tr("{}/{} has no cluster \"{}\"", filter.environment, filter.application, filter.cluster),
                       suggest_name(filter.cluster, *known)};
-  // The cluster may have been left out.
+  // A short address cannot name a config whose name has a slash or no dot.
   const KnownNames configs =
       fetch_config_names(session, {filter.environment, filter.application, "default", filter.cluster});
   if (configs && !configs->empty()) unknown.suggestion = "default/" + filter.cluster;
@@ -107,6 +107,14 @@ std::optional<UnknownName> find_unknown_config(Session& session, const AddressFi
   return UnknownName{name,
                      tr("{}/{}/{} has no config \"{}\"", filter.environment, filter.application, filter.cluster, name),
                      suggest_name(name, *known)};
+}
+
+// Whether a config that does not exist was probably a cluster with a dot in its name, which needs a final slash.
+bool is_cluster_taken_for_config(Session& session, const AddressFilter& filter) {
+  if (filter.cluster != "default" || !filter.name_prefix.contains('.')) return false;
+  const KnownNames clusters = extract_names(
+      session.list_all(contract::kListConfigClusters, {filter.environment, filter.application}), kGetItemName);
+  return clusters && !is_unknown_name(clusters, filter.name_prefix);
 }
 
 // Checks the parts of an address from the left, up to the first pattern.
@@ -136,7 +144,10 @@ std::optional<UnknownName> find_unknown_segment(Session& session, const std::str
   if (const auto unknown = find_unknown_cluster(session, *filter)) return with_full_path(*unknown);
   begin += filter->cluster.size() + 1;
   if (!is_name(filter->name_prefix)) return std::nullopt;
-  return find_unknown_config(session, *filter, depth).transform(with_full_path);
+  auto unknown = find_unknown_config(session, *filter, depth).transform(with_full_path);
+  if (unknown && is_cluster_taken_for_config(session, *filter))
+    unknown->suggestion = fmt::format("{}/{}/{}/", filter->environment, filter->application, filter->name_prefix);
+  return unknown;
 }
 
 enum class NameKind { other, scope, prefix, application, user, team, access_key, subscription, schema };

@@ -249,6 +249,7 @@ def test_completion_queries_the_server(cli, admin, address):
     environment, app, _, name = address.split("/")
     assert f"dev/{app}/" in cli("__complete", "get", f"dev/{app}"[:-1]).stdout.split()
     assert address in cli("__complete", "get", f"dev/{app}/default/").stdout.split()
+    assert cli("__complete", "get", f"dev/{app}/").stdout.split() == [f"dev/{app}/{name}", f"dev/{app}/default/"]
     assert cli("__complete", "publish", address, "--format=y").stdout.split() == ["--format=yaml"]
     assert cli("__complete", "user", "show", "adm").stdout.split() == ["admin"]
     assert cli("__complete", "env", "show", "de").stdout.split() == ["dev"]

@@ -38,6 +38,40 @@ def test_publish_get_history_diff_rollback_delete(cli, address, file, tmp_path):
     cli("get", address, expect=1)
 
 
+def test_short_address_names_a_config_in_the_default_cluster(cli, app, file, tmp_path):
+    short, full = f"dev/{app}/application.yaml", f"dev/{app}/default/application.yaml"
+    assert cli.json("publish", short, "--file", file)["address"] == full
+    cli("set", short, "server.port=9090")
+    cli("set", f"dev/{app}/*.yaml", "url=a/b/c.html", "--add")
+    assert cli("get", short, "url").stdout.strip() == "a/b/c.html"
+    for words in (("get",), ("history",), ("list",), ("explain",), ("change", "list"), ("audit", "--target")):
+        assert cli.json(*words, short) == cli.json(*words, full), words
+    assert "+  port: 9090" in cli("diff", short, "1..2").stdout
+    assert full in cli("watch", short, "--initial", "--once").stdout
+    assert "SERVER_PORT=9090" in cli("run", "--from", short, "--", "env").stdout
+    cli("rollback", short, "1")
+    cli("agent", "--once", "--file", f"{short}={tmp_path / 'copy.yaml'}")
+    assert (tmp_path / "copy.yaml").read_text() == CONTENT
+    assert cli.json("promote", short, "staging")["configs"][0]["from"] == full
+    cli("delete", short, "--yes")
+    cli("get", full, expect=1)
+
+
+def test_short_address_is_not_confused_with_a_cluster(cli, admin, app, tmp_path):
+    dotted, plain, no_dot = f"dev/{app}/eu.west/a.yaml", f"dev/{app}/north/a.yaml", f"dev/{app}/default/north"
+    for address in (dotted, plain, no_dot):
+        admin.publish(address, b"a: 1\n")
+    assert [item["address"] for item in cli.json("list", f"dev/{app}/north")] == [plain]
+    assert [item["address"] for item in cli.json("list", f"dev/{app}/eu.west/")] == [dotted]
+    assert "a.yaml" in cli("explain", f"dev/{app}/eu.west/").stdout
+    cli("export", f"dev/{app}/eu.west/", tmp_path / "west")
+    assert (tmp_path / "west/a.yaml").exists()
+    assert f'did you mean "dev/{app}/eu.west/"?' in cli("list", f"dev/{app}/eu.west", expect=1).stderr
+    cli("delete", f"dev/{app}/north", "--yes", expect=2)
+    cli("delete", f"dev/{app}/eu.west", "--yes", expect=1)
+    assert len(cli.json("list", f"dev/{app}")) == 3
+
+
 def test_content_is_passed_through_byte_for_byte(cli, app, tmp_path):
     content = bytes("\ufeff中文\r\nno newline at the end", "utf-8")
     address = f"dev/{app}/default/a.txt"

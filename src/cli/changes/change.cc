@@ -504,7 +504,7 @@ void add_content_options(CLI::App& command, ChangeOptions& options) {
   command
       .add_option(
           "key", options.addresses,
-          "Configs whose drafts to publish: environment/application/cluster/name, or a pattern: 'prod/shop/*/*'")
+          "Configs whose drafts to publish: environment/application[/cluster]/name, or a pattern: 'prod/shop/*/*'")
       ->type_name("CONFIG");
   command.add_option("-f,--file", options.file, "New content of a single config, instead of its draft")
       ->type_name("FILE");
@@ -548,7 +548,7 @@ void add_review_commands(CLI::App& group, Session& session, const std::shared_pt
       ->type_name("COMMENT");
   command->footer(format_examples({
       "config-center change comment 12 \"What is it for?\"",
-      "config-center change comment 12 \"50 is too many\" --on prod/shop/default/application.yaml:2",
+      "config-center change comment 12 \"50 is too many\" --on prod/shop/application.yaml:2",
       "config-center change comment 12 \"Now 20\" --reply-to 3",
   }));
   set_handler(*command, session, [&session, options] { return submit_review(session, *options, "comment"); });
@@ -639,7 +639,7 @@ void add_change_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<ChangeOptions>();
   CLI::App* group = add_command(root, "change", "Review, roll out and stop changes")->require_subcommand(1);
   group->footer(format_examples({
-      "config-center change open prod/shop/default/application.yaml --file new.yaml --title \"Raise pool size\"",
+      "config-center change open prod/shop/application.yaml --file new.yaml --title \"Raise pool size\"",
       "config-center change approve 12",
       "config-center change publish 12 --percent 20",
       "config-center change publish 12",
@@ -659,12 +659,12 @@ void add_change_command(CLI::App& root, Session& session) {
   add_emergency_option(*command, session);
   add_dry_run_flag(*command, session);
   command->footer(format_examples({
-      "config-center change open prod/shop/default/application.yaml --title \"Raise pool size\"",
-      "config-center change open 'prod/shop/*/*' --delete prod/shop/default/old.yaml -t \"Release 2.1\"",
-      "config-center change open prod/shop/default/log.yaml --file log.yaml -t \"Less logging\" -r zhang",
-      "config-center change open prod/shop/default/log.yaml --file log.yaml --name canary --percent 20",
-      "config-center change open prod/shop/default/log.yaml --file log.yaml --label blue --address 10.0.0.0/24",
-      "config-center change open prod/shop/default/log.yaml --file log.yaml --steps default --guard-prometheus "
+      "config-center change open prod/shop/application.yaml --title \"Raise pool size\"",
+      "config-center change open 'prod/shop/*/*' --delete prod/shop/old.yaml -t \"Release 2.1\"",
+      "config-center change open prod/shop/log.yaml --file log.yaml -t \"Less logging\" -r zhang",
+      "config-center change open prod/shop/log.yaml --file log.yaml --name canary --percent 20",
+      "config-center change open prod/shop/log.yaml --file log.yaml --label blue --address 10.0.0.0/24",
+      "config-center change open prod/shop/log.yaml --file log.yaml --steps default --guard-prometheus "
       "http://prometheus:9090 --guard-query 'rate(errors[1m]) > 5'",
       "config-center change open --from 12",
   }));
@@ -706,9 +706,9 @@ void add_change_command(CLI::App& root, Session& session) {
       ->type_name("USER");
   add_if_match_option(*command, options->if_match, "Only if the content is still at this revision");
   command->footer(format_examples({
-      "config-center change update 12 prod/shop/default/application.yaml     picks up the latest draft",
-      "config-center change update 12 --without prod/shop/default/log.yaml   leaves this config as it is published",
-      "config-center change update 12                                        asks for another review",
+      "config-center change update 12 prod/shop/application.yaml     picks up the latest draft",
+      "config-center change update 12 --without prod/shop/log.yaml   leaves this config as it is published",
+      "config-center change update 12                                asks for another review",
   }));
   set_handler(*command, session, [&session, options] { return update_change(session, *options); });
 

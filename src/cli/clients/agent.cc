@@ -55,8 +55,7 @@ Result<agent::AgentSettings> settings_from_options(const FileAgentOptions& optio
   for (const std::string& spec : options.files) {
     const std::size_t equals = spec.find('=');
     if (equals == std::string::npos) {
-      return usage_error(
-          tr("\"{}\" is not CONFIG=PATH, for example dev/shop/default/nginx.conf=/etc/nginx/nginx.conf", spec));
+      return usage_error(tr("\"{}\" is not CONFIG=PATH, for example dev/shop/nginx.conf=/etc/nginx/nginx.conf", spec));
     }
     agent::FileSettings& file = settings.files.emplace_back(*common);
     file.selectors = {spec.substr(0, equals)};
@@ -203,9 +202,9 @@ void add_agent_command(CLI::App& root, Session& session) {
   add_agent_options(*command, options->agent);
   command->footer(format_examples({
       "config-center agent --config /etc/config-center/agent.yaml",
-      "config-center agent --file prod/shop/default/nginx.conf=/etc/nginx/nginx.conf --check 'nginx -t -c "
+      "config-center agent --file prod/shop/nginx.conf=/etc/nginx/nginx.conf --check 'nginx -t -c "
       "$CONFIG_CENTER_FILE' --command 'nginx -s reload'",
-      "config-center agent --once --file dev/shop/default/application.yaml=application.yaml",
+      "config-center agent --once --file dev/shop/application.yaml=application.yaml",
   }));
   set_handler(*command, session, [&session, options]() -> Result<int> {
     if (!options->probe_file.empty()) {

@@ -177,7 +177,7 @@ void add_instances_command(CLI::App& root, Session& session) {
       ->excludes(scope);
   command->add_flag("--behind", options->only_behind, "Only instances with an outdated release");
   command->footer(format_examples({
-      "config-center instances prod/shop/default/application.yaml",
+      "config-center instances prod/shop/application.yaml",
       "config-center instances prod/shop --behind",
   }));
   set_handler(*command, session, [&session, options] { return list_instances(session, *options); });

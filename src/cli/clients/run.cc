@@ -106,9 +106,9 @@ void add_run_command(CLI::App& root, Session& session) {
       "\nThe key server.max-threads becomes SERVER_MAXTHREADS, hosts[0].name becomes HOSTS_0_NAME.\n"
       "Exit status: the program's own; 128 + N if it was killed by signal N; 127 if it was not found.\n" +
       format_examples({
-          "config-center run --from prod/shop/default/application.yaml -- java -jar shop.jar",
+          "config-center run --from prod/shop/application.yaml -- java -jar shop.jar",
           "config-center run --from prod/shop/default/ --restart --splay 10s -- ./shop --port 80",
-          "config-center run --from dev/shop/default/shop.properties -- env",
+          "config-center run --from dev/shop/shop.properties -- env",
       }));
   set_handler(*command, session, [&session, options] { return run_with_configs(session, *options); });
 }

@@ -459,11 +459,11 @@ void add_watch_command(CLI::App& root, Session& session) {
       ->type_name("REVISION")
       ->excludes(initial);
   command->footer(format_examples({
-      "config-center watch dev/shop/default/application.yaml",
+      "config-center watch dev/shop/application.yaml",
       "config-center watch prod/shop prod/mail -o json",
-      "config-center watch dev/shop/default/nginx.conf --initial --exec 'cat > /etc/nginx/nginx.conf && nginx -s "
+      "config-center watch dev/shop/nginx.conf --initial --exec 'cat > /etc/nginx/nginx.conf && nginx -s "
       "reload'",
-      "config-center watch dev/shop/default/application.yaml --once --timeout 1m",
+      "config-center watch dev/shop/application.yaml --once --timeout 1m",
   }));
   set_handler(*command, session, [&session, options] { return run_watch(session, *options); });
 }

@@ -45,7 +45,7 @@ void add_delete_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<DeleteOptions>();
   CLI::App* command =
       add_command(root, "delete", "Delete a config; watching clients are notified, and the history is kept");
-  command->add_option("config", options->address, "environment/application/cluster/name")
+  command->add_option("config", options->address, "environment/application[/cluster]/name")
       ->required()
       ->type_name("CONFIG");
   command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
@@ -53,9 +53,9 @@ void add_delete_command(CLI::App& root, Session& session) {
   add_if_match_option(*command, options->if_match, "Only if the config is still at this revision");
   add_publishing_options(*command, session, options->review);
   command->footer(format_examples({
-      "config-center delete dev/shop/default/old.yaml",
-      "config-center delete dev/shop/default/old.yaml --yes -m \"moved to application.yaml\"",
-      "config-center delete prod/shop/default/old.yaml --change-request \"Remove old.yaml\"",
+      "config-center delete dev/shop/old.yaml",
+      "config-center delete dev/shop/old.yaml --yes -m \"moved to application.yaml\"",
+      "config-center delete prod/shop/old.yaml --change-request \"Remove old.yaml\"",
   }));
   set_handler(*command, session, [&session, options] { return delete_config(session, *options); });
 }

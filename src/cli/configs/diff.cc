@@ -133,7 +133,7 @@ bool is_release_diff(const DiffOptions& options) {
   if (!options.file.empty()) return true;
   const bool right_is_scope =
       options.right.contains('/') && !options.right.starts_with('.') && !options.right.starts_with('/');
-  // A config whose cluster was left out counts too: parse_config_address() suggests its name.
+  // Three parts count too, so that the error asks for the full address of a config.
   return std::ranges::count(options.left, '/') >= 2 && !right_is_scope;
 }
 
@@ -171,10 +171,10 @@ void add_diff_command(CLI::App& root, Session& session) {
   command->add_flag("--exit-code", options->fail_on_diff, "Exit with status 1 if there are differences");
   add_consistency_options(*command, options->read_consistency);
   command->footer(format_examples({
-      "config-center diff dev/shop/default/application.yaml 1..2",
-      "config-center diff dev/shop/default/application.yaml 2..#12       what the stopped change 12 had",
-      "config-center diff dev/shop/default/application.yaml              what the draft would change",
-      "config-center diff dev/shop/default/application.yaml --file application.yaml",
+      "config-center diff dev/shop/application.yaml 1..2",
+      "config-center diff dev/shop/application.yaml 2..#12       what the stopped change 12 had",
+      "config-center diff dev/shop/application.yaml              what the draft would change",
+      "config-center diff dev/shop/application.yaml --file application.yaml",
       "config-center diff staging/shop prod/shop --text",
       "config-center diff prod/shop --left-at 1h",
       "config-center diff prod --left-at 120 --right-at 135 -o json",

@@ -178,7 +178,7 @@ Result<> run_edit(Session& session, const EditOptions& options) {
 void add_edit_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<EditOptions>();
   CLI::App* command = add_command(root, "edit", "Edit a config in an editor ($VISUAL, $EDITOR or vi), and publish it");
-  command->add_option("config", options->address, "environment/application/cluster/name")
+  command->add_option("config", options->address, "environment/application[/cluster]/name")
       ->required()
       ->type_name("CONFIG");
   command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
@@ -191,10 +191,10 @@ void add_edit_command(CLI::App& root, Session& session) {
   add_review_options(*command, options->review)->excludes("--draft");
   add_yes_flag(*command, session);
   command->footer(format_examples({
-      "config-center edit dev/shop/default/application.yaml -m \"raise pool size\"",
-      "config-center edit prod/shop/default/application.yaml --draft",
-      "config-center edit prod/shop/default/application.yaml --change-request \"Raise pool size\"",
-      "EDITOR='sed -i s/debug/info/' config-center edit dev/shop/default/log.yaml",
+      "config-center edit dev/shop/application.yaml -m \"raise pool size\"",
+      "config-center edit prod/shop/application.yaml --draft",
+      "config-center edit prod/shop/application.yaml --change-request \"Raise pool size\"",
+      "EDITOR='sed -i s/debug/info/' config-center edit dev/shop/log.yaml",
   }));
   set_handler(*command, session, [&session, options] { return run_edit(session, *options); });
 }

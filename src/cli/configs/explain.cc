@@ -219,7 +219,8 @@ Result<> run_blame(Session& session, const ExplainOptions& options) {
 
 Result<int> run_explain(Session& session, const ExplainOptions& options) {
   const contract::ExplainKeyRequest& request = options.request;
-  const bool is_config = std::ranges::count(options.scope, '/') > 2 || options.release_number;
+  const bool is_config =
+      (std::ranges::count(options.scope, '/') > 2 && !options.scope.ends_with('/')) || options.release_number;
   if (!request.key.empty() || !is_config) return explain_value(session, options);
   if (!request.apollo_namespace.empty() || request.profiles || request.configs || request.reveal)
     return usage_error(tr("{} is required", "KEY"));
@@ -282,8 +283,8 @@ void add_explain_command(CLI::App& root, Session& session) {
       "config-center explain dev/shop server.port --profiles dev,eu --instance shop-3",
       "config-center explain dev/shop server.port --namespace application",
       "config-center explain dev/shop   all keys, including inherited ones",
-      "config-center explain dev/shop/default/application.yaml   who last changed each line",
-      "config-center explain dev/shop/default/application.yaml --release 1",
+      "config-center explain dev/shop/application.yaml   who last changed each line",
+      "config-center explain dev/shop/application.yaml --release 1",
   }));
   set_handler(*command, session, [&session, options] { return run_explain(session, *options); });
 }

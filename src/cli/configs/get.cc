@@ -156,7 +156,7 @@ Result<> run_get(Session& session, const GetOptions& options) {
 void add_get_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<GetOptions>();
   CLI::App* command = add_command(root, "get", "Print a config exactly as published; -o json adds its metadata");
-  command->add_option("config", options->address, "environment/application/cluster/name; omit the name with --merged")
+  command->add_option("config", options->address, "environment/application[/cluster]/name; omit the name with --merged")
       ->required()
       ->type_name("CONFIG");
   CLI::Option* name =
@@ -207,13 +207,13 @@ void add_get_command(CLI::App& root, Session& session) {
       ->type_name("FORMAT");
   add_consistency_options(*command, options->read_consistency);
   command->footer(format_examples({
-      "config-center get dev/shop/default/application.yaml",
-      "config-center get dev/shop/default/application.yaml server.port",
-      "config-center get dev/shop/default/application.yaml --release 1",
-      "config-center get dev/shop/default/application.yaml --change 12",
-      "config-center get dev/shop/default/application.yaml --output-file application.yaml",
-      "config-center get dev/shop/default/application.yaml -o json",
-      "config-center get dev/shop/default/application.yaml --consistency strong",
+      "config-center get dev/shop/application.yaml",
+      "config-center get dev/shop/application.yaml server.port",
+      "config-center get dev/shop/application.yaml --release 1",
+      "config-center get dev/shop/application.yaml --change 12",
+      "config-center get dev/shop/application.yaml --output-file application.yaml",
+      "config-center get dev/shop/application.yaml -o json",
+      "config-center get dev/shop/application.yaml --consistency strong",
       "config-center get dev/shop --merged --profiles dev --as yaml",
   }));
   set_handler(*command, session, [&session, options] { return run_get(session, *options); });

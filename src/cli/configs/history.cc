@@ -115,8 +115,8 @@ void add_history_command(CLI::App& root, Session& session) {
   command->footer(format_examples({
       "config-center history --since 1h",
       "config-center history prod/shop --emergency",
-      "config-center history dev/shop/default/application.yaml",
-      "config-center history dev/shop/default/application.yaml --limit 5 -o json",
+      "config-center history dev/shop/application.yaml",
+      "config-center history dev/shop/application.yaml --limit 5 -o json",
   }));
   set_handler(*command, session, [&session, options] { return run_history(session, *options); });
 }

@@ -113,7 +113,7 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
 void add_publish_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<PublishOptions>();
   CLI::App* command = add_command(root, "publish", "Publish a new release of a config from a file or from its draft");
-  command->add_option("config", options->address, "environment/application/cluster/name")
+  command->add_option("config", options->address, "environment/application[/cluster]/name")
       ->required()
       ->type_name("CONFIG");
   command->add_option("-f,--file", options->file, "File to read the content from; - for standard input")
@@ -138,13 +138,13 @@ void add_publish_command(CLI::App& root, Session& session) {
                     "would overwrite manual changes");
   add_publishing_options(*command, session, options->review);
   command->footer(format_examples({
-      "config-center publish dev/shop/default/application.yaml --file application.yaml -m \"raise pool size\"",
-      "sed s/debug/info/ log.yaml | config-center publish dev/shop/default/log.yaml --file -",
-      "config-center publish dev/shop/default/application.yaml --from-draft",
-      "config-center publish dev/shop/default/passwords.properties --file passwords.properties --secret",
-      "config-center publish dev/shop/default/application.yaml --file application.yaml --if-match 17",
-      "config-center publish dev/shop/default/application.yaml --file application.yaml --dry-run",
-      "config-center publish prod/shop/default/log.yaml --file log.yaml --change-request \"Less logging\"",
+      "config-center publish dev/shop/application.yaml --file application.yaml -m \"raise pool size\"",
+      "sed s/debug/info/ log.yaml | config-center publish dev/shop/log.yaml --file -",
+      "config-center publish dev/shop/application.yaml --from-draft",
+      "config-center publish dev/shop/passwords.properties --file passwords.properties --secret",
+      "config-center publish dev/shop/application.yaml --file application.yaml --if-match 17",
+      "config-center publish dev/shop/application.yaml --file application.yaml --dry-run",
+      "config-center publish prod/shop/log.yaml --file log.yaml --change-request \"Less logging\"",
   }));
   set_handler(*command, session, [&session, options] { return publish_config(session, *options); });
 }

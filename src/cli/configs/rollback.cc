@@ -391,11 +391,11 @@ void add_rollback_command(CLI::App& root, Session& session) {
   add_dry_run_flag(*command, session);
   add_yes_flag(*command, session);
   command->footer(format_examples({
-      "config-center rollback dev/shop/default/application.yaml   undoes its latest change",
+      "config-center rollback dev/shop/application.yaml   undoes its latest change",
       "config-center rollback prod/shop --dry-run",
       "config-center rollback --change 12",
-      "config-center rollback dev/shop/default/application.yaml 1 -m \"the new pool size was too large\"",
-      "config-center rollback dev/shop/default/application.yaml 1 --dry-run",
+      "config-center rollback dev/shop/application.yaml 1 -m \"the new pool size was too large\"",
+      "config-center rollback dev/shop/application.yaml 1 --dry-run",
       "config-center rollback --revision 42 --dry-run",
       "config-center rollback prod/shop --to 1h --dry-run",
   }));

@@ -103,7 +103,7 @@ void add_schema_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<SchemaOptions>();
   CLI::App* group = add_command(root, "schema", "Manage JSON Schemas for configs")->require_subcommand(1);
   group->footer(format_examples({
-      "config-center schema propose '*/shop/default/application.yaml' > schema.json",
+      "config-center schema propose '*/shop/application.yaml' > schema.json",
       "config-center schema set '*/shop/*/application.yaml' --file schema.json --dry-run",
       "config-center schema list",
   }));
@@ -134,7 +134,7 @@ void add_schema_command(CLI::App& root, Session& session) {
   command->add_flag("--effective", options->effective,
                     "PATTERN is a config: print one schema that combines all matching ones");
   command->footer(format_examples({"config-center schema show '*/shop/*/application.yaml'",
-                                   "config-center schema show prod/shop/default/application.yaml --effective"}));
+                                   "config-center schema show prod/shop/application.yaml --effective"}));
   set_handler(*command, session, [&session, options] { return get_schema(session, *options); });
 
   command = add_command(*group, "list", "List the patterns that have a schema");
@@ -155,8 +155,8 @@ void add_schema_command(CLI::App& root, Session& session) {
                    "Published configs or patterns, for example one config in several environments")
       ->required()
       ->type_name("CONFIG");
-  command->footer(format_examples({"config-center schema propose prod/shop/default/application.yaml",
-                                   "config-center schema propose '*/shop/default/application.yaml' > schema.json"}));
+  command->footer(format_examples({"config-center schema propose prod/shop/application.yaml",
+                                   "config-center schema propose '*/shop/application.yaml' > schema.json"}));
   set_handler(*command, session, [&session, options] { return generate_schema(session, *options); });
 }
 

@@ -87,7 +87,7 @@ void add_encrypt_command(CLI::App& group, Session& session) {
   command->footer(format_examples({
       "config-center secret encrypt dev/shop",
       "printf %s \"$PASSWORD\" | config-center secret encrypt dev/shop",
-      "config-center set dev/shop/default/application.yaml \"db.password=$(config-center secret encrypt dev/shop)\"",
+      "config-center set dev/shop/application.yaml \"db.password=$(config-center secret encrypt dev/shop)\"",
   }));
   set_handler(*command, session, [options, &session] { return run_encrypt(session, *options); });
 }

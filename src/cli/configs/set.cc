@@ -273,11 +273,11 @@ void add_set_command(CLI::App& root, Session& session) {
   command->add_flag("--force", options->force, "Let a pipeline overwrite manual changes");
   add_publishing_options(*command, session, options->review);
   command->footer(format_examples({
-      "config-center set dev/shop/default/application.yaml server.pool=20 -m \"raise pool size\"",
-      "config-center set dev/shop/default/application.yaml --unset server.pool",
-      "config-center set 'prod/*/default/application.yaml' logging.level=debug --dry-run",
-      "config-center set dev/shop/default/shop.properties hosts[0]=a hosts[1]=b --add",
-      "config-center set 'prod/*/default/redis.yaml' timeout=500 --change-request \"Longer timeout\" --reviewer li",
+      "config-center set dev/shop/application.yaml server.pool=20 -m \"raise pool size\"",
+      "config-center set dev/shop/application.yaml --unset server.pool",
+      "config-center set 'prod/*/application.yaml' logging.level=debug --dry-run",
+      "config-center set dev/shop/shop.properties hosts[0]=a hosts[1]=b --add",
+      "config-center set 'prod/*/redis.yaml' timeout=500 --change-request \"Longer timeout\" --reviewer li",
   }));
   set_handler(*command, session, [&session, options] { return set_values(session, *options); });
 }

@@ -195,7 +195,7 @@ Result<> run_draft_publish(Session& session, DraftOptions& options) {
 CLI::App* add_draft_subcommand(CLI::App& group, const std::string& name, const std::string& description,
                                DraftOptions& options) {
   CLI::App* command = add_command(group, name, description);
-  command->add_option("config", options.address, "environment/application/cluster/name")
+  command->add_option("config", options.address, "environment/application[/cluster]/name")
       ->required()
       ->type_name("CONFIG");
   return command;
@@ -208,9 +208,9 @@ void add_draft_command(CLI::App& root, Session& session) {
   CLI::App* group =
       add_command(root, "draft", "Edit content that clients do not see until it is published")->require_subcommand(1);
   group->footer(format_examples({
-      "config-center draft save dev/shop/default/application.yaml --file application.yaml",
-      "config-center diff dev/shop/default/application.yaml",
-      "config-center draft publish dev/shop/default/application.yaml -m \"raise pool size\"",
+      "config-center draft save dev/shop/application.yaml --file application.yaml",
+      "config-center diff dev/shop/application.yaml",
+      "config-center draft publish dev/shop/application.yaml -m \"raise pool size\"",
   }));
 
   CLI::App* command = add_draft_subcommand(*group, "save", "Save the draft of a config", *options);
@@ -232,14 +232,14 @@ void add_draft_command(CLI::App& root, Session& session) {
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);
   command->footer(format_examples({
-      "config-center draft save dev/shop/default/application.yaml --file application.yaml",
-      "config-center draft save dev/shop/default/application.yaml --file application.yaml --base-release 3",
+      "config-center draft save dev/shop/application.yaml --file application.yaml",
+      "config-center draft save dev/shop/application.yaml --file application.yaml --base-release 3",
   }));
   set_handler(*command, session, [&session, options] { return run_draft_save(session, *options); });
 
   command = add_draft_subcommand(*group, "show", "Print the content of a draft", *options);
   add_consistency_options(*command, options->read_consistency);
-  command->footer(format_examples({"config-center draft show dev/shop/default/application.yaml"}));
+  command->footer(format_examples({"config-center draft show dev/shop/application.yaml"}));
   set_handler(*command, session, [&session, options] { return show_draft(session, *options); });
 
   command = add_draft_subcommand(*group, "discard", "Discard a draft", *options);
@@ -247,7 +247,7 @@ void add_draft_command(CLI::App& root, Session& session) {
   command->add_flag("--force", options->force, "Discard the draft even if it belongs to another user");
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);
-  command->footer(format_examples({"config-center draft discard dev/shop/default/application.yaml --yes"}));
+  command->footer(format_examples({"config-center draft discard dev/shop/application.yaml --yes"}));
   set_handler(*command, session, [&session, options] { return run_draft_discard(session, *options); });
 
   command = add_command(*group, "list", "List drafts");
@@ -260,7 +260,7 @@ void add_draft_command(CLI::App& root, Session& session) {
 
   command = add_command(*group, "publish", "Publish one or more drafts in one revision");
   command
-      ->add_option("config", options->addresses, "environment/application/cluster/name; or a pattern: 'dev/shop/*/*'")
+      ->add_option("config", options->addresses, "environment/application[/cluster]/name; or a pattern: 'dev/shop/*/*'")
       ->required()
       ->type_name("CONFIG");
   command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
@@ -273,9 +273,9 @@ void add_draft_command(CLI::App& root, Session& session) {
       "Publish even if the draft is based on an older release, or a pipeline would overwrite manual changes");
   add_publishing_options(*command, session, options->review);
   command->footer(format_examples({
-      "config-center draft publish dev/shop/default/application.yaml -m \"raise pool size\"",
+      "config-center draft publish dev/shop/application.yaml -m \"raise pool size\"",
       "config-center draft publish 'dev/shop/*/*' -m \"release 2.1\"",
-      "config-center draft publish dev/shop/default/application.yaml --draft-revision 44",
+      "config-center draft publish dev/shop/application.yaml --draft-revision 44",
       "config-center draft publish 'prod/shop/*/*' --change-request \"Release 2.1\"",
   }));
   set_handler(*command, session, [&session, options] { return run_draft_publish(session, *options); });

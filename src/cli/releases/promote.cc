@@ -462,7 +462,7 @@ void add_promote_command(CLI::App& root, Session& session) {
       "config-center promote dev staging",
       "config-center promote staging/shop prod --set spring.datasource.url=jdbc:mysql://db/shop",
       "config-center promote staging/shop prod --config application.yaml --key server.port 'pool.*'",
-      "config-center promote staging/shop/default/application.yaml prod --diff",
+      "config-center promote staging/shop/application.yaml prod --diff",
       "config-center promote staging/shop prod --prune --change-request \"Release 2.1\"",
   }));
   set_handler(*command, session, [&session, options] { return run_promote(session, *options); });

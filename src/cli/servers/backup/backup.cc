@@ -344,7 +344,7 @@ Result<> export_from_backup(Session& session, const BackupOptions& options) {
   TRY(const TempDirectory scratch, TempDirectory::create());
   BackupProgressBar progress(tr("reading"));
   const bool single_config = !filter.name_prefix.empty();
-  const std::string prefix = single_config ? options.scope : options.scope + "/";
+  const std::string prefix = single_config || options.scope.ends_with('/') ? options.scope : options.scope + "/";
   TRY(auto configs,
       backup::read_configs(backup.file, backup.key, prefix, scratch.path() / "tmp", progress.make_callback()));
   if (single_config) {
@@ -479,9 +479,9 @@ void add_backup_command(CLI::App& root, Session& session) {
                    "Directory, .zip file, or - for a zip on standard output; for a single config: its content")
       ->required()
       ->type_name("DIR|FILE");
-  command->footer(format_examples(
-      {"config-center backup export today.ccbackup dev/shop ./shop --data-dir ./data",
-       "config-center backup export today.ccbackup dev/shop/default/application.yaml - --data-dir ./data"}));
+  command->footer(
+      format_examples({"config-center backup export today.ccbackup dev/shop ./shop --data-dir ./data",
+                       "config-center backup export today.ccbackup dev/shop/application.yaml - --data-dir ./data"}));
   set_handler(*command, session, [&session, options] { return export_from_backup(session, *options); });
 
   options = std::make_shared<BackupOptions>();
