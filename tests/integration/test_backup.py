@@ -68,6 +68,25 @@ def test_creates_a_node_from_a_backup_that_starts_and_answers(cli, node, tmp_pat
     assert publish_configs(log_in(node), 1), "the node did not notice"
 
 
+def test_latest_names_the_latest_backup_in_the_storage(cli, node, tmp_path):
+    def backup(*words, **options):
+        return cli("backup", *words, "--data-dir", node.data, **options)
+
+    address, admin = "dev/shop/default/a.yaml", log_in(node)
+    assert has_reason(backup("verify", "latest", expect=1).stderr, "no_backup_to_restore")
+    for content in (b"a: 1\n", b"a: 2\n"):
+        admin.publish(address, content)
+        latest = cli.json("backup", "create", "--data-dir", node.data)["file"]
+    admin.publish(address, b"a: 3\n")
+    for words in (("verify",), ("show",), ("compare",), ("download", tmp_path / "copy.ccbackup")):
+        assert f"the latest backup is {latest}\n" in backup(words[0], "latest", *words[1:]).stderr
+    assert backup("export", "latest", "dev/shop/a.yaml", "-").stdout == "a: 2\n"
+    node.stop()
+    assert latest in backup("restore", "latest", "--replace", "--yes").stderr
+    node.start()
+    assert log_in(node).read(address).body == b"a: 2\n"
+
+
 def test_temporary_node_uses_no_port_of_the_running_node(make_node, tmp_path):
     """In the process of a node, both would get connections of clients."""
     settings = {"protocols_apollo_port": free_port(), "protocols_apollo_environment": "dev"}

@@ -13,6 +13,7 @@
 #include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/releases/transfer/config_tree.h"
+#include "cli/servers/backup/backup_argument.h"
 #include "cli/servers/backup/backup_output.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
@@ -94,7 +95,7 @@ struct BackupRef {
 };
 Result<BackupRef> resolve_backup(const node::Settings& settings, const BackupOptions& options) {
   BackupRef out;
-  TRY(out.file, node::find_backup(settings, options.file, kSystemClock));
+  TRY(out.file, find_named_backup(settings, options.file));
   TRY(out.key, node::find_backup_encryption_key(settings, out.file));
   return out;
 }
@@ -191,7 +192,7 @@ Result<> run_backup_download(Session& session, const BackupOptions& options) {
 
 Result<> run_backup_compare(Session& session, const BackupOptions& options) {
   TRY(const node::Settings settings, load_node_settings(*options.node));
-  TRY(const backup::StorageFileRef file, node::find_backup(settings, options.file, kSystemClock));
+  TRY(const backup::StorageFileRef file, find_named_backup(settings, options.file));
   TRYV(node::flush_state_file_if_running(settings.data_dir));
   TRY(const auto since, node::read_changes_since_backup(settings, file, kSystemClock));
   return session.print(backup::to_json(since), [&] { return format_changes_since_backup(since); });
@@ -363,9 +364,7 @@ Result<> export_from_backup(Session& session, const BackupOptions& options) {
 }
 
 void add_backup_argument(CLI::App& command, const std::shared_ptr<BackupOptions>& options) {
-  command.add_option("file", options->file, "Backup: a file, or a name from `backup list`")
-      ->required()
-      ->type_name("FILE|NAME");
+  add_backup_name_argument(command, options->file);
   add_node_options(command, options->node);
 }
 
@@ -462,7 +461,7 @@ void add_backup_command(CLI::App& root, Session& session) {
   command->add_flag(
       "--without-archive", options->without_archive,
       "Do not restore the included history: needs no database, and the backup does not count as verified");
-  command->footer(format_examples({"config-center backup verify today.ccbackup --data-dir ./data",
+  command->footer(format_examples({"config-center backup verify latest --config /etc/config-center/config.yaml",
                                    "config-center backup verify today.ccbackup --level checksums",
                                    "config-center backup verify today.ccbackup --without-archive --data-dir ./data",
                                    "config-center backup verify today.ccbackup --level restored --data-dir ./data"}));

@@ -7,12 +7,12 @@
 #include "base/text/text.h"
 #include "cli/commands.h"
 #include "cli/i18n.h"
+#include "cli/servers/backup/backup_argument.h"
 #include "cli/servers/backup/backup_output.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
 #include "server/backup/backup.h"
 #include "server/node/backup/archive_backup.h"
-#include "server/node/backup/backup_scheduler.h"
 
 namespace cc::cli {
 namespace {
@@ -86,7 +86,7 @@ HistoryOutput describe_history(const node::Settings& settings, const node::Resto
 
 Result<node::RestoreRequest> build_restore_request(const RestoreOptions& options, const node::Settings& settings) {
   if (options.nothing_newer && !options.since.empty()) return usage_error(tr("use either --since or --nothing-newer"));
-  TRY(backup::StorageFileRef file, node::find_backup(settings, options.file, kClock));
+  TRY(backup::StorageFileRef file, find_named_backup(settings, options.file));
   node::RestoreRequest request{.backup = std::move(file),
                                .later_changes = options.nothing_newer    ? ClientState::none
                                                 : !options.since.empty() ? ClientState::known
@@ -150,7 +150,7 @@ Result<> restore_archive(Session& session, const RestoreOptions& options, const 
     return usage_error(
         tr("--only-archive does not restore the state, so --with-archive, --since and --nothing-newer cannot "
            "be used with it"));
-  TRY(const backup::StorageFileRef file, node::find_backup(settings, options.file, kClock));
+  TRY(const backup::StorageFileRef file, find_named_backup(settings, options.file));
   TRY(const std::string key, node::find_backup_encryption_key(settings, file));
   TRY(const backup::Manifest manifest, backup::read_manifest(file, key));
   TRYV(node::check_can_restore_history(settings, manifest, options.replace, kClock));
@@ -212,9 +212,7 @@ void add_restore_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<RestoreOptions>();
   CLI::App* command = add_command(
       parent, "restore", "Restore the data directory of a stopped node, or the archive in PostgreSQL, from a backup");
-  command->add_option("file", options->file, "Backup: a file, or a name from `backup list`")
-      ->required()
-      ->type_name("FILE|NAME");
+  add_backup_name_argument(*command, options->file);
   add_node_options(*command, options->node);
   add_setting_option(*command, options->node, "--node-id", "raft.node_id",
                      "raft.node_id of the node; default: from its settings", "NODE");
@@ -240,7 +238,7 @@ void add_restore_command(CLI::App& parent, Session& session) {
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);
   command->footer(format_examples({
-      "config-center backup restore today.ccbackup --config /etc/config-center/config.yaml",
+      "config-center backup restore latest --config /etc/config-center/config.yaml",
       "config-center backup restore today.ccbackup --data-dir ./data --since since.json --replace",
       "config-center backup restore today.ccbackup --data-dir ./copy --nothing-newer --yes",
       "config-center backup restore today.ccbackup --config /etc/config-center/config.yaml --with-archive",

@@ -9,7 +9,6 @@
 #include "base/mutex.h"
 #include "base/system/thread_name.h"
 #include "base/text/text.h"
-#include "server/backup/local_storage.h"
 #include "server/node/backup/archive_backup.h"
 #include "server/node/backup/restore.h"
 #include "server/node/backup/trial_restore.h"
@@ -76,20 +75,6 @@ Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& set
     TRY(options.credentials, read_credentials_from_env(config.type));
   }
   return backup::open_storage(options, clock, stop);
-}
-
-Result<backup::StorageFileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
-                                           const std::stop_token& stop) {
-  std::error_code error;
-  const bool is_file = std::filesystem::exists(name, error);
-  if (is_file) return backup::make_local_file_ref(name);
-  TRY(auto storage, open_backup_storage(settings, clock, stop));
-  std::string_view rest = name;
-  if (const std::string prefix = storage->location(""); rest.starts_with(prefix)) rest.remove_prefix(prefix.size());
-  if (rest.contains('/')) return backup::make_local_file_ref(name);
-  std::string object_name(rest);
-  if (!rest.ends_with(backup::kFileExtension)) object_name += backup::kFileExtension;
-  return backup::StorageFileRef{std::move(storage), std::move(object_name)};
 }
 
 Result<std::vector<backup::StoredBackup>> list_current_timeline_backups(const std::shared_ptr<backup::Storage>& storage,

@@ -22,9 +22,6 @@ namespace cc::node {
 // of an object store that are not configured are read from the environment variables of the provider's programs.
 Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& settings, const Clock& clock,
                                                              const std::stop_token& stop = {});
-// Finds a backup by the path of a file, by its name in the storage, or by the name that `backup list` shows.
-Result<backup::StorageFileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
-                                           const std::stop_token& stop = {});
 // Lists the stored backups that belong to the timeline of `state_file`, plus any unreadable ones.
 Result<std::vector<backup::StoredBackup>> list_current_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
                                                                         const std::string& encryption_key,

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "server/node/backup/backup_scheduler.h"
+#include "server/node/backup/backup_lookup.h"
 #include "server/node/backup/errors.h"
 #include "server/node/backup/restore.h"
 #include "server/node/logger.h"
@@ -13,16 +13,6 @@
 
 namespace cc::node {
 namespace {
-
-// Backups from before a change of the key are read with the previous one.
-Result<std::vector<backup::StoredBackup>> list_with_any_key(const Settings& settings, const Clock& clock,
-                                                            const std::stop_token& stop) {
-  TRY(const auto storage, open_backup_storage(settings, clock, stop));
-  TRY(auto backups, backup::list_backups(storage, settings.security.encryption_key, clock.wall_time()));
-  const std::string& previous = settings.security.previous_encryption_key;
-  if (previous.empty() || backups.empty() || backups.front().manifest) return backups;
-  return backup::list_backups(storage, previous, clock.wall_time());
-}
 
 // The backup with the highest revision in the timeline of `restored`, if that is another one.
 std::optional<backup::StorageFileRef> find_later_backup(const backup::Manifest& restored,
@@ -35,10 +25,11 @@ std::optional<backup::StorageFileRef> find_later_backup(const backup::Manifest& 
 }
 
 Result<> restore_configured_backup(const Settings& settings, const Clock& clock, const std::stop_token& stop) {
-  const std::string& requested = settings.backup.restore_from;
-  TRY(const auto backups, list_with_any_key(settings, clock, stop));
-  TRY(backup::StorageFileRef file,
-      requested == "latest" ? select_latest_backup(backups) : find_backup(settings, requested, clock, stop));
+  auto found = find_backup(settings, settings.backup.restore_from, clock, stop);
+  if (!found && found.error().is<errors::NoBackupToRestore>())
+    return fail(std::move(found).error().with_advice(errors::OrStartEmptyCluster{}));
+  TRY(backup::StorageFileRef file, std::move(found));
+  TRY(const auto backups, list_backups_with_any_key(settings, clock, stop));
   TRY(const std::string key, find_backup_encryption_key(settings, file));
   TRY(const backup::Manifest manifest, backup::read_manifest(file, key));
   TRYV(check_backup_not_superseded(manifest, backups));
@@ -55,21 +46,6 @@ Result<> restore_configured_backup(const Settings& settings, const Clock& clock,
 }
 
 }  // namespace
-
-Result<backup::StorageFileRef> select_latest_backup(const std::vector<backup::StoredBackup>& backups) {
-  if (backups.empty()) return fail(errors::NoBackupToRestore{});
-  const backup::StoredBackup* const found = backup::find_latest_backup(backups);
-  const backup::StoredBackup& latest = found != nullptr ? *found : backups.front();
-  for (const backup::StoredBackup& stored : backups) {
-    if (!stored.manifest || !latest.manifest) {
-      if (stored.file.name < latest.file.name) continue;  // names begin with the time
-      return fail(errors::LatestBackupUnreadable{.file = stored.file.location(), .cause = stored.read_error});
-    }
-    if (!backup::is_in_timeline_history(latest.manifest->state_summary.timeline, *stored.manifest))
-      return fail(errors::BackupsOfSeveralClusters{.first = latest.file.name, .second = stored.file.name});
-  }
-  return latest.file;
-}
 
 Result<> check_backup_not_superseded(const backup::Manifest& requested,
                                      const std::vector<backup::StoredBackup>& backups) {

@@ -13,11 +13,6 @@
 
 namespace cc::node {
 
-// Resolves the value "latest" among `backups`, which come from backup::list_backups(). Fails if there is none or the
-// choice is ambiguous: a later file is unreadable, or the backups come from several clusters, such as an original and
-// its clone.
-Result<backup::StorageFileRef> select_latest_backup(const std::vector<backup::StoredBackup>& backups);
-
 // Fails if `requested` predates a restore and the latest backup follows it. The setting is then probably left over from
 // that restore, and would discard everything since.
 Result<> check_backup_not_superseded(const backup::Manifest& requested,

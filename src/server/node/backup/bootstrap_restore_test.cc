@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "server/backup/local_storage.h"
+#include "server/node/backup/backup_lookup.h"
 
 namespace cc::node {
 namespace {

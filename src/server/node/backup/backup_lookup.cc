@@ -1,0 +1,56 @@
+#include "server/node/backup/backup_lookup.h"
+
+#include <filesystem>
+#include <utility>
+
+#include "server/backup/local_storage.h"
+#include "server/node/backup/backup_scheduler.h"
+#include "server/node/backup/errors.h"
+#include "server/node/backup/restore.h"
+
+namespace cc::node {
+
+Result<backup::StorageFileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
+                                           const std::stop_token& stop) {
+  if (name == kLatestBackup) {
+    TRY(const auto backups, list_backups_with_any_key(settings, clock, stop));
+    return select_latest_backup(backups);
+  }
+  std::error_code error;
+  const bool is_file = std::filesystem::exists(name, error);
+  if (is_file) return backup::make_local_file_ref(name);
+  TRY(auto storage, open_backup_storage(settings, clock, stop));
+  std::string_view rest = name;
+  if (const std::string prefix = storage->location(""); rest.starts_with(prefix)) rest.remove_prefix(prefix.size());
+  if (rest.contains('/')) return backup::make_local_file_ref(name);
+  std::string object_name(rest);
+  if (!rest.ends_with(backup::kFileExtension)) object_name += backup::kFileExtension;
+  return backup::StorageFileRef{std::move(storage), std::move(object_name)};
+}
+
+Result<std::vector<backup::StoredBackup>> list_backups_with_any_key(const Settings& settings, const Clock& clock,
+                                                                    const std::stop_token& stop) {
+  TRY(const auto storage, open_backup_storage(settings, clock, stop));
+  TRY(const std::string key, load_encryption_key(settings));
+  TRY(auto backups, backup::list_backups(storage, key, clock.wall_time()));
+  const std::string& previous = settings.security.previous_encryption_key;
+  if (previous.empty() || backups.empty() || backups.front().manifest) return backups;
+  return backup::list_backups(storage, previous, clock.wall_time());
+}
+
+Result<backup::StorageFileRef> select_latest_backup(const std::vector<backup::StoredBackup>& backups) {
+  if (backups.empty()) return fail(errors::NoBackupToRestore{});
+  const backup::StoredBackup* const found = backup::find_latest_backup(backups);
+  const backup::StoredBackup& latest = found != nullptr ? *found : backups.front();
+  for (const backup::StoredBackup& stored : backups) {
+    if (!stored.manifest || !latest.manifest) {
+      if (stored.file.name < latest.file.name) continue;  // names begin with the time
+      return fail(errors::LatestBackupUnreadable{.file = stored.file.location(), .cause = stored.read_error});
+    }
+    if (!backup::is_in_timeline_history(latest.manifest->state_summary.timeline, *stored.manifest))
+      return fail(errors::BackupsOfSeveralClusters{.first = latest.file.name, .second = stored.file.name});
+  }
+  return latest.file;
+}
+
+}  // namespace cc::node

@@ -1,0 +1,31 @@
+// Finds the backup that a command or backup.restore_from names.
+#pragma once
+
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "server/backup/backup_catalog.h"
+#include "server/node/settings/settings.h"
+
+namespace cc::node {
+
+// Names the latest backup in backup.storage. A file of this name is written ./latest.
+inline constexpr std::string_view kLatestBackup = "latest";
+
+// `name` is kLatestBackup, the path of a file, a name in the storage, or the location that `backup list` shows.
+Result<backup::StorageFileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
+                                           const std::stop_token& stop = {});
+
+// Lists the storage. Backups from before a change of the encryption key are read with the previous one.
+Result<std::vector<backup::StoredBackup>> list_backups_with_any_key(const Settings& settings, const Clock& clock,
+                                                                    const std::stop_token& stop);
+
+// Selects among `backups`, which come from backup::list_backups(). Fails if there is none or the choice is ambiguous: a
+// later file is unreadable, or the backups come from several clusters, such as an original and its clone.
+Result<backup::StorageFileRef> select_latest_backup(const std::vector<backup::StoredBackup>& backups);
+
+}  // namespace cc::node
