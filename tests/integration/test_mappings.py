@@ -256,18 +256,18 @@ def test_settings_only_seed_a_new_cluster_and_backups_keep_mappings(make_node, c
     def targets():
         return {item["name"]: item["target"] for item in log_in(node).get("/v1/mappings", expect=200).json()["items"]}
 
-    node = make_node(protocols_nacos_groups="G=shop")
-    assert targets() == {"public": "dev", "G": "shop"} and "has no effect" not in node.log()
-    log_in(node).put("/v1/mappings/nacos-group/G", {"target": "pay"}, expect=200)
+    node = make_node(protocols_nacos_namespaces="public=dev, N=staging")
+    assert targets() == {"public": "dev", "N": "staging"} and "has no effect" not in node.log()
+    log_in(node).put("/v1/mappings/nacos-namespace/N", {"target": "prod"}, expect=200)
     node.restart()
-    assert targets()["G"] == "pay" and "a mapping in the settings has no effect" in node.log()
+    assert targets()["N"] == "prod" and "a mapping in the settings has no effect" in node.log()
 
     backup = command.json("backup", "create", tmp_path, "--data-dir", node.data)["file"]
-    log_in(node).delete("/v1/mappings/nacos-group/G", expect=200)
+    log_in(node).delete("/v1/mappings/nacos-namespace/N", expect=200)
     node.stop()
     command("backup", "restore", backup, "--data-dir", node.data, "--replace", "--yes")
     node.start()
-    assert targets()["G"] == "pay"
+    assert targets()["N"] == "prod"
 
 
 @pytest.fixture

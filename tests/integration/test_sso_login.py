@@ -192,7 +192,7 @@ def test_logs_in_behind_a_load_balancer_and_through_an_observer(make_node, provi
         ).start(wait=False)
 
     with CountingProxy(RoundRobin()) as balancer:
-        voters = [start(number, raft_admit_observers="4", sso_url=balancer.url) for number in (1, 2, 3)]
+        voters = [start(number, raft_admit_observers="4", server_url=balancer.url) for number in (1, 2, 3)]
         observer = start(4, raft_join_as="observer")
         for node in (*voters, observer):
             node.wait_ready()

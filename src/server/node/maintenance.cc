@@ -28,6 +28,7 @@ const Logger kMaintenanceLog{"maintenance"};
 constexpr std::chrono::milliseconds kReclaimCooldown = 1min;
 constexpr auto kDiskCheckInterval = 20s;  // the check may open the state
 constexpr auto kAbandonedFileAge = 24h;   // no backup or restore runs longer than this
+constexpr std::chrono::milliseconds kSetAsideRetention = 30 * 24h;
 
 std::optional<Timestamp> modification_time(const Path& path) {
   struct stat found{};
@@ -86,7 +87,7 @@ std::vector<ObsoleteFile> find_obsolete_files(const Settings& settings, Timestam
     const Path& path = it->path();
     const bool corrupt = path.filename().string() == kQuarantineDirectory;
     if (!corrupt && !path.filename().string().starts_with(kPreRestoreDirPrefix)) continue;
-    if (set_aside_age(path, elapsed, write_marker) >= settings.maintenance.keep)
+    if (set_aside_age(path, elapsed, write_marker) >= kSetAsideRetention)
       found.push_back({.path = path,
                        .size_bytes = disk_usage(path),
                        .reason = corrupt ? LocalizedMessage(errors::LeftoverCorruptState{})

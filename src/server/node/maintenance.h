@@ -25,7 +25,7 @@ struct ObsoleteFile {
 struct MaintenanceResult {
   state::FileUsage usage_before, usage_after;  // space of the state file
   // Deleted files: temporary files of a backup or restore that was interrupted more than a day ago, and data that a
-  // restore has set aside for longer than maintenance.keep.
+  // restore has set aside for longer than 30 days.
   std::vector<ObsoleteFile> removed_files;
 };
 // Fails with not_found if there is no state.

@@ -106,7 +106,7 @@ std::unique_ptr<api::sso::SsoContext> make_sso(const Settings& settings, const C
                                            .groups_claim = sso.groups_claim,
                                            .required_acr = identity::parse_accepted_claim_values(sso.required_acr),
                                            .required_amr = identity::parse_accepted_claim_values(sso.required_amr),
-                                           .console_url = sso.url}});
+                                           .console_url = settings.server.url}});
 }
 
 }  // namespace

@@ -11,7 +11,7 @@
 #include "cli/i18n.h"
 #include "cli/session.h"
 #include "operations/deploy/topology/sites.h"
-#include "server/node/settings/errors.h"
+#include "server/node/settings/removed_settings.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::cli {
@@ -31,7 +31,8 @@ Result<> check_settings(const std::string& file, const std::map<std::string, std
     if (std::ranges::find(kDerivedSettings, name) != kDerivedSettings.end()) {
       return usage_error(tr("{}: {} is computed from components.app and its hosts: omit it", file, name));
     }
-    if (name == "sso.grants") return usage_error(Error(errors::SsoGrantsRemoved{}).with_context(file));
+    if (auto removed = node::find_removed_setting_error(name))
+      return usage_error(std::move(*removed).with_context(file));
     const auto& definitions = node::all_settings();
     if (const auto setting = std::ranges::find(definitions, name, &node::SettingDescriptor::name);
         setting != definitions.end()) {

@@ -104,7 +104,7 @@ notifications::Options make_notification_options(const Settings& settings) {
                           .password = config.mail_password,
                           .start_tls = parse_start_tls(config.mail_start_tls)},
           .mail_from = config.mail_from,
-          .console_url = config.console_url.empty() ? settings.sso.url : config.console_url,
+          .console_url = settings.server.url,
           .give_up_after = config.give_up_after,
           .allowed_guard_hosts = config.guard_hosts};
 }

@@ -21,9 +21,7 @@ std::vector<std::string> collect_allowed_hosts(const Settings& settings) {
   add_host(settings.raft.address);
   const auto peers = parse_peers(settings.raft.peers, settings.raft.node_id);
   if (peers) std::ranges::for_each(*peers, add_host, &consensus::Peer::address);
-  for (const std::string& text : {settings.server.url, settings.sso.url}) {
-    if (const auto url = http::parse_server_url(text)) names.push_back(url->host);
-  }
+  if (const auto url = http::parse_server_url(settings.server.url)) names.push_back(url->host);
   for (const ConfiguredCertificate& certificate : load_certificates(settings)) {
     if (!certificate.setting_name.starts_with("server.tls")) continue;
     for (const std::string& name : certificate.info.alt_names)

@@ -1,21 +1,12 @@
 #include "server/node/settings/initial_mappings.h"
 
-#include <utility>
-
 #include "server/node/logger.h"
 
 namespace cc::node {
 
 std::vector<NameMappingEntry> make_initial_mappings(const Settings& settings) {
-  const auto& protocols = settings.protocols;
-  std::vector<NameMappingEntry> result;
-  for (const auto& [kind, text] : {std::pair(NameMappingKind::nacos_namespace, protocols.nacos_namespaces),
-                                   std::pair(NameMappingKind::nacos_group, protocols.nacos_groups),
-                                   std::pair(NameMappingKind::nacos_data_id, protocols.nacos_data_ids)}) {
-    if (const auto mappings = parse_mappings(kind, text))
-      result.insert(result.end(), mappings->begin(), mappings->end());
-  }
-  return result;
+  return parse_mappings(NameMappingKind::nacos_namespace, settings.protocols.nacos_namespaces)
+      .value_or(std::vector<NameMappingEntry>());
 }
 
 void warn_about_ignored_mappings(const Settings& settings, const NameMappings& stored_mappings) {

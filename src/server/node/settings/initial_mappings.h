@@ -1,4 +1,4 @@
-// The settings protocols.nacos_namespaces, nacos_groups and nacos_data_ids: the mappings of a new cluster.
+// The setting protocols.nacos_namespaces: the mappings of a new cluster.
 #pragma once
 
 #include <vector>

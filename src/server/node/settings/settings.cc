@@ -16,6 +16,7 @@
 #include "documents/settings/yaml_field_reader.h"
 #include "server/node/settings/errors.h"
 #include "server/node/settings/peers.h"
+#include "server/node/settings/removed_settings.h"
 #include "server/node/settings/secret_strength.h"
 #include "store/consensus/errors.h"
 
@@ -47,7 +48,7 @@ bool is_section(std::string_view name) {
 }
 
 Error unknown_setting_error(std::string_view name) {
-  if (name == "sso.grants") return errors::SsoGrantsRemoved{};
+  if (auto removed = find_removed_setting_error(name)) return *std::move(removed);
   std::vector<std::string_view> names;
   for (const SettingDescriptor& setting : all_settings())
     names.push_back(setting.name);
@@ -209,12 +210,6 @@ void derive_raft_address(Settings& settings) {
       fmt::format("raft.peers, {}", settings.origin_by_setting.at("raft.peers"));
 }
 
-void derive_sso_url(Settings& settings) {
-  if (!settings.sso.url.empty() || settings.server.url.empty()) return;
-  settings.sso.url = settings.server.url;
-  settings.origin_by_setting["sso.url"] = fmt::format("server.url, {}", settings.origin_by_setting.at("server.url"));
-}
-
 // Only the voters that raft.peers names may form a cluster. For any other node raft.join_as implies raft.join.
 Result<> derive_join_settings(Settings& settings) {
   auto& raft = settings.raft;
@@ -331,7 +326,6 @@ Result<Settings> load_settings(const SettingSources& sources) {
   }
   if (settings.temp_dir.empty()) settings.temp_dir = settings.data_dir / "tmp";
   derive_raft_address(settings);
-  derive_sso_url(settings);
   TRYV(derive_join_settings(settings));
   adapt_defaults(settings, sources);
   read_admin_password_env(settings, sources);

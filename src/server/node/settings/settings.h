@@ -89,7 +89,7 @@ struct Settings {
     std::chrono::milliseconds login_lock;
   } security;
   struct {
-    std::string issuer, client_id, client_secret, name, scopes, user_claim, groups_claim, ca_file, url;
+    std::string issuer, client_id, client_secret, name, scopes, user_claim, groups_claim, ca_file;
     std::string required_acr, required_amr;
   } sso;
   struct {
@@ -112,7 +112,7 @@ struct Settings {
     bool consul_allow_empty;
     std::uint16_t apollo_port, spring_port;  // 0 for none
     std::uint16_t nacos_grpc_port;           // 0 for server.port + 1000
-    std::string nacos_namespaces, nacos_groups, nacos_data_ids;
+    std::string nacos_namespaces;
     std::string apollo_environment, spring_environment;
   } protocols;
   struct {
@@ -127,7 +127,7 @@ struct Settings {
     bool enabled;
     std::string receivers;  // public, private, any
     std::chrono::milliseconds give_up_after;
-    std::string console_url, ca_file, proxy, no_proxy;
+    std::string ca_file, proxy, no_proxy;
     std::string guard_hosts;
     std::string mail_server, mail_username, mail_password, mail_from, mail_start_tls;
   } notifications;
@@ -146,7 +146,6 @@ struct Settings {
   struct {
     std::string cron;
     bool enabled;
-    std::chrono::milliseconds keep;
   } maintenance;
   struct {
     std::string level, format, audit_file;

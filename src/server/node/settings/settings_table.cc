@@ -33,9 +33,8 @@ Result<> check_addresses(std::string_view text) {
   return {};
 }
 
-template <NameMappingKind kind>
-Result<> check_mappings(std::string_view text) {
-  TRYV(parse_mappings(kind, text));
+Result<> check_nacos_namespaces(std::string_view text) {
+  TRYV(parse_mappings(NameMappingKind::nacos_namespace, text));
   return {};
 }
 
@@ -443,8 +442,6 @@ std::vector<SettingDescriptor> make_table() {
           AT(sso.required_amr)),
       make_setting("sso.ca_file", "", "PEM CA certificates for the provider; empty: the system's CA certificates",
                    AT(sso.ca_file)),
-      make_setting("sso.url", "", "external URL of the console, as registered with the provider; empty: server.url",
-                   AT(sso.url)),
 
       with_validator(
           make_setting(
@@ -557,15 +554,7 @@ std::vector<SettingDescriptor> make_table() {
               "Nacos namespace mappings for a new cluster, such as public=dev, 7f3a=prod. To change them later, "
               "use config-center app mapping",
               AT(protocols.nacos_namespaces)),
-          check_mappings<NameMappingKind::nacos_namespace>),
-      with_validator(make_setting("protocols.nacos_groups", "",
-                                  "Nacos group mappings for a new cluster, such as DEFAULT_GROUP=shop",
-                                  AT(protocols.nacos_groups)),
-                     check_mappings<NameMappingKind::nacos_group>),
-      with_validator(make_setting("protocols.nacos_data_ids", "",
-                                  "Nacos dataId mappings for a new cluster, such as shop.yaml=application.yaml",
-                                  AT(protocols.nacos_data_ids)),
-                     check_mappings<NameMappingKind::nacos_data_id>),
+          check_nacos_namespaces),
 
       make_setting("monitoring.enabled", "true", "serve metrics", AT(monitoring.enabled)),
       make_setting("monitoring.host", "", "address to serve metrics on; empty: server.host", AT(monitoring.host)),
@@ -591,9 +580,6 @@ std::vector<SettingDescriptor> make_table() {
       make_range_setting("notifications.give_up_after", "3d",
                          "how long to retry a message before dropping it and marking it as failed",
                          AT(notifications.give_up_after), milliseconds(1s), milliseconds(24h * 30)),
-      make_setting("notifications.console_url", "",
-                   "external URL of the console, for links in notifications; empty: sso.url",
-                   AT(notifications.console_url)),
       make_setting("notifications.ca_file", "",
                    "PEM CA certificates for receivers; empty: the system's CA certificates", AT(notifications.ca_file)),
       make_setting(
@@ -679,8 +665,6 @@ std::vector<SettingDescriptor> make_table() {
                                   "schedule for data directory maintenance, in cron syntax", AT(maintenance.cron)),
                      backup::validate_cron),
       make_setting("maintenance.schedule.enabled", "true", "enable scheduled maintenance", AT(maintenance.enabled)),
-      make_range_setting("maintenance.keep", "30d", "how long to keep data that a restore has set aside",
-                         AT(maintenance.keep), milliseconds(1h), milliseconds(24h * 3650)),
   };
 }
 

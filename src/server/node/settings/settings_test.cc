@@ -211,7 +211,7 @@ TEST_F(SettingsTest, AllowsTheHostNamesInItsSettings) {
   const auto settings = load(
                             "security: {anonymous_hosts: \"config.example.com, .example.org\"}\n"
                             "raft: {peers: \"1@a.example.net:1,2@b.example.net:1\"}\n"
-                            "sso: {url: \"https://console.example.net\"}")
+                            "server: {url: \"https://console.example.net\"}")
                             .value();
   EXPECT_THAT(collect_allowed_hosts(settings),
               testing::IsSupersetOf(
