@@ -152,6 +152,14 @@ def test_reference_matches_the_end_of_the_documentation(command):
     assert (DOCS / "reference/settings.md").read_text().endswith(command("node", "settings", "reference").stdout)
 
 
+def test_reference_names_advanced_settings_and_help_describes_them(command):
+    tables, _, advanced = command("node", "settings", "reference").stdout.partition("## advanced settings")
+    assert "`raft.copied_state`" in advanced and "raft.copied_state" not in tables
+    for setting in command.json("node", "settings", "reference"):
+        assert (f"| `{setting['name']}`" in tables) != (f"`{setting['name']}`" in advanced), setting["name"]
+    assert "--raft-copied-state" in command("serve", "--help").stdout
+
+
 def test_prints_settings_as_json(command, file):
     path = file(f'server: {{port: 9000}}\nsecurity: {{jwt_secret: "{SECRET}"}}\n')
     settings = command.json("node", "settings", "show", path)

@@ -161,8 +161,8 @@ void add_settings_command(CLI::App& parent, Session& session) {
       {"config-center node settings show", "config-center node settings show config.yaml | grep port"}));
   set_handler(*show_command, session, [&session, file] { return show_settings(session, *file); });
 
-  CLI::App* reference_command =
-      add_command(*group, "reference", "Print every setting with its default and meaning, as Markdown");
+  CLI::App* reference_command = add_command(
+      *group, "reference", "Print the settings reference as Markdown; -o json also describes the advanced settings");
   reference_command->footer(
       format_examples({"config-center node settings reference", "config-center node settings reference -o json"}));
   set_handler(*reference_command, session, [&session] { return print_settings_reference(session); });

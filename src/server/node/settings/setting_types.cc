@@ -54,6 +54,11 @@ std::string format_size_setting(std::uint64_t value) {
   return std::to_string(value);
 }
 
+SettingDescriptor as_advanced(SettingDescriptor setting) {
+  setting.is_advanced = true;
+  return setting;
+}
+
 SettingDescriptor with_env_alias(SettingDescriptor setting, std::string_view variable) {
   setting.env_alias = variable;
   return setting;

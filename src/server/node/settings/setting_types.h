@@ -78,6 +78,7 @@ SettingDescriptor make_secret_setting(std::string_view name, std::string_view de
   return setting;
 }
 
+SettingDescriptor as_advanced(SettingDescriptor setting);
 SettingDescriptor with_env_alias(SettingDescriptor setting, std::string_view variable);
 SettingDescriptor with_default_description(SettingDescriptor setting, std::string_view default_description);
 // Additionally rejects the values that `validator` rejects.

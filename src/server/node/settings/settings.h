@@ -170,6 +170,7 @@ struct SettingDescriptor {
   std::string_view default_value;
   std::string_view description;               // description in one sentence
   bool is_secret = false;                     // shown as ***; may come from a file through <name>_file
+  bool is_advanced = false;                   // for tests and rare tuning; the reference lists only its name
   std::string_view env_alias = {};            // a shorter environment variable: "DATA_DIR"
   std::string_view default_description = {};  // for a default that depends on the machine, such as "cores"
   std::function<Result<>(Settings&, std::string_view)> set;
@@ -219,7 +220,7 @@ std::vector<std::string> token_public_keys(const Settings& settings);
 // default.
 std::string format_settings(const Settings& settings);
 
-// Returns the Markdown tables of docs/reference/settings.md, with default and description of every setting.
+// Returns the Markdown tables of docs/reference/settings.md, followed by the names of the advanced settings.
 std::string render_settings_reference();
 
 }  // namespace cc::node

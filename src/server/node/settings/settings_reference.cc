@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/text/text.h"
 #include "server/node/settings/settings.h"
@@ -8,7 +9,12 @@ namespace cc::node {
 std::string render_settings_reference() {
   std::string out;
   std::string_view section;
+  std::vector<std::string> advanced;
   for (const SettingDescriptor& setting : all_settings()) {
+    if (setting.is_advanced) {
+      advanced.push_back(fmt::format("`{}`", setting.name));
+      continue;
+    }
     const std::size_t dot = setting.name.find('.');
     const std::string_view setting_section = dot == std::string_view::npos ? "the node" : setting.name.substr(0, dot);
     if (setting_section != section) {
@@ -23,7 +29,10 @@ std::string render_settings_reference() {
     out += fmt::format("| `{}`{} | {} | {}{} |\n", setting.name, variable, default_cell, setting.description,
                        setting.is_secret ? "; secret" : "");
   }
-  return out;
+  return out + fmt::format(
+                   "\n## advanced settings\n\nThese are rarely changed. `config-center serve --help` gives their "
+                   "defaults and meanings.\n\n{}\n",
+                   fmt::join(advanced, ", "));
 }
 
 }  // namespace cc::node

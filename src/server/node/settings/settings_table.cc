@@ -92,22 +92,18 @@ std::vector<SettingDescriptor> make_table() {
                                           errors::GiveDataDir{}),
                      "DATA_DIR"),
       with_env_alias(
-          make_setting(
-              "temp_dir", "",
-              "directory for temporary files; a backup needs free space equal to the size of the state. Empty: "
-              "tmp under data_dir",
-              AT(temp_dir)),
+          make_setting("temp_dir", "",
+                       "directory for temporary files, with room for a copy of the state; empty: tmp under data_dir",
+                       AT(temp_dir)),
           "TEMP_DIR"),
       with_env_alias(make_choice_setting("log.level", "info", "log level; reloaded on SIGHUP", AT(log.level),
                                          {"trace", "debug", "info", "warn", "error", "off"}),
                      "LOG_LEVEL"),
       make_choice_setting("log.format", "automatic", "text, json, or automatic: text on a terminal", AT(log.format),
                           {"automatic", "text", "json"}),
-      make_setting(
-          "log.audit_file", "",
-          "append the cluster's audit records to this file as JSON lines, for a log shipper; - is standard output. "
-          "Empty: off",
-          AT(log.audit_file)),
+      make_setting("log.audit_file", "",
+                   "append the cluster's audit records to this file as JSON lines; - is standard output",
+                   AT(log.audit_file)),
 
       with_non_empty_check(
           make_setting("server.host", "127.0.0.1",
@@ -116,62 +112,54 @@ std::vector<SettingDescriptor> make_table() {
           errors::GiveServerHost{}),
       make_range_setting("server.port", "8848", "HTTP API port; 0 picks a free port", AT(server.port), kAnyPort,
                          kMaxPort),
-      with_default_description(
-          make_range_setting(
-              "server.workers", cores,
-              "number of I/O threads; defaults to one per available core (CPU limit, affinity), up to 64 and "
-              "at most one per 64MiB of memory",
-              AT(server.workers), 1u, 256u),
-          "cores"),
+      with_default_description(make_range_setting("server.workers", cores,
+                                                  "number of I/O threads; the default respects CPU and memory limits",
+                                                  AT(server.workers), 1u, 256u),
+                               "cores"),
       make_range_setting(
           "server.max_connections", "100000",
-          "maximum number of connections, capped at the open file limit minus a reserve. At the limit, a new "
-          "connection evicts an idle one from the address that has the most. If none is idle, everything but "
-          "health checks gets 503",
+          "maximum number of connections, capped by the open file limit; beyond it, idle connections are closed",
           AT(server.max_connections), std::uint64_t{1}, std::uint64_t{10'000'000}),
       make_range_setting("server.timeout", "30s", "request timeout, not counting the time a watch spends waiting",
                          AT(server.timeout), milliseconds(100ms), milliseconds(10min)),
       make_range_setting("server.stop_timeout", "10s", "how long to wait for in-flight requests during shutdown",
                          AT(server.stop_timeout), milliseconds(0ms), milliseconds(10min)),
-      make_range_setting(
-          "server.drain", "2s",
-          "how long a stopping node keeps serving after /readyz returns 503, so that load balancers can switch to "
-          "other nodes. If unset, a node in Kubernetes waits 5s, and a single-node cluster does not wait",
-          AT(server.drain), milliseconds(0ms), milliseconds(10min)),
+      make_range_setting("server.drain", "2s",
+                         "how long a stopping node keeps serving after /readyz returns 503. Unless set, 5s in "
+                         "Kubernetes, and 0s for a single node",
+                         AT(server.drain), milliseconds(0ms), milliseconds(10min)),
       make_size_setting("server.max_content", "1MiB", "maximum size of a config", AT(server.max_content)),
       make_size_setting(
           "server.max_body", "8MiB",
           "maximum size of a request body, such as an import; exports and unpacked imports can be eight times as large",
           AT(server.max_body)),
-      make_size_setting(
+      as_advanced(make_size_setting(
           "server.transfer_memory", "0",
           "memory limit for request bodies, and separately for responses to slow clients; requests over the limit get "
           "503. 0: 1/8 of the node's available memory (respecting its cgroup limit), up to 256MiB",
-          AT(server.transfer_memory)),
+          AT(server.transfer_memory))),
       make_size_setting("server.min_free_disk", "64MiB", "refuse changes when free space in data_dir falls below this",
                         AT(server.min_free_disk)),
-      make_range_setting("server.header_timeout", "10s", "how long a client has to send the request headers",
-                         AT(server.header_timeout), milliseconds(100ms), milliseconds(10min)),
-      make_range_setting("server.idle_timeout", "5m", "close connections that have been idle this long",
-                         AT(server.idle_timeout), milliseconds(1s), milliseconds(24h)),
-      with_validator(
-          make_setting("server.trusted_proxies", "",
-                       "proxy addresses or ranges, such as 10.0.0.5,10.1.0.0/16; only these are trusted to report the "
-                       "client address via the PROXY protocol, X-Forwarded-For or Forwarded",
-                       AT(server.trusted_proxies)),
-          [](std::string_view text) -> Result<> {
-            TRYV(identity::IpRanges::parse(text));
-            return {};
-          }),
-      with_validator(
-          make_setting("server.url", "",
-                       "external URL of the nodes behind a proxy, such as https://example.com/config; used for Apollo "
-                       "clients, single sign-on and links in notifications. Empty: derived from each request",
-                       AT(server.url)),
-          [](std::string_view text) -> Result<> {
-            TRYV(http::parse_external_url(text));
-            return {};
-          }),
+      as_advanced(make_range_setting("server.header_timeout", "10s",
+                                     "how long a client has to send the request headers", AT(server.header_timeout),
+                                     milliseconds(100ms), milliseconds(10min))),
+      as_advanced(make_range_setting("server.idle_timeout", "5m", "close connections that have been idle this long",
+                                     AT(server.idle_timeout), milliseconds(1s), milliseconds(24h))),
+      with_validator(make_setting("server.trusted_proxies", "",
+                                  "proxies that are trusted to report the client address, such as 10.0.0.5,10.1.0.0/16",
+                                  AT(server.trusted_proxies)),
+                     [](std::string_view text) -> Result<> {
+                       TRYV(identity::IpRanges::parse(text));
+                       return {};
+                     }),
+      with_validator(make_setting("server.url", "",
+                                  "external URL for Apollo clients, single sign-on and links in notifications, such as "
+                                  "https://example.com/config",
+                                  AT(server.url)),
+                     [](std::string_view text) -> Result<> {
+                       TRYV(http::parse_external_url(text));
+                       return {};
+                     }),
       make_range_setting(
           "server.max_wait", "45s",
           "maximum time a request waits for a change, in any protocol; keep it below your proxy's timeout",
@@ -183,17 +171,12 @@ std::vector<SettingDescriptor> make_table() {
       make_setting("server.tls.client_ca_file", "",
                    "PEM CA certificate; clients must present a certificate signed by this CA",
                    AT(server.tls_client_ca_file)),
-      with_validator(
-          make_setting(
-              "server.tls.plain_http_from", "",
-              "comma-separated IP addresses allowed to use plain HTTP on the HTTPS port, such as 127.0.0.1; all: "
-              "any address. Other clients get an error telling them to use https",
-              AT(server.tls_plain_http_from)),
-          http::validate_plain_http_allowlist),
-      make_setting(
-          "server.tls.ends_at_proxy", "false",
-          "set this if a proxy in front of the node terminates TLS; silences the plain HTTP warning in production",
-          AT(server.tls_ends_at_proxy)),
+      with_validator(make_setting("server.tls.plain_http_from", "",
+                                  "IP addresses that may use plain HTTP on the HTTPS port, or all",
+                                  AT(server.tls_plain_http_from)),
+                     http::validate_plain_http_allowlist),
+      make_setting("server.tls.ends_at_proxy", "false", "a proxy terminates TLS, so do not warn about plain HTTP",
+                   AT(server.tls_ends_at_proxy)),
 
       with_validator(
           make_setting(
@@ -216,22 +199,16 @@ std::vector<SettingDescriptor> make_table() {
       make_range_setting("database.max_lifetime", "30m", "maximum age of a connection", AT(database.max_lifetime),
                          milliseconds(1s), milliseconds(24h * 365)),
 
-      make_range_setting(
-          "history.releases", "100000",
-          "how many releases a node keeps per config. With an archive, nothing is removed until it is archived. "
-          "The leader's value applies to all nodes",
-          AT(history.releases), std::uint64_t{1}, std::uint64_t{1'000'000'000}),
+      make_range_setting("history.releases", "100000",
+                         "how many releases a node keeps per config; with an archive, only archived history is removed",
+                         AT(history.releases), std::uint64_t{1}, std::uint64_t{1'000'000'000}),
       make_range_setting(
           "history.age", "730d",
-          "how long a node keeps a release after it is replaced, a config after it is deleted, a change without "
-          "releases after it ends, and an access key after it is revoked. With an archive, nothing is removed until it "
-          "is archived. The leader's value applies to all nodes",
+          "how long a node keeps replaced releases, deleted configs, ended changes and revoked access keys",
           AT(history.age), milliseconds(1s), milliseconds(24h * 36500)),
-      make_range_setting(
-          "history.audit", "3650d",
-          "how long a node keeps audit records, up to a million for ordinary changes and 100,000 for refused requests. "
-          "With an archive, nothing is removed until it is archived. The leader's value applies to all nodes",
-          AT(history.audit), milliseconds(1s), milliseconds(24h * 36500)),
+      make_range_setting("history.audit", "3650d",
+                         "how long a node keeps audit records, up to a million changes and 100,000 refused requests",
+                         AT(history.audit), milliseconds(1s), milliseconds(24h * 36500)),
 
       make_setting("cache.host", "",
                    "Redis primary host; not needed with cache.sentinels. If neither is set, there is no edge copy",
@@ -239,11 +216,8 @@ std::vector<SettingDescriptor> make_table() {
       make_range_setting("cache.port", "6379", "Redis port", AT(cache.port), kAnyPort, kMaxPort),
       make_setting("cache.username", "", "Redis ACL user; empty: the default user", AT(cache.username)),
       make_secret_setting("cache.password", "Redis password; empty: none", AT(cache.password)),
-      make_range_setting(
-          "cache.pool_size", "8",
-          "maximum number of connections to the primary. A node needs only three (for writes, monitoring and "
-          "shared counters) and pipelines its commands, so a higher limit has no effect",
-          AT(cache.pool_size), 3u, 1000u),
+      make_range_setting("cache.pool_size", "8", "maximum number of connections to the primary; a node uses only three",
+                         AT(cache.pool_size), 3u, 1000u),
       with_non_empty_check(
           make_setting("cache.key_prefix", "config-center:",
                        "prefix for all keys and the channel; must be unique to each cluster", AT(cache.key_prefix)),
@@ -255,11 +229,8 @@ std::vector<SettingDescriptor> make_table() {
                    AT(cache.sentinel_primary)),
       make_secret_setting("cache.sentinel_password", "Sentinel password; empty: none", AT(cache.sentinel_password)),
       make_setting("cache.tls.enabled", "false", "use TLS for Redis and the Sentinels", AT(cache.tls_enabled)),
-      make_setting(
-          "cache.tls.ca_file", "",
-          "PEM CA certificates for Redis and the Sentinels, whose certificates must match their host names; empty: "
-          "the system's CA certificates",
-          AT(cache.tls_ca_file)),
+      make_setting("cache.tls.ca_file", "", "PEM CA certificates for Redis and the Sentinels; empty: the system's",
+                   AT(cache.tls_ca_file)),
       make_setting("cache.tls.certificate_file", "", "PEM client certificate, for servers that require one",
                    AT(cache.tls_certificate_file)),
       make_setting("cache.tls.key_file", "", "PEM private key", AT(cache.tls_key_file)),
@@ -279,53 +250,40 @@ std::vector<SettingDescriptor> make_table() {
                        AT(raft.address)),
           validate_host_port),
       with_validator(
-          make_setting("raft.listen", "",
-                       "host:port to listen on for the other nodes; empty: raft.address, or all addresses if its name "
-                       "does not resolve to this machine",
+          make_setting("raft.listen", "", "host:port to listen on for the other nodes, if it is not raft.address",
                        AT(raft.listen)),
           check_addresses),
-      make_setting(
-          "raft.peers", "",
-          "comma-separated node_id@host:port of every node in a new cluster; must be the same on all of them. Empty: "
-          "a single-node cluster",
-          AT(raft.peers)),
+      make_setting("raft.peers", "",
+                   "node_id@host:port of every node in a new cluster, the same on all; empty: a single node",
+                   AT(raft.peers)),
       make_setting("raft.join", "false",
                    "make a new node wait to be added to a running cluster instead of creating one", AT(raft.join)),
-      make_choice_setting(
-          "raft.join_as", "none",
-          "make a node with no data ask the cluster at raft.peers to add it as a voter or an observer; raft.peers "
-          "does not have to list the node itself",
-          AT(raft.join_as), {"none", "voter", "observer"}),
+      make_choice_setting("raft.join_as", "none",
+                          "make a new node ask the cluster at raft.peers to add it as a voter or an observer",
+                          AT(raft.join_as), {"none", "voter", "observer"}),
       make_setting(
           "raft.admit_voters", "",
           "nodes allowed to join as voters: comma-separated raft.node_id patterns, such as node-[0-9]; empty: none",
           AT(raft.admit_voters)),
       make_setting("raft.admit_observers", "", "nodes allowed to join as observers; same syntax as raft.admit_voters",
                    AT(raft.admit_observers)),
-      with_validator(
-          make_setting(
-              "raft.observer_environments", "",
-              "set on voters: the environments whose secrets each observer can decrypt, by raft.node_id pattern, "
-              "such as sg-*=prod-sg,dev; eu1,eu2=*; empty: none",
-              AT(raft.observer_environments)),
-          validate_observer_environments),
+      with_validator(make_setting("raft.observer_environments", "",
+                                  "on voters: the environments whose secrets each observer can decrypt, such as "
+                                  "sg-*=prod-sg,dev; eu1,eu2=*",
+                                  AT(raft.observer_environments)),
+                     validate_observer_environments),
       with_validator(
           make_setting("raft.recover", "",
-                       "after losing the majority, set this to the value in the node logs. The node it identifies "
-                       "continues alone on its next start; after that, the value has no effect",
+                       "after losing the majority, the value from the log of the node that should continue alone",
                        AT(raft.recover)),
           check_recovery_code),
       make_secret_setting("raft.secret",
                           "authenticates the nodes to each other; must be at least 32 bytes and the same on all nodes",
                           AT(raft.secret)),
-      make_secret_setting(
-          "raft.previous_secret",
-          "also accepted from other nodes while you rotate raft.secret: set it to the new value first, then to the "
-          "old one",
-          AT(raft.previous_secret)),
+      make_secret_setting("raft.previous_secret", "also accepted while you rotate raft.secret",
+                          AT(raft.previous_secret)),
       make_setting("raft.tls.certificate_file", "",
-                   "PEM certificate chain; set it with key_file and ca_file to have the nodes also verify each other's "
-                   "certificates",
+                   "PEM certificate chain for connections between nodes; needs key_file and ca_file",
                    AT(raft.tls_certificate_file)),
       make_setting("raft.tls.key_file", "", "PEM private key", AT(raft.tls_key_file)),
       make_setting("raft.tls.ca_file", "",
@@ -336,31 +294,27 @@ std::vector<SettingDescriptor> make_table() {
                          AT(raft.election_timeout), milliseconds(50ms), milliseconds(1min)),
       make_range_setting("raft.heartbeat_interval", "100ms", "how often a leader sends heartbeats",
                          AT(raft.heartbeat_interval), milliseconds(10ms), milliseconds(10s)),
-      make_range_setting("raft.snapshot_entries", "0",
-                         "compact the log into a snapshot after this many entries; 0: compact by size only",
-                         AT(raft.snapshot_entries), 0u, 10'000'000u),
-      make_size_setting(
+      as_advanced(make_range_setting("raft.snapshot_entries", "0",
+                                     "compact the log into a snapshot after this many entries; 0: compact by size only",
+                                     AT(raft.snapshot_entries), 0u, 10'000'000u)),
+      as_advanced(make_size_setting(
           "raft.copied_state", "256MiB",
           "copy the state at each log compaction if it is no larger than this, so that the node can restore it on its "
           "own; larger state is copied only when another node needs it",
-          AT(raft.copied_state)),
+          AT(raft.copied_state))),
 
       make_secret_setting("security.jwt_secret",
                           "signs tokens; must be at least 32 bytes. Set it on voters only, never on observers",
                           AT(security.jwt_secret)),
-      make_secret_setting(
-          "security.previous_jwt_secret",
-          "also accepted for tokens while you rotate security.jwt_secret: set it to the new value first, then to "
-          "the old one",
-          AT(security.previous_jwt_secret)),
+      make_secret_setting("security.previous_jwt_secret", "also accepted while you rotate security.jwt_secret",
+                          AT(security.previous_jwt_secret)),
       make_range_setting("security.jwt_expiration", "24h",
                          "how long a login is valid; the console renews password logins for up to 7 times this long",
                          AT(security.jwt_expiration), milliseconds(1s), milliseconds(24h * 365)),
-      make_secret_setting(
-          "security.encryption_key",
-          "encrypts secret configs, drafts and backups; must be at least 32 bytes and the same on all voters. Each "
-          "observer has its own key, and generates one if this is empty",
-          AT(security.encryption_key)),
+      make_secret_setting("security.encryption_key",
+                          "encrypts secret configs, drafts and backups; at least 32 bytes, the same on all voters. "
+                          "Each observer has its own",
+                          AT(security.encryption_key)),
       make_secret_setting(
           "security.previous_encryption_key",
           "previous value of security.encryption_key; needed until config-center cluster encryption rotate reports "
@@ -371,50 +325,41 @@ std::vector<SettingDescriptor> make_table() {
                    "allow anonymous clients to read and watch all configs except secret ones",
                    AT(security.anonymous_read)),
       with_validator(
-          make_setting("security.anonymous_hosts", "",
-                       "host names that anonymous clients can use, such as config.example.com or .example.com, in "
-                       "addition to IP addresses and the node's own names",
-                       AT(security.anonymous_hosts)),
+          make_setting(
+              "security.anonymous_hosts", "",
+              "additional host names that anonymous clients can use, such as config.example.com or .example.com",
+              AT(security.anonymous_hosts)),
           [](std::string_view text) -> Result<> {
             TRYV(identity::parse_allowed_hosts(text));
             return {};
           }),
-      make_setting("security.shared_application", "application",
-                   "application whose configs are readable with any access key and are also sent to Apollo and Spring "
-                   "clients; empty: none. Must be the same on all nodes",
-                   AT(security.shared_application)),
+      as_advanced(make_setting(
+          "security.shared_application", "application",
+          "application whose configs are readable with any access key and are also sent to Apollo and Spring "
+          "clients; empty: none. Must be the same on all nodes",
+          AT(security.shared_application))),
       make_setting("security.local_passwords", "true",
-                   "false: reject passwords stored in config-center, in all protocols, except for one hour after "
-                   "config-center user reset-password. Must be the same on all nodes",
+                   "false: reject passwords stored in config-center. Must be the same on all nodes",
                    AT(security.local_passwords)),
       make_range_setting("security.login_failures", "5",
                          "number of failed logins per user and address before a lockout", AT(security.login_failures),
                          1u, 1000u),
-      make_range_setting(
-          "security.login_lock", "10m",
-          "maximum lockout after failed logins; the lockout starts at 1/64 of this and doubles with each further "
-          "failure",
-          AT(security.login_lock), milliseconds(1s), milliseconds(24h)),
+      make_range_setting("security.login_lock", "10m", "maximum lockout, which doubles with each failed login",
+                         AT(security.login_lock), milliseconds(1s), milliseconds(24h)),
 
-      with_validator(
-          make_setting(
-              "vault.url", "",
-              "Vault URL; its transit engine decrypts security and raft secrets that start with vault:v. Empty: "
-              "off. See docs/operators/vault.md",
-              AT(vault.url)),
-          validate_vault_url),
+      with_validator(make_setting("vault.url", "",
+                                  "URL of the Vault that decrypts security and raft secrets that start with vault:v",
+                                  AT(vault.url)),
+                     validate_vault_url),
       with_validator(make_setting("vault.key", "transit/config-center", "transit engine path, followed by the key name",
                                   AT(vault.key)),
                      validate_vault_key_name),
-      make_setting(
-          "vault.token_file", "",
-          "file containing a Vault token, or the pod's token if vault.role is set; empty: send no token (for Vault "
-          "Proxy)",
-          AT(vault.token_file)),
+      make_setting("vault.token_file", "", "file with a Vault token, or with the pod's token if vault.role is set",
+                   AT(vault.token_file)),
       make_setting("vault.role", "", "log in to Vault with this role; empty: use the Vault token in vault.token_file",
                    AT(vault.role)),
-      make_setting("vault.login_path", "auth/kubernetes",
-                   "path of the kubernetes or jwt auth method used with vault.role", AT(vault.login_path)),
+      as_advanced(make_setting("vault.login_path", "auth/kubernetes",
+                               "path of the kubernetes or jwt auth method used with vault.role", AT(vault.login_path))),
       make_setting("vault.ca_file", "", "PEM CA certificates for Vault; empty: the system's CA certificates",
                    AT(vault.ca_file)),
 
@@ -426,20 +371,15 @@ std::vector<SettingDescriptor> make_table() {
       make_setting("sso.client_id", "config-center", "client ID registered with the provider", AT(sso.client_id)),
       make_secret_setting("sso.client_secret", "client secret issued by the provider; empty: none",
                           AT(sso.client_secret)),
-      make_setting("sso.name", "single sign-on", "button label on the login page", AT(sso.name)),
+      as_advanced(make_setting("sso.name", "single sign-on", "button label on the login page", AT(sso.name))),
       make_setting("sso.scopes", "openid profile email", "scopes to request from the provider", AT(sso.scopes)),
       make_setting("sso.user_claim", "preferred_username", "claim that contains the user name", AT(sso.user_claim)),
       make_setting("sso.groups_claim", "groups", "claim that contains the groups", AT(sso.groups_claim)),
-      make_setting(
-          "sso.required_acr", "",
-          "require a second factor: the acr claim must be one of these values, which are also requested from the "
-          "provider; empty: not checked",
-          AT(sso.required_acr)),
-      make_setting(
-          "sso.required_amr", "",
-          "require a second factor: the amr claim must contain one of these values, such as mfa,otp,hwk; empty: not "
-          "checked",
-          AT(sso.required_amr)),
+      make_setting("sso.required_acr", "", "require a second factor: accepted values of the acr claim",
+                   AT(sso.required_acr)),
+      make_setting("sso.required_amr", "",
+                   "require a second factor: accepted values of the amr claim, such as mfa,otp,hwk",
+                   AT(sso.required_amr)),
       make_setting("sso.ca_file", "", "PEM CA certificates for the provider; empty: the system's CA certificates",
                    AT(sso.ca_file)),
 
@@ -459,50 +399,50 @@ std::vector<SettingDescriptor> make_table() {
       make_secret_setting("ldap.bind_password", "service account password", AT(ldap.bind_password)),
       make_setting("ldap.ca_file", "", "PEM CA certificates for the directory; empty: the system's CA certificates",
                    AT(ldap.ca_file)),
-      make_setting("ldap.plain_text", "false", "true: skip StartTLS for ldap://, which sends passwords unencrypted",
-                   AT(ldap.plain_text)),
+      as_advanced(make_setting("ldap.plain_text", "false",
+                               "true: skip StartTLS for ldap://, which sends passwords unencrypted",
+                               AT(ldap.plain_text))),
       with_validator(
           make_setting(
               "ldap.user_filter", "",
               "filter for entries that can log in; users who stop matching are disabled. Empty: use the preset",
               AT(ldap.user_filter)),
           check_ldap_filter),
-      with_validator(
+      as_advanced(with_validator(
           make_setting("ldap.name_attribute", "", "attribute that holds the login name; empty: use the preset",
                        AT(ldap.name_attribute)),
-          check_ldap_attribute),
-      with_validator(
+          check_ldap_attribute)),
+      as_advanced(with_validator(
           make_setting("ldap.id_attribute", "", "attribute that permanently identifies a user; empty: use the preset",
                        AT(ldap.id_attribute)),
-          check_ldap_attribute),
-      with_validator(
+          check_ldap_attribute)),
+      as_advanced(with_validator(
           make_setting("ldap.display_name_attribute", "",
                        "attribute that holds the display name; empty: use the preset", AT(ldap.display_name_attribute)),
-          check_ldap_attribute),
-      with_validator(
+          check_ldap_attribute)),
+      as_advanced(with_validator(
           make_setting("ldap.group_base", "", "base DN for group searches; empty: ldap.base", AT(ldap.group_base)),
-          check_ldap_dn),
-      with_validator(
+          check_ldap_dn)),
+      as_advanced(with_validator(
           make_setting(
               "ldap.group_filter", "",
               "filter that finds a member's groups; {dn} and {name} stand for the member. Empty: use the preset",
               AT(ldap.group_filter)),
-          check_ldap_filter),
-      make_range_setting("ldap.timeout", "10s", "timeout for one login, across all servers", AT(ldap.timeout),
-                         milliseconds(100), milliseconds(60'000)),
-      make_range_setting("ldap.check_interval", "2m",
-                         "how often the leader checks for departed users and group changes", AT(ldap.check_interval),
-                         milliseconds(100), milliseconds(240'000)),
+          check_ldap_filter)),
+      as_advanced(make_range_setting("ldap.timeout", "10s", "timeout for one login, across all servers",
+                                     AT(ldap.timeout), milliseconds(100), milliseconds(60'000))),
+      as_advanced(make_range_setting("ldap.check_interval", "2m",
+                                     "how often the leader checks for departed users and group changes",
+                                     AT(ldap.check_interval), milliseconds(100), milliseconds(240'000))),
 
-      with_validator(
-          make_setting("workloads.issuers", "",
-                       "issuers whose tokens are accepted in place of access keys: kubernetes, github, gitlab, or "
-                       "mappings with name and issuer; empty: none. See docs/users/workloads.md",
-                       AT(workloads.issuers)),
-          [](std::string_view text) -> Result<> {
-            TRYV(parse_issuers(text));
-            return {};
-          }),
+      with_validator(make_setting("workloads.issuers", "",
+                                  "issuers whose tokens can replace access keys: kubernetes, github, gitlab, or "
+                                  "mappings with name and issuer",
+                                  AT(workloads.issuers)),
+                     [](std::string_view text) -> Result<> {
+                       TRYV(parse_issuers(text));
+                       return {};
+                     }),
       with_validator(make_setting("workloads.audiences", "config-center",
                                   "audiences accepted in workload tokens; add the URLs that your CI jobs use",
                                   AT(workloads.audiences)),
@@ -511,11 +451,10 @@ std::vector<SettingDescriptor> make_table() {
                        return {};
                      }),
 
-      make_range_setting(
-          "limits.requests_per_user", "0",
-          "average requests per second allowed per owner (a user and their delegated access keys, or a "
-          "team or an application without one, in one environment), with short bursts of twice that. 0: unlimited",
-          AT(limits.requests_per_user), std::uint64_t{0}, std::uint64_t{1'000'000}),
+      make_range_setting("limits.requests_per_user", "0",
+                         "requests per second for each user, and for each team's or application's access keys in an "
+                         "environment; 0: unlimited",
+                         AT(limits.requests_per_user), std::uint64_t{0}, std::uint64_t{1'000'000}),
       make_range_setting(
           "limits.requests_per_address", "0",
           "like limits.requests_per_user, but per IP address; behind a load balancer, set server.trusted_proxies. "
@@ -538,23 +477,21 @@ std::vector<SettingDescriptor> make_table() {
                    AT(protocols.spring_environment)),
       make_setting("protocols.consul", "true", "serve the Consul KV API at /v1/kv and /v1/txn on server.port",
                    AT(protocols.consul)),
-      make_setting("protocols.consul_allow_empty", "false",
-                   "let Consul clients replace a value with an empty one, as Consul does",
-                   AT(protocols.consul_allow_empty)),
+      as_advanced(make_setting("protocols.consul_allow_empty", "false",
+                               "let Consul clients replace a value with an empty one, as Consul does",
+                               AT(protocols.consul_allow_empty))),
       make_setting("protocols.nacos", "true", "serve Nacos clients at /nacos on server.port, and over gRPC",
                    AT(protocols.nacos)),
-      make_range_setting(
-          "protocols.nacos_grpc_port", "0",
-          "gRPC port for Nacos clients. 0: server.port + 1000, which is what clients expect, or a free port if "
-          "server.port is 0",
-          AT(protocols.nacos_grpc_port), kAnyPort, kMaxPort),
-      with_validator(
+      make_range_setting("protocols.nacos_grpc_port", "0",
+                         "gRPC port for Nacos clients; 0: server.port + 1000, as clients expect",
+                         AT(protocols.nacos_grpc_port), kAnyPort, kMaxPort),
+      as_advanced(with_validator(
           make_setting(
               "protocols.nacos_namespaces", "public=dev",
               "Nacos namespace mappings for a new cluster, such as public=dev, 7f3a=prod. To change them later, "
               "use config-center app mapping",
               AT(protocols.nacos_namespaces)),
-          check_nacos_namespaces),
+          check_nacos_namespaces)),
 
       make_setting("monitoring.enabled", "true", "serve metrics", AT(monitoring.enabled)),
       make_setting("monitoring.host", "", "address to serve metrics on; empty: server.host", AT(monitoring.host)),
@@ -570,16 +507,16 @@ std::vector<SettingDescriptor> make_table() {
       make_secret_setting("monitoring.alert_webhooks", "URLs that receive alerts from monitoring.alert_rules",
                           AT(monitoring.alert_webhooks)),
 
-      make_setting("notifications.enabled", "true", "notify subscribers of changes. See docs/users/notifications.md",
-                   AT(notifications.enabled)),
+      as_advanced(make_setting("notifications.enabled", "true",
+                               "notify subscribers of changes. See docs/users/notifications.md",
+                               AT(notifications.enabled))),
       make_choice_setting(
           "notifications.receivers", "private",
-          "allowed receivers: public (internet addresses only), private (private networks too) or any (the node's "
-          "own machine too). Link-local addresses and metadata services are always blocked",
+          "allowed receivers: public (the internet), private (private networks too) or any (the node's machine too)",
           AT(notifications.receivers), {"public", "private", "any"}),
-      make_range_setting("notifications.give_up_after", "3d",
-                         "how long to retry a message before dropping it and marking it as failed",
-                         AT(notifications.give_up_after), milliseconds(1s), milliseconds(24h * 30)),
+      as_advanced(make_range_setting("notifications.give_up_after", "3d",
+                                     "how long to retry a message before dropping it and marking it as failed",
+                                     AT(notifications.give_up_after), milliseconds(1s), milliseconds(24h * 30))),
       make_setting("notifications.ca_file", "",
                    "PEM CA certificates for receivers; empty: the system's CA certificates", AT(notifications.ca_file)),
       make_setting(
@@ -612,26 +549,23 @@ std::vector<SettingDescriptor> make_table() {
           make_setting("backup.schedule.cron", "0 3 * * *", "backup schedule, in cron syntax", AT(backup.cron)),
           backup::validate_cron),
       make_setting("backup.schedule.enabled", "true", "enable scheduled backups", AT(backup.enabled)),
-      make_choice_setting(
+      as_advanced(make_choice_setting(
           "backup.priority", "idle",
           "idle: backups use only spare CPU time, which can be very slow on a busy machine; normal: backups run at "
           "full speed",
-          AT(backup.priority), {"idle", "normal"}),
-      make_choice_setting(
-          "backup.archive", "referenced",
-          "how backups cover archived history: referenced (only the archive's location and position) or included "
-          "(all of its rows)",
-          AT(backup.archive), {"referenced", "included"}),
+          AT(backup.priority), {"idle", "normal"})),
+      make_choice_setting("backup.archive", "referenced",
+                          "referenced: backups hold only the archive's location and position; included: also its rows",
+                          AT(backup.archive), {"referenced", "included"}),
       make_setting(
           "backup.restore_from", "",
           "start a new cluster from this backup: latest, a name in backup.storage, or a file. Ignored if any node in "
           "raft.peers has data",
           AT(backup.restore_from)),
-      make_setting(
-          "backup.verify.restored_every", "0s",
-          "how often the leader runs a trial restore, which starts a temporary node from a backup; 7d is weekly. "
-          "Needs three times the size of the state in temp_dir, and memory for a second copy. 0s: never",
-          AT(backup.restored_every)),
+      make_setting("backup.verify.restored_every", "0s",
+                   "how often the leader runs a trial restore, which needs three times the size of the state in "
+                   "temp_dir; 0s: never",
+                   AT(backup.restored_every)),
       make_range_setting("backup.retention.max_backups", "7", "maximum number of backups to keep",
                          AT(backup.max_backups), 1u, 100'000u),
       make_setting("backup.retention.max_age", "30d", "maximum age of backups", AT(backup.max_age)),
@@ -646,20 +580,19 @@ std::vector<SettingDescriptor> make_table() {
       make_setting("backup.storage.endpoint", "",
                    "object store URL (http:// or https://); empty: the provider's default", AT(backup.endpoint)),
       make_setting("backup.storage.region", "us-east-1", "bucket region, for s3", AT(backup.region)),
-      make_choice_setting(
+      as_advanced(make_choice_setting(
           "backup.storage.addressing", "automatic",
           "for s3: whether the bucket goes in the path or the host name; automatic: in the path if endpoint is set",
-          AT(backup.addressing), {"automatic", "path", "virtual"}),
-      make_secret_setting(
-          "backup.storage.credentials",
-          "s3: KEY_ID SECRET; gcs: the same, or a service account's JSON key; azure: a connection string. Empty: "
-          "use the provider's standard environment variables, or the pod's identity",
-          AT(backup.credentials)),
+          AT(backup.addressing), {"automatic", "path", "virtual"})),
+      make_secret_setting("backup.storage.credentials",
+                          "s3: KEY_ID SECRET; gcs: the same, or a JSON key; azure: a connection string. Empty: the "
+                          "provider's environment variables, or the pod's identity",
+                          AT(backup.credentials)),
       make_setting("backup.storage.ca_file", "",
                    "PEM CA certificates for the endpoint; empty: the system's CA certificates", AT(backup.ca_file)),
-      make_range_setting("backup.storage.timeout", "30s",
-                         "retry an object store request that makes no progress for this long", AT(backup.timeout),
-                         milliseconds(1s), milliseconds(10min)),
+      as_advanced(make_range_setting("backup.storage.timeout", "30s",
+                                     "retry an object store request that makes no progress for this long",
+                                     AT(backup.timeout), milliseconds(1s), milliseconds(10min))),
 
       with_validator(make_setting("maintenance.schedule.cron", "0 4 * * sun",
                                   "schedule for data directory maintenance, in cron syntax", AT(maintenance.cron)),
