@@ -30,16 +30,18 @@ def test_containers_of_one_node_need_no_topology(command, tmp_path):
         dockerfile.startswith("# Made by: config-center deploy container dockerfile\n")
         and "\nHEALTHCHECK " in dockerfile
     )
-    compose = yaml.safe_load(command("deploy", "container", "compose").stdout)
+    command("deploy", "container", "write", tmp_path / "shop")
+    compose = yaml.safe_load((tmp_path / "shop/compose.yaml").read_text())
     assert list(compose["services"]) == ["config-center"]
-    assert "CONFIG_CENTER_IMAGE=config-center:" in command("deploy", "container", "env").stdout
-    assert "nowhere.yaml" in command("deploy", "container", "compose", "-t", "nowhere.yaml", expect=2).stderr
+    assert "CONFIG_CENTER_IMAGE=config-center:" in (tmp_path / "shop/.env").read_text()
+    assert "nowhere.yaml" in command("deploy", "container", "dockerfile", "-t", "nowhere.yaml", expect=2).stderr
 
 
 def test_containers_match_the_topology(command, tmp_path):
     file = tmp_path / "topology.yaml"
     command("deploy", "topology", "init", "--template", "full", "-t", file)
-    compose = yaml.safe_load(command("deploy", "container", "compose", "-t", file).stdout)
+    body = command.json("deploy", "container", "write", tmp_path / "shop", "-t", file)
+    compose = yaml.safe_load((tmp_path / "shop/compose.yaml").read_text())
     assert set(compose["services"]) == {
         "grafana",
         "haproxy-lb1",
@@ -58,10 +60,9 @@ def test_containers_match_the_topology(command, tmp_path):
         "prometheus",
         "alertmanager",
     }
-    body = command.json("deploy", "container", "write", tmp_path / "shop", "-t", file)
     assert str(tmp_path / "shop/config/haproxy/haproxy.cfg") in body["written"]
     file.write_text("name: shop\ncontaner: {}\n")
-    assert "contaner" in command("deploy", "container", "env", "-t", file, expect=2).stderr
+    assert "contaner" in command("deploy", "container", "write", tmp_path / "shop", "-t", file, expect=2).stderr
 
 
 def test_containers_keep_manually_added_values(command, tmp_path):
@@ -73,10 +74,11 @@ def test_containers_keep_manually_added_values(command, tmp_path):
     body = command.json("deploy", "container", "write", directory)
     assert {pathlib.Path(path).name for path in body["written"]} == {"Dockerfile", "compose.yaml", ".env"}
     (directory / ".env").write_text("CONFIG_CENTER_IMAGE=mine\n")
+    compose = (directory / "compose.yaml").read_text()
     (directory / "compose.yaml").write_text("spoiled")
     assert command.json("deploy", "container", "write", directory)["kept"] == [str(directory / ".env")]
     assert (directory / ".env").read_text() == "CONFIG_CENTER_IMAGE=mine\n"
-    assert (directory / "compose.yaml").read_text() == command("deploy", "container", "compose").stdout
+    assert (directory / "compose.yaml").read_text() == compose
 
 
 # --- topologies, and unreachable installations ---

@@ -95,7 +95,7 @@ BELOW = {
     "cluster": "status, probe, archive, archive verify, edge status, encryption rotate",
     "backup": "restore",
     "deploy": "playground, topology init, check, plan, verify, start, stop, restart, reload, logs, scale out, "
-    "failover database, maintenance run, exec, diagnose, destroy, monitoring check, container write, "
+    "failover database, maintenance run, exec, diagnose, destroy, monitoring query, container write, "
     "kubernetes secret",
 }
 OLD_WORDS = {

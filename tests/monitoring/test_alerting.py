@@ -14,8 +14,9 @@ import pytest
 from harness import ROOT
 from harness.command import Command
 from harness.errors import has_reason
+from harness.machine import require_program
 from harness.monitoring import rules
-from harness.monitoring.stack import MonitoringStack, fetch
+from harness.monitoring.stack import CONFIG_DIRECTORY, MonitoringStack, fetch
 from harness.node import BINARY, wait_until
 from harness.periodic_task import PeriodicTask
 from harness.receivers import Endpoint, MailServer
@@ -212,11 +213,25 @@ def test_pagerduty_event_contains_the_necessary_information(alertmanager, endpoi
 # --- the tools ---
 
 
+def run_tool(program, *arguments):
+    result = subprocess.run([require_program(program), *arguments], capture_output=True, text=True, timeout=120)
+    assert result.returncode == 0, result.stdout + result.stderr
+    return result.stdout
+
+
+def assert_valid_files(directory):
+    """`directory` holds the files of /etc/prometheus, and their paths lead into it."""
+    run_tool("promtool", "check", "config", directory / "prometheus.yml")
+    run_tool("amtool", "check-config", directory / "alertmanager.yml")
+
+
+def find_receivers(stack, *labels):
+    settings = f"--config.file={stack.directory}/alertmanager.yml"
+    return run_tool("amtool", "config", "routes", "test", settings, *labels, "installation=shop").strip().split(",")
+
+
 def test_route_with_continue_passes_the_alert_on(make_stack):
-    report = json.loads(
-        make_stack().command("deploy", "monitoring", "routes", "team=both", "severity=critical", "-o", "json")
-    )
-    assert [receiver["receiver"] for receiver in report["receivers"]] == ["chat", "on-call"]
+    assert find_receivers(make_stack(), "team=both", "severity=critical") == ["chat", "on-call"]
 
 
 @pytest.mark.parametrize(
@@ -307,11 +322,16 @@ def test_accepts_the_example_of_the_documentation(tmp_path):
         "name: shop\nhosts: {one: {address: 10.0.0.1}}\ncomponents: {app: {hosts: [one]}, "
         "prometheus: {host: one}, alertmanager: {host: one}, grafana: {host: one}}\n" + section
     )
-    assert " 0 failed, 0 not tested" in Command(tmp_path)("deploy", "monitoring", "check").stdout
+    Command(tmp_path)("deploy", "topology", "render", "rendered")
+    directory = tmp_path / "rendered/one/etc/prometheus"
+    for file in directory.glob("*.yml"):
+        file.write_text(file.read_text().replace(CONFIG_DIRECTORY, f"{directory}/"))
+    assert_valid_files(directory)
 
 
-def test_check_and_routes_agree_with_the_programs(alertmanager):
-    assert "0 failed, 0 not tested" in alertmanager.command("deploy", "monitoring", "check")
+def test_alerts_are_routed_as_the_topology_says(make_stack):
+    stack = make_stack()
+    assert_valid_files(stack.directory)
     for labels, receivers in (
         (["severity=critical"], ["operators"]),
         (["team=chat"], ["chat"]),
@@ -322,6 +342,4 @@ def test_check_and_routes_agree_with_the_programs(alertmanager):
         (["alertname=ConfigCenterTest", "receiver=chat"], ["chat"]),
         (["alertname=ConfigCenterTest", "receiver=another"], ["nobody"]),
     ):
-        report = json.loads(alertmanager.command("deploy", "monitoring", "routes", *labels, "-o", "json"))
-        assert [receiver["receiver"] for receiver in report["receivers"]] == receivers, labels
-        assert report["labels"] == [*labels, "installation=shop"]
+        assert find_receivers(stack, *labels) == receivers, labels

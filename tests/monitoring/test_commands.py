@@ -1,4 +1,4 @@
-"""config-center deploy monitoring: the files for a topology, and the routes of alerts."""
+"""config-center deploy monitoring: the files for a topology, queries and test alerts."""
 
 import http.server
 import json
@@ -8,8 +8,6 @@ import pytest
 import yaml
 
 from harness.command import Command
-from harness.errors import has_reason
-from harness.machine import require_program
 from harness.node import free_port
 
 TOPOLOGY = """
@@ -29,13 +27,6 @@ monitoring:
 def command(tmp_path):
     (tmp_path / "topology.yaml").write_text(TOPOLOGY % free_port())
     return Command(tmp_path)
-
-
-def command_without_programs(command):
-    """As on a machine without Prometheus's and Alertmanager's packages."""
-    (command.home / "empty").mkdir()
-    command.variables["PATH"] = str(command.home / "empty")
-    return command
 
 
 def test_render_writes_files_for_the_programs(command, tmp_path):
@@ -58,44 +49,8 @@ def test_render_writes_files_for_the_programs(command, tmp_path):
     )
 
 
-def test_render_and_check_report_missing_values(command):
+def test_render_needs_a_directory(command):
     assert "directory" in command("deploy", "topology", "render", expect=2).stderr.lower()
-    assert "nowhere.yaml" in command("deploy", "monitoring", "check", "-t", "nowhere.yaml", expect=2).stderr
-
-
-def test_check_names_missing_programs_and_their_packages(command):
-    result = command_without_programs(command)("deploy", "monitoring", "check", expect=1)
-    assert "not tested" in result.stdout and has_reason(
-        result.stdout, "monitoring_program_missing", program="promtool", package="prometheus"
-    )
-    assert has_reason(result.stdout, "monitoring_program_missing", program="amtool", package="prometheus-alertmanager")
-    assert has_reason(result.stderr, "monitoring_program_missing", package="prometheus")
-
-
-def test_check_finds_errors(command, tmp_path):
-    require_program("promtool"), require_program("amtool")
-    file = tmp_path / "topology.yaml"
-    file.write_text(
-        file.read_text() + "    rules: [{name: Slow, expr: 'sum(x', duration: 5m}]\n"
-        "    routes: [{receiver: operators, matchers: ['severity']}]\n"
-    )
-    result = command("deploy", "monitoring", "check", expect=1)
-    invalid = {line.split()[1]: line for line in result.stdout.splitlines() if " fail " in line}
-    assert invalid.keys() == {
-        "/etc/prometheus/rules/topology.rules.yml",
-        "/etc/prometheus/prometheus.yml",
-        "/etc/prometheus/alertmanager.yml",
-    }
-    assert "unclosed left parenthesis" in invalid["/etc/prometheus/rules/topology.rules.yml"]
-
-
-def test_routes_shows_receivers_and_their_types(command, tmp_path):
-    result = command("deploy", "monitoring", "routes", "severity=critical")
-    assert result.stdout.split() == ["RECEIVER", "NOTIFIED", "VIA", "operators", "webhook"]
-    (tmp_path / "own.yml").write_text("route: {receiver: me}\nreceivers: [{name: me}]\n")
-    assert "me" in command("deploy", "monitoring", "routes", "--settings", "own.yml").stdout
-    result = command_without_programs(command)("deploy", "monitoring", "routes", expect=1)
-    assert "apt-get install prometheus-alertmanager" in result.stderr
 
 
 def test_query_names_the_prometheus_that_it_cannot_reach(command):

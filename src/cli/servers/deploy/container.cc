@@ -76,15 +76,13 @@ Result<> run_container_write(Session& session, const std::string& topology_file,
   });
 }
 
-using RenderFn = std::function<std::string(const deploy::Topology&)>;
-
 }  // namespace
 
 void add_deploy_container_command(CLI::App& parent, Session& session) {
   CLI::App* group = add_command(parent, "container", "Run the installation in containers: image, compose file")
                         ->require_subcommand(1);
-  group->footer(format_examples(
-      {"config-center deploy container write shop", "config-center deploy container compose -t topology.yaml"}));
+  group->footer(
+      format_examples({"config-center deploy container write shop", "config-center deploy container dockerfile"}));
   auto topology_file = std::make_shared<std::string>();
   const auto add = [&](const std::string& name, const std::string& description,
                        std::initializer_list<std::string_view> example_lines) {
@@ -94,29 +92,19 @@ void add_deploy_container_command(CLI::App& parent, Session& session) {
     command->footer(format_examples(example_lines));
     return command;
   };
-  const auto set_print_handler = [&](CLI::App* command, RenderFn render) {
-    set_handler(*command, session, [topology_file, render = std::move(render)]() -> Result<> {
-      TRY(const deploy::Topology topology, load_container_topology(*topology_file));
-      return write_stdout(render(topology));
-    });
-  };
-  set_print_handler(add("dockerfile", "Print the Dockerfile, which needs a copy of the source to build the image",
-                        {"config-center deploy container dockerfile > Dockerfile",
-                         "config-center deploy container dockerfile -t topology.yaml"}),
-                    deploy::render_dockerfile);
-  set_print_handler(add("compose", "Print the compose file with all components of the topology",
-                        {"config-center deploy container compose > compose.yaml",
-                         "config-center deploy container compose -t topology.yaml"}),
-                    deploy::render_compose_file);
-  set_print_handler(
-      add("env", "Print the .env for the compose file: versions, limits, and commands to create the secrets",
-          {"config-center deploy container env > .env", "config-center deploy container env -t topology.yaml"}),
-      [](const deploy::Topology& topology) { return deploy::render_env_file(topology, CC_VERSION); });
+  CLI::App* dockerfile = add("dockerfile", "Print the Dockerfile, which needs a copy of the source to build the image",
+                             {"config-center deploy container dockerfile > Dockerfile",
+                              "config-center deploy container dockerfile -t topology.yaml"});
+  set_handler(*dockerfile, session, [topology_file]() -> Result<> {
+    TRY(const deploy::Topology topology, load_container_topology(*topology_file));
+    return write_stdout(deploy::render_dockerfile(topology));
+  });
 
   auto directory = std::make_shared<std::string>();
-  CLI::App* write_command = add("write", "Write all these files, and the settings of the components, to a directory",
-                                {"config-center deploy container write shop",
-                                 "config-center deploy container write shop -t topology.yaml --dry-run"});
+  CLI::App* write_command =
+      add("write", "Write the Dockerfile, compose.yaml, .env and the components' settings to a directory",
+          {"config-center deploy container write shop",
+           "config-center deploy container write shop -t topology.yaml --dry-run"});
   write_command->add_option("directory", *directory, "Target directory; files that you edit are kept")
       ->required()
       ->type_name("DIR");

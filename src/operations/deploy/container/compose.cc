@@ -284,7 +284,7 @@ class ComposeRenderer {
     services += render_sentinels();
     services += render_monitoring();
     std::string out =
-        "# Made by: config-center deploy container compose\n"
+        "# Made by: config-center deploy container write\n"
         "# Edit .env, create the secret files with the commands in it, and run: docker compose up -d --wait\n";
     out += fmt::format("name: {}\n", to_project_name(topology_.name));
     out += kServiceDefaults;

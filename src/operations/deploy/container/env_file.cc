@@ -48,7 +48,7 @@ std::string to_explicit_path(std::string directory) {
 
 std::string render_env_file(const Topology& topology, std::string_view version) {
   std::string out =
-      "# Made by: config-center deploy container env\n"
+      "# Made by: config-center deploy container write\n"
       "# Variables for compose.yaml. Each one needs a value.\n";
   out += fmt::format("CONFIG_CENTER_IMAGE=config-center:{}\n", version);
   std::string versions;

@@ -1,4 +1,4 @@
-# Made by: config-center deploy container compose
+# Made by: config-center deploy container write
 # Edit .env, create the secret files with the commands in it, and run: docker compose up -d --wait
 name: config-center
 
