@@ -148,7 +148,9 @@ def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
     package = tmp_path / "other.deb"
     package.write_bytes(b"no package")
     assert "script/package" in unreachable("deploy", "plan", "--package", package, expect=1).stderr
-    assert "specify the package" in unreachable("deploy", "plan", expect=2).stderr
+    assert "  /etc/config-center/config.yaml\n" in unreachable("deploy", "plan").stdout
+    files = json.loads(unreachable("deploy", "plan", "-o", "json").stdout)["files"]
+    assert {"host": "a", "file": "/etc/config-center/config.yaml"} in files
     assert "specify the package" in unreachable("deploy", "apply", expect=2).stderr
     assert has_reason(unreachable("deploy", "verify", expect=1).stdout, "host_unreachable", host="a")
     everything = json.loads(unreachable("deploy", "verify", "-o", "json", expect=1).stdout)["checks"]

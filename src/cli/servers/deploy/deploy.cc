@@ -18,6 +18,7 @@
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/terminal.h"
 #include "operations/deploy/files/load_balancer.h"
+#include "operations/deploy/files/rendered_files.h"
 #include "operations/deploy/topology/sites.h"
 
 namespace cc::cli {
@@ -59,9 +60,31 @@ Result<std::string> build_package() {
   return fail(Code::internal, tr("build/packages/SHA256SUMS contains no .deb: check the output of script/package"));
 }
 
+// Before the first deployment, the steps depend on the package, but the files follow from the topology alone.
+Result<> print_planned_files(Session& session, const Installation& installation) {
+  boost::json::array files;
+  std::string text;
+  for (const deploy::Host& host : installation.topology.hosts) {
+    text += fmt::format("{} ({})\n", host.name, host.address);
+    for (const deploy::RenderedFile& file :
+         deploy::render_host_files(installation.topology, installation.secrets, host)) {
+      files.push_back({{"host", host.name}, {"file", file.path}});
+      text += fmt::format("  {}\n", file.path);
+    }
+    text += '\n';
+  }
+  return session.print({{"files", std::move(files)}}, [&] {
+    return escape_control_chars_if_tty(text) +
+           tr("the first deployment writes these files; nothing was changed. To compare them with the hosts and see "
+              "all steps, add --package\n");
+  });
+}
+
 Result<> run_deploy_plan(Session& session, const DeployOptions& options) {
   TRY(const Installation installation,
       open_installation_skipping_unreachable(session, options.file, options.skipped_sites));
+  if (options.deployment.package_path.empty() && !installation.history.last_successful())
+    return print_planned_files(session, installation);
   TRY(const deploy::ProgramRelease release, resolve_program_release(installation, options.deployment.package_path));
   TRYV(check_host_compatibility(session, installation.topology, release));
   const deploy::Stages stages = build_deployment_stages(
@@ -84,7 +107,7 @@ Result<> run_deploy_plan(Session& session, const DeployOptions& options) {
   }
   const std::size_t count = changes.size();
   return session.print({{"release", release.name}, {"changes", std::move(changes)}}, [&] {
-    if (count == 0) return tr("no changes: all {} steps are up to date\n", outcomes.size());
+    if (count == 0) return tr("no changes: all steps are up to date\n");
     return escape_control_chars_if_tty(text) + "\n" +
            tr_plural(count, "{} step to do; nothing was changed. To deploy: config-center deploy apply -t {}\n",
                      "{} steps to do; nothing was changed. To deploy: config-center deploy apply -t {}\n", count,
