@@ -57,7 +57,7 @@ std::string format_thread(const ChangeEvent& first, const std::vector<ChangeEven
   if (!first.address.empty()) text += " " + first.address;
   if (first.line != 0) text += fmt::format(":{}", first.current_line != 0 ? first.current_line : first.line);
   if (first.outdated) text += tr(" (outdated)");
-  if (!first.resolved_by.empty()) text += tr(" (resolved by {})", first.resolved_by);
+  if (!first.resolved_by.empty()) text += tr(" (resolved by {})", format_actor(first.resolved_by));
   text += '\n';
   if (!first.quote.empty()) text += fmt::format("  > {}\n", escape_for_terminal(first.quote));
   for (const ChangeEvent& event : events) {

@@ -22,7 +22,7 @@ Result<> check_draft_ownership(Session& session, const ConfigAddress& address) {
     TRY(const auto caller, session.call(contract::kWhoAmI));
     if (draft.author == caller.name) return {};
     return fail(Code::conflict, tr("{} saved a draft of {} at {}: review it, then rerun this command with --force",
-                                   draft.author, name, format_display_time(draft.saved_at)));
+                                   format_actor(draft.author), name, format_display_time(draft.saved_at)));
   }
   return {};
 }

@@ -8,6 +8,7 @@
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/changes/change_format.h"
 #include "cli/commands.h"
 #include "cli/configs/git_source.h"
 #include "cli/i18n.h"
@@ -43,11 +44,11 @@ std::string format_last_change(const ChangeAttribution& change) {
   const std::string release = format_release_label(change);
   if (!change.unknown_reason.empty())
     return tr("unknown; unchanged at least since {}: {}", release, format_unknown_change_reason(change));
-  std::vector<std::string> parts{change.draft_author.empty() ? change.author : change.draft_author,
+  std::vector<std::string> parts{format_actor(change.draft_author.empty() ? change.author : change.draft_author),
                                  format_display_time(change.time), release};
   if (change.rolled_back_from) parts.push_back(tr("rollback to release {}", *change.rolled_back_from));
   if (change.change_number != 0 && !change.in_progress) parts.push_back(tr("change {}", change.change_number));
-  if (!change.draft_author.empty()) parts.push_back(tr("published by {}", change.author));
+  if (!change.draft_author.empty()) parts.push_back(tr("published by {}", format_actor(change.author)));
   if (const std::string source = format_release_source(change.source); !source.empty()) parts.push_back(source);
   if (!change.emergency_reason.empty()) parts.push_back(tr("emergency: {}", change.emergency_reason));
   return escape_for_terminal(format_list(parts) + (change.comment.empty() ? "" : ": " + change.comment));
@@ -181,7 +182,7 @@ std::string format_blame(const contract::BlameResponse& blame, std::string_view 
   for (const contract::BlameHunk& range : blame.hunks) {
     const ChangeAttribution& change = blame.changes.at(range.change_index);
     const bool is_known = change.unknown_reason.empty();
-    const std::string& author = change.draft_author.empty() ? change.author : change.draft_author;
+    const std::string author = format_actor(change.draft_author.empty() ? change.author : change.draft_author);
     for (std::size_t line = range.first_line; line < range.first_line + range.line_count && line <= lines.size();
          ++line) {
       std::string_view text = lines.at(line - 1);

@@ -40,7 +40,7 @@ std::string release_comment(const ReleaseInfo& release) {
   if (const std::string source = format_release_source(release.provenance_json); !source.empty())
     comment += (comment.empty() ? "(" : " (") + source + ")";
   if (release.rolled_back_from) comment = tr("(back to {}) {}", *release.rolled_back_from, comment);
-  if (!release.draft_author.empty()) comment = tr("(draft by {}) {}", release.draft_author, comment);
+  if (!release.draft_author.empty()) comment = tr("(draft by {}) {}", format_actor(release.draft_author), comment);
   if (!release.emergency_reason.empty()) comment = tr("(emergency: {}) {}", release.emergency_reason, comment);
   return comment;
 }
@@ -65,15 +65,15 @@ Result<> print_config_history(Session& session, const HistoryOptions& options) {
       for (const contract::UnpublishedEdit& edit : release.unpublished) {
         const std::string name = edit.name.empty() ? "" : edit.name + ", ";
         std::vector<std::string> row =
-            make_row("-", edit.revision, edit.time, edit.author, "", "", format_change_cell(edit.change),
+            make_row("-", edit.revision, edit.time, format_actor(edit.author), "", "", format_change_cell(edit.change),
                      "(" + name + format_change_state(edit.state) + ") " + edit.title);
         row.resize(header.size());
         table.add_row(std::move(row));
       }
       std::vector<std::string> row =
           make_row(release.deleted ? tr("deleted") : to_cell(release.number), release.revision, release.published_at,
-                   release.author, release.deleted ? "" : format_byte_size(release.size_bytes), release.md5,
-                   format_change_cell(release.change_number), release_comment(release));
+                   format_actor(release.author), release.deleted ? "" : format_byte_size(release.size_bytes),
+                   release.md5, format_change_cell(release.change_number), release_comment(release));
       if (any_warnings) row.push_back(format_release_warnings(release));
       table.add_row(std::move(row));
     }

@@ -2,6 +2,7 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/changes/change_format.h"
 #include "cli/commands.h"
 #include "cli/i18n.h"
 #include "cli/session.h"
@@ -32,7 +33,7 @@ Result<> list_configs(Session& session, const ConfigListOptions& options) {
           {"CONFIG", "FORMAT", "SECRET", "RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME", "COMMENT"}),
       [](const contract::ConfigInfo& config) {
         return make_row(config.address, to_string(config.format), config.secret, config.release_number, config.revision,
-                        format_byte_size(config.size), config.author, config.time, config.comment);
+                        format_byte_size(config.size), format_actor(config.author), config.time, config.comment);
       },
       tr("no config matches"));
 }

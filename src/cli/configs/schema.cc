@@ -4,6 +4,7 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/changes/change_format.h"
 #include "cli/commands.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/warnings_output.h"
@@ -71,7 +72,7 @@ Result<> list_schemas(Session& session, const SchemaOptions& options) {
   return session.print_list(
       items, translate_table_headers({"PATTERN", "REVISION", "SIZE", "AUTHOR", "TIME"}),
       [](const contract::SchemaInfo& info) {
-        return make_row(info.pattern, info.revision, format_byte_size(info.size), info.author, info.time);
+        return make_row(info.pattern, info.revision, format_byte_size(info.size), format_actor(info.author), info.time);
       },
       tr("no schemas; save one with: config-center schema set PATTERN --file schema.json"));
 }

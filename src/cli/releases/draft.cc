@@ -6,6 +6,7 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
+#include "cli/changes/change_format.h"
 #include "cli/changes/change_option.h"
 #include "cli/commands.h"
 #include "cli/configs/address_glob.h"
@@ -126,7 +127,7 @@ Result<> list_drafts(Session& session, const DraftOptions& options) {
       drafts, translate_table_headers({"CONFIG", "FORMAT", "FROM RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME"}),
       [](const Draft& draft) {
         return make_row(draft.address, to_string(draft.format), draft.base_release, draft.revision,
-                        format_byte_size(draft.size_bytes), draft.author, draft.saved_at);
+                        format_byte_size(draft.size_bytes), format_actor(draft.author), draft.saved_at);
       },
       tr("no drafts"));
 }

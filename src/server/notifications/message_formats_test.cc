@@ -52,6 +52,13 @@ json::value golden(const std::string& name) {
   return json::parse(read_file(source_path("tests/data/notifications") / (name + ".json")).value());
 }
 
+TEST(Forms, NameAnAccessKeyWithoutItsId) {
+  std::vector<AuditEvent> changes{make_publish_event("prod/shop/default/a.yaml")};
+  changes.front().record.actor = "key:configs-ci:ck_d0f37d1b037dc0e9";
+  EXPECT_EQ(build_message_text(changes, NotificationLanguage::english, kConsole).entries.front().headline,
+            "The access key configs-ci published prod/shop/default/a.yaml, release 7");
+}
+
 TEST(Forms, MatchTheDocumentationOfEachService) {
   EXPECT_EQ(json::parse(render_slack_body(text_in(NotificationLanguage::english), NotificationLanguage::english)),
             golden("slack"));

@@ -10,6 +10,7 @@
 
 #include "base/text/text.h"
 #include "model/audit_action.h"
+#include "model/roles.h"
 #include "server/notifications/detail_lines.h"
 #include "server/notifications/public_details.h"
 
@@ -162,6 +163,13 @@ std::string describe_action(const AuditEvent& change, NotificationLanguage langu
   return change.record_count == 1 ? text + format_release_suffix(change, language) : text;
 }
 
+// An access key is called one, because its name can be that of a user.
+std::string describe_actor(const std::string& actor, bool chinese) {
+  const std::string_view name = parse_access_key_actor(actor).name;
+  if (name.empty()) return to_single_line(actor);
+  return (chinese ? "访问密钥 " : "The access key ") + to_single_line(std::string(name));
+}
+
 // Ranks the changes of a commit, 0 first. The one that caused the others provides the headline.
 int headline_rank(const AuditEvent& change) {
   const std::string& action = change.record.action;
@@ -218,7 +226,7 @@ MessageEntry build_entry(std::span<const AuditEvent> commit, NotificationLanguag
   const AuditEvent& main = *std::ranges::min_element(commit, {}, headline_rank);
   boost::json::object details = filter_public_details(main.record.action, main.record.after_json);
   MessageEntry entry{
-      .headline = fmt::format("{} {}", to_single_line(main.record.actor), describe_action(main, language)),
+      .headline = fmt::format("{} {}", describe_actor(main.record.actor, chinese), describe_action(main, language)),
       .url = build_console_link(main.record, console_url)};
   if (main.emergency.is_emergency) entry.headline.insert(0, chinese ? "【紧急】" : "EMERGENCY: ");
   if (const std::string title = take_text(details, "title"); !title.empty() && main.record_count == 1)
