@@ -218,5 +218,5 @@ def test_comparison_continues_without_a_stopped_node(node, cli):
     result = cli("cluster", "status", "--checksum", "--server", f"{node.url},{down}", expect=1)
     rows = result.stdout.splitlines()
     assert node.url in rows[1] and down in rows[2] and "unreachable" in rows[2]
-    assert "1 of 2 nodes compared: the result is incomplete" in result.stdout and "identical" not in result.stdout
+    assert "the result is incomplete: only 1 of 2 nodes" in result.stdout and "identical" not in result.stdout
     assert "cannot reach 1 of 2 nodes" in result.stderr

@@ -209,7 +209,7 @@ def test_refusal_shows_the_earlier_release_and_stays_visible(admin, cli, program
     assert listed["refusal"]["reason"].startswith("the pool is empty\\x1B!") and len(listed["refusal"]["reason"]) < 310
     [count] = admin.get("/v1/instances/counts", query={"address": program.config_address}, expect=200).json()["items"]
     assert (count["release"], count["states"]["refused"]) == (2, 1)
-    assert "[0 of 1 instances]  [1 refused]" in cli("history", f"dev/{program.app}").stdout
+    assert "[0 of 1 instance]  [1 refused]" in cli("history", f"dev/{program.app}").stdout
 
     admin.publish(program.config_address, b"pool=6\n")
     program.read()

@@ -49,7 +49,7 @@ def test_lists_one_item_for_each_change(admin, cli, app):
     assert changes(admin, application=app, author="another") == []
 
     output = cli("history", "prod", "--since", "1h").stdout
-    assert "pool.size 10 → 3" in output and "and 10 other configs" in output and "1 of 1 instances" in output
+    assert "pool.size 10 → 3" in output and "and 10 other configs" in output and "1 of 1 instance]" in output
     assert "prdo" in cli("history", "prdo", expect=1).stderr
 
 

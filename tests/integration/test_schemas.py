@@ -114,7 +114,7 @@ def test_published_configs_are_kept_and_listed(admin, cli, app, address, tmp_pat
     for dry_run in (["--dry-run"], []):
         output = cli("schema", "set", pattern, "--file", schema, *dry_run).stdout
         assert (
-            "1 of 2 matching published configs violate the schema" in output
+            "1 of 2 matching published configs violates the schema" in output
             and f"{address}:2:9: {EXPECTED_PROBLEMS[0]}" in output
         )
         assert (pattern in cli("schema", "list").stdout) == (not dry_run)

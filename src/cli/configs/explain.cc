@@ -141,7 +141,9 @@ std::string format_key_list(const contract::ExplainKeyResponse& explanation) {
                    entry.inherited ? entry.inherited->config : std::string()});
   }
   std::string out = render_table(table);
-  if (explanation.has_more_keys) out += tr("Only {} keys are listed\n", explanation.keys.size());
+  if (explanation.has_more_keys)
+    out += tr_plural(explanation.keys.size(), "Only {} key is listed\n", "Only {} keys are listed\n",
+                     explanation.keys.size());
   for (const contract::UnreadableKeySource& entry : explanation.unreadable_sources)
     out += unread_source_warning(entry) + "\n";
   return out;

@@ -17,7 +17,7 @@ std::string format_key_change(const KeyChangeSummary& change) {
   std::string text =
       fmt::format("{} {} → {}", escape_unprintable(change.key), value(change.before), value(change.after));
   if (change.config_count == 1) return text;
-  return tr("{} in {} configs", text, change.config_count);
+  return tr_plural(change.config_count, "{} in {} config", "{} in {} configs", text, change.config_count);
 }
 
 std::string format_key_summary(const KeyDiffSummary& summary) {

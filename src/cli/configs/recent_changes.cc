@@ -95,7 +95,8 @@ std::vector<std::string> change_labels(const contract::ChangeResponse& change) {
   if (change.kind == ChangeKind::restore) labels.push_back(tr("restore from a backup"));
   if (change.state != ChangeState::published || change.baking_until) labels.push_back(format_change_status(change));
   if (const auto& instances = change.instances) {
-    labels.push_back(tr("{} of {} instances", instances->updated_instances, instances->total));
+    labels.push_back(tr_plural(instances->total, "{} of {} instance", "{} of {} instances",
+                               instances->updated_instances, instances->total));
     if (instances->states.total() != 0) labels.push_back(format_state_counts(instances->states));
     if (instances->incomplete) labels.push_back(tr("incomplete: a node did not respond or has just started"));
   }

@@ -28,8 +28,12 @@ struct SchemaOptions {
 // Published configs that violate a schema, with one line for each violation.
 std::string format_schema_violations(const contract::PutSchemaResponse& saved) {
   if (saved.violating_count == 0)
-    return tr("{} published configs match, and all satisfy the schema\n", saved.checked_count);
-  std::string text = tr(
+    return tr_plural(saved.checked_count, "{} published config matches, and it satisfies the schema\n",
+                     "{} published configs match, and all satisfy the schema\n", saved.checked_count);
+  std::string text = tr_plural(
+      saved.violating_count,
+      "{} of {} matching published configs violates the schema. It stays published, but must satisfy the schema when "
+      "it is published again:\n",
       "{} of {} matching published configs violate the schema. They stay published, but must satisfy it when they are "
       "published again:\n",
       saved.violating_count, saved.checked_count);

@@ -63,7 +63,8 @@ Result<> run_draft_save(Session& session, const DraftOptions& options) {
   TRYV(confirm_new_application(session, address));
   if (session.dry_run) {
     TRYV(check_draft(session, options, address));
-    return session.print_dry_run(tr("save the draft of {} ({} bytes)", options.address, content.size()));
+    return session.print_dry_run(tr_plural(content.size(), "save the draft of {} ({} byte)",
+                                           "save the draft of {} ({} bytes)", options.address, content.size()));
   }
   TRY(const auto format, parse_format_option(options.format));
   TRY(const auto draft,

@@ -53,9 +53,12 @@ Result<ConfigTree> build_tree(const importers::ThirdPartySource& source, Origina
   drop_long_history(tree);
   if (count == 0) return tree;
   return fail(Code::invalid_argument,
-              tr("nothing was imported: {} of {} configs have no valid address. Rename them in the source, or "
-                 "exclude them with --exclude",
-                 count, source.imported.configs.size()) +
+              tr_plural(count,
+                        "nothing was imported: {} of {} configs has no valid address. Rename it in the source, or "
+                        "exclude it with --exclude",
+                        "nothing was imported: {} of {} configs have no valid address. Rename them in the source, or "
+                        "exclude them with --exclude",
+                        count, source.imported.configs.size()) +
                   problems);
 }
 

@@ -177,9 +177,12 @@ std::pair<std::string_view, std::string> describe_limitation(CoverageGap limit, 
                                 "running server as the source")};
     case CoverageGap::apollo_responses_derived:
       return {"apollo_from_releases",
-              tr("Apollo's own responses to {} requests, which were compared with its releases. "
-                 "--source-read-all sends them, and adds the instance 0.0.0.0 to its lists",
-                 names.size())};
+              tr_plural(names.size(),
+                        "Apollo's own response to {} request, which was compared with its releases. --source-read-all "
+                        "sends it, and adds the instance 0.0.0.0 to its lists",
+                        "Apollo's own responses to {} requests, which were compared with its releases. "
+                        "--source-read-all sends them, and adds the instance 0.0.0.0 to its lists",
+                        names.size())};
     case CoverageGap::apollo_old_clients:
       return {"apollo_old_clients", tr("clients that have not read in the last 25 hours: Apollo does not list them")};
     case CoverageGap::nacos_unlisted:

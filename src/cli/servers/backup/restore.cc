@@ -108,6 +108,7 @@ std::string describe_restore(const node::RestoreRequest& request, const backup::
                               "restore {} ({} configs, revision {}) to {}", manifest.backup_name(),
                               manifest.state_summary.config_count, manifest.state_summary.position.revision,
                               settings.data_dir.string());
+  if (request.restore_archive) out += tr(", and its history to the archive at {}", settings.database.host);
   if (request.later_changes == ClientState::known &&
       request.changes_since_backup.config_changes.size() + request.changes_since_backup.non_config_changes.size() !=
           0) {
@@ -116,7 +117,6 @@ std::string describe_restore(const node::RestoreRequest& request, const backup::
     out += tr(", which loses changes to {} and {}", tr_plural(configs, "{} config", "{} configs", configs),
               tr_plural(others, "{} other change", "{} other changes", others));
   }
-  if (request.restore_archive) out += tr(", and its history to the archive at {}", settings.database.host);
   return out;
 }
 

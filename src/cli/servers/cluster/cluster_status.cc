@@ -70,11 +70,17 @@ std::string format_members_table(const contract::ClusterStatus& cluster) {
   return table.render();
 }
 
-std::string format_node_counts(const contract::ObjectCounts& node_counts) {
-  std::vector<std::string> counts;
-  const json::value by_name = contract::to_json(node_counts);
-  for (const auto& [name, count] : by_name.as_object())
-    counts.push_back(fmt::format("{} {}", json::serialize(count), translate_term("count", std::string(name))));
+std::string format_node_counts(const contract::ObjectCounts& held) {
+  const std::vector<std::string> counts{
+      tr_plural(held.environments, "{} environment", "{} environments", held.environments),
+      tr_plural(held.applications, "{} application", "{} applications", held.applications),
+      tr_plural(held.configs, "{} config", "{} configs", held.configs),
+      tr_plural(held.releases, "{} release", "{} releases", held.releases),
+      tr_plural(held.drafts, "{} draft", "{} drafts", held.drafts),
+      tr_plural(held.users, "{} user", "{} users", held.users),
+      tr_plural(held.access_keys, "{} access key", "{} access keys", held.access_keys),
+      tr_plural(held.audit_records, "{} audit record", "{} audit records", held.audit_records),
+  };
   return tr("holds     {}\n", format_list(counts));
 }
 
@@ -266,14 +272,12 @@ Result<> compare_checksums(Session& session, const std::vector<std::string>& ser
       missing += "\n  " + localize_error(*result.error);
     }
   }
+  const std::string verdict =
+      identical   ? tr("the nodes are identical at revision {}\n", first.checksum.revision)
+      : different ? tr("the nodes are different at log entry {}\n", first.checksum.applied_index)
+                  : tr("the result is incomplete: only {} of {} nodes could be compared\n", reached, results.size());
   TRYV(session.print({{"identical", identical}, {"complete", reached == results.size()}, {"nodes", std::move(nodes)}},
-                     [&] {
-                       return table.render() + "\n" +
-                              (missing.empty() ? "" : tr("{} of {} nodes compared: ", reached, results.size())) +
-                              (identical   ? tr("identical at revision {}\n", first.checksum.revision)
-                               : different ? tr("different at log entry {}\n", first.checksum.applied_index)
-                                           : tr("the result is incomplete\n"));
-                     }));
+                     [&] { return table.render() + "\n" + verdict; }));
   if (different) {
     return fail(
         Code::corruption,

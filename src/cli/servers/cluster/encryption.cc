@@ -20,7 +20,7 @@ std::string format_encryption_status(const contract::EncryptionStatus& status) {
   if (status.key_count == 0) return tr("there are no encryption keys yet: the leader is creating them\n");
   std::string text;
   for (const contract::EncryptionKeyUsage& use : status.key_usage) {
-    text += tr("key {} ({}): {} content items, {} encrypted values, {} credentials, {} in the archive\n", use.id,
+    text += tr("key {} ({}): content items: {}, encrypted values: {}, credentials: {}, in the archive: {}\n", use.id,
                translate_term("key", use.state), use.content_count, use.value_count, use.credential_count,
                use.archived_count);
   }

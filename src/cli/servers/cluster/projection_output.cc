@@ -13,7 +13,7 @@ std::string format_projection_status(const ProjectionStatus& status) {
                         : tr("revision  {}, {} behind, {:.1f} s\n", status.revision, status.lag_revisions, lag);
   out += status.is_writer ? tr("written   by this node, the leader\n") : tr("written   by the leader\n");
   if (!status.error.empty()) out += tr("error     {}\n", status.error);
-  out += tr("so far    {} batches, {} errors, {} connections; {} rollbacks detected\n", status.batch_count,
+  out += tr("so far    batches: {}, errors: {}, connections: {}, rewinds detected: {}\n", status.batch_count,
             status.error_count, status.connect_count, status.rewind_count);
   TextTable endpoints(translate_table_headers({"SERVER", "ROLE", "REVISION", "ERROR"}));
   for (const ProjectionStatus::Endpoint& endpoint : status.endpoints) {

@@ -110,19 +110,21 @@ Result<> roll_back_deployment(Session& session, const DeploymentOptions& options
   DeploymentRequest deployment{.operation_name = fmt::format("rollback to {}", target.run_number),
                                .release_name = target.release_name,
                                .roll_back_on_failure = !options.no_undo};
-  std::string data = tr("the data stays unchanged");
+  const std::string time = format_display_time(target.started_at);
+  std::string action = tr("roll back the settings and the program to deployment {} ({}, {}), and keep the data",
+                          target.run_number, target.release_name, time);
   if (options.restore_data) {
     deployment.create_backup = false;  // the current release may be broken; instead, each node keeps its old data
     TRY(deployment.backup_to_restore, find_rollback_backup(current, target));
     TRY(const std::string lost, describe_lost_changes(current, *deployment.backup_to_restore));
     fmt::print(stderr, "{}\n{}", escape_control_chars_if_tty(lost), format_stricter_state_notice());
-    data =
-        tr("the data is restored from backup {} of {}; the changes listed above are lost; the nodes are unavailable "
-           "during the restore",
-           deployment.backup_to_restore->name, deployment.backup_to_restore->host);
+    action =
+        tr("roll back the settings and the program to deployment {} ({}, {}), and restore the data from backup {} of "
+           "{}, which loses the changes listed above and makes the nodes unavailable meanwhile",
+           target.run_number, target.release_name, time, deployment.backup_to_restore->name,
+           deployment.backup_to_restore->host);
   }
-  TRYV(session.confirm(tr("roll back to deployment {} ({}, {}): settings and program are restored, {}",
-                          target.run_number, target.release_name, format_display_time(target.started_at), data)));
+  TRYV(session.confirm(action));
   return deploy_installation(session, previous, deployment);
 }
 
@@ -160,9 +162,6 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
         deploy::upload_backup(hosts, options.backup, installation.history.next_run_number()));
   }
   deployment.backup_to_restore->from_other_installation = options.from_other_installation;
-  std::string lost =
-      tr("all current data is lost, and users have the passwords from the backup. Without its encryption key they have "
-         "none: then run config-center user reset-password admin on a node");
   if (!options.from_other_installation) {
     const auto changes = describe_lost_changes(installation, *deployment.backup_to_restore);
     if (!changes) {
@@ -171,12 +170,14 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
                           "\nto restore it anyway, add --allow-foreign: watching clients receive all configs again")));
     }
     fmt::print(stderr, "{}\n{}", escape_control_chars_if_tty(*changes), format_stricter_state_notice());
-    lost = tr("the changes listed above are lost");
   } else {
-    fmt::print(stderr, "{}", format_unknown_changes_warning());
+    fmt::print(stderr, "{}{}", format_unknown_changes_warning(),
+               tr("All current data will be lost, and users will have the passwords from the backup. Without its "
+                  "encryption key they will have none: then run config-center user reset-password admin on a node.\n"));
   }
-  TRYV(session.confirm(tr("restore backup {} to all nodes of {}: {}; the nodes are unavailable during the restore",
-                          deployment.backup_to_restore->name, installation.topology.name, lost)));
+  TRYV(session.confirm(
+      tr("restore backup {} to all nodes of {}, which loses the current data and makes the nodes unavailable meanwhile",
+         deployment.backup_to_restore->name, installation.topology.name)));
   return deploy_installation(session, installation, deployment);
 }
 

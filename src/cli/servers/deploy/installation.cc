@@ -400,8 +400,9 @@ Result<> print_check_results(Session& session, const std::vector<deploy::CheckRe
                        localize_message(finding.message)});
     }
     const std::string rendered = table.row_count() > 0 ? table.render() + "\n" : "";
-    return rendered + tr("{} passed, {} warnings, {} failed, {} not tested\n", counts[deploy::Verdict::pass],
-                         counts[deploy::Verdict::warn], failed, counts[deploy::Verdict::not_tested]);
+    return rendered + tr_plural(counts[deploy::Verdict::warn], "{} passed, {} warning, {} failed, {} not tested\n",
+                                "{} passed, {} warnings, {} failed, {} not tested\n", counts[deploy::Verdict::pass],
+                                counts[deploy::Verdict::warn], failed, counts[deploy::Verdict::not_tested]);
   }));
   if (failed == 0) return {};
   return fail(Code::conflict, tr_plural(failed, "{} check failed", "{} checks failed", failed));

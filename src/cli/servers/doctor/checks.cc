@@ -169,7 +169,8 @@ class ProxyChecker {
           .message = tr("the nodes have different values for {}, so the other results depend on which node responds",
                         differs)};
     }
-    return make_passed(tr("{} requests reached nodes with the same settings", kRequests));
+    return make_passed(tr_plural(kRequests, "{} request reached nodes with the same settings",
+                                 "{} requests reached nodes with the same settings", kRequests));
   }
 
   // Requests that need no login, and leave no audit record. A node responds even for a protocol that is turned off.
