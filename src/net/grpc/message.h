@@ -43,7 +43,6 @@ class MessageReader {
   // Advances `data`, at most to the end of the message. Returns too_large if the declared size exceeds `max_bytes`.
   ReadStatus consume(std::string_view& data, std::size_t max_bytes);
   std::string take_message();  // Returns the complete message and resets the reader.
-  bool has_received_bytes() const { return prefix_size_ > 0; }
   bool is_complete() const { return prefix_size_ == prefix_.size() && message_.size() == declared_size_; }
   std::string_view buffered_data() const { return message_; }
   std::size_t declared_size() const { return declared_size_; }

@@ -170,10 +170,6 @@ bool is_refresh_only(ReceiverType receiver_type) {
   return receiver_type == ReceiverType::spring_refresh || receiver_type == ReceiverType::spring_bus_refresh;
 }
 
-std::span<const EventGroup> event_groups() {
-  return kGroups;
-}
-
 std::vector<std::string> default_event_types() {
   std::vector<std::string> defaults;
   for (const EventGroup& group : kGroups) {

@@ -16,7 +16,6 @@ struct EventGroup {
   std::string_view name, description;
   bool is_default = false;  // included by default
 };
-std::span<const EventGroup> event_groups();
 std::vector<std::string> default_event_types();
 // Returns invalid_argument with the list of groups if one is unknown, or `event_types` is empty.
 Result<> validate_event_types(std::span<const std::string> event_types);
