@@ -22,7 +22,7 @@ function(cc_add_console program)
   add_custom_command(OUTPUT ${packages} COMMAND ${console}/install DEPENDS ${console}/package-lock.json
     COMMENT "Installing the packages of the web console" VERBATIM)
 
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${console}/src/* ${console}/public/* ${PROJECT_SOURCE_DIR}/examples/petclinic/*)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${console}/src/* ${console}/public/*)
   list(FILTER sources EXCLUDE REGEX "/src/api/schema\\.d\\.ts$")  # generated from openapi.json by script/lint
   file(GLOB settings CONFIGURE_DEPENDS ${console}/*.html ${console}/*.json ${console}/*.mjs ${console}/*.ts)
   file(GLOB_RECURSE errors CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/errors.toml)

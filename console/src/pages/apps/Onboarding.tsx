@@ -1,18 +1,16 @@
 import { Button, EmptyState, Group, Paper, SimpleGrid, Stack, Text, ThemeIcon } from "@mantine/core";
-import { IconApps, IconPaw } from "@tabler/icons-react";
+import { IconApps } from "@tabler/icons-react";
 
 import { useCan } from "../../api/authorization";
 import { useMessages } from "../../i18n";
-import { useCanUseExample } from "./example/permission";
 import { messages } from "./messages";
 
 const firstSteps = ["create", "publish", "connect"] as const;
 
 // The next steps for a user who sees no application. The page shows the dialog: it stays when the first one exists.
-export function Onboarding({ onOpen }: { onOpen: (dialog: "new" | "import" | "example") => void }) {
+export function Onboarding({ onOpen }: { onOpen: (dialog: "new" | "import") => void }) {
   const t = useMessages(messages);
   const canCreate = useCan()("manage_applications");
-  const canUseExample = useCanUseExample();
   return (
     <Stack gap="xl" align="center">
       <EmptyState
@@ -27,11 +25,6 @@ export function Onboarding({ onOpen }: { onOpen: (dialog: "new" | "import" | "ex
             <Button variant="default" onClick={() => onOpen("import")}>
               {t("import")}
             </Button>
-            {canUseExample && (
-              <Button variant="default" leftSection={<IconPaw size={16} />} onClick={() => onOpen("example")}>
-                {t("load_example")}
-              </Button>
-            )}
           </Group>
         )}
       </EmptyState>

@@ -17,8 +17,6 @@ import { RelativeTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
 import { useActivityColumns } from "./activityColumns";
 import classes from "./Apps.module.css";
-import { isExampleApplication } from "./example/definition";
-import { useCanUseExample } from "./example/permission";
 import { Onboarding } from "./Onboarding";
 import { RecentConfigs } from "./RecentConfigs";
 import { messages } from "./messages";
@@ -26,7 +24,6 @@ import { messages } from "./messages";
 const route = getRouteApi("/apps");
 
 const NewApplicationDialog = lazy(() => import("./NewApplicationDialog"));
-const ExampleDialog = lazy(() => import("./example/ExampleDialog"));
 const ImportDialog = lazy(() => import("../../import/ImportDialog"));
 
 type Application = Schemas["Application"];
@@ -120,11 +117,10 @@ export default function ApplicationsPage() {
   const [input, setInput] = useState(route.useSearch().q ?? "");
   const text = useDeferredValue(input.trim().toLowerCase());
   const [entered, setEntered] = useState(""); // Enter opens the best one, as soon as the list is there
-  const [dialog, setDialog] = useState<"new" | "import" | "example" | "remove_example">();
+  const [dialog, setDialog] = useState<"new" | "import">();
   const applications = useQuery(applicationsQuery);
   const all = applications.data;
   const canCreate = can("manage_applications");
-  const canRemoveExample = useCanUseExample() && all?.some(isExampleApplication);
   const isEmpty = all?.length === 0;
   const close = () => setDialog(undefined);
 
@@ -148,11 +144,6 @@ export default function ApplicationsPage() {
       actions={
         !isEmpty && (
           <>
-            {canRemoveExample && (
-              <Button variant="subtle" onClick={() => setDialog("remove_example")}>
-                {t("remove_example")}
-              </Button>
-            )}
             {can("publish") && (
               <Button variant="default" leftSection={<IconUpload size={16} />} onClick={() => setDialog("import")}>
                 {t("import")}
@@ -193,8 +184,6 @@ export default function ApplicationsPage() {
       <Suspense fallback={null}>
         {dialog === "new" && <NewApplicationDialog onClose={close} />}
         {dialog === "import" && <ImportDialog onClose={close} />}
-        {dialog === "example" && <ExampleDialog action="load" onClose={close} />}
-        {dialog === "remove_example" && <ExampleDialog action="remove" onClose={close} />}
       </Suspense>
     </Page>
   );

@@ -16,8 +16,6 @@ export const messages = defineMessages("apps", {
     empty: "No applications yet",
     empty_help:
       "An application has configs in each environment, and access keys to read them. Create one, or import configs from Apollo, Nacos or a zip file.",
-    load_example: "Load an example",
-    remove_example: "Remove the example",
     first_steps: "First steps",
     step_create: "Create an application",
     step_create_help: "Give it the name that your program uses.",
@@ -57,8 +55,6 @@ export const messages = defineMessages("apps", {
     empty: "还没有应用",
     empty_help:
       "每个应用在各个环境中都有自己的配置，并通过访问密钥读取。可以新建应用，也可以从 Apollo、Nacos 或 zip 文件导入。",
-    load_example: "加载示例",
-    remove_example: "移除示例",
     first_steps: "入门步骤",
     step_create: "创建应用",
     step_create_help: "名称与程序中使用的一致。",

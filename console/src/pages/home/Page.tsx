@@ -35,7 +35,6 @@ import { messages } from "./messages";
 
 const route = getRouteApi("/");
 
-const ExampleDialog = lazy(() => import("../apps/example/ExampleDialog"));
 const ImportDialog = lazy(() => import("../../import/ImportDialog"));
 const NewApplicationDialog = lazy(() => import("../apps/NewApplicationDialog"));
 
@@ -226,7 +225,7 @@ export default function Page() {
   const can = useCan();
   const filters = route.useSearch();
   const isEmpty = useQuery(applicationsQuery).data?.length === 0;
-  const [dialog, setDialog] = useState<"back" | "new" | "import" | "example">();
+  const [dialog, setDialog] = useState<"back" | "new" | "import">();
   const close = () => setDialog(undefined);
   return (
     <Frame
@@ -261,7 +260,6 @@ export default function Page() {
       <Suspense fallback={null}>
         {dialog === "new" && <NewApplicationDialog onClose={close} />}
         {dialog === "import" && <ImportDialog onClose={close} />}
-        {dialog === "example" && <ExampleDialog action="load" onClose={close} />}
         {dialog === "back" && (
           <PointInTimeRollbackDialog
             environment={filters.environment}

@@ -136,7 +136,6 @@ std::string make_example_pipeline_header(const boost::json::value& pipeline, con
 Result<> send_steps(Logins& logins, const std::string& url, const boost::json::value& example) {
   boost::json::value last_change;
   for (const boost::json::value& step : example.at("steps").as_array()) {
-    if (step.as_object().contains("console_only")) continue;
     http::ClientRequest request = build_example_request(step.as_object(), last_change);
     if (step.as_object().contains("commit")) {
       TRYV(log_in_pipeline(logins, url, example.at("pipeline")));
