@@ -274,33 +274,6 @@ test("two tabs with one config have one text, until it is published in one of th
   await three.getByText("These are your earlier edits").waitFor({ state: "hidden" });
 });
 
-test("the table changes one value, and leaves every other byte as it was", async () => {
-  const key = "dev/shop/default/features.properties";
-  const content = "# switches\r\n  gift.cards = false\r\nbanner:\\u6625\\u8282 \\\r\n   sale\r\n";
-  await node.publish(key, content);
-  const page = await console.open(`${pagePath(key)}?tab=table`);
-  await page.getByRole("textbox", { name: "Value of gift.cards" }).fill("true");
-  await page.keyboard.press("Enter");
-  await page.getByRole("tabpanel", { name: "Table" }).getByText("Not saved").waitFor();
-  await publish(page);
-  await publishTo(page, "dev");
-  await becomesLive(key, content.replace("false", "true"));
-});
-
-test("several values of the table are changed one after the other, by keyboard alone", async () => {
-  const key = "dev/shop/default/values.yaml";
-  await node.publish(key, yaml);
-  const page = await console.open(`${pagePath(key)}?tab=table`);
-  await page.getByRole("textbox", { name: "Value of server.port" }).fill("80801");
-  await page.keyboard.press("Tab");
-  await page.locator('input[value="80801"]').waitFor(); // the table shows the new text
-  await page.keyboard.type("store");
-  await page.keyboard.press("Enter");
-  await publish(page);
-  await publishTo(page, "dev");
-  await becomesLive(key, yaml.replace("8080", "80801").replace("name: shop", "name: store"));
-});
-
 test("a new config begins with an empty text; a deleted one can be restored", async () => {
   const key = "test/shop/default/new.yaml";
   await node.request("PUT", "environments/test", {});

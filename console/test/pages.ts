@@ -34,7 +34,7 @@ export const seededPages = [
   "/apps/shop?tab=connect",
   "/apps/bare",
   config,
-  "/apps/shop/prod/default/features.properties?tab=table",
+  "/apps/shop/prod/default/features.properties",
   "/apps/shop/prod/default/passwords.yaml",
   `${config}?tab=history`,
   `${config}?tab=instances`,

@@ -108,6 +108,24 @@ test("programs get strings as they were typed, also under a key that is a string
   assert.deepEqual(await node.readValues("dev/strings/default"), { ...typed, added: "5" });
 });
 
+test("a reference in env is still one after the rest of its value is changed", async () => {
+  await node.publish("dev/linked/default/a.env", "HOST=db\nURL=${HOST}/a\n");
+  const page = await console.open("/apps/linked");
+  await change(page, "Edit URL in dev", "${HOST}/b");
+  await handleSubmit(page);
+  assert.deepEqual(await node.readValues("dev/linked/default"), { HOST: "db", URL: "db/b" });
+});
+
+test("a change to one property leaves line endings, escapes and continued lines as they were", async () => {
+  const key = "dev/switches/default/features.properties";
+  const content = "# switches\r\n  gift.cards = false\r\nbanner:\\u6625\\u8282 \\\r\n   sale\r\n";
+  await node.publish(key, content);
+  const page = await console.open("/apps/switches");
+  await change(page, "Edit gift.cards in dev", "true");
+  await handleSubmit(page);
+  assert.equal(await published(key), content.replace("false", "true"));
+});
+
 test("the contents of many configs share requests for their keys, and an unfinished draft hides none", async () => {
   for (const env of ["dev", "staging"])
     for (let index = 0; index < 10; index++)

@@ -26,7 +26,7 @@ const post = async (items: Item[]) => (await unwrap(api.POST("/v1/entries", { bo
 async function toParsedText({ content, format }: Item, result: Result | undefined): Promise<ParsedText> {
   if (!result?.error) return { text: result?.content ?? content, format, entries: result?.entries ?? [] };
   await loadErrorMessages();
-  throw new ContentError(result.error, result.failed_edit);
+  throw new ContentError(result.error);
 }
 
 // Applies the edits in order, and leaves all other bytes unchanged. Rejects with a ContentError if the node cannot.

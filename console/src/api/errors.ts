@@ -24,13 +24,10 @@ export class ApiError extends Error {
   }
 }
 
-// The node cannot read a text, or cannot apply the edit with the index `failedEdit` to it.
+// The node cannot read a text, or cannot apply an edit to it.
 export class ContentError extends ApiError {
-  readonly failedEdit: number | undefined;
-
-  constructor(error: object, failedEdit: number | undefined) {
+  constructor(error: object) {
     super(400, { error: error as Body["error"], request_id: "" });
-    this.failedEdit = failedEdit;
   }
 }
 

@@ -50,7 +50,7 @@ const configRoute = createRoute({
   getParentRoute: () => rootRoute,
   path: "/apps/$app/$env/$cluster/$",
   validateSearch: searchSchema({
-    tab: enumParam("text", "table", "history", "instances", "schema"),
+    tab: enumParam("text", "history", "instances", "schema"),
     line: numberParam,
     revision: numberParam,
     base: numberParam,

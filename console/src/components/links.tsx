@@ -15,7 +15,7 @@ export const MenuLink = createLink((props: WithAnchorProps<MenuItemProps>) => <M
 
 interface ConfigLinkProps extends Omit<AnchorProps, "size"> {
   to: ConfigAddress;
-  tab?: "text" | "table" | "history" | "instances" | "schema" | undefined;
+  tab?: "text" | "history" | "instances" | "schema" | undefined;
   line?: number | undefined;
   revision?: number | undefined; // selected in the history
   children?: ReactNode;

@@ -68,7 +68,7 @@ export function PublishPanel({
   const { origin, draft } = buffer;
   const { env } = address;
   const isSame = origin.exists && buffer.text === origin.text;
-  const isBlocked = hasErrors || isSame || isOutdated || buffer.hasPendingEdits;
+  const isBlocked = hasErrors || isSame || isOutdated;
   // The draft, if it has this text and the chosen format.
   const savedAs = (text: string) => (draft?.text === text && draft.format === format ? draft : null);
 
@@ -151,7 +151,7 @@ export function PublishPanel({
       )}
       {mode !== "emergency" && <StepsNotice environments={[env]} apps={[qualifiedConfigName(address)]} />}
       <ProblemList problems={problems} onSelect={(at) => buffer.editor.current?.goTo(at.line ?? 1, at.column)} />
-      {isSame && !buffer.hasPendingEdits ? (
+      {isSame ? (
         <Text size="sm">{t("same_as_live")}</Text>
       ) : (
         <Diff
@@ -170,7 +170,7 @@ export function PublishPanel({
           <InstanceCount address={address} />
         </Text>
         <Group gap="md" ml="auto">
-          {mode === "publish" && !isSame && !hasErrors && !buffer.hasPendingEdits && (
+          {mode === "publish" && !isSame && !hasErrors && (
             <Anchor component="button" type="button" size="sm" onClick={() => setTargeting(true)}>
               {t("some_first")}
             </Anchor>

@@ -26,14 +26,13 @@ import type { InitialBuffer } from "./initialBuffer";
 import { Panel } from "./Panel";
 import { ProblemList } from "./ProblemList";
 import { getSavedText } from "./buffer";
-import { KeyTable, RefusedEdits } from "./table/KeyTable";
 import { messages } from "./messages";
 import { useValidation } from "./useValidation";
 import { useDraft } from "./useDraft";
 import { useRemoteChanges } from "./useRemoteChanges";
 import { usePanel } from "./usePanel";
 import { useBuffer } from "./useBuffer";
-import { explainSearchParams, findValueAtCursor, toValueTarget, type ValueTarget } from "./values/target";
+import { explainSearchParams, findValueAtCursor, type ValueTarget } from "./values/target";
 import { messages as valueMessages } from "./values/messages";
 import { useBlame } from "./values/useBlame";
 import { PlaintextSecretsWarning, ValueBar } from "./values/ValueBar";
@@ -44,7 +43,7 @@ const EncryptDialog = lazy(() => import("./values/EncryptDialog"));
 
 const route = getRouteApi("/apps/$app/$env/$cluster/$");
 
-export type Tab = "text" | "table" | "history" | "instances" | "schema";
+export type Tab = "text" | "history" | "instances" | "schema";
 
 interface Props {
   address: ConfigAddress;
@@ -87,7 +86,7 @@ export function Workspace({ address, latest, opened }: Props) {
   if (tab === "schema" && !hasSchemaTab) setHasSchemaTab(true);
 
   // A panel stands beside the text; history and instances need the width for themselves.
-  const isText = tab === "text" || tab === "table";
+  const isText = tab === "text";
   const { setPanel } = panels;
   const isOpen = panels.panel !== null;
   const onOpen = useEffectEvent(() => {
@@ -109,7 +108,7 @@ export function Workspace({ address, latest, opened }: Props) {
 
   // Another person's draft is looked at before it is replaced.
   const handleSave = () => {
-    if (!canEdit || (buffer.getText() === getSavedText(buffer) && !buffer.keyEdits.hasPending())) return;
+    if (!canEdit || buffer.getText() === getSavedText(buffer)) return;
     if (others.other) panels.setPanel({ name: "theirs", theirs: { draft: others.other } });
     else save().catch(notifyError);
   };
@@ -149,23 +148,7 @@ export function Workspace({ address, latest, opened }: Props) {
   const explain = (key: string) =>
     void navigate({ to: "/apps/$app", params: { app: address.app }, search: explainSearchParams(address, key) });
   const isProduction = useQuery(environmentsQuery).data?.find(({ name }) => name === address.env)?.production;
-  const plainSecrets = isProduction && (
-    <PlaintextSecretsWarning
-      secrets={check.plainSecrets}
-      onEncrypt={(at) => atCursor(encrypt, { line: at, from: 0, to: 0 })}
-    />
-  );
 
-  const draftBar = (
-    <DraftBar
-      buffer={buffer}
-      saved={saved}
-      format={format}
-      onFormatChange={canEdit ? setFormat : undefined}
-      onSave={canEdit ? handleSave : undefined}
-      onDiscard={discard}
-    />
-  );
   return (
     <ConfigLayout
       address={address}
@@ -195,12 +178,10 @@ export function Workspace({ address, latest, opened }: Props) {
         panels={panels}
         discard={discard}
       />
-      {tab !== "table" && <RefusedEdits queue={buffer.keyEdits} />}
       <div className={classes.columns}>
         <Tabs value={tab} onChange={setTab} keepMountedMode="display-none" className={classes.tabs}>
           <Tabs.List className={classes.tabList}>
             <Tabs.Tab value="text">{t("text")}</Tabs.Tab>
-            {hasKeys(format) && <Tabs.Tab value="table">{t("table")}</Tabs.Tab>}
             <Tabs.Tab value="history">{t("history")}</Tabs.Tab>
             <Tabs.Tab value="instances">{t("instances")}</Tabs.Tab>
             <Tabs.Tab value="schema">{t("schema")}</Tabs.Tab>
@@ -230,7 +211,12 @@ export function Workspace({ address, latest, opened }: Props) {
               problems={check.problems}
               onSelect={(at) => buffer.editor.current?.goTo(at.line ?? 1, at.column)}
             />
-            {plainSecrets}
+            {isProduction && (
+              <PlaintextSecretsWarning
+                secrets={check.plainSecrets}
+                onEncrypt={(at) => atCursor(encrypt, { line: at, from: 0, to: 0 })}
+              />
+            )}
             {!isHidden && (
               <ValueBar
                 blame={blame}
@@ -244,22 +230,14 @@ export function Workspace({ address, latest, opened }: Props) {
                 }
               />
             )}
-            {draftBar}
-          </Tabs.Panel>
-          <Tabs.Panel value="table">
-            {tab === "table" && (
-              <KeyTable
-                buffer={buffer}
-                format={format}
-                problems={check.problems}
-                canEdit={canEdit}
-                onShowLine={(at) => void navigate({ search: { line: at }, replace: true })}
-                onExplain={explain}
-                onEncrypt={(parsed, entry) => encrypt(toValueTarget(parsed, entry))}
-              />
-            )}
-            {plainSecrets}
-            {draftBar}
+            <DraftBar
+              buffer={buffer}
+              saved={saved}
+              format={format}
+              onFormatChange={canEdit ? setFormat : undefined}
+              onSave={canEdit ? handleSave : undefined}
+              onDiscard={discard}
+            />
           </Tabs.Panel>
           <Tabs.Panel value="history" pt="md">
             <History address={address} />

@@ -3,13 +3,11 @@ import { useEffect, useRef } from "react";
 import type { ConfigAddress } from "../../api/address";
 import { isOnlyInMemory, storageKey } from "./autosave";
 import type { BufferState, createBuffer } from "./buffer";
-import type { EditQueue } from "./table/editQueue";
 
 // Stores unsaved text in the browser, and synchronizes it between tabs that edit the same config from the same base.
 export function useAutosave(
   address: ConfigAddress,
   { syncAutosave }: ReturnType<typeof createBuffer>,
-  keyEdits: EditQueue,
   content: BufferState,
   isSecret: boolean,
 ) {
@@ -24,7 +22,7 @@ export function useAutosave(
     const follow = (event: StorageEvent) => event.key === storageKey(address) && syncAutosave(secret.current);
     const leave = (event: BeforeUnloadEvent) => {
       syncAutosave(secret.current);
-      if (isOnlyInMemory(address) || keyEdits.hasPending()) event.preventDefault();
+      if (isOnlyInMemory(address)) event.preventDefault();
     };
     window.addEventListener("storage", follow);
     window.addEventListener("beforeunload", leave);
@@ -32,7 +30,6 @@ export function useAutosave(
       window.removeEventListener("storage", follow);
       window.removeEventListener("beforeunload", leave);
       syncAutosave(secret.current);
-      if (keyEdits.hasPending()) void keyEdits.settled().then(() => syncAutosave(secret.current));
     };
-  }, [address, syncAutosave, keyEdits]);
+  }, [address, syncAutosave]);
 }

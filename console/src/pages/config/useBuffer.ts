@@ -1,26 +1,22 @@
 import { useMemo, useRef, useState, type RefObject } from "react";
 
 import type { ConfigAddress } from "../../api/address";
-import { editKeys } from "../../api/entries";
 import { useStore } from "../../api/store";
 import type { EditorHandle } from "../../editor/types";
 import type { InitialBuffer } from "./initialBuffer";
 import { createBuffer, getSavedText, type BufferState } from "./buffer";
-import { createEditQueue, isPending, type EditQueue } from "./table/editQueue";
 import { useAutosave } from "./useAutosave";
 
 // The text that is being edited, as React draws it, and the functions that change it.
 export interface EditorBuffer extends BufferState, ReturnType<typeof createBuffer> {
   isUnsaved: boolean; // neither published nor in a draft
-  keyEdits: EditQueue;
-  hasPendingEdits: boolean; // `text` lacks edits from the table that the node has not answered yet
   editor: RefObject<EditorHandle | null>;
   initialText: string; // what the editor shows first
 }
 
 export function useBuffer(address: ConfigAddress, opened: InitialBuffer, isSecret: boolean): EditorBuffer {
   const buffer = useTemporaryBuffer(address, opened);
-  useAutosave(address, buffer, buffer.keyEdits, useStore(buffer.content), isSecret);
+  useAutosave(address, buffer, useStore(buffer.content), isSecret);
   return buffer;
 }
 
@@ -32,12 +28,10 @@ export function useTemporaryBuffer(address: ConfigAddress, opened: InitialBuffer
     createBuffer(address, opened, (text) => (editor.current ? editor.current.replace(text) : setInitialText(text))),
   );
   const content = useStore(buffer.content);
-  const [keyEdits] = useState(() => createEditQueue(buffer, editKeys));
-  const hasPendingEdits = useStore(keyEdits.state).edits.some(isPending);
-  const isUnsaved = hasPendingEdits || content.text !== getSavedText(content);
+  const isUnsaved = content.text !== getSavedText(content);
 
   return useMemo(
-    () => ({ ...content, ...buffer, isUnsaved, keyEdits, hasPendingEdits, editor, initialText }),
-    [buffer, content, isUnsaved, keyEdits, hasPendingEdits, initialText],
+    () => ({ ...content, ...buffer, isUnsaved, editor, initialText }),
+    [buffer, content, isUnsaved, initialText],
   );
 }

@@ -20,7 +20,6 @@ export function useDraft(address: ConfigAddress, buffer: EditorBuffer, format: F
 
   const save = useCallback(
     async (replacedRevision?: number) => {
-      await buffer.keyEdits.settled();
       const text = buffer.getText();
       const replaced = replacedRevision ?? buffer.draft?.revision ?? null;
       const {
@@ -49,8 +48,7 @@ export function useDraft(address: ConfigAddress, buffer: EditorBuffer, format: F
   const discard = useCallback(async () => {
     const text = buffer.getText();
     const undo = { label: t("undo"), onClick: () => buffer.replace(text) };
-    buffer.keyEdits.clear();
-    if (buffer.draft && !buffer.hasPendingEdits && text === buffer.draft.text) {
+    if (buffer.draft && text === buffer.draft.text) {
       await discardDraft(address, buffer.draft.revision);
       await setCachedDraft(client, address, null);
       buffer.rebase({ draft: null });

@@ -31,7 +31,7 @@ const toIndex = (text: string, offset: number) =>
   new TextDecoder("utf-8", { ignoreBOM: true }).decode(toBytes(text).subarray(0, offset)).length;
 
 // The encrypted part of the entry that is nearest to `position`, or else its whole value.
-export function toValueTarget({ text, format }: ParsedText, entry: Entry, position = 0): ValueTarget {
+function toValueTarget({ text, format }: ParsedText, entry: Entry, position = 0): ValueTarget {
   const { key, value, document, editable, begin, end } = entry;
   const replace = async (value: string) => (await editKeys(text, format, [{ key, document, value }])).text;
   const encrypted = findEncrypted(text, key, toIndex(text, begin), toIndex(text, end), position);
