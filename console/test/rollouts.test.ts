@@ -38,6 +38,7 @@ async function publish(page: Page, pool: number) {
   for (const key of ["End", "Backspace", String(pool)]) await page.keyboard.press(key);
   await page.getByRole("button", { name: "Publish", exact: true }).click();
   await page.getByText("staging publishes changes in steps: 1 instance → 10% → 50% → 100%").waitFor();
+  assert.equal(await page.getByRole("button", { name: "To some instances first" }).count(), 0);
   await page.getByRole("button", { name: "Publish to staging" }).click();
 }
 

@@ -7,6 +7,7 @@ import { useNavigate } from "@tanstack/react-router";
 import { openChange, type NewChange } from "../../api/changes";
 import { isConflict } from "../../api/errors";
 import { formatAddress, qualifiedConfigName, type ConfigAddress } from "../../api/address";
+import { usePublishRules } from "../../api/publishRules";
 import { useStore } from "../../api/store";
 import { offlineSince } from "../../api/transport";
 import { changeRoute } from "../../components/changes/ChangeLink";
@@ -67,6 +68,7 @@ export function PublishPanel({
   const { mode, setMode, notes, alternatives } = usePublishMode([address], canPublish, save !== undefined);
   const { origin, draft } = buffer;
   const { env } = address;
+  const hasSteps = usePublishRules()(env, qualifiedConfigName(address)).steps !== undefined;
   const isSame = origin.exists && buffer.text === origin.text;
   const isBlocked = hasErrors || isSame || isOutdated;
   // The draft, if it has this text and the chosen format.
@@ -170,7 +172,7 @@ export function PublishPanel({
           <InstanceCount address={address} />
         </Text>
         <Group gap="md" ml="auto">
-          {mode === "publish" && !isSame && !hasErrors && (
+          {mode === "publish" && !hasSteps && !isSame && !hasErrors && (
             <Anchor component="button" type="button" size="sm" onClick={() => setTargeting(true)}>
               {t("some_first")}
             </Anchor>
