@@ -23,7 +23,8 @@ export const messages = defineMessages("notifications", {
     paused_explanation:
       "The user who set the address can no longer manage this subscription. To resume, check the address and save it.",
     failing: "failing",
-    failing_since: "{{reason}} ({{count}} attempts, since {{time}})",
+    failing_since_one: "{{reason}} ({{count}} attempt, since {{time}})",
+    failing_since_other: "{{reason}} ({{count}} attempts, since {{time}})",
     actions: "Actions",
     actions_for: "Actions for {{name}}",
     details: "Deliveries for {{name}}",
@@ -114,7 +115,7 @@ export const messages = defineMessages("notifications", {
     paused: "已暂停",
     paused_explanation: "设置地址的用户已无权管理此订阅。请检查地址并重新保存，即可恢复。",
     failing: "发送失败",
-    failing_since: "{{reason}}（自 {{time}} 起已尝试 {{count}} 次）",
+    failing_since_other: "{{reason}}（自 {{time}} 起已尝试 {{count}} 次）",
     actions: "操作",
     actions_for: "{{name}} 的操作",
     details: "{{name}} 的发送记录",
