@@ -23,12 +23,11 @@ interface Props {
   children: ReactNode;
 }
 
-function ReleaseMeta({ address, latest }: { address: ConfigAddress; latest: Release | null }) {
+function ReleaseMeta({ latest }: { latest: Release }) {
   const t = useMessages(messages);
-  if (!latest) return <span>{t("never_published")}</span>;
   const reason = [latest.emergency, latest.comment].filter(Boolean).join(" · ");
   return (
-    <>
+    <Group gap="2px 10px" mt={6}>
       <span>
         {latest.deleted ? t("deleted") : t("version", { version: latest.release })} · <Actor name={latest.author} /> ·{" "}
         <RelativeTime at={latest.time} />
@@ -39,12 +38,11 @@ function ReleaseMeta({ address, latest }: { address: ConfigAddress; latest: Rele
         <Badge color="gray">{t("was_rollback", { version: latest.rolled_back_from })}</Badge>
       )}
       {reason && (
-        <Text span size="sm" maw={280} truncate title={reason}>
+        <Text span size="sm" maw={420} truncate title={reason}>
           “{reason}”
         </Text>
       )}
-      {!latest.deleted && <InstanceStatus address={address} releaseNumber={latest.release} />}
-    </>
+    </Group>
   );
 }
 
@@ -77,11 +75,15 @@ export function ConfigLayout({ address, latest, actions, children }: Props) {
         </Group>
       }
       subtitle={
-        <Group gap="xs">
-          <EnvironmentTabs address={address} />
-          <ReleaseMeta address={address} latest={latest} />
-          {isShared && <OwnerSelect address={address} />}
-        </Group>
+        <>
+          <Group gap="xs">
+            <EnvironmentTabs address={address} />
+            {!latest && <span>{t("never_published")}</span>}
+            {latest && !latest.deleted && <InstanceStatus address={address} releaseNumber={latest.release} />}
+            {isShared && <OwnerSelect address={address} />}
+          </Group>
+          {latest && <ReleaseMeta latest={latest} />}
+        </>
       }
       actions={actions}
     >

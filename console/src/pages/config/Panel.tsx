@@ -27,6 +27,7 @@ interface Props {
   onSubmitted?: (() => void) | undefined; // as a release, or as a change that is not published yet
   save: ((replacedRevision?: number) => Promise<number>) | undefined; // the text as a draft: its revision
   canPublish: boolean;
+  isInDialog?: boolean; // The dialog has the title and the close button of a publish.
 }
 
 export function Panel({
@@ -41,6 +42,7 @@ export function Panel({
   onSubmitted,
   save,
   canPublish,
+  isInDialog,
 }: Props) {
   const common = { address, buffer, format, onClose: close };
   switch (panel?.name) {
@@ -55,6 +57,7 @@ export function Panel({
           onSubmitted={onSubmitted}
           save={save}
           canPublish={canPublish}
+          hasHeader={!isInDialog}
         />
       );
     case "roll-back":

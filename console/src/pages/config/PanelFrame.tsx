@@ -11,10 +11,12 @@ export const scrollToPanel = (panel: HTMLElement | null) => void panel?.scrollIn
 // A non-modal side panel next to the editor. Escape closes it.
 export function PanelFrame({
   title,
+  hasHeader = true,
   onClose,
   children,
 }: {
   title: ReactNode;
+  hasHeader?: boolean | undefined;
   onClose: () => void;
   children: ReactNode;
 }) {
@@ -26,10 +28,12 @@ export function PanelFrame({
       aria-label={typeof title === "string" ? title : undefined}
       onKeyDown={(event) => event.key === "Escape" && onClose()}
     >
-      <Group justify="space-between" wrap="nowrap">
-        <Title order={2}>{title}</Title>
-        <CloseButton aria-label={t("close")} onClick={onClose} />
-      </Group>
+      {hasHeader && (
+        <Group justify="space-between" wrap="nowrap">
+          <Title order={2}>{title}</Title>
+          <CloseButton aria-label={t("close")} onClick={onClose} />
+        </Group>
+      )}
       <Stack gap="sm" flex={1} mih={0}>
         {children}
       </Stack>

@@ -40,6 +40,7 @@ interface Props {
   onSubmitted?: (() => void) | undefined; // as a release, or as a change that is not published yet
   save: (() => Promise<number>) | undefined;
   canPublish: boolean;
+  hasHeader?: boolean | undefined;
 }
 
 export function PublishPanel({
@@ -55,6 +56,7 @@ export function PublishPanel({
   onSubmitted,
   save,
   canPublish,
+  hasHeader,
 }: Props) {
   const t = useMessages(messages);
   const client = useQueryClient();
@@ -138,7 +140,7 @@ export function PublishPanel({
 
   const action = { publish: t("publish_to", { env }), request: t("open_request"), emergency: t("emergency") }[mode];
   return (
-    <PanelFrame title={action} onClose={onClose}>
+    <PanelFrame title={action} hasHeader={hasHeader} onClose={onClose}>
       {notes.length > 0 && (
         <Alert color={mode === "emergency" ? "caution" : "blue"} py="xs">
           {notes.map((note, index) => (

@@ -104,6 +104,7 @@ function Review({ edit, onClose, opened, format, isCopy }: Props & NonNullable<A
         <Panel
           {...common}
           panels={panels.panel ? panels : { ...panels, panel: { name: "publish" }, close: onClose }}
+          isInDialog
           format={format}
           check={check}
           isOutdated={others.release !== null}
@@ -144,7 +145,6 @@ export default function ReviewEditDialog({ edit, onClose }: Props) {
       title={t("change", { key: edit.key, name: edit.address.name })}
       size="56rem"
       xOffset={8}
-      withCloseButton={!data}
       closeOnClickOutside={false}
       returnFocus={false}
       style={{ overflowWrap: "anywhere" }}
