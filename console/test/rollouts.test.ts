@@ -117,6 +117,7 @@ test("a bad text stops by itself, the pages say why, and the mended text reaches
   await outcome.getByText("2 instances never got it.").waitFor();
   await page.getByRole("button", { name: "Try again" }).waitFor();
   assert.equal(await page.getByRole("button", { name: /^Roll back/ }).count(), 0);
+  assert.equal(await page.getByText(/Nothing validated|No requests were reported/).count(), 0);
   assert.deepEqual(await findViolations(page), []);
   const name = /cart-\d/.exec(await outcome.innerText())![0];
   const chinese = await console.open(new URL(page.url()).pathname.replace("/console", ""), { language: "zh" });
