@@ -138,7 +138,7 @@ function Comparison({ from, to }: { from: Scope; to: Scope }) {
         <Text size="sm" fw={500} mr="auto">
           {isPartial
             ? t("differing_so_far", { count: different.length })
-            : t("differing", { count: different.length, all: rows.length })}
+            : t(rows.length === 1 ? "differing_single" : "differing", { count: different.length, all: rows.length })}
           {comparison.data &&
             ` · ${t("keys", { count: different.reduce((sum, { keys = [] }) => sum + keys.length, 0) })}`}
         </Text>

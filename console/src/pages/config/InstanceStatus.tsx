@@ -3,7 +3,7 @@ import { Text } from "@mantine/core";
 import { useQueryClient } from "@tanstack/react-query";
 
 import { isInProgress, useActiveChanges } from "../../api/changes";
-import { sumStates, totalInstances, useInstanceCounts } from "../../api/instances";
+import { sumStates, totalInstances, useInstanceCounts, type StateCounts } from "../../api/instances";
 import type { ConfigAddress } from "../../api/address";
 import { StateSummary } from "../../components/instances/StateSummary";
 import { ConfigLink } from "../../components/links";
@@ -31,14 +31,18 @@ function useInstanceStats(address: ConfigAddress, releaseNumber: number, fastPol
   };
 }
 
-// "3 instances read it.", with their states; nothing while that is unknown.
+const Problems = ({ states }: { states: StateCounts }) => (
+  <StateSummary counts={{ ...states, applied: 0, delivered: 0, running: 0, unknown: 0 }} />
+);
+
+// "3 instances read it.", with those that have refused or are lost; nothing while that is unknown.
 export function InstanceCount({ address }: { address: ConfigAddress }) {
   const t = useMessages(messages);
   const { isKnown, incomplete, total, states } = useInstanceStats(address, 0);
   if (total === 0) return isKnown && (incomplete || t("no_instances"));
   return (
     <>
-      {t("read_by", { count: total })} <StateSummary counts={states} /> {incomplete}
+      {t("read_by", { count: total })} <Problems states={states} /> {incomplete}
     </>
   );
 }
@@ -75,7 +79,7 @@ export function InstanceStatus({ address, releaseNumber }: { address: ConfigAddr
           {[...(total > 0 ? parts : []), incomplete].filter(Boolean).join(" · ")}
         </Text>
       </ConfigLink>
-      <StateSummary counts={{ ...states, applied: 0, delivered: 0, running: 0, unknown: 0 }} />
+      <Problems states={states} />
     </>
   );
 }
