@@ -135,7 +135,7 @@ jobs:
           awk '/^## / { if (++sections > 1) exit; next } sections' CHANGELOG.md >notes.md
           gh release create "$GITHUB_REF_NAME" --verify-tag --title "$(cat VERSION)" --notes-file notes.md packages/*
 
-  # The client libraries. The variable PUBLISH_LIBRARIES names those to publish, such as "cpp go python node".
+  # The client libraries. The variable PUBLISH_LIBRARIES names those to publish, such as "cpp go java python node".
   libraries:
     if: ${{ vars.PUBLISH_LIBRARIES }}
     needs: package
@@ -149,10 +149,17 @@ jobs:
         if: contains(vars.PUBLISH_LIBRARIES, 'go')
         run: grep -x "module github.com/$GITHUB_REPOSITORY/clients/go/v$(cut -d . -f 1 VERSION)" clients/go/go.mod
 
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+
       - name: Build the packages
         run: |
           # npm accepts a trusted publisher only for a package that names its repository.
           (cd clients/node && npm pkg set repository.url="git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git" repository.directory=clients/node)
+          # Maven Central requires the URL of the repository in the poms.
+          sed -i "s|https://config-center.example|$GITHUB_SERVER_URL/$GITHUB_REPOSITORY|" clients/java/pom.xml
           script/package-libraries
 
       - uses: actions/upload-artifact@v5
@@ -210,6 +217,37 @@ jobs:
           node-version: 24 # trusted publishing needs npm 11.5.1
 
       - run: npm publish --provenance --access public ./node/*.tgz
+
+  publish-java:
+    if: contains(vars.PUBLISH_LIBRARIES, 'java')
+    needs: publish-provenance-of-libraries
+    runs-on: ubuntu-24.04
+    environment: maven-central
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+
+      - uses: actions/download-artifact@v6
+        with:
+          name: libraries
+          path: libraries
+
+      - name: Add the jars and poms to the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: gh release upload --clobber "$GITHUB_REF_NAME" libraries/java/*
+
+      - name: Sign them, and publish them at Maven Central
+        env:
+          MAVEN_CENTRAL_URL: ${{ vars.MAVEN_CENTRAL_URL }}
+          MAVEN_CENTRAL_USERNAME: ${{ secrets.MAVEN_CENTRAL_USERNAME }}
+          MAVEN_CENTRAL_PASSWORD: ${{ secrets.MAVEN_CENTRAL_PASSWORD }}
+          MAVEN_SIGNING_KEY: ${{ secrets.MAVEN_SIGNING_KEY }}
+          MAVEN_SIGNING_PASSPHRASE: ${{ secrets.MAVEN_SIGNING_PASSPHRASE }}
+        run: script/publish-java libraries/java
 
   publish-cpp-and-go:
     if: contains(vars.PUBLISH_LIBRARIES, 'cpp') || contains(vars.PUBLISH_LIBRARIES, 'go')

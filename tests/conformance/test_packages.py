@@ -45,7 +45,7 @@ def test_packages_are_built_with_their_license(tmp_path):
     clone = copy_sources(tmp_path / "clone", "clients", "script/package-libraries", "VERSION")
     run("git", "init", "--quiet", clone)
     run("git", "add", ".", cwd=clone)
-    run(clone / "script/package-libraries")
+    run(clone / "script/package-libraries", "cpp", "node", "python")  # Java is in test_java_packages.py.
     out = clone / "build/libraries"
     assert {str(file.relative_to(out)) for file in out.glob("*/*")} == {
         f"cpp/config-center-cpp-{VERSION}.tar.gz",
