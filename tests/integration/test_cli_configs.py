@@ -42,7 +42,7 @@ def test_short_address_names_a_config_in_the_default_cluster(cli, app, file, tmp
     short, full = f"dev/{app}/application.yaml", f"dev/{app}/default/application.yaml"
     assert cli.json("publish", short, "--file", file)["address"] == full
     cli("set", short, "server.port=9090")
-    cli("set", f"dev/{app}/*.yaml", "url=a/b/c.html", "--add")
+    cli("set", f"dev/{app}/*.yaml", "url=a/b/c.html", "--add", "--yes")
     assert cli("get", short, "url").stdout.strip() == "a/b/c.html"
     for words in (("get",), ("history",), ("list",), ("explain",), ("change", "list"), ("audit", "--target")):
         assert cli.json(*words, short) == cli.json(*words, full), words
@@ -63,7 +63,7 @@ def test_short_address_is_not_confused_with_a_cluster(cli, admin, app, tmp_path)
         admin.publish(address, b"a: 1\n")
     assert [item["address"] for item in cli.json("list", f"dev/{app}/north")] == [plain]
     assert [item["address"] for item in cli.json("list", f"dev/{app}/eu.west/")] == [dotted]
-    assert "a.yaml" in cli("explain", f"dev/{app}/eu.west/").stdout
+    assert cli("explain", f"dev/{app}/eu.west/").stdout.split()[-2:] == ["a", "1"]
     cli("export", f"dev/{app}/eu.west/", tmp_path / "west")
     assert (tmp_path / "west/a.yaml").exists()
     assert f'did you mean "dev/{app}/eu.west/"?' in cli("list", f"dev/{app}/eu.west", expect=1).stderr
