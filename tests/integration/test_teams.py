@@ -119,8 +119,6 @@ def test_a_misspelled_team_is_rejected_with_a_suggestion(cli, make_user):
 
 
 def test_the_commands_of_the_page_work(cli):
-    for user in ("lilei", "hanmeimei"):
-        cli("user", "add", user, "--generate")
     page = (ROOT / "docs/users/teams.md").read_text()
     for command in re.findall("^config-center (.*)", page, re.M):
         cli(*shlex.split(command))
