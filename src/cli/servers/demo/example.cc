@@ -176,10 +176,11 @@ Result<DemoData> seed_demo_data(const std::string& url, const std::string& passw
   const auto error_rates = boost::json::value_to<std::map<std::string, double>>(example.at("fails"));
   for (const boost::json::value& group : example.at("instances").as_array()) {
     const std::string application = get_string(group, "application"), environment = get_string(group, "environment");
-    TRY(const auto key,
-        api_client::call(
-            admin, contract::kCreateAccessKey,
-            {.application = application, .environment = environment, .description = "Instances of the demo"}));
+    TRY(const auto key, api_client::call(admin, contract::kCreateAccessKey,
+                                         {.application = application,
+                                          .environment = environment,
+                                          .description = "Instances of the demo",
+                                          .name = fmt::format("{}-{}", application, environment)}));
     const boost::json::value* const rate = group.as_object().if_contains("requests_per_second");
     for (const boost::json::value& pod : group.at("pods").as_array()) {
       const std::string name =
