@@ -145,6 +145,7 @@ export default function ReviewEditDialog({ edit, onClose }: Props) {
       title={t("change", { key: edit.key, name: edit.address.name })}
       size="56rem"
       xOffset={8}
+      classNames={{ content: classes.reviewDialog, close: classes.reviewClose }}
       closeOnClickOutside={false}
       returnFocus={false}
       style={{ overflowWrap: "anywhere" }}
