@@ -2,7 +2,8 @@
 """Checks the documentation: every name in the pages for developers exists, every directory of src/ has a README, the table of
 layers is that of cmake/Layers.cmake, every relative link leads to a file and to a heading in it, docs/zh/X has the
 code and as many headings, items and rows as docs/X, Chinese sentences have full-width punctuation, the navigation
-of the site (docs/site) has every page, and no page, message or help has a retired word."""
+of the site (docs/site) has every page, the API's page has every operation, and no page, message or help has a
+retired word."""
 
 import collections
 import functools
@@ -13,6 +14,7 @@ import sys
 import tomllib
 import urllib.parse
 
+import api_reference
 from check_layers import read_layers
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
@@ -255,6 +257,7 @@ def main():
     problems += [f"docs/ARCHITECTURE.md: {detail}" for detail in check_layer_table(ROOT / "docs/ARCHITECTURE.md")]
     problems += [f"{page.relative_to(ROOT)}: {detail}" for page in pages for detail in find_broken_links(page)]
     problems += [f"docs/site/navigation.toml: {detail}" for detail in find_unlisted_pages()]
+    problems += api_reference.find_problems()
     problems += [
         f"{page.relative_to(ROOT)}: {detail}"
         for page in pages
