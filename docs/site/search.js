@@ -1,4 +1,4 @@
-// The worker that answers the search dialog of the theme, in place of the theme's own (decision 0060). It ranks the
+// The worker that answers the search dialog of the theme, in place of the theme's own (decision 0018). It ranks the
 // sections of search.json by BM25F. The terms are the stems of words, Chinese characters, and all pairs of neighbours.
 // So "roll back" and "rollback" find each other, phrases count more, and Chinese needs no dictionary.
 "use strict";
