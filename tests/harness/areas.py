@@ -57,7 +57,7 @@ AREAS = {area.name: area for area in [
     Area("monitoring", "alerts, dashboards and runbooks", "ci release", "services operations"),
     Area("proxies", "nginx, Traefik, Caddy and HAProxy in front of nodes, and under the agent", "release", "services clients proxies"),
     Area("clients", "public Apollo, Nacos, Spring and Consul clients", "release", "services clients", PROGRAMS),
-    Area("backends", "PostgreSQL 18, PgBouncer, Valkey, rclone and SeaweedFS", "release", "services clients backends"),
+    Area("backends", "PostgreSQL 18, PgBouncer, Valkey and four object stores", "release", "services clients backends"),
     Area("differential", "the same requests to real Consul and Spring servers", "release", "clients differential"),
     Area("frameworks", "Dubbo, Micronaut, flagd, OpenTofu and others as clients", "release", "clients frameworks"),
     Area("starter", "our Spring Boot starter in small fleets, beside each client", "release", "java"),

@@ -1,16 +1,21 @@
 """The programs that script/bootstrap backends installs, and the servers among them that other tests do not have."""
 
+import datetime
+import json
 import shutil
 import socket
+import urllib.parse
+import urllib.request
 
 import botocore.exceptions
 import botocore.session
 import pytest
+from azure.storage.blob import ContainerClient, generate_container_sas
 from botocore.config import Config
 
 from harness.conda_packages import package_bin_directory
 from harness.daemon import Daemon
-from harness.object_stores import BUCKET
+from harness.object_stores import BUCKET, FakeAzure
 from harness.postgres import DATABASE, PASSWORD, ROLE, as_owner, scratch
 from harness.scratch import ScratchDirectory
 
@@ -108,3 +113,74 @@ class SeaweedFS(_Store):
             *("-s3", f"-s3.port={self.port}", "-s3.port.iceberg=0", "-master.telemetry=false"),
             *("-master.volumeSizeLimitMB=64", "-volume.max=20", "-volume.minFreeSpace=0"),
         ]
+
+
+class Azurite(_Server):
+    """Microsoft's emulator of the Blob Storage, with an existing container. It checks keys and signatures."""
+
+    ACCOUNT, KEY = FakeAzure.ACCOUNT, FakeAzure.KEY
+
+    def __init__(self, program, with_sas=False):
+        super().__init__("azurite", ScratchDirectory("azurite"))
+        self._program, self._with_sas = program, with_sas
+        self._client = ContainerClient(
+            f"http://{self.address}/{self.ACCOUNT}", BUCKET, {"account_name": self.ACCOUNT, "account_key": self.KEY}
+        )
+
+    def _command(self):
+        return [
+            *("env", f"AZURITE_ACCOUNTS={self.ACCOUNT}:{self.KEY}", self._program),
+            *("--blobHost", self.host, "--blobPort", str(self.port), "--disableTelemetry"),
+        ]
+
+    def _is_ready(self):
+        return super()._is_ready() and self._client.create_container()
+
+    def names(self):
+        return sorted(blob.name for blob in self._client.list_blobs())
+
+    def put(self, name, content):
+        self._client.upload_blob(name, content)
+
+    def settings(self, port):
+        credentials = f"AccountName={self.ACCOUNT};AccountKey={self.KEY}"
+        if self._with_sas:
+            # These are the permissions that the guide asks for: to read, write, delete and list.
+            tomorrow = datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=1)
+            signature = generate_container_sas(self.ACCOUNT, BUCKET, self.KEY, permission="rwdl", expiry=tomorrow)
+            credentials = f"SharedAccessSignature={signature}"
+        return {"type": "azure", "credentials": f"BlobEndpoint=http://{self.host}:{port}/{self.ACCOUNT};{credentials}"}
+
+
+class FakeGcsServer(_Server):
+    """An emulator of Google Cloud Storage, with an existing bucket. It neither issues nor checks tokens, so they come
+    from `token_server`, a FakeGcs. It cannot resume an upload: findings/fake-gcs-server-status-query.sh."""
+
+    def __init__(self, program, token_server):
+        super().__init__("fake-gcs-server", ScratchDirectory("fake-gcs-server"))
+        self._program, self.settings = program, token_server.settings
+        (self.directory / "seed" / BUCKET).mkdir(parents=True)
+
+    def _command(self):
+        return [
+            self._program,
+            "-scheme=http",
+            f"-host={self.host}",
+            f"-port={self.port}",
+            "-backend=memory",
+            "-data=seed",
+        ]
+
+    def _request(self, path, body=None):
+        request = urllib.request.Request(
+            f"http://{self.address}{path}", body, {"Content-Type": "application/octet-stream"}
+        )
+        with urllib.request.urlopen(request) as response:
+            return json.load(response)
+
+    def names(self):
+        return sorted(item["name"] for item in self._request(f"/storage/v1/b/{BUCKET}/o").get("items", ()))
+
+    def put(self, name, content):
+        query = urllib.parse.urlencode({"uploadType": "media", "name": name})
+        self._request(f"/upload/storage/v1/b/{BUCKET}/o?{query}", content)

@@ -39,7 +39,6 @@ def stores(tmp_path_factory):
             running[name] = {
                 "s3": lambda: Swift(directory),
                 "azure": FakeAzure,
-                "azure with a signature": lambda: FakeAzure(with_sas=True),
                 "gcs": lambda: FakeGcs(directory),
                 "gcs with a key": lambda: Swift(directory, type="gcs", region="auto"),
             }[name]()

@@ -1,5 +1,6 @@
-"""Object stores for tests. Each checks signatures with independent code: OpenStack Swift for S3, the Azure SDK for a
-shared key, google-auth for service accounts."""
+"""Object stores for the tests of faults, signatures and identities. Each checks signatures with independent code:
+OpenStack Swift for S3, the Azure SDK for a shared key, google-auth for service accounts. The emulators of Azure and
+Google are in backends.py."""
 
 import base64
 import hashlib
@@ -134,30 +135,23 @@ class InMemoryStore:
 
 
 class FakeAzure(InMemoryStore):
-    """As much of the Blob Storage as is needed, at /ACCOUNT, with a shared key, a shared access signature or a token."""
+    """As much of the Blob Storage as is needed, at /ACCOUNT, with a shared key or a token."""
 
-    ACCOUNT, SAS = "account", "sv=2021-06-08&sig=c2lnbmVk%2Fby%2Btests"
+    ACCOUNT = "account"
     KEY = base64.b64encode(bytes(range(64))).decode()
     BEARER = "token-of-an-identity"
 
-    def __init__(self, with_sas=False):
-        self.with_sas, self.blocks = with_sas, {}
+    def __init__(self):
+        self.blocks = {}
         super().__init__()
 
     def settings(self, port):
         endpoint = f"BlobEndpoint=http://127.0.0.1:{port}/{self.ACCOUNT}"
-        if self.with_sas:
-            return {"type": "azure", "credentials": f"{endpoint};SharedAccessSignature={self.SAS}"}
         return {"type": "azure", "credentials": f"AccountName={self.ACCOUNT};AccountKey={self.KEY};{endpoint}"}
 
     def _is_known(self, handler, query):
         if handler.headers["Authorization"] == f"Bearer {self.BEARER}":
             return True
-        if self.with_sas:
-            return (
-                all(query.get(name) == values[0] for name, values in urllib.parse.parse_qs(self.SAS).items())
-                and "Authorization" not in handler.headers
-            )
         url = f"http://{handler.headers['Host']}{handler.path}"
         request = HttpRequest(
             handler.command,
