@@ -6,7 +6,6 @@
 
 #include "base/async/interruptible_sleep.h"
 #include "base/system/file.h"
-#include "base/system/thread_priority.h"
 #include "server/node/logger.h"
 #include "store/state/index/search_index_writer.h"
 
@@ -23,7 +22,6 @@ constexpr std::chrono::seconds kIndexRetryDelay{5};
 void run_search_index_updater(const Settings& settings, EventNotifier& commit_notifier,
                               std::atomic<std::uint64_t>& search_index_lag, const std::stop_token& stop) {
   using std::chrono::steady_clock;
-  set_thread_background_priority();
   state::SearchIndexWriter writer(settings.state_file());
   bool has_failed = false;
   const auto back_off = [&] {
