@@ -12,7 +12,7 @@ import tarfile
 import pytest
 
 from harness import ROOT, doc_examples
-from harness.artifacts.tour import FIRST, first_tour
+from harness.artifacts.tour import FIRST, assert_bad_value_was_stopped, first_tour
 from harness.machine import needs_namespaces
 from harness.node import BINARY
 
@@ -59,7 +59,7 @@ def test_first_tour(portable, tmp_path):
     status, _ = doc_examples.run(tmp_path, f"{script}command -v config-center\n", at=ROOT, before=before)
     output = (tmp_path / "tours.log").read_text()
     assert status == 0, output[-6000:]
-    assert output.count("warning:") == 2 and "clear text" in output
+    assert_bad_value_was_stopped(output)
     assert output.endswith(f"{portable}/bin/config-center\n")
 
 

@@ -5,7 +5,7 @@ one. The Chinese pages have the same blocks (script/check_docs.py)."""
 import re
 
 from harness import ROOT, doc_examples
-from harness.artifacts.tour import FIRST, first_tour
+from harness.artifacts.tour import FIRST, assert_bad_value_was_stopped, first_tour
 from harness.machine import needs_namespaces
 
 SHARED_NODE_TOURS = [
@@ -49,7 +49,7 @@ def test_all_tours_work_in_one_shell(home):
     assert status == 0, f"the tours end with status {status}:\n{output[-6000:]}"
 
     printed = dict(re.findall(r"=== ([^\n]*)\n(.*?)(?==== |\Z)", output, re.S))
-    assert printed[FIRST].count("warning:") == 2 and "clear text" in printed[FIRST]
+    assert_bad_value_was_stopped(printed[FIRST])
     assert "redis.host=redis.dev\nredis.timeout=500\n" in printed["docs/users/shared-configs.md"]
     annas, administrators = printed["docs/users/secrets.md"].split(" as admin ")
     assert "reveal permission" in annas and "exit status 1" in annas and "SEALED(" in annas
