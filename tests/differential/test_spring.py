@@ -55,7 +55,7 @@ LISTED_DIFFERENCES = {
     "name of a profile": ({"shop.yml": "a: 1\n"}, "/shop/dev,%20eu"),
     "placeholder in `spring.config.activate": ({"shop.yml": f"{ON_PROFILE}: ${{P:dev}}\na: 1\n"}, "/shop/dev"),
     "unbalanced": ({"shop.yml": f"{ON_PROFILE}: (dev\na: 1\n"}, "/shop/dev"),
-    "import of a folder": ({"shop.yml": "spring.config.import: lib/\n", "lib/shop.yml": "a: 1\n"}, "/shop/dev"),
+    "import of a directory": ({"shop.yml": "spring.config.import: lib/\n", "lib/shop.yml": "a: 1\n"}, "/shop/dev"),
     "wildcard": ({"shop.yml": "spring.config.import: '*/a.yml'\n", "lib/a.yml": "a: 1\n"}, "/shop/dev"),
     "import with a prefix": ({"shop.yml": "spring.config.import: 'vault://a'\n"}, "/shop/dev"),
     "JSON and TOML": ({"shop.json": '{"a": 1}'}, "/shop/dev"),
