@@ -76,7 +76,7 @@ def test_two_applications_report_the_metadata_of_one_interface(center, provider)
 
 
 def test_does_not_start_with_a_node_as_its_registry(center, provider):
-    """Dubbo hides our reason. docs/users/nacos.md quotes its own message."""
+    """Dubbo hides our reason behind its own message."""
     address = nacos(center, "key", center.key(None, role="publisher"))
     jvm = provider({"dubbo.registry.address": address}, must_start=False)
     assert jvm.outcome != "started"
