@@ -18,7 +18,6 @@ SHARED_NODE_TOURS = [
 STANDALONE_TOURS = [
     "docs/operators/three-nodes.md",
     "docs/users/playground.md",
-    "docs/reference/cli.md",
     "docs/operators/backup.md",
 ]
 

@@ -511,6 +511,8 @@ def test_agent_writes_files_once(reader, admin, address, app, tmp_path):
     assert (tmp_path / "told").read_text() == "told\n", "once for all files"
     assert "file replaced" in result.stderr
     assert reader("agent", "--once", "--file", f"{address}={tmp_path}/a.yaml").stderr == "", "nothing is to do"
+    as_text = reader("agent", "--once", "--file", f"{address}={tmp_path}/c.yaml", "--log-format", "text").stderr
+    assert f"agent: file replaced file={tmp_path}/c.yaml " in as_text
     assert has_reason(
         reader("agent", "--once", "--file", f"{address}x={tmp_path}/b.yaml", expect=1).stderr, "agent_config_not_found"
     )

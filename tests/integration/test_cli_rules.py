@@ -4,6 +4,7 @@ Most tests walk over the commands of --help, so they include a new command."""
 
 import datetime
 import re
+import subprocess
 
 import pytest
 
@@ -11,7 +12,7 @@ from harness import ROOT, TESTS
 from harness.client import config_path
 from harness.command import Command, collect_help, parse_subcommands
 from harness.errors import has_reason
-from harness.node import ADMIN_PASSWORD
+from harness.node import ADMIN_PASSWORD, BINARY
 
 ADDRESS = "prod/shop/default/application.yaml"
 CONTENT = b"# the pool\npool:\n  size: 5\n  hosts: [a, b]\nname: shop\n"
@@ -61,6 +62,19 @@ def test_every_command_is_run_by_a_test(all_commands):
     for path in all_commands:
         words = ", ".join(f'"{word}"' for word in path)
         assert words in source, f"config-center {' '.join(path)} is run nowhere"
+
+
+def test_reference_lists_every_command_as_the_help_describes_it(all_commands):
+    result = subprocess.run([ROOT / "script/command_list", BINARY], capture_output=True, text=True)
+    assert result.returncode == 0, result.stdout + result.stderr
+    for page in ("docs/reference/cli.md", "docs/zh/reference/cli.md"):
+        listed = re.findall(r"^\| `([a-z -]+)` \|", (ROOT / page).read_text(), re.M)
+        assert sorted(listed) == sorted(" ".join(path) for path in all_commands)
+
+
+def test_help_names_only_packages_of_this_version(all_commands):
+    versions = re.findall(r"config-center[_-](\d+\.\d+\.\d+)", "".join(all_commands.values()))
+    assert set(versions) == {(ROOT / "VERSION").read_text().strip()}
 
 
 def test_help_begins_with_the_start_and_has_a_group_for_each_directory(run):
@@ -503,3 +517,22 @@ def test_rollback_without_a_version_goes_to_the_previous_one(run, admin, address
     admin.delete(config_path(address), expect=200)
     run("rollback", address)
     assert run("get", address, "a").stdout == "2\n"
+
+
+# --- words for people ---
+
+
+def test_tables_name_an_access_key_without_its_id(run, node, tmp_path):
+    key = run.json("key", "add", "shop", "--environment", "dev", "--role", "publisher", "--name", "configs-ci")
+    address = "dev/shop/default/by-key.yaml"
+    Command(tmp_path, node, CONFIG_CENTER_TOKEN=key["key"])("publish", address, "--file", "-", input="a: 1\n")
+    for words in (("list", "dev/shop"), ("history", address), ("explain", address)):
+        output = run(*words).stdout
+        assert " configs-ci " in output and key["id"] not in output, words
+    assert key["id"] in run("audit", "--target", address).stdout
+
+
+def test_cluster_status_counts_in_plain_words(run):
+    [counts] = re.findall(r"^holds +(.*)", run("cluster", "status").stdout, re.M)
+    for count, noun in re.findall(r"(\d+) ([^,]+)", counts):
+        assert "_" not in noun and noun.endswith("s") == (count != "1"), counts
