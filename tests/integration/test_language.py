@@ -25,7 +25,7 @@ def test_help_is_in_chinese(chinese):
     usage = chinese("publish", "--help").stdout
     assert usage.startswith("用文件或草稿发布配置的新版本\n用法：config-center publish [选项] CONFIG\n")
     assert "\n参数：\n" in usage and "\n选项：\n" in usage and "\n示例：\n" in usage
-    assert "\n  config-center publish dev/shop/default/application.yaml --from-draft\n" in usage
+    assert "\n  config-center publish dev/shop/application.yaml --from-draft\n" in usage
     examples = chinese("change", "open", "--help").stdout + chinese("completion", "--help").stdout
     assert "  当前 shell\n" in examples
     assert all(
