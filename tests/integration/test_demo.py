@@ -91,11 +91,11 @@ def test_instances_follow_what_the_visitor_does(start):
     assert demo.run("change", "publish", str(waiting["number"]), "--yes").returncode == 1
     demo.fetch("change", "approve", str(waiting["number"]), "--if-match", str(waiting["revision"]))
     demo.fetch("change", "publish", str(waiting["number"]), "--yes")
-    demo.read_output(f"has change {waiting['number']} of {visits}")  # It has taken the steps of prod.
     pods = [item["instance"] for item in demo.fetch("instances", visits)]
     assert len(pods) == 3 and all(re.fullmatch(r"petclinic-visits-\w{9}-\w{5}", pod) for pod in pods)
     for pod in pods:
-        demo.read_output(f"  {pod} has release 2 of {visits}")
+        demo.read_output(f"  {pod} has change {waiting['number']} of {visits}")  # It came with the steps of prod.
+    wait_until(lambda: {item["release"] for item in demo.fetch("instances", visits)} == {2}, "all have release 2")
 
     [(canary, change)] = [(it["instance"], it["change"]) for it in demo.fetch("instances", gateway) if it.get("change")]
     demo.fetch("change", "stop", str(change))
