@@ -142,7 +142,10 @@ for (const language of ["en", "zh"] as const) {
   );
   await take("review", 760, `/changes/${review}`, "pool.size");
   await take("gray", 900, `/changes/${gray}`, "shop-10");
-  await take("promote", 620, "/compare?from=staging/shop&to=prod/shop", "application.yaml", press(text.promote));
+  await take("promote", 700, "/compare?from=staging/shop&to=prod/shop", "application.yaml", async (page) => {
+    await press(text.promote)(page);
+    await page.getByRole("dialog").getByText("pool.size").first().waitFor();
+  });
   await take("compare", 500, "/compare?from=staging/shop&to=prod/shop", "application.yaml");
   await take("secret", 500, "/apps/shop/prod/default/tokens.properties", "tokens.properties");
   await take("users", 630, "/access", "maria");
