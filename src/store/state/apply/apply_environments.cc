@@ -223,8 +223,8 @@ Result<> require_empty(const ConfigCount& counts, const LocalizedMessage& scope)
 // An active change can create configs in an environment or a cluster that is still empty. `prefix` ends with '/'.
 Result<> require_no_active_changes(Database& db, const std::string& prefix, const LocalizedMessage& scope) {
   RowCursor rows = db.query(
-      "SELECT count(DISTINCT number), min(number) FROM change c CROSS JOIN change_edit e ON e.change = c.number "
-      "WHERE active AND instr(e.key, ?) = 1",
+      "SELECT count(DISTINCT number), min(number) FROM change c INDEXED BY change_active "
+      "CROSS JOIN change_edit e ON e.change = c.number WHERE active AND instr(e.key, ?) = 1",
       prefix);
   const std::uint64_t count = rows.next() ? rows.get_uint(0) : 0;
   if (count == 0) return {};
@@ -256,7 +256,10 @@ Result<> check_application_name_is_free(ApplyContext& context, const std::string
     return fail(errors::ApplicationNameHasHistory{.name = name});
   // A label creates no application, because anyone who may start a gray release can write one.
   const std::string label = fmt::format(R"("{}{}")", kApplicationLabelPrefix, name);
-  if (context.db.query("SELECT 1 FROM change WHERE active AND instr(audience || pinned_audience, ?)", label).next())
+  if (context.db
+          .query("SELECT 1 FROM change INDEXED BY change_active WHERE active AND instr(audience || pinned_audience, ?)",
+                 label)
+          .next())
     return fail(errors::ApplicationNameInAudience{.name = name});
   return {};
 }
@@ -338,9 +341,9 @@ Result<> check_application_deletion(ApplyContext& context, const log::DeleteAppl
       return fail(std::move(empty).error().with_advice(errors::DeleteWithConfigsAdvice{}));
   }
   // Changes in progress are stopped with the configs. Without those, a change may be all that the application has.
-  if (RowCursor rows = context.db.query(
-          "SELECT number FROM change WHERE active AND application = ? AND (state = 'open' OR ?) ORDER BY number",
-          op.name(), !op.has_configs());
+  if (RowCursor rows = context.db.query("SELECT number FROM change INDEXED BY change_active "
+                                        "WHERE active AND application = ? AND (state = 'open' OR ?) ORDER BY number",
+                                        op.name(), !op.has_configs());
       rows.next())
     return fail(errors::ApplicationHasChange{.number = rows.get_uint(0), .name = op.name()});
   TRYV(check_not_mapped(context, "", op.name()));

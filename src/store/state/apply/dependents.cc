@@ -253,9 +253,10 @@ Revision add_application_dependents_to_outcome(ApplyContext& context, const std:
   list("draft", db.query("SELECT key, e.name, 'ended', d.revision FROM environment e CROSS JOIN draft d "
                          "WHERE " CC_KEY_OF_APPLICATION " ORDER BY key",
                          application));
-  list("change", db.query("SELECT number, environment || '/' || ?1, 'ended', revision FROM change WHERE active AND "
-                          "application = ?1 AND state <> 'open' ORDER BY number",
-                          application));
+  list("change",
+       db.query("SELECT number, environment || '/' || ?1, 'ended', revision FROM change "
+                "INDEXED BY change_active WHERE active AND application = ?1 AND state <> 'open' ORDER BY number",
+                application));
 #undef CC_KEY_OF_APPLICATION
   list("access_key", db.query("SELECT id, iif(environment = '', '*', environment) || '/' || ?1, 'ended', revision FROM "
                               "access_key WHERE revoked = 0 AND instr(char(10) || applications || char(10), "
