@@ -1,5 +1,5 @@
 // Reads a config as a delta against content that the client already has, using the dcz encoding of RFC 9842. See
-// "Differences" in docs/reference/api.md.
+// "Deltas" in docs/reference/api.md.
 #pragma once
 
 #include <functional>

@@ -112,7 +112,7 @@ struct ServiceSettings {
   std::chrono::milliseconds token_lifetime{std::chrono::hours(24)};
   std::string node_version{};
   std::vector<std::string> node_public_keys{};  // the public keys of raft.secret and of its previous value, for probes
-  std::string sso_url{};                        // the setting sso.url
+  std::string sso_url{};                        // server.url, if single sign-on is on
   std::string sso_name{};                       // display name of the single sign-on provider, if any
   bool has_ldap = false;                        // ldap.servers is set; also on an observer, which forwards logins
   bool allow_local_passwords = true;            // the setting security.allow_local_passwords

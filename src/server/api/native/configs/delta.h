@@ -1,4 +1,4 @@
-// Sends content as a delta against content that the client already has. See "Differences" in docs/reference/api.md.
+// Sends content as a delta against content that the client already has. See "Deltas" in docs/reference/api.md.
 #pragma once
 
 #include <optional>
