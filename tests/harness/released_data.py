@@ -1,21 +1,27 @@
-"""The data that 1.1.0 has left in tests/data/releases: a data directory, a backup, and the responses of its API.
+"""What each release has left in tests/data/releases: a data directory, a backup, the responses of its API, and from
+2.0.0 on its public names.
 
 As a program, it records those of CONFIG_CENTER_BINARY. docs/developers/releasing.md says when."""
 
 import json
 import pathlib
+import re
 import sys
 import tarfile
 import tempfile
 
+import yaml
+
 from harness import ROOT
 from harness.changes import pause, start_gray, stop
 from harness.client import config_path, draft_path, log_in, releases_path
-from harness.command import Command
+from harness.command import Command, collect_help
 from harness.encryption import wait_until_keys_retired
 from harness.node import ADMIN_PASSWORD, Node
+from harness.promised_api import record_promises
 
 RELEASES = ROOT / "tests/data/releases"
+RELEASES_OF_THIS_MAJOR = sorted(RELEASES.glob((ROOT / "VERSION").read_text().split(".")[0] + ".*"))
 RELEASE = RELEASES / "1.1.0"
 BACKUP = RELEASE / "backup.ccbackup"
 RENAMED_MEMBERS = {
@@ -194,6 +200,28 @@ def fetch_body(client, target):
     return response.text if path.startswith(("/v1/configs/", "/v1/drafts/")) else response.json()
 
 
+def value_names(values, prefix=""):
+    for name, value in values.items():
+        yield prefix + name
+        if isinstance(value, dict):
+            yield from value_names(value, f"{prefix}{name}.")
+
+
+def public_names(command):
+    """Lines such as "command rollback --to", "setting raft.peers" and "metric config_center_info gauge version"."""
+    for path, text in {(): command("help", "options").stdout, **collect_help(command)}.items():
+        for option in ["", *re.findall(r"^  (?:-\w,)?(--[\w-]+)", text, re.M)]:
+            yield " ".join(["command", *path, option]).strip()
+    for setting in command.json("node", "settings", "reference"):
+        yield f"setting {setting['name']}"
+    metrics = command("node", "metrics").stdout
+    for metric, kind, labels in re.findall(r"^\| `(\w+)` \| (\w+) \|[^|]*\|([^|]*)", metrics, re.M):
+        for label in ["", *re.findall(r"\w+", labels)]:
+            yield f"metric {metric} {kind} {label}".strip()
+    for value in value_names(yaml.safe_load((ROOT / "packaging/helm/config-center/values.yaml").read_text())):
+        yield f"chart {value}"
+
+
 def filter_tar_member(member):
     member.uid, member.gid, member.uname, member.gname = 0, 0, "", ""
     return None if member.name.startswith("data/reserve") else member  # 36 MiB of zeros, which a node makes again
@@ -226,6 +254,7 @@ def record_release(directory, work):
     with tarfile.open(directory / "data.tar.gz", "w:gz") as archive:
         archive.add(node.data, "data", filter=filter_tar_member)
     (directory / "recorded.json").write_text(json.dumps(recorded, ensure_ascii=False, indent=1) + "\n")
+    (directory / "names.txt").write_text("".join(f"{name}\n" for name in sorted(public_names(command))))
 
 
 def main():
@@ -235,6 +264,7 @@ def main():
         if (RELEASES / version).exists():
             sys.exit(f"{version} is already recorded, and its data must not change")
         record_release(RELEASES / version, work)
+    record_promises()
     print(RELEASES / version)
 
 

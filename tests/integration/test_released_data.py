@@ -1,5 +1,5 @@
-"""A 1.1.0 backup restores with nothing lost, and all other ways from 1.x are refused without harm:
-docs/reference/compatibility.md."""
+"""The data and names of each 2.x release keep working. A 1.1.0 backup restores with nothing lost, and all other ways
+from 1.x are refused without harm: docs/reference/compatibility.md."""
 
 import http.server
 import json
@@ -23,12 +23,14 @@ from harness.released_data import (
     MESSAGES,
     NO_EXPIRY_SETTINGS,
     RELEASE,
+    RELEASES_OF_THIS_MAJOR,
     REVIEWED,
     SECRET,
     approve_and_publish,
     fetch_body,
     load_recorded,
     messages,
+    public_names,
 )
 
 
@@ -46,8 +48,8 @@ def node(make_node):
     return make_node(start=False, admin_password=None, **NO_EXPIRY_SETTINGS)
 
 
-def unpack_data_directory(node):
-    subprocess.run(["tar", "--no-same-owner", "-xzf", RELEASE / "data.tar.gz", "-C", node.directory], check=True)
+def unpack_data_directory(node, release=RELEASE):
+    subprocess.run(["tar", "--no-same-owner", "-xzf", release / "data.tar.gz", "-C", node.directory], check=True)
 
 
 def snapshot_directory(directory):
@@ -148,7 +150,8 @@ def check_writes(author, reviewer):
     assert "approval" in author.put(config_path(APPLICATION), "pool: 11\n", expect=403).text
     invalid = {"title": "Not a number", "edits": [{"address": APPLICATION, "content": "pool: many\n"}]}
     assert "must be an integer" in author.post(changes.CHANGES, invalid, expect=400).text
-    approve_and_publish(2, author, reviewer)
+    [waiting] = author.items(changes.CHANGES, config=REVIEWED, state="open")
+    approve_and_publish(waiting["number"], author, reviewer)
     assert author.read(REVIEWED).text == "orders: 3\n"
 
 
@@ -165,6 +168,41 @@ def test_backup_restores_with_nothing_lost(node, restore):
     check_changes(user("admin"), recorded["answers"])
     check_access(node, recorded)
     check_writes(user("zhang"), user("maria"))
+
+
+@pytest.mark.parametrize("source", ["data directory", "log", "backup"])
+@pytest.mark.parametrize("release", RELEASES_OF_THIS_MAJOR, ids=lambda release: release.name)
+def test_data_of_an_earlier_release_is_complete_and_usable(node, release, source):
+    recorded = json.loads((release / "recorded.json").read_text())
+    if source == "backup":
+        key = node.settings["security_encryption_key"] = recorded["encryption_key"]
+        command = Command(node.directory, CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=key)
+        command("backup", "restore", release / "backup.ccbackup", "--data-dir", node.data, "--nothing-newer", "--yes")
+    else:
+        unpack_data_directory(node, release)
+    if source == "log":  # A node that was killed has its last changes only there.
+        for file in node.data.glob("state.db*"):
+            file.unlink()
+    node.start()
+
+    def user(name):
+        return log_in(node, name, recorded["passwords"][name])
+
+    admin = user("admin")
+    wait_until_keys_retired(admin)
+    for path, earlier in recorded["answers"].items():
+        assert project_onto(fetch_body(admin, path), earlier) == earlier, path
+    oldest = admin.items("/v1/audit")[-len(recorded["audit"]) :]
+    assert project_onto(oldest, recorded["audit"]) == recorded["audit"]
+    check_access(node, recorded)
+    check_writes(user("zhang"), user("maria"))
+
+
+@pytest.mark.ci  # It starts the program for each command, only to read its help.
+def test_no_name_of_an_earlier_release_is_gone(tmp_path):
+    promised = {name for release in RELEASES_OF_THIS_MAJOR for name in (release / "names.txt").read_text().splitlines()}
+    assert {name.split()[0] for name in promised} == {"command", "setting", "metric", "chart"}
+    assert sorted(promised - {*public_names(Command(tmp_path))}) == []
 
 
 def test_agents_and_pipelines_of_1_x_can_publish_watch_and_report(make_node):

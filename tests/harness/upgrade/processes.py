@@ -7,9 +7,9 @@ from harness.cluster.network import LoopbackNetwork
 from harness.cluster.restore import latest_comparison
 from harness.command import Command
 from harness.load_balancer import LoadBalancer
-from harness.node import free_port
+from harness.node import BINARY, free_port
 from harness.released_data import BACKUP, NO_EXPIRY_SETTINGS, load_recorded
-from harness.upgrade.next_release import install
+from harness.upgrade import baseline, next_release
 
 VOTERS, OBSERVER = (1, 2, 3), 4
 SETTINGS = {
@@ -28,8 +28,14 @@ SETTINGS = {
 }
 
 
+def install(node, *, upgraded):
+    """Selects the baseline, or the program under test as the next release, for the next start of the node."""
+    node.program = BINARY if upgraded else baseline.PROGRAM
+    next_release.install(node, upgraded=upgraded)
+
+
 class ManualCluster:
-    """They begin as the current release, with the data of the released backup."""
+    """They begin as the baseline, with the data of the released backup."""
 
     def __init__(self, directory):
         self._directory = directory
@@ -39,6 +45,8 @@ class ManualCluster:
         )
         without_secrets = {"security_jwt_secret": None, "security_encryption_key": None}
         self.cluster.prepare(OBSERVER, raft_join_as="observer", raft_peers=self.cluster.peers(), **without_secrets)
+        for node in self.cluster:
+            install(node, upgraded=False)
         grpc_ports = [node.settings.setdefault("protocols_nacos_grpc_port", free_port()) for node in self.cluster]
         ports = [node.port for node in self.cluster]
         self.balancer = LoadBalancer(directory / "balancer", ports, grpc_ports, logs_requests=True)
@@ -118,7 +126,7 @@ class ManualCluster:
     def _local_cli(self, node):
         """The command line with the release and settings of a node."""
         settings = {f"CONFIG_CENTER_{name.upper()}": str(value) for name, value in node.settings.items()}
-        return Command(node.directory, **node.variables, **settings)
+        return Command(node.directory, program=node.program, **node.variables, **settings)
 
     def _remote_cli(self, node):
         return Command(self._directory / "home", node, CONFIG_CENTER_TOKEN=self.cluster.token)

@@ -1,0 +1,38 @@
+"""The program that the rolling upgrade starts from: that of the newest release in tests/data/releases with a commit.
+
+As a program, it builds that commit in build/releases, unless an earlier run has. CONFIG_CENTER_OTHER_BINARY names a
+program to use instead."""
+
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+_RECORD = max(ROOT.glob("tests/data/releases/*/commit"), key=lambda file: [*map(int, file.parent.name.split("."))])
+COMMIT = _RECORD.read_text().strip()
+_BUILT = ROOT / "build/releases" / COMMIT / "config-center"
+PROGRAM = os.path.abspath(os.environ.get("CONFIG_CENTER_OTHER_BINARY") or _BUILT)
+
+
+def build():
+    if subprocess.run(["git", "cat-file", "-e", COMMIT], cwd=ROOT, stderr=subprocess.DEVNULL).returncode:
+        sys.exit(f"The baseline {COMMIT} is not in {ROOT}. In a shallow clone, run `git fetch --unshallow`.")
+    source = _BUILT.parent / "source"
+    source.mkdir(parents=True, exist_ok=True)
+    # The files keep the time of their commit, so an interrupted build continues.
+    subprocess.run(["git", "archive", "--output", source / "source.tar", COMMIT], cwd=ROOT, check=True)
+    # The release tier has just built this preset, so ccache has all that has not changed since the baseline.
+    for command in (
+        "tar -xf source.tar",
+        "cmake --preset package -DCC_CONSOLE=OFF --log-level=WARNING",
+        "cmake --build --preset package --target config-center",
+    ):
+        subprocess.run(command.split(), cwd=source, check=True)
+    (source / "build/package/config-center").replace(_BUILT)
+    shutil.rmtree(source)
+
+
+if __name__ == "__main__" and PROGRAM == str(_BUILT) and not _BUILT.exists():
+    build()
