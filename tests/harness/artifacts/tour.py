@@ -12,7 +12,9 @@ def first_tour():
     part = re.search("<!-- tour -->(.*)<!-- /tour -->", (ROOT / FIRST).read_text(), re.S)[1]
     steps = re.findall(r"^```sh\n(.*?)^```$|prints `(the pool [^`]*)`", part, re.S | re.M)
     assert [line.split()[-2] for _, line in steps if line] == ["10", "20", "30"]
-    wait = """until [ "$(grep -o '{}' "$HOME/tours.log" | wc -l)" -ge 3 ]; do kill -0 "${{shop[@]}}"; sleep 0.1; done\n"""
+    wait = (
+        """until [ "$(grep -o '{}' "$HOME/tours.log" | wc -l)" -ge 3 ]; do kill -0 "${{shop[@]}}"; sleep 0.1; done\n"""
+    )
     return "".join(block or wait.format(line) for block, line in steps)
 
 
