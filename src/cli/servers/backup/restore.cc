@@ -13,6 +13,7 @@
 #include "cli/session.h"
 #include "server/backup/backup.h"
 #include "server/node/backup/archive_backup.h"
+#include "server/node/backup/backup_lookup.h"
 
 namespace cc::cli {
 namespace {
@@ -86,6 +87,10 @@ HistoryOutput describe_history(const node::Settings& settings, const node::Resto
 
 Result<node::RestoreRequest> build_restore_request(const RestoreOptions& options, const node::Settings& settings) {
   if (options.nothing_newer && !options.since.empty()) return usage_error(tr("use either --since or --nothing-newer"));
+  if (options.file == node::kLatestBackup && settings.backup.type == "local" && settings.raft.peers.contains(','))
+    return usage_error(
+        tr("each node has its own latest backup, because backup.storage is local, and all nodes must restore the same "
+           "one: copy one backup to every node, and specify its name"));
   TRY(backup::StorageFileRef file, find_named_backup(settings, options.file));
   node::RestoreRequest request{.backup = std::move(file),
                                .later_changes = options.nothing_newer    ? ClientState::none
