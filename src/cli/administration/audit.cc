@@ -154,7 +154,7 @@ void add_audit_command(CLI::App& root, Session& session) {
   command->add_option("--actor", options->filter.actor, "Only actions by this user or access key")->type_name("NAME");
   command->add_option("--action", options->filter.action, "Action, such as config.publish or login")
       ->type_name("ACTION");
-  command->add_option("--target", options->filter.target, "Only targets that start with this prefix")
+  command->add_option("--target", options->filter.target, "Only this target and everything within it")
       ->type_name("TARGET");
   command->add_option("--outcome", options->filter.outcome, "done, or the error: permission_denied, ...")
       ->type_name("OUTCOME");

@@ -266,7 +266,10 @@ Result<> list_changes(Session& session, const ChangeOptions& options) {
   return session.print_list(
       changes,
       translate_table_headers({"NUMBER", "APPLICATION", "TITLE", "CONFIGS", "STATE", "PROGRESS", "AUTHOR", "UPDATED"}),
-      to_row, options.states.empty() ? tr("no changes are open or in progress") : tr("no matching changes"));
+      to_row,
+      options.waiting                                    ? tr("no changes are waiting for you")
+      : options.states.empty() && options.author.empty() ? tr("no changes are open or in progress")
+                                                         : tr("no matching changes"));
 }
 
 // Returns true if `change retry` is worth offering to the caller.

@@ -23,6 +23,7 @@
 #include "server/backup/changes_since_backup_json.h"
 #include "server/backup/cron.h"
 #include "server/node/backup/archive_backup.h"
+#include "server/node/backup/backup_lookup.h"
 #include "server/node/backup/backup_scheduler.h"
 #include "server/node/backup/restore.h"
 #include "server/node/backup/stored_backup_catalog.h"
@@ -182,6 +183,7 @@ Result<> run_backup_download(Session& session, const BackupOptions& options) {
   Path destination = options.destination.empty() ? Path(ref.file.name) : Path(options.destination);
   std::error_code error;
   if (std::filesystem::is_directory(destination, error)) destination /= ref.file.name;
+  if (destination == node::kLatestBackup) destination = "." / destination;  // The hint below must name this file.
   BackupProgressBar progress(tr("downloading"));
   TRY(const std::uint64_t bytes, backup::download_backup(ref.file, destination, progress.make_callback()));
   return session.print({{"file", destination.string()}, {"bytes", bytes}}, [&] {
