@@ -20,8 +20,8 @@ set(names_agent hook agent atomic_file config_set config_watcher content disk_ca
 set(names_http beast_impl client/client client/url message/dictionary message/request_response message/response_head
   transport/channel_binding transport/static_build)
 set(names_cli address cli clients/agent clients/agent_options clients/run completion completion_engine credential_store
-  deferred_signals help_formatter i18n option_advice option_validators session structured_output suggestion table_output
-  terminal usage_errors verb_aliases)
+  deferred_signals help_formatter i18n option_advice option_validators session short_address structured_output suggestion
+  table_output terminal usage_errors verb_aliases)
 set(sources ${PROJECT_SOURCE_DIR}/src/agent_main.cc)
 foreach(directory base model documents contract api_client agent net/http cli)
   get_filename_component(name ${directory} NAME)
