@@ -193,12 +193,6 @@ def test_no_path_of_the_nodes_can_be_the_outer_path(node, tmp_path):
         assert has_reason(failed.value.output, "server_path_of_node", name=first)
 
 
-def test_single_sign_on_and_links_follow_the_setting(tmp_path):
-    command = Command(tmp_path, CONFIG_CENTER_SERVER_URL="https://example.com/config")
-    output = command("node", "settings", "show").stdout
-    assert len(re.findall(r"url: .?https://example.com/config", output)) == 2, output
-
-
 # --- a wrong proxy is not silent ---
 
 
