@@ -83,7 +83,9 @@ def test_latest_names_the_latest_backup_in_the_storage(cli, node, tmp_path):
     assert backup("export", "latest", "dev/shop/a.yaml", "-").stdout == "a: 2\n"
     node.stop()
     peers = "1@127.0.0.1:7001,2@127.0.0.1:7002,3@127.0.0.1:7003"
-    of_cluster = Command(tmp_path / "home", CONFIG_CENTER_RAFT_PEERS=peers, CONFIG_CENTER_RAFT_SECRET="4c1d9b7e62f8" * 4)
+    of_cluster = Command(
+        tmp_path / "home", CONFIG_CENTER_RAFT_PEERS=peers, CONFIG_CENTER_RAFT_SECRET="4c1d9b7e62f8" * 4
+    )
     refused = of_cluster("backup", "restore", "latest", "--data-dir", node.data, "--replace", "--yes", expect=2)
     assert "each node has its own latest backup" in refused.stderr
     assert latest in backup("restore", "latest", "--replace", "--yes").stderr

@@ -216,10 +216,9 @@ def test_a_change_that_renames_a_config_arrives_and_leaves_as_a_whole(node, admi
     assert renamed["values"] == {"a": 1, "new": 1}
     assert other.fetch() == first
     other.fetch(expect=204, after=first["cursor"], wait="10ms")
-    program.fetch(expect=204, after=renamed["cursor"], applied=first["cursor"], refusal="no old", wait="10ms")
-    assert states(admin, app)["new.yaml"] == "refused"
-    admin.post(f"/v1/changes/{change['number']}/stop", {}, expect=200)
-    restored = program.fetch(after=renamed["cursor"], wait="1m")
+    restored = program.fetch(after=renamed["cursor"], applied=first["cursor"], refusal="unusable", wait="1m")
+    stop = admin.get(f"/v1/changes/{change['number']}", expect=200).json()["stop"]
+    assert (stop["config"], stop["text"]) == (f"dev/{app}/default/new.yaml", "unusable")
     assert (restored["values"], restored["sources"]) == (first["values"], first["sources"])
 
 

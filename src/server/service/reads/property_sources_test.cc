@@ -110,9 +110,7 @@ TEST_F(PropertySourcesTest, OfASnapshotAreThoseOfItsStartIfConfigsChangeDuringPa
   const RequestContext ctx = node.admin_context();
   const contract::ConfigSnapshotRequest request{
       .environment = "dev", .application = "shop", .cluster = "default", .configs = {"application.properties"}};
-  const auto taking = node.start(take_config_snapshot(node.services(), ctx, request));
-  // This runs while a worker parses the large config, and therefore before its import is known.
-  asio::post(node.services().io, [&] {
+  const auto change_both = [&] {
     for (const std::string& address : {large, imported}) {
       Release changed = *node.view().find(address);
       changed.revision = node.view().revision() + 1;
@@ -120,8 +118,13 @@ TEST_F(PropertySourcesTest, OfASnapshotAreThoseOfItsStartIfConfigsChangeDuringPa
       const Revision revision = changed.revision;
       node.view().update(std::array{view::PackedRelease::pack(std::move(changed))}, revision);
     }
-  });
-  const ConfigSnapshot snapshot = taking->wait_for_result().value();
+  };
+  const auto take = [&]() -> Task<Result<ConfigSnapshot>> {
+    // This runs while a worker parses the large config, and therefore before its import is known.
+    asio::post(node.services().io, change_both);
+    co_return co_await take_config_snapshot(node.services(), ctx, request);
+  };
+  const ConfigSnapshot snapshot = node.run(take()).value();
   EXPECT_EQ(node.view().revision(), start + 2);
   EXPECT_EQ(snapshot.view_revision, start);
   EXPECT_EQ(snapshot.cursor.revision, start);
