@@ -94,7 +94,8 @@ class Shop:
             rollout = self._start_rollout(stage)
             yield
             wait_for_changes(workload)
-            self._publish(request)
+            self._publish(request, expect=(200, 202))  # It takes the steps unless it is known to have no instances.
+            self._wait_finished(request)
             self._wait_published(rollout, stage)
         finally:
             workload.stopping.set()
@@ -156,13 +157,16 @@ class Shop:
         assert changes.read(self.admin, change)["state"] == "rolling_out"
         return change
 
-    def _wait_published(self, rollout, value):
+    def _wait_finished(self, change):
         def poll_finished():
-            body = changes.read(self.admin, rollout)
+            body = changes.read(self.admin, change)
             return body["state"] != "rolling_out" and body
 
-        end = wait_until(poll_finished, f"the rollout of {value} ends", 60)
+        end = wait_until(poll_finished, f"change {change['number']} ends", 60)
         assert end["state"] == "published", end
+
+    def _wait_published(self, rollout, value):
+        self._wait_finished(rollout)
         self.value = value
         for client in self.clients:
             client.wait_for_value(value)
