@@ -235,9 +235,9 @@ Result<> Dispatcher::read_records(const std::stop_token& stop) {
       const auto is_new = [&](const AuditRecord& record) {
         return record.id > position && should_deliver(channel.subscription, record);
       };
-      // A refresh may keep failing because of the very config that the newer one repairs.
-      if (is_refresh_only(channel.subscription.receiver_type) && std::ranges::any_of(changes.records, is_new))
-        channel.has_newer_refresh = true;
+      if (is_refresh_only(channel.subscription.receiver_type)) {
+        for (const AuditRecord& record : changes.records | std::views::filter(is_new)) channel.refresh_id = record.id;
+      }
       if (channel.has_pending || channel.active_run.valid()) continue;  // a running thread reports its own position
       channel.has_pending = std::ranges::any_of(changes.records, is_new);
       if (!channel.has_pending) position = std::max(position, changes.last_id);
@@ -251,8 +251,12 @@ void Dispatcher::start_runs(const std::stop_token& stop) {
   const SteadyTime now = clock_.now();
   std::vector<Channel*> due;
   for (auto& [name, channel] : channels_) {
+    // A refresh may keep failing because of the very config that a newer one repairs, so that one skips the backoff. A
+    // run reads the audit log by itself, and may have sent a record before read_records saw it.
+    const bool has_newer_refresh =
+        channel.refresh_id > (channel.failing_delivery ? channel.failing_delivery->last_audit_id : 0);
     if ((channel.has_pending || channel.retry_requested) && !channel.active_run.valid() &&
-        (channel.next_run_at <= now || channel.has_newer_refresh))
+        (channel.next_run_at <= now || has_newer_refresh))
       due.push_back(&channel);
   }
   if (due.empty()) return;
@@ -276,7 +280,7 @@ void Dispatcher::start_runs(const std::stop_token& stop) {
 }
 
 void Dispatcher::start_run(Channel& channel, const std::stop_token& stop) {
-  channel.has_newer_refresh = false;
+  channel.refresh_id = 0;
   if (!channel.receiver) {
     kNotificationsLog.error("the address of a subscription cannot be decrypted",
                             {{"subscription", channel.subscription.name}, {"reason", channel.receiver.error()}});

@@ -106,7 +106,7 @@ class Dispatcher {
     std::string receiver_server{};   // the origin of the receiver's URL
     bool has_pending = false;        // there can be records after its position
     bool retry_requested = false;    // a user has requested a retry
-    bool has_newer_refresh = false;  // than that of its last run, so it need not wait for the backoff
+    std::uint64_t refresh_id = 0;    // the last audit record that has asked for a refresh since its last run began
     SteadyTime next_run_at{};        // nothing is sent before this time
     std::stop_source stop_source{};  // ends its run
     std::future<RunResult> active_run;
