@@ -47,7 +47,7 @@ def test_accepts_lost_responses(run_workload):
         ("loses", "acknowledged and lost"),
         ("forgets", "took effect 2 times"),
         ("stale", "no order explains: read"),
-        ("ignores", "no order explains: publish"),
+        ("ignores", "no order explains"),  # the first operation that cannot be placed may be one that follows the write
         ("skips", "not told of"),
         ("repeats", "is two things"),
     ],
