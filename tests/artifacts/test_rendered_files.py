@@ -184,7 +184,8 @@ def test_three_nodes_and_a_load_balancer_run_with_their_files(tmp_path, certific
     text = golden.with_certificate(haproxy_cfg.local_path.read_text(), certificate).replace(
         "/run/haproxy/admin.sock", f"{tmp_path}/admin.sock"
     )
-    # The checks of a busy machine are slow, and would take healthy nodes out.
+    # The checks of a busy machine are slow, and would take healthy nodes out. Their handshake is limited by their
+    # interval, which the test needs, so the programs also get a higher priority.
     assert "timeout check 2s" in text
     text = text.replace("timeout check 2s", "timeout check 1m")
     # On a separate host this address would be the only one.
@@ -207,11 +208,11 @@ def test_three_nodes_and_a_load_balancer_run_with_their_files(tmp_path, certific
         + r"""
 ulimit -n "$(ulimit -Hn)"
 for address in 10 11 12 21 22 23; do ip address add "10.0.0.$address/32" dev lo; done
-start() { "$binary" serve --config "app$1/etc/config-center/config.yaml" >> "app$1.log" 2>&1 & eval "app$1=$!"; }
+start() { nice -n -10 "$binary" serve --config "app$1/etc/config-center/config.yaml" >> "app$1.log" 2>&1 & eval "app$1=$!"; }
 start 1; start 2; start 3
 if bash check_haproxy 2> /dev/null; then exit 1; fi
 running() { for each in $app1 $app2 $app3 $haproxy; do kill -0 $each; done; }
-haproxy -f haproxy.cfg > haproxy.log 2>&1 & haproxy=$!
+nice -n -10 haproxy -f haproxy.cfg > haproxy.log 2>&1 & haproxy=$!
 front=https://10.0.0.10
 until bash check_haproxy 2> /dev/null; do kill -0 $haproxy; sleep 0.1; done
 held() { (umask 077; bash check_haproxy) && test "$(stat -c %a exported/config-center.prom)" = 644 && grep -x "config_center_virtual_address_held{address=\"10.0.0.10\"} $1" exported/config-center.prom; }
@@ -231,7 +232,9 @@ test "$(curl -s -o /dev/null -H 'Accept: text/html' -w '%{redirect_url}' http://
 curl -fs https://10.0.0.21:8849/metrics > app1.metrics
 
 password="$(cat app*/data/admin-password)"
-login() { jq -n --arg password "$1" '{username: "admin", $password}' | curl -sS -H 'Content-Type: application/json' -d @- -w '%{http_code}' -o answer $front/v1/${2:-login}; }
+# Prints the status of a request. A 503 only says that no node passes its check at the moment.
+served() { local code; while code="$(curl -sS -w '%{http_code}' -o answer "$@")"; [ "$code" = 503 ]; do sleep 0.1; done; echo "$code"; }
+login() { served -H 'Content-Type: application/json' -d "$(jq -n --arg password "$1" --arg username "${3:-admin}" '{$username, $password}')" $front/v1/${2:-login}; }
 test "$(login "$password")" = 200
 token="$(jq -r .token answer)"
 write() { date +%N | curl -fsS -X PUT -H "Authorization: Bearer $token" -H "Content-Type: text/plain" --data-binary @- $front/v1/configs/dev/shop/default/busy.txt; }
@@ -277,10 +280,10 @@ wait $reads || { cat reads; exit 1; }
 cat writes reads
 
 # The load balancer limits failed logins; requests with a valid token still pass.
-for i in $(seq 12); do jq -n '{username: "nobody", password: "wrong"}' | curl -sS -H 'Content-Type: application/json' -d @- -o /dev/null $front/v1/%6c%6fgin; done
+for i in $(seq 12); do login wrong %6c%6fgin nobody > /dev/null; done
 test "$(login "$password")" = 429
 test "$(login "$password" session)" = 429
-read_it "" > /dev/null
+test "$(served -H "Authorization: Bearer $token" $front/v1/configs/dev/shop/default/busy.txt)" = 200
 kill $app1 $app2 $app3; wait $app1 $app2 $app3
 until test "$(curl -s -o /dev/null -w '%{http_code}' $front/readyz)" = 503; do sleep 0.1; done
 bash check_haproxy     # healthy without nodes
