@@ -85,7 +85,7 @@ def test_node_that_is_restored_alone_is_rejected(make_cluster, tmp_path):
     acknowledged = publish(cluster, 3, "since then")
     cluster[3].stop()
     restore(command, cluster, 3, created["file"], "--replace")
-    assert has_reason(cluster[3].expect_start_failure(), "node_replaced_in_cluster")
+    assert has_reason(cluster[3].expect_start_failure(), "nodes_restored_differently")
     cluster[3].wipe()
     cluster.start()
     assert cluster.wait_converged() >= acknowledged

@@ -126,10 +126,10 @@ TEST_F(ClusterTest, NodeRestoredAloneHasNoVote) {
   EXPECT_TRUE(command_counts(behind).contains("command 9"));
 }
 
-// Another backup gives the node another member id than the first one, and a longer log than that of the cluster.
-TEST_F(ClusterTest, NodeRestoredAloneFromAnotherBackupIsRejected) {
-  configure_cluster(3);
-  const auto restore = [&](NodeNumber id, Index index) {
+class RestoredClusterTest : public ClusterTest {
+ protected:
+  // Replaces the node's data with a backup that ends at `index`.
+  void restore_backup(NodeNumber id, Index index) {
     FakeStateMachine state;
     ASSERT_TRUE(state.apply(index, ""));  // has the checksum of a restored state
     ASSERT_TRUE(state.commit());
@@ -138,27 +138,56 @@ TEST_F(ClusterTest, NodeRestoredAloneFromAnotherBackupIsRejected) {
     ASSERT_TRUE((*state.begin_snapshot())->write(snapshot));
     const auto begun = Log::create_from_snapshot(nodes[id].options, snapshot, {.term = index, .index = index});
     ASSERT_TRUE(begun) << begun.error().message;
-  };
+  }
+
+  // Opens the node's log until the others' rejections tell it to stop, and returns their reason.
+  std::optional<Error> run_until_rejected(NodeNumber id) {
+    std::promise<Error> rejected;
+    LogCallbacks callbacks;
+    callbacks.on_rejected_by_peers = [&, notified = false](const Error& error) mutable {
+      if (!std::exchange(notified, true)) rejected.set_value(error);
+    };
+    FakeStateMachine state_machine(temp_dir.path() / "rejected.state");
+    const auto opened = Log::open(nodes[id].options, state_machine, callbacks);
+    auto reason = rejected.get_future();
+    if (!opened || reason.wait_for(kRequestTimeout) != std::future_status::ready) return std::nullopt;
+    return reason.get();
+  }
+};
+
+TEST_F(RestoredClusterTest, NodesRestoredFromDifferentBackupsSaySo) {
+  configure_cluster(3);
   for (const NodeNumber id : {1, 2, 3})
-    restore(id, 1000);
+    restore_backup(id, 1000 * id);
+  start(1);
+  start(2);
+  EXPECT_THAT(run_until_rejected(3), testing::Optional(HasReason("nodes_restored_differently")));
+}
+
+TEST_F(RestoredClusterTest, MajorityWithOneBackupRejectsTheNodeWithAnother) {
+  configure_cluster(3);
+  for (const NodeNumber id : {1, 2, 3})
+    restore_backup(id, id == 3 ? 1'000'000 : 1000);
+  start(1);
+  start(2);
+  EXPECT_THAT(run_until_rejected(3), testing::Optional(HasReason("nodes_restored_differently")));
+  wipe_data(3);
+  start(3);
+  EXPECT_TRUE(eventually([&] { return membership(3, 3) == MemberType::voter; }));
+  expect_replicas_converge();
+}
+
+// Another backup gives the node another member id than the first one, and a longer log than that of the cluster.
+TEST_F(RestoredClusterTest, NodeRestoredAloneFromAnotherBackupIsRejected) {
+  configure_cluster(3);
+  for (const NodeNumber id : {1, 2, 3})
+    restore_backup(id, 1000);
   start_all();
   expect_replicas_converge();
   const NodeNumber again = find_follower();
   stop(again);
-  restore(again, 1'000'000);
-
-  std::promise<void> rejected;
-  LogCallbacks observer;
-  observer.on_rejected_by_peers = [&, notified = false](const Error& error) mutable {
-    if (std::exchange(notified, true)) return;
-    EXPECT_THAT(error, HasReason("node_replaced_in_cluster"));
-    rejected.set_value();
-  };
-  FakeStateMachine state_machine(temp_dir.path() / "again.state");
-  auto restored = Log::open(nodes[again].options, state_machine, observer);
-  ASSERT_TRUE(restored);
-  ASSERT_EQ(rejected.get_future().wait_for(kRequestTimeout), std::future_status::ready);
-  restored->reset();
+  restore_backup(again, 1'000'000);
+  EXPECT_THAT(run_until_rejected(again), testing::Optional(HasReason("nodes_restored_differently")));
   wipe_data(again);
   start(again);
   EXPECT_TRUE(eventually([&] { return membership(again, again) == MemberType::voter; }));

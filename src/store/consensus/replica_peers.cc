@@ -147,6 +147,14 @@ void Replica::handle_hello(const NodeInfo& info) {
     network_->reject_peer(info.node_id, errors::MemberIdOfAnotherNode{.node = info.node_id.text()});
     return;
   }
+  // The member ID of a restored node derives from its backup. Nodes that disagree on it ignore each other's votes.
+  if (const Member* const listed = raft_ ? raft_->members().find_by_node_id(info.node_id) : nullptr;
+      info.restore_id != 0 && listed != nullptr && is_placeholder_member_id(listed->member_id) &&
+      listed->member_id != info.member_id) {
+    network_->reject_peer(
+        info.node_id, errors::NodesRestoredDifferently{.node = info.node_id.text(), .peer = options_.node_id.text()});
+    return;
+  }
   if (auto accepted = discovery_.on_hello(info); !accepted) {
     network_->reject_peer(info.node_id, std::move(accepted).error());
     return;
