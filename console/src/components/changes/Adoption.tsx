@@ -11,7 +11,7 @@ const messages = defineMessages("adoption", {
     incomplete: "(the list is incomplete)",
   },
   zh: {
-    live_other: "已生效 {{updated}}/{{count}}",
+    live_other: "已应用 {{updated}}/{{count}}",
     incomplete: "（列表不完整）",
   },
 });

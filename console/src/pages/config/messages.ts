@@ -149,7 +149,7 @@ export const messages = defineMessages("config", {
     release_by: "{{author}}，版本 {{version}}",
     draft_by: "{{author}} 的草稿",
     no_instances: "目前没有实例在读取。",
-    readers_other: "已生效 {{current}}/{{count}}",
+    readers_other: "已应用 {{current}}/{{count}}",
     read_by_other: "有 {{count}} 个实例在读取。",
     publish: "发布",
     publish_to: "发布到 {{env}}",
