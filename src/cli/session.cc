@@ -442,25 +442,25 @@ Result<> Session::print(const json::value& value, const std::function<std::strin
   return write_stdout(format_text());
 }
 
-Result<> Session::confirm(std::string_view action) {
+Result<> Session::confirm(std::string_view question) {
   if (assume_yes || dry_run) return {};
-  if (!is_stdin_tty()) {
-    return usage_error(tr("confirmation is needed to {}; add --yes", action));
-  }
-  TRY(const std::string reply, prompt_line(tr("Really {}? [y/N] ", action), false));
+  if (!is_stdin_tty())
+    return usage_error(tr("confirmation is needed; add --yes to answer this question: {}", question));
+  TRY(const std::string reply, prompt_line(fmt::format("{} [y/N] ", question), false));
   std::string lower(trim(reply));
   std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   if (lower == "y" || lower == "yes") return {};
   return fail(Code::conflict, tr("nothing was changed"));
 }
 
-Result<> Session::print_dry_run(std::string_view action) {
-  return print({{"dry_run", true}, {"would", action}}, [&] { return tr("would {}; nothing was changed\n", action); });
+Result<> Session::print_dry_run(std::string_view dry_run_message) {
+  return print({{"dry_run", true}, {"would", format_would_field(dry_run_message)}},
+               [&] { return format_dry_run(dry_run_message); });
 }
 
-Result<> Session::validate_and_print_dry_run(http::ClientRequest request, std::string_view action) {
+Result<> Session::validate_and_print_dry_run(http::ClientRequest request, std::string_view dry_run_message) {
   TRYV(send_dry_run(std::move(request)));
-  return print_dry_run(action);
+  return print_dry_run(dry_run_message);
 }
 
 void add_global_options(CLI::App& root, Session& session) {
@@ -510,6 +510,15 @@ void add_emergency_option(CLI::App& command, Session& session) {
 
 void add_yes_flag(CLI::App& command, Session& session) {
   command.add_flag("-y,--yes", session.assume_yes, "Do not ask for confirmation");
+}
+
+std::string format_dry_run(std::string_view message) {
+  return std::string(message) + tr("; nothing was changed\n");
+}
+
+std::string format_would_field(std::string_view message) {
+  constexpr std::string_view kFieldName = "would ";
+  return std::string(message.starts_with(kFieldName) ? message.substr(kFieldName.size()) : message);
 }
 
 void add_dry_run_flag(CLI::App& command, Session& session) {

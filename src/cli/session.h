@@ -121,13 +121,13 @@ class Session {
   // items.
   Result<> print_table(const boost::json::value& items, const TextTable& table, std::string_view empty_message);
 
-  // Prompts the user to confirm `action` ("delete prod/shop/default/a.yaml"), except with --yes or --dry-run. Fails
-  // with conflict if the user declines, and with a usage error if there is no terminal.
-  Result<> confirm(std::string_view action);
-  // For --dry-run: prints what would be done.
-  Result<> print_dry_run(std::string_view action);
+  // Asks `question` ("Really delete prod/shop/default/a.yaml?"), except with --yes or --dry-run. Fails with conflict if
+  // the user declines, and with a usage error if there is no terminal.
+  Result<> confirm(std::string_view question);
+  // For --dry-run: prints a whole sentence that says what would be done ("would delete prod/shop/default/a.yaml").
+  Result<> print_dry_run(std::string_view dry_run_message);
   // Calls send_dry_run(), then print_dry_run().
-  Result<> validate_and_print_dry_run(http::ClientRequest request, std::string_view action);
+  Result<> validate_and_print_dry_run(http::ClientRequest request, std::string_view dry_run_message);
 
   // --- The operations of contract/ ---
 
@@ -161,13 +161,13 @@ class Session {
     return items;
   }
 
-  // Makes a change, and prints the response or `success_message`. With --dry-run it checks the change, and prints that
-  // it would do `action`.
+  // Makes a change, and prints the response or `success_message`. With --dry-run it checks the change, and prints
+  // `dry_run_message`.
   template <class Request, class Response>
   Result<> call_and_print(const contract::Operation<Request, Response>& operation,
-                          const std::type_identity_t<Request>& request, std::string_view action,
+                          const std::type_identity_t<Request>& request, std::string_view dry_run_message,
                           const std::string& success_message) {
-    if (dry_run) return validate_and_print_dry_run(api_client::make_request(operation, request), action);
+    if (dry_run) return validate_and_print_dry_run(api_client::make_request(operation, request), dry_run_message);
     TRY(const auto response, call(operation, request));
     return print(response.json, [&] { return success_message; });
   }
@@ -217,6 +217,10 @@ CLI::App* add_command(CLI::App& parent, const std::string& name, const std::stri
 void add_global_options(CLI::App& root, Session& session);
 void add_yes_flag(CLI::App& command, Session& session);
 void add_dry_run_flag(CLI::App& command, Session& session);
+// Returns the line of a dry run: `message` ("would delete a.yaml"), and that nothing was changed.
+std::string format_dry_run(std::string_view message);
+// Returns `message` for the JSON field "would", without the word that the field's name already says.
+std::string format_would_field(std::string_view message);
 void add_emergency_option(CLI::App& command, Session& session);
 void add_pagination_options(CLI::App& command, ListOptions& options);
 void add_consistency_options(CLI::App& command, ReadConsistency& read_consistency);

@@ -42,7 +42,8 @@ def test_messages_tables_and_errors_are_in_chinese(chinese, tmp_path):
     assert published.stdout.startswith("已发布 qa/shop/default/a.yaml：版本 1，修订号 ")
     assert published.stderr.startswith("将新建")
     rejected = chinese("delete", "qa/shop/default/a.yaml", expect=2)
-    assert rejected.stderr == "config-center delete: 需要确认：删除 qa/shop/default/a.yaml；请加上 --yes\n"
+    question = "确定要删除 qa/shop/default/a.yaml 吗？"
+    assert rejected.stderr == f"config-center delete: 需要确认，请加上 --yes 来回答：{question}\n"
     unknown = chinese("publsh", expect=2)
     assert "未知命令“publsh”；您是否想输入“publish”？" in unknown.stderr
 

@@ -147,8 +147,8 @@ Result<> create_access_key(Session& session, const AccessKeyOptions& options) {
       request.team.empty() ? join_with_commas(display_names) : tr("the applications of the team {}", request.team);
   if (session.dry_run) {
     return session.validate_and_print_dry_run(api_client::make_request(contract::kCreateAccessKey, request),
-                                              all_applications ? tr("create an access key for all applications")
-                                                               : tr("create an access key for {}", applications));
+                                              all_applications ? tr("would create an access key for all applications")
+                                                               : tr("would create an access key for {}", applications));
   }
   TRY(const auto created, session.call(contract::kCreateAccessKey, request));
   if (request.environment.empty())
@@ -187,9 +187,17 @@ Result<api_client::ParsedResponse<contract::AccessKeyResponse>> preview_revocati
 }
 
 std::string describe_revocation(const std::string& id, const contract::AccessKeyResponse& info) {
-  if (info.in_use) return tr("revoke the access key {}, which is IN USE (last used {})", id, format_last_used(info));
-  const std::string action = tr("revoke the access key {}", id);
-  return info.missing_nodes.empty() ? action : fmt::format("{} ({})", action, format_incomplete_usage_warning(info));
+  if (info.in_use)
+    return tr("would revoke the access key {}, which is IN USE (last used {})", id, format_last_used(info));
+  if (info.missing_nodes.empty()) return tr("would revoke the access key {}", id);
+  return tr("would revoke the access key {} ({})", id, format_incomplete_usage_warning(info));
+}
+
+std::string format_revocation_question(const std::string& id, const contract::AccessKeyResponse& info) {
+  if (info.in_use)
+    return tr("Really revoke the access key {}, which is IN USE (last used {})?", id, format_last_used(info));
+  if (info.missing_nodes.empty()) return tr("Really revoke the access key {}?", id);
+  return tr("Really revoke the access key {} ({})?", id, format_incomplete_usage_warning(info));
 }
 
 Result<> revoke_access_key(Session& session, const AccessKeyOptions& options) {
@@ -201,8 +209,8 @@ Result<> revoke_access_key(Session& session, const AccessKeyOptions& options) {
     // A leaked access key must also be revoked when the check fails.
     const auto preview = preview_revocation(session, options.id);
     const contract::AccessKeyResponse unknown{};
-    TRYV(session.confirm(preview ? describe_revocation(options.id, *preview)
-                                 : describe_revocation(options.id, unknown)));
+    TRYV(session.confirm(preview ? format_revocation_question(options.id, *preview)
+                                 : format_revocation_question(options.id, unknown)));
   }
   TRY(const auto revoked, session.call(contract::kRevokeAccessKey, {options.id}));
   return session.print(revoked.json, [&] {

@@ -102,7 +102,8 @@ Result<> add_application(Session& session, const AppOptions& options) {
                 tr("the application \"{0}\" already exists; to change it: config-center app set {0}", name));
   }
   return session.call_and_print(contract::kPutApplication, build_application_change(options),
-                                tr("add the application \"{}\"", name), tr("added the application \"{}\"\n", name));
+                                tr("would add the application \"{}\"", name),
+                                tr("added the application \"{}\"\n", name));
 }
 
 Result<> set_application(Session& session, const AppOptions& options) {
@@ -123,7 +124,8 @@ Result<> set_application(Session& session, const AppOptions& options) {
       session.add_notice(
           tr("All of {0} is still open. To close it: config-center env set {0} --no-anonymous-read", name));
   }
-  return session.call_and_print(contract::kPutApplication, change, tr("change the application \"{}\"", change.name),
+  return session.call_and_print(contract::kPutApplication, change,
+                                tr("would change the application \"{}\"", change.name),
                                 tr("changed the application \"{}\"\n", change.name));
 }
 
@@ -140,7 +142,7 @@ std::string format_deletion_preview(const contract::DeleteApplicationResponse& p
 
 Result<> remove_application(Session& session, const AppOptions& options) {
   const std::string& name = options.change.name;
-  const std::string action = tr("delete the application \"{}\"", name);
+  const std::string dry_run_message = tr("would delete the application \"{}\"", name);
   contract::DeleteApplicationRequest request{.name = name, .with_configs = options.with_configs};
   if (options.with_configs && (session.dry_run || !session.assume_yes)) {
     http::ClientRequest dry_run = api_client::make_request(contract::kDeleteApplication, request);
@@ -148,16 +150,16 @@ Result<> remove_application(Session& session, const AppOptions& options) {
     TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
     TRY(const auto preview, api_client::parse_response(contract::kDeleteApplication, response));
     if (session.dry_run) {
-      return session.print(preview.json, [&] {
-        return format_deletion_preview(preview) + tr("would {}; nothing was changed\n", action);
-      });
+      return session.print(preview.json,
+                           [&] { return format_deletion_preview(preview) + format_dry_run(dry_run_message); });
     }
     fmt::print(stderr, "{}", format_deletion_preview(preview));
     request.preview_revision = preview.revision;
   }
   if (session.dry_run)
-    return session.validate_and_print_dry_run(api_client::make_request(contract::kDeleteApplication, request), action);
-  TRYV(session.confirm(action));
+    return session.validate_and_print_dry_run(api_client::make_request(contract::kDeleteApplication, request),
+                                              dry_run_message);
+  TRYV(session.confirm(tr("Really delete the application \"{}\"?", name)));
   TRY(const auto result, session.call(contract::kDeleteApplication, request));
   return session.print(result.json, [&] {
     return (request.preview_revision ? "" : render_dependents_table(result.dependents)) +

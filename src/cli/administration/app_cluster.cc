@@ -35,12 +35,12 @@ Result<> list_clusters(Session& session, const AppClusterOptions& options) {
       tr("no clusters; the first publish creates one"));
 }
 
-// `action`, `success_message`: the messages for --dry-run and for the result.
-Result<> put_app_cluster(Session& session, const AppClusterOptions& options, const std::string& action,
+// `dry_run_message`, `success_message`: the messages for --dry-run and for the result.
+Result<> put_app_cluster(Session& session, const AppClusterOptions& options, const std::string& dry_run_message,
                          const std::string& success_message) {
   return session.call_and_print(contract::kPutConfigCluster,
-                                {{options.environment, options.application, options.name}, options.description}, action,
-                                success_message);
+                                {{options.environment, options.application, options.name}, options.description},
+                                dry_run_message, success_message);
 }
 
 Result<bool> app_cluster_exists(Session& session, const AppClusterOptions& options) {
@@ -63,21 +63,21 @@ Result<> create_app_cluster(Session& session, const AppClusterOptions& options) 
   }
   // The server would create an application with a mistyped name.
   TRYV(session.call(contract::kReadApplication, {options.application}));
-  return put_app_cluster(session, options, tr("add the cluster {}", app_cluster_path(options)),
+  return put_app_cluster(session, options, tr("would add the cluster {}", app_cluster_path(options)),
                          tr("added the cluster {}\n", app_cluster_path(options)));
 }
 
 Result<> set_cluster(Session& session, const AppClusterOptions& options) {
   TRYV(require_app_cluster(session, options));
-  return put_app_cluster(session, options, tr("change the cluster {}", app_cluster_path(options)),
+  return put_app_cluster(session, options, tr("would change the cluster {}", app_cluster_path(options)),
                          tr("changed the cluster {}\n", app_cluster_path(options)));
 }
 
 Result<> remove_cluster(Session& session, const AppClusterOptions& options) {
-  const std::string action = tr("delete the cluster {}", app_cluster_path(options));
-  TRYV(session.confirm(action));
+  TRYV(session.confirm(tr("Really delete the cluster {}?", app_cluster_path(options))));
   return session.call_and_print(contract::kDeleteConfigCluster,
-                                {options.environment, options.application, options.name}, action,
+                                {options.environment, options.application, options.name},
+                                tr("would delete the cluster {}", app_cluster_path(options)),
                                 tr("deleted the cluster {}\n", app_cluster_path(options)));
 }
 

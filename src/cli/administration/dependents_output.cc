@@ -51,12 +51,14 @@ std::string format_dependents(const std::vector<contract::DependentResource>& de
   return text;
 }
 
-Result<> print_dry_run_with_dependents(Session& session, std::string_view action,
+Result<> print_dry_run_with_dependents(Session& session, std::string_view dry_run_message,
                                        const std::vector<contract::DependentResource>& dependents) {
-  if (dependents.empty()) return session.print_dry_run(action);
-  return session.print({{"dry_run", true}, {"would", action}, {"dependents", contract::to_json(dependents)}}, [&] {
-    return tr("would {}; nothing was changed\n", action) + format_dependents(dependents, ChangePhase::planned);
-  });
+  if (dependents.empty()) return session.print_dry_run(dry_run_message);
+  return session.print(
+      {{"dry_run", true},
+       {"would", format_would_field(dry_run_message)},
+       {"dependents", contract::to_json(dependents)}},
+      [&] { return format_dry_run(dry_run_message) + format_dependents(dependents, ChangePhase::planned); });
 }
 
 }  // namespace cc::cli

@@ -21,18 +21,18 @@ std::string format_dependents(const std::vector<contract::DependentResource>& de
                               ChangePhase phase = ChangePhase::applied);
 
 // As Session::print_dry_run(), with the dependents that the change would have.
-Result<> print_dry_run_with_dependents(Session& session, std::string_view action,
+Result<> print_dry_run_with_dependents(Session& session, std::string_view dry_run_message,
                                        const std::vector<contract::DependentResource>& dependents);
 
 // As Session::validate_and_print_dry_run(), for an operation whose dry run returns the dependents.
 template <class Request, class Response>
 Result<> preview_with_dependents(Session& session, const contract::Operation<Request, Response>& operation,
-                                 const std::type_identity_t<Request>& request, std::string_view action) {
+                                 const std::type_identity_t<Request>& request, std::string_view dry_run_message) {
   http::ClientRequest dry_run = api_client::make_request(operation, request);
   dry_run.target += "?dry_run=true";
   TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
   TRY(const auto preview, api_client::parse_response(operation, response));
-  return print_dry_run_with_dependents(session, action, preview.dependents);
+  return print_dry_run_with_dependents(session, dry_run_message, preview.dependents);
 }
 
 }  // namespace cc::cli

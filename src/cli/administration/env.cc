@@ -87,18 +87,18 @@ std::string format_environment_copy(const contract::CopyEnvironmentResponse& cop
 }
 
 Result<> copy_environment(Session& session, const std::string& from, const EnvironmentUpdate& created) {
-  const std::string action = tr("add the environment \"{}\" as a copy of {}", created.name, from);
   contract::CopyEnvironmentRequest request{.target = created, .source = from};
   if (session.dry_run || !session.assume_yes) {
     TRY(const auto preview,
         session.call(contract::kCopyEnvironment, {.target = created, .source = from, .dry_run = true}));
     if (session.dry_run) {
       return session.print(preview.json, [&] {
-        return format_environment_copy(preview, from) + tr("would {}; nothing was changed\n", action);
+        return format_environment_copy(preview, from) +
+               format_dry_run(tr("would add the environment \"{}\" as a copy of {}", created.name, from));
       });
     }
     fmt::print(stderr, "{}", format_environment_copy(preview, from));
-    TRYV(session.confirm(action));
+    TRYV(session.confirm(tr("Really add the environment \"{}\" as a copy of {}?", created.name, from)));
     request.preview_revision = preview.revision;
   }
   TRY(const auto copy, session.call(contract::kCopyEnvironment, request));
@@ -117,7 +117,7 @@ Result<> add_environment(Session& session, const EnvOptions& options) {
   }
   TRY(const EnvironmentUpdate change, build_environment_change(options));
   if (!options.copy_from.empty()) return copy_environment(session, options.copy_from, change);
-  return session.call_and_print(contract::kPutEnvironment, change, tr("add the environment \"{}\"", name),
+  return session.call_and_print(contract::kPutEnvironment, change, tr("would add the environment \"{}\"", name),
                                 tr("added the environment {}\n", name));
 }
 
@@ -130,14 +130,15 @@ Result<> set_environment(Session& session, const EnvOptions& options) {
   }
   TRY(const auto before, session.call(contract::kReadEnvironment, {change.name}));
   TRYV(confirm_if_rules_weakened(session, before, change));
-  return session.call_and_print(contract::kPutEnvironment, change, tr("change the environment \"{}\"", change.name),
+  return session.call_and_print(contract::kPutEnvironment, change,
+                                tr("would change the environment \"{}\"", change.name),
                                 tr("changed the environment {}\n", change.name));
 }
 
 Result<> remove_environment(Session& session, const std::string& name) {
-  const std::string action = tr("delete the environment \"{}\"", name);
-  TRYV(session.confirm(action));
-  return session.call_and_print(contract::kDeleteEnvironment, {name}, action, tr("deleted the environment {}\n", name));
+  TRYV(session.confirm(tr("Really delete the environment \"{}\"?", name)));
+  return session.call_and_print(contract::kDeleteEnvironment, {name}, tr("would delete the environment \"{}\"", name),
+                                tr("deleted the environment {}\n", name));
 }
 
 void add_environment_options(CLI::App& command, EnvOptions& options) {

@@ -46,8 +46,8 @@ Result<> put_environment_keys(Session& session, const EnvKeysOptions& options,
   if (session.dry_run) {
     return session.validate_and_print_dry_run(
         api_client::make_request(contract::kPutEnvironmentKeyPatterns, change),
-        options.application.empty() ? tr("change the environment-specific keys for all applications")
-                                    : tr("change the environment-specific keys for {}", options.application));
+        options.application.empty() ? tr("would change the environment-specific keys for all applications")
+                                    : tr("would change the environment-specific keys for {}", options.application));
   }
   TRY(const auto keys, session.call(contract::kPutEnvironmentKeyPatterns, change));
   return print_environment_keys(session, keys);

@@ -56,8 +56,8 @@ std::string format_mapping_losses(const contract::NameMappingPreview& preview) {
 // Shows the preview, and asks if instances would be left without a config, or if `always_confirm`.
 template <class Request, class Response>
 Result<> change_mapping(Session& session, const contract::Operation<Request, Response>& operation,
-                        const Request& request, bool always_confirm, const std::string& action,
-                        const std::string& success_message) {
+                        const Request& request, bool always_confirm, const std::string& question,
+                        const std::string& dry_run_message, const std::string& success_message) {
   http::ClientRequest dry_run = api_client::make_request(operation, request);
   dry_run.target += "?dry_run=true";
   TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
@@ -69,30 +69,31 @@ Result<> change_mapping(Session& session, const contract::Operation<Request, Res
   if (session.dry_run) {
     boost::json::object output = contract::to_json(preview).as_object();
     output["dry_run"] = true;
-    output["would"] = action;
-    return session.print(
-        output, [&] { return format_mapping_losses(preview) + tr("would {}; nothing was changed\n", action); });
+    output["would"] = format_would_field(dry_run_message);
+    return session.print(output, [&] { return format_mapping_losses(preview) + format_dry_run(dry_run_message); });
   }
   fmt::print(stderr, "{}", format_mapping_losses(preview));
   const auto has_no_replacement = [](const contract::NameMappingImpact& loss) {
     return loss.replacement_address.empty();
   };
-  if (always_confirm || std::ranges::any_of(preview.impacts, has_no_replacement)) TRYV(session.confirm(action));
-  return session.call_and_print(operation, request, action, success_message);
+  if (always_confirm || std::ranges::any_of(preview.impacts, has_no_replacement)) TRYV(session.confirm(question));
+  return session.call_and_print(operation, request, dry_run_message, success_message);
 }
 
 Result<> set_mapping(Session& session, const MappingOptions& options) {
   TRY(const NameMappingKind kind, validate_mapping_options(options));
   if (kind == NameMappingKind::nacos_group) warn_if_unknown_application(session, options.target);
   return change_mapping(session, contract::kPutNameMapping, NameMappingEntry{kind, options.name, options.target}, false,
-                        tr("map {} {} to {}", options.kind, options.name, options.target),
+                        tr("Really map {} {} to {}?", options.kind, options.name, options.target),
+                        tr("would map {} {} to {}", options.kind, options.name, options.target),
                         tr("mapped {} {} to {}\n", options.kind, options.name, options.target));
 }
 
 Result<> delete_mapping(Session& session, const MappingOptions& options) {
   TRY(const NameMappingKind kind, validate_mapping_options(options));
   return change_mapping(session, contract::kDeleteNameMapping, contract::DeleteNameMappingRequest{kind, options.name},
-                        true, tr("delete the mapping {} {}", options.kind, options.name),
+                        true, tr("Really delete the mapping {} {}?", options.kind, options.name),
+                        tr("would delete the mapping {} {}", options.kind, options.name),
                         tr("deleted the mapping {} {}\n", options.kind, options.name));
 }
 

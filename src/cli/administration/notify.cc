@@ -118,7 +118,7 @@ Result<> add_subscription(Session& session, const NotifyOptions& options) {
   warn_if_unknown_application(session, options.application.value_or(""));
   if (session.dry_run)
     return session.validate_and_print_dry_run(api_client::make_request(contract::kPutSubscription, change),
-                                              tr("add the subscription \"{}\"", options.name));
+                                              tr("would add the subscription \"{}\"", options.name));
   TRY(const auto item, session.call(contract::kPutSubscription, change));
   return session.print(item.json, [&] { return format_saved_subscription(item, true); });
 }
@@ -131,15 +131,15 @@ Result<> set_subscription(Session& session, const NotifyOptions& options) {
   warn_if_unknown_application(session, options.application.value_or(""));
   if (session.dry_run)
     return session.validate_and_print_dry_run(api_client::make_request(contract::kPutSubscription, change),
-                                              tr("change the subscription \"{}\"", options.name));
+                                              tr("would change the subscription \"{}\"", options.name));
   TRY(const auto item, session.call(contract::kPutSubscription, change));
   return session.print(item.json, [&] { return format_saved_subscription(item, false); });
 }
 
 Result<> remove_subscription(Session& session, const NotifyOptions& options) {
-  const std::string action = tr("delete the subscription \"{}\"", options.name);
-  TRYV(session.confirm(action));
-  return session.call_and_print(contract::kDeleteSubscription, {options.name}, action,
+  TRYV(session.confirm(tr("Really delete the subscription \"{}\"?", options.name)));
+  return session.call_and_print(contract::kDeleteSubscription, {options.name},
+                                tr("would delete the subscription \"{}\"", options.name),
                                 tr("deleted the subscription {}\n", options.name));
 }
 
@@ -178,7 +178,8 @@ Result<> retry_deliveries(Session& session, const NotifyOptions& options) {
   const std::string ids = format_list(options.deliveries);
   if (session.dry_run) {
     TRYV(session.call(contract::kReadSubscription, {options.name}));
-    return session.print_dry_run(retry_all ? tr("resend all failed messages") : tr("resend messages {}", ids));
+    return session.print_dry_run(retry_all ? tr("would resend all failed messages")
+                                           : tr("would resend messages {}", ids));
   }
   TRY(const auto outcome, session.call(contract::kRetryDeliveries, {{options.name}, options.deliveries}));
   return session.print(outcome.json, [&] {

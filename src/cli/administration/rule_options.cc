@@ -62,7 +62,7 @@ Result<> confirm_if_rules_weakened(Session& session, const Environment& before, 
                           .exempt_applications = update.exempt_applications.value_or(before.exempt_applications)};
   const std::vector<std::string> rules = find_weakened_rules(before, after, SystemClock().wall_time());
   if (rules.empty() || !is_stdin_tty()) return {};
-  return session.confirm(tr("weaken the rules of {} ({})", before.name, format_list(rules)));
+  return session.confirm(tr("Really weaken the rules of {} ({})?", before.name, format_list(rules)));
 }
 
 }  // namespace cc::cli

@@ -64,7 +64,7 @@ Result<> create_team(Session& session, const TeamOptions& options) {
   TRY(const auto existing, session.call_ignoring_not_found(contract::kReadTeam, {name}));
   if (existing) return fail(Code::already_exists, tr("the team \"{}\" already exists", name));
   return session.call_and_print(
-      contract::kPutTeam, {.team = {name}, .description = options.description}, tr("add the team \"{}\"", name),
+      contract::kPutTeam, {.team = {name}, .description = options.description}, tr("would add the team \"{}\"", name),
       tr("added the team {0}\nto add a team administrator: config-center team member add {0} USER --admin\n", name));
 }
 
@@ -72,13 +72,12 @@ Result<> set_team(Session& session, const TeamOptions& options) {
   const std::string& name = options.name;
   TRYV(session.call(contract::kReadTeam, {name}));
   return session.call_and_print(contract::kPutTeam, {.team = {name}, .description = options.description},
-                                tr("change the team \"{}\"", name), tr("changed the team {}\n", name));
+                                tr("would change the team \"{}\"", name), tr("changed the team {}\n", name));
 }
 
 Result<> remove_team(Session& session, const TeamOptions& options) {
-  const std::string action = tr("delete the team \"{}\"", options.name);
-  TRYV(session.confirm(action));
-  return session.call_and_print(contract::kDeleteTeam, {options.name}, action,
+  TRYV(session.confirm(tr("Really delete the team \"{}\"?", options.name)));
+  return session.call_and_print(contract::kDeleteTeam, {options.name}, tr("would delete the team \"{}\"", options.name),
                                 tr("deleted the team {}\n", options.name));
 }
 
@@ -86,7 +85,7 @@ Result<> remove_team(Session& session, const TeamOptions& options) {
 // request
 template <class Request, class FormatTeam>
 Result<> apply_team_requests(Session& session, const contract::Operation<Request, contract::TeamResponse>& operation,
-                             const std::vector<Request>& requests, const std::string& action,
+                             const std::vector<Request>& requests, const std::string& dry_run_message,
                              const FormatTeam& format_team) {
   std::vector<contract::DependentResource> dependents;
   boost::json::value last;
@@ -101,7 +100,7 @@ Result<> apply_team_requests(Session& session, const contract::Operation<Request
     last = changed.json;
     team = static_cast<const Team&>(changed);
   }
-  if (session.dry_run) return print_dry_run_with_dependents(session, action, dependents);
+  if (session.dry_run) return print_dry_run_with_dependents(session, dry_run_message, dependents);
   return session.print(last, [&] { return format_team(team) + format_dependents(dependents); });
 }
 
@@ -116,11 +115,11 @@ Result<> change_team_members(Session& session, const TeamOptions& options, bool 
     names.push_back(tr("group {}", group));
   }
   if (requests.empty()) return usage_error(tr("specify a user, or a group with --group"));
-  const std::string action = remove ? tr("remove {} from the team {}", format_list(names), options.name)
-                                    : tr("add {} to the team {}", format_list(names), options.name);
-  if (remove) TRYV(session.confirm(action));
+  const std::string dry_run_message = remove ? tr("would remove {} from the team {}", format_list(names), options.name)
+                                             : tr("would add {} to the team {}", format_list(names), options.name);
+  if (remove) TRYV(session.confirm(tr("Really remove {} from the team {}?", format_list(names), options.name)));
   const auto& operation = remove ? contract::kRemoveTeamMember : contract::kAddTeamMember;
-  return apply_team_requests(session, operation, requests, action, [](const Team& team) {
+  return apply_team_requests(session, operation, requests, dry_run_message, [](const Team& team) {
     const std::string members = format_team_members(team);
     return tr("members of {}: {}\n", team.name, members.empty() ? tr("none") : members);
   });
@@ -136,12 +135,12 @@ Result<> change_team_grants(Session& session, const TeamOptions& options, bool r
     scope.environment = environment;
     requests.push_back({.team = {options.name}, .grant = {.role = role, .scope = scope}});
   }
-  const std::string action =
-      revoke ? tr("revoke {} from {}", options.role, options.name) : tr("grant {} to {}", options.role, options.name);
-  if (revoke) TRYV(session.confirm(action));
+  const std::string dry_run_message = revoke ? tr("would revoke {} from {}", options.role, options.name)
+                                             : tr("would grant {} to {}", options.role, options.name);
+  if (revoke) TRYV(session.confirm(tr("Really revoke {} from {}?", options.role, options.name)));
   if (!revoke) warn_if_unknown_application(session, scope.application);
   const auto& operation = revoke ? contract::kRevokeTeamRole : contract::kGrantTeamRole;
-  return apply_team_requests(session, operation, requests, action, [&](const Team& team) {
+  return apply_team_requests(session, operation, requests, dry_run_message, [&](const Team& team) {
     const std::string grants = format_grants(team.grants, ApplicationNameFormatter(session));
     return tr("the members of {} are now: {}\n", team.name, grants.empty() ? tr("none") : grants);
   });
@@ -165,7 +164,7 @@ Result<> set_team_rules(Session& session, const TeamOptions& options) {
                                              .added_freezes = rules.added_freezes,
                                              .steps = rules.steps};
   return session.call_and_print(contract::kPutTeamRules, change,
-                                tr("change the rules of the team {} in {}", options.name, options.environment),
+                                tr("would change the rules of the team {} in {}", options.name, options.environment),
                                 tr("changed the rules of the team {} in {}\n", options.name, options.environment));
 }
 

@@ -75,7 +75,7 @@ Result<> create_user(Session& session, const UserOptions& options) {
       .name = options.name, .display_name = options.display_name.value_or(""), .password = password};
   if (session.dry_run)
     return session.validate_and_print_dry_run(api_client::make_request(contract::kPutUser, change),
-                                              tr("add the user \"{}\"", options.name));
+                                              tr("would add the user \"{}\"", options.name));
   TRY(auto user, session.call(contract::kPutUser, change));
   if (options.generate) user.json.as_object()["password"] = password;
   return session.print(user.json, [&] {
@@ -86,18 +86,18 @@ Result<> create_user(Session& session, const UserOptions& options) {
   });
 }
 
-// `action`, `success_message`: the messages for --dry-run and for the result.
-Result<> change_user(Session& session, const contract::PutUserRequest& change, const std::string& action,
+// `dry_run_message`, `success_message`: the messages for --dry-run and for the result.
+Result<> change_user(Session& session, const contract::PutUserRequest& change, const std::string& dry_run_message,
                      const std::string& success_message) {
   TRYV(session.call(contract::kReadUser, {change.name}));
-  if (session.dry_run) return preview_with_dependents(session, contract::kPutUser, change, action);
-  if (change.disabled.value_or(false)) TRYV(session.confirm(action));
+  if (session.dry_run) return preview_with_dependents(session, contract::kPutUser, change, dry_run_message);
+  if (change.disabled.value_or(false)) TRYV(session.confirm(tr("Really disable the user \"{}\"?", change.name)));
   TRY(const auto user, session.call(contract::kPutUser, change));
   return session.print(user.json, [&] { return success_message + format_dependents(user.dependents); });
 }
 
 Result<> unlock_user(Session& session, const UserOptions& options) {
-  return session.call_and_print(contract::kUnlockUser, {options.name}, tr("unlock the user \"{}\"", options.name),
+  return session.call_and_print(contract::kUnlockUser, {options.name}, tr("would unlock the user \"{}\"", options.name),
                                 tr("unlocked the user {}\n", options.name));
 }
 
@@ -108,7 +108,7 @@ Result<> set_password(Session& session, UserOptions options) {
   if (is_self) options.name = caller_name;
   if (session.dry_run) {
     if (!is_self) TRYV(session.call(contract::kReadUser, {options.name}));
-    return session.print_dry_run(tr("change the password of {}", options.name));
+    return session.print_dry_run(tr("would change the password of {}", options.name));
   }
   contract::SetPasswordRequest change{.user = {options.name}};
   if (is_self) {
@@ -144,9 +144,10 @@ Result<> reset_user_password(Session& session, const UserOptions& options, const
 }
 
 Result<> remove_user(Session& session, const UserOptions& options) {
-  const std::string action = tr("delete the user \"{}\"", options.name);
-  if (session.dry_run) return preview_with_dependents(session, contract::kDeleteUser, {options.name}, action);
-  TRYV(session.confirm(action));
+  if (session.dry_run)
+    return preview_with_dependents(session, contract::kDeleteUser, {options.name},
+                                   tr("would delete the user \"{}\"", options.name));
+  TRYV(session.confirm(tr("Really delete the user \"{}\"?", options.name)));
   TRY(const auto deleted, session.call(contract::kDeleteUser, {options.name}));
   return session.print(
       deleted.json, [&] { return tr("deleted the user {}\n", options.name) + format_dependents(deleted.dependents); });
@@ -156,11 +157,11 @@ Result<> change_grants(Session& session, const UserOptions& options, bool revoke
   TRY(const Role role, parse_role(options.role));
   const contract::UserGrantRequest request{{options.name}, {role, options.scope}};
   const auto& operation = revoke ? contract::kRevokeRole : contract::kGrantRole;
-  const std::string action =
-      revoke ? tr("revoke {} from {}", options.role, options.name) : tr("grant {} to {}", options.role, options.name);
+  const std::string dry_run_message = revoke ? tr("would revoke {} from {}", options.role, options.name)
+                                             : tr("would grant {} to {}", options.role, options.name);
   if (!revoke) warn_if_unknown_application(session, options.scope.application);
-  if (session.dry_run) return preview_with_dependents(session, operation, request, action);
-  if (revoke) TRYV(session.confirm(action));
+  if (session.dry_run) return preview_with_dependents(session, operation, request, dry_run_message);
+  if (revoke) TRYV(session.confirm(tr("Really revoke {} from {}?", options.role, options.name)));
   TRY(const auto user, session.call(operation, request));
   return session.print(user.json, [&] {
     const std::string grants = format_grants(user.grants, ApplicationNameFormatter(session));
@@ -209,7 +210,7 @@ void add_user_command(CLI::App& root, Session& session) {
   command->footer(format_examples({"config-center user set lilei --display-name \"Li Lei\""}));
   set_handler(*command, session, [&session, options] {
     return change_user(session, {.name = options->name, .display_name = options->display_name},
-                       tr("change the user \"{}\"", options->name), tr("changed the user {}\n", options->name));
+                       tr("would change the user \"{}\"", options->name), tr("changed the user {}\n", options->name));
   });
 
   command = add_named_command("disable", "Disable a user, blocking their logins and tokens");
@@ -217,16 +218,16 @@ void add_user_command(CLI::App& root, Session& session) {
   add_dry_run_flag(*command, session);
   command->footer(format_examples({"config-center user disable lilei --yes"}));
   set_handler(*command, session, [&session, options] {
-    return change_user(session, {.name = options->name, .disabled = true}, tr("disable the user \"{}\"", options->name),
-                       tr("disabled the user {}\n", options->name));
+    return change_user(session, {.name = options->name, .disabled = true},
+                       tr("would disable the user \"{}\"", options->name), tr("disabled the user {}\n", options->name));
   });
 
   command = add_named_command("enable", "Enable a disabled user");
   add_dry_run_flag(*command, session);
   command->footer(format_examples({"config-center user enable lilei"}));
   set_handler(*command, session, [&session, options] {
-    return change_user(session, {.name = options->name, .disabled = false}, tr("enable the user \"{}\"", options->name),
-                       tr("enabled the user {}\n", options->name));
+    return change_user(session, {.name = options->name, .disabled = false},
+                       tr("would enable the user \"{}\"", options->name), tr("enabled the user {}\n", options->name));
   });
 
   command = add_named_command("unlock", "Unlock a user after failed logins");

@@ -113,10 +113,10 @@ Result<std::optional<PublishedConfig>> fetch_replaced_content(Session& session, 
 Result<> preview_opening(Session& session, const std::vector<ChangePlan>& plans) {
   TRYV(dry_run_changes(session, plans));
   const contract::OpenChangeRequest& request = plans.front().desired;
-  const std::string action = request.targeting
-                                 ? tr("start a gray release")
-                                 : tr_plural(plans.size(), "open {} change", "open {} changes", plans.size());
-  if (request.edits.size() != 1 || !request.edits.front().content) return session.print_dry_run(action);
+  const std::string dry_run_message =
+      request.targeting ? tr("would start a gray release")
+                        : tr_plural(plans.size(), "would open {} change", "would open {} changes", plans.size());
+  if (request.edits.size() != 1 || !request.edits.front().content) return session.print_dry_run(dry_run_message);
   const contract::EditRequest& edit = request.edits.front();
   TRY(const auto before, fetch_replaced_content(session, edit.address, request.targeting));
   TRY(const bool was_secret, before ? before->is_secret : is_secret_config(session, edit.address));
@@ -124,7 +124,7 @@ Result<> preview_opening(Session& session, const std::vector<ChangePlan>& plans)
       was_secret || edit.secret.value_or(false) || (before && diff_could_expose_secret(*before, *edit.content));
   const ConfigFormat format = edit.format.value_or(before ? before->format : format_from_extension(edit.address.name));
   TRYV(validate_content_on_server(session, edit.address, format, *edit.content, is_hidden));
-  return print_release_preview(session, action, edit.address, before, *edit.content, is_hidden);
+  return print_release_preview(session, dry_run_message, edit.address, before, *edit.content, is_hidden);
 }
 
 Result<> open_change(Session& session, const ChangeOptions& options) {
@@ -318,7 +318,7 @@ Result<std::uint64_t> revision_to_approve(Session& session, const ChangeOptions&
   }
   TRY(const auto details, session.call(contract::kReadChange, {options.number}));
   fmt::print(stderr, "{}", format_change_details(details));
-  TRYV(session.confirm(tr("approve change {}", options.number)));
+  TRYV(session.confirm(tr("Really approve change {}?", options.number)));
   for (const contract::EditResponse& config : details.edits) {
     if (!config.masked || config.remove) configs.push_back(config.address.to_string());
   }
@@ -355,7 +355,7 @@ Result<> submit_review(Session& session, const ChangeOptions& options, std::stri
 }
 
 Result<> close_change(Session& session, const ChangeOptions& options) {
-  TRYV(session.confirm(tr("close change {}", options.number)));
+  TRYV(session.confirm(tr("Really close change {}?", options.number)));
   return submit_review(session, options, "close");
 }
 
@@ -363,21 +363,22 @@ Result<> close_change(Session& session, const ChangeOptions& options) {
 
 // For --dry-run. The server says with the change whether the action is possible.
 Result<> preview_action(Session& session, const ChangeResponse& change, std::string_view name,
-                        const std::string& description) {
+                        const std::string& dry_run_message) {
   const auto action = std::ranges::find(change.actions, name, &contract::ActionResponse::action);
   if (action == change.actions.end())
-    return fail(Code::conflict, tr("cannot {}, because its state is: {}", description, format_change_status(change)));
+    return fail(Code::conflict, tr("this is not possible for change {}, because its state is: {}", change.number,
+                                   format_change_status(change)));
   if (action->refusal && !(action->emergency && !session.emergency_reason.empty())) return fail(*action->refusal);
   if (action->route == "steps")
     session.add_notice(tr("the environment requires steps: this change would be rolled out"));
   const std::string diff = name == "publish" ? format_edits(change) : "";
-  return session.print({{"dry_run", true}, {"would", description}, {"diff", diff}},
-                       [&] { return tr("would {}; nothing was changed\n", description) + diff; });
+  return session.print({{"dry_run", true}, {"would", format_would_field(dry_run_message)}, {"diff", diff}},
+                       [&] { return format_dry_run(dry_run_message) + diff; });
 }
 
 Result<> preview_publishing(Session& session, const ChangeResponse& change,
                             const std::optional<contract::Targeting>& targeting) {
-  if (!targeting) return preview_action(session, change, "publish", tr("publish change {}", change.number));
+  if (!targeting) return preview_action(session, change, "publish", tr("would publish change {}", change.number));
   contract::PreviewAudienceRequest request{.change = change.number, .targeting = *targeting};
   for (const contract::EditResponse& edit : change.edits)
     request.configs.push_back(edit.address);
@@ -385,8 +386,8 @@ Result<> preview_publishing(Session& session, const ChangeResponse& change,
   const std::size_t total = preview.items.size();
   return preview_action(
       session, change, "target",
-      tr_plural(total, "give change {} to {} of {} instance", "give change {} to {} of {} instances", change.number,
-                std::ranges::count_if(preview.items, &contract::PreviewedInstance::selected), total));
+      tr_plural(total, "would give change {} to {} of {} instance", "would give change {} to {} of {} instances",
+                change.number, std::ranges::count_if(preview.items, &contract::PreviewedInstance::selected), total));
 }
 
 // Shows edits of other users that nobody has approved, and asks for confirmation.
@@ -397,7 +398,7 @@ Result<> confirm_unreviewed_edits(Session& session, const ChangeResponse& change
   const auto is_own = [&](const contract::EditResponse& edit) { return edit.author == caller.name; };
   if (std::ranges::all_of(change.edits, is_own)) return {};
   if (is_stdin_tty() && !session.assume_yes) fmt::print(stderr, "{}", format_change_details(change));
-  return session.confirm(tr("publish change {}, which has no approval", change.number));
+  return session.confirm(tr("Really publish change {}, which has no approval?", change.number));
 }
 
 Result<> wait_and_print_change(Session& session, ParsedChange change) {
@@ -494,7 +495,7 @@ Result<> resume_change(Session& session, const ChangeOptions& options) {
 Result<> stop_change(Session& session, const ChangeOptions& options) {
   if (session.dry_run) {
     TRY(const auto change, session.call(contract::kReadChange, {.number = options.number, .brief = true}));
-    return preview_action(session, change, "stop", tr("stop change {}", options.number));
+    return preview_action(session, change, "stop", tr("would stop change {}", options.number));
   }
   TRY(const auto change, session.call(contract::kStopChange, {options.number, options.text}));
   return session.print(

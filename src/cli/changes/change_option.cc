@@ -43,7 +43,7 @@ http::ClientRequest build_submit_request(const ChangePlan& plan) {
 
 Result<> print_planned_changes(Session& session, const std::vector<ChangePlan>& plans) {
   std::string list;
-  std::vector<std::string> actions;
+  std::vector<std::string> sentences;
   boost::json::array addresses;
   for (const ChangePlan& plan : plans) {
     for (const contract::EditRequest& edit : plan.desired.edits) {
@@ -52,14 +52,14 @@ Result<> print_planned_changes(Session& session, const std::vector<ChangePlan>& 
       addresses.emplace_back(address);
     }
     const std::size_t count = plan.desired.edits.size();
-    actions.push_back(plan.number == 0
-                          ? tr_plural(count, "open a change for {} config", "open a change for {} configs", count)
-                      : count == 0 ? tr("close change {}", plan.number)
-                                   : tr("update change {}", plan.number));
+    sentences.push_back(plan.number == 0 ? tr_plural(count, "would open a change for {} config",
+                                                     "would open a change for {} configs", count)
+                        : count == 0     ? tr("would close change {}", plan.number)
+                                         : tr("would update change {}", plan.number));
   }
-  const std::string action = format_list(actions);
-  return session.print({{"dry_run", true}, {"would", action}, {"configs", addresses}},
-                       [&] { return list + tr("would {}; nothing was changed\n", action); });
+  const std::string dry_run_message = fmt::format("{}", fmt::join(sentences, translate("; ")));
+  return session.print({{"dry_run", true}, {"would", format_would_field(dry_run_message)}, {"configs", addresses}},
+                       [&] { return list + format_dry_run(dry_run_message); });
 }
 
 }  // namespace

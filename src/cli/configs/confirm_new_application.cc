@@ -15,8 +15,8 @@ namespace cc::cli {
 namespace {
 
 struct NewScopePrompt {
-  std::string notice, action;  // "this makes the application \"shpo\"", "make the application \"shpo\""
-  std::string suggestion;      // an existing name, or ""
+  std::string notice, question;  // "this creates the application \"shpo\"", "Really create …?"
+  std::string suggestion;        // an existing name, or ""
 };
 
 template <class Item>
@@ -37,10 +37,11 @@ Result<std::optional<NewScopePrompt>> detect_new_scope(Session& session, const C
     if (ApplicationNameFormatter(session).is_shared(address.application)) {
       return NewScopePrompt{
           tr("this creates the shared application \"{}\", which every application can read", address.application),
-          tr("create the shared application \"{}\", which every application can read", address.application), ""};
+          tr("Really create the shared application \"{}\", which every application can read?", address.application),
+          ""};
     }
     return NewScopePrompt{tr("this creates the application \"{}\"", address.application),
-                          tr("create the application \"{}\"", address.application),
+                          tr("Really create the application \"{}\"?", address.application),
                           suggest_item_name(applications, address.application)};
   }
   if (address.cluster.empty()) return std::nullopt;
@@ -48,7 +49,7 @@ Result<std::optional<NewScopePrompt>> detect_new_scope(Session& session, const C
   if (clusters.empty() || std::ranges::find(clusters, address.cluster, &ConfigCluster::name) != clusters.end())
     return std::nullopt;
   return NewScopePrompt{tr("the cluster \"{}\" of {} is new", address.cluster, address.application),
-                        tr("use the new cluster \"{}\" of {}", address.cluster, address.application),
+                        tr("Really use the new cluster \"{}\" of {}?", address.cluster, address.application),
                         suggest_item_name(clusters, address.cluster)};
 }
 
@@ -58,10 +59,10 @@ Result<> confirm_new_application(Session& session, const ConfigAddress& address)
   const auto found = detect_new_scope(session, address);
   // Without read permission, the change itself returns the error.
   if (!found || !*found) return {};
-  const auto& [notice, action, suggestion] = **found;
+  const auto& [notice, question, suggestion] = **found;
   fmt::print(stderr, "{}{}\n", notice, format_suggestion(suggestion));
   if (suggestion.empty() || !is_stdin_tty()) return {};
-  return session.confirm(action);
+  return session.confirm(question);
 }
 
 }  // namespace cc::cli

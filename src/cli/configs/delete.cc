@@ -23,12 +23,12 @@ Result<> delete_config(Session& session, const DeleteOptions& options) {
     return propose_edits(session, options.review, options.message,
                          {{.address = address, .remove = true, .expected_revision = options.if_match}});
   }
-  const std::string action = tr("delete {}", options.address);
   const contract::DeleteConfigRequest config{
       .address = address, .comment = options.message, .if_match = format_etag(options.if_match)};
   if (session.dry_run)
-    return session.validate_and_print_dry_run(api_client::make_request(contract::kDeleteConfig, config), action);
-  TRYV(session.confirm(action));
+    return session.validate_and_print_dry_run(api_client::make_request(contract::kDeleteConfig, config),
+                                              tr("would delete {}", options.address));
+  TRYV(session.confirm(tr("Really delete {}?", options.address)));
   TRY(auto deleted, session.call(contract::kDeleteConfig, config));
   report_warnings(session, deleted.address, deleted.warnings);
   TRYV(wait_for_config(session, deleted));

@@ -37,7 +37,7 @@ Result<> preview_publish(Session& session, const PublishOptions& options,
     TRY(http::ClientResponse draft, session.call(api_client::make_request(contract::kReadDraft, {address})));
     if (is_secret_masked(draft)) {
       TRYV(session.send_dry_run(api_client::make_request(contract::kPublishConfig, config)));
-      return print_release_preview(session, tr("publish the draft of {}", options.address), address, draft);
+      return print_release_preview(session, tr("would publish the draft of {}", options.address), address, draft);
     }
     TRY(requested_format, parse_format(draft.header("X-Config-Format")));
     secret_draft = !draft.header("X-Config-Secret").empty();
@@ -51,9 +51,10 @@ Result<> preview_publish(Session& session, const PublishOptions& options,
   TRYV(validate_content_on_server(session, address, format, content, hidden));
   TRYV(session.send_dry_run(api_client::make_request(contract::kPublishConfig, config)));
   const std::string size = format_byte_size(content.size());
-  const std::string action = secret ? tr("publish {} ({}, {}, secret)", options.address, to_string(format), size)
-                                    : tr("publish {} ({}, {})", options.address, to_string(format), size);
-  return print_release_preview(session, action, address, before, content, hidden);
+  const std::string dry_run_message =
+      secret ? tr("would publish {} ({}, {}, secret)", options.address, to_string(format), size)
+             : tr("would publish {} ({}, {})", options.address, to_string(format), size);
+  return print_release_preview(session, dry_run_message, address, before, content, hidden);
 }
 
 Result<> propose_config(Session& session, const PublishOptions& options, const contract::PublishConfigRequest& config) {

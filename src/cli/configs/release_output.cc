@@ -38,10 +38,10 @@ std::multiset<std::string_view> collect_encrypted_values(std::string_view conten
   return values;
 }
 
-Result<> print_dry_run_diff(Session& session, std::string_view action, const std::string& diff) {
-  return session.print({{"dry_run", true}, {"would", action}, {"diff", diff}}, [&] {
+Result<> print_dry_run_diff(Session& session, std::string_view dry_run_message, const std::string& diff) {
+  return session.print({{"dry_run", true}, {"would", format_would_field(dry_run_message)}, {"diff", diff}}, [&] {
     const std::string rendered = diff.empty() ? tr("(the content is the same)\n") : render_diff_for_terminal(diff);
-    return tr("would {}; nothing was changed\n", action) + rendered;
+    return format_dry_run(dry_run_message) + rendered;
   });
 }
 
@@ -171,18 +171,19 @@ std::string make_preview_diff(const std::string& address, const std::optional<Pu
   return format_unified_diff(current->content, content, label, address);
 }
 
-Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
+Result<> print_release_preview(Session& session, std::string_view dry_run_message, const ConfigAddress& address,
                                const std::optional<PublishedConfig>& current, std::string_view content,
                                bool is_secret) {
-  return print_dry_run_diff(session, action, make_preview_diff(address.to_string(), current, content, is_secret));
+  return print_dry_run_diff(session, dry_run_message,
+                            make_preview_diff(address.to_string(), current, content, is_secret));
 }
 
-Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
+Result<> print_release_preview(Session& session, std::string_view dry_run_message, const ConfigAddress& address,
                                const http::ClientResponse& content) {
   if (is_secret_masked(content))
-    return print_dry_run_diff(session, action, secret_diff_placeholder(address.to_string()));
+    return print_dry_run_diff(session, dry_run_message, secret_diff_placeholder(address.to_string()));
   TRY(const auto current, fetch_published_config(session, address));
-  return print_release_preview(session, action, address, current, content.body,
+  return print_release_preview(session, dry_run_message, address, current, content.body,
                                !content.header("X-Config-Secret").empty());
 }
 

@@ -63,12 +63,12 @@ bool diff_could_expose_secret(const PublishedConfig& current, std::string_view c
 std::string make_preview_diff(const std::string& address, const std::optional<PublishedConfig>& current,
                               std::string_view content, bool is_secret);
 
-// For --dry-run: prints `action` and the diff against the published content.
-Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
+// For --dry-run: prints `dry_run_message` and the diff against the published content.
+Result<> print_release_preview(Session& session, std::string_view dry_run_message, const ConfigAddress& address,
                                const std::optional<PublishedConfig>& current, std::string_view content,
                                bool is_secret = false);
 // Overload for content fetched from the server: a draft, an old release or an edit of a change.
-Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,
+Result<> print_release_preview(Session& session, std::string_view dry_run_message, const ConfigAddress& address,
                                const http::ClientResponse& content);
 
 }  // namespace cc::cli

@@ -86,12 +86,12 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
                                                 .precondition = contract::make_precondition(options.if_match)};
   if (session.dry_run) {
     TRYV(session.send_dry_run(api_client::make_request(contract::kRollBackConfig, request)));
-    const std::string action = tr("roll back {} to release {}", options.scope, release_number);
     TRY(const http::ClientResponse old,
         session.call(api_client::make_request(contract::kReadConfig, {.address = address,
                                                                       .release_number = options.release_number,
                                                                       .value_mode = contract::kValueModeEncrypted})));
-    return print_release_preview(session, action, address, old);
+    return print_release_preview(session, tr("would roll back {} to release {}", options.scope, release_number),
+                                 address, old);
   }
   TRY(auto release, session.call(contract::kRollBackConfig, request));
   const Result<> stopped = offer_to_stop_gray_releases(session, options, release, release.json);
@@ -155,9 +155,10 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
       table.add_row({release.address_text, release.deleted ? tr("deleted") : tr("release {}", release.number),
                      before == 0 ? tr("would be deleted") : tr("same as release {}", before)});
     }
-    const std::string action = tr("revert the changes of revision {}", options.revision);
-    return session.print({{"dry_run", true}, {"would", action}, {"changes", changed.json.at("changes")}},
-                         [&] { return tr("would {}; nothing was changed\n", action) + table.render(); });
+    const std::string dry_run_message = tr("would revert the changes of revision {}", options.revision);
+    return session.print(
+        {{"dry_run", true}, {"would", format_would_field(dry_run_message)}, {"changes", changed.json.at("changes")}},
+        [&] { return format_dry_run(dry_run_message) + table.render(); });
   }
   TRY(auto commit, session.call(contract::kRollBackRevision, request));
   return print_rollback(session, options, commit,
@@ -185,12 +186,12 @@ std::string format_rollback_preview(const contract::RollbackPreview& preview) {
 
 // The output of --dry-run. For programs it has all of the preview.
 Result<> print_rollback_dry_run(Session& session, const api_client::ParsedResponse<contract::RollbackPreview>& preview,
-                                const std::string& action) {
-  boost::json::object output{{"dry_run", true}, {"would", action}};
+                                const std::string& dry_run_message) {
+  boost::json::object output{{"dry_run", true}, {"would", format_would_field(dry_run_message)}};
   for (const char* name : {"change", "configs", "stops", "not_undone", "old_passwords"}) {
     if (const auto* value = preview.json.as_object().if_contains(name)) output[name] = *value;
   }
-  return session.print(output, [&] { return tr("would {}; nothing was changed\n", action); });
+  return session.print(output, [&] { return format_dry_run(dry_run_message); });
 }
 
 Result<> open_rollback_changes(Session& session, const RollbackOptions& options, contract::RollbackRequest request,
@@ -199,9 +200,9 @@ Result<> open_rollback_changes(Session& session, const RollbackOptions& options,
   request.reviewers = fmt::format("{}", fmt::join(options.review.reviewers, ","));
   if (session.dry_run) {
     TRYV(session.send_dry_run(api_client::make_request(contract::kRollBack, request)));
-    const std::string action = tr_plural(preview.config_count, "open a change for {} config",
-                                         "open a change for {} configs", preview.config_count);
-    return print_rollback_dry_run(session, preview, action);
+    return print_rollback_dry_run(session, preview,
+                                  tr_plural(preview.config_count, "would open a change for {} config",
+                                            "would open a change for {} configs", preview.config_count));
   }
   TRY(const auto opened, session.call(contract::kRollBack, request));
   if (opened.already_undone)
@@ -283,18 +284,21 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
   const std::string scope = preview.change         ? tr("change {}", target.change)
                             : target.scope.empty() ? tr("revision {}", target.revision)
                                                    : target.scope;
-  const std::string action = only_stops ? tr("stop change {}", target.change)
-                                        : tr_plural(preview.config_count, "roll back {} config in {}",
-                                                    "roll back {} configs in {}", preview.config_count, scope);
+  const std::string dry_run_message = only_stops
+                                          ? tr("would stop change {}", target.change)
+                                          : tr_plural(preview.config_count, "would roll back {} config in {}",
+                                                      "would roll back {} configs in {}", preview.config_count, scope);
   // The preview does not take --emergency into account.
   if (session.dry_run || (preview.rejection && session.emergency_reason.empty()))
     TRYV(session.send_dry_run(api_client::make_request(contract::kRollBack, request)));
-  if (session.dry_run) return print_rollback_dry_run(session, preview, action);
+  if (session.dry_run) return print_rollback_dry_run(session, preview, dry_run_message);
   // Who names only a config expects an earlier release, and not that there is none.
   const bool only_deletes = std::ranges::none_of(
       preview.configs, [](const contract::ConfigDiffSummary& config) { return config.right_release.has_value(); });
   if (preview.change ? is_latest_change && only_deletes && !only_stops : options.revision != 0 || !options.to.empty())
-    TRYV(session.confirm(action));
+    TRYV(session.confirm(only_stops ? tr("Really stop change {}?", target.change)
+                                    : tr_plural(preview.config_count, "Really roll back {} config in {}?",
+                                                "Really roll back {} configs in {}?", preview.config_count, scope)));
   TRY(auto commit, session.call(contract::kRollBack, request));
   if (commit.already_undone) return print_already_undone(session, commit);
   std::string text;

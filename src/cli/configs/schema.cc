@@ -83,12 +83,11 @@ Result<> list_schemas(Session& session, const SchemaOptions& options) {
 
 Result<> delete_schema(Session& session, const SchemaOptions& options) {
   TRY(const ConfigAddress pattern, parse_config_address(options.pattern));
-  const std::string action = tr("delete the schema for {}", options.pattern);
   if (session.dry_run) {
     TRYV(session.call(api_client::make_request(contract::kReadSchema, {pattern})));
-    return session.print_dry_run(action);
+    return session.print_dry_run(tr("would delete the schema for {}", options.pattern));
   }
-  TRYV(session.confirm(action));
+  TRYV(session.confirm(tr("Really delete the schema for {}?", options.pattern)));
   TRY(const auto removed, session.call(contract::kDeleteSchema, {pattern, format_etag(options.if_match)}));
   return session.print(removed.json, [&] { return tr("deleted the schema for {}\n", options.pattern); });
 }

@@ -245,7 +245,8 @@ Result<> set_values(Session& session, const SetOptions& options) {
   if (any_pattern) {
     for (const ConfigEdit& edit : edits)
       fmt::print(stderr, "{}", tr("to be changed: {}\n", edit.address.to_string()));
-    TRYV(session.confirm(tr_plural(edits.size(), "change {} config", "change {} configs", edits.size())));
+    TRYV(session.confirm(
+        tr_plural(edits.size(), "Really change {} config?", "Really change {} configs?", edits.size())));
   }
   TRY(const auto outcome, session.call(contract::kWriteConfigs, writes));
   return wait_and_print_commit_result(session, outcome);

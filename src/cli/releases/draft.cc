@@ -63,8 +63,8 @@ Result<> run_draft_save(Session& session, const DraftOptions& options) {
   TRYV(confirm_new_application(session, address));
   if (session.dry_run) {
     TRYV(check_draft(session, options, address));
-    return session.print_dry_run(tr_plural(content.size(), "save the draft of {} ({} byte)",
-                                           "save the draft of {} ({} bytes)", options.address, content.size()));
+    return session.print_dry_run(tr_plural(content.size(), "would save the draft of {} ({} byte)",
+                                           "would save the draft of {} ({} bytes)", options.address, content.size()));
   }
   TRY(const auto format, parse_format_option(options.format));
   TRY(const auto draft,
@@ -106,13 +106,12 @@ Result<> show_draft(Session& session, const DraftOptions& options) {
 
 Result<> run_draft_discard(Session& session, const DraftOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.address));
-  const std::string action = tr("discard the draft of {}", options.address);
   if (session.dry_run) {
     TRYV(session.call(api_client::make_request(contract::kReadDraft, {address})));
     TRYV(check_draft(session, options, address));
-    return session.print_dry_run(action);
+    return session.print_dry_run(tr("would discard the draft of {}", options.address));
   }
-  TRYV(session.confirm(action));
+  TRYV(session.confirm(tr("Really discard the draft of {}?", options.address)));
   TRY(const auto discarded,
       add_force_advice(
           session.call(contract::kDiscardDraft,
@@ -144,7 +143,7 @@ Result<> publish_draft(Session& session, const DraftOptions& options) {
   if (session.dry_run) {
     TRY(const http::ClientResponse draft, session.call(api_client::make_request(contract::kReadDraft, {address})));
     TRYV(session.send_dry_run(api_client::make_request(contract::kPublishConfig, config)));
-    return print_release_preview(session, tr("publish the draft of {}", options.address), address, draft);
+    return print_release_preview(session, tr("would publish the draft of {}", options.address), address, draft);
   }
   TRY(const auto outcome, session.call(contract::kPublishConfig, config));
   return wait_and_print_publish_result(session, outcome);
@@ -159,15 +158,17 @@ Result<> publish_drafts(Session& session, const DraftOptions& options) {
     writes.configs.push_back({.address = edit.address, .draft_revision = edit.draft_revision});
     list += tr("to be published: {}\n", edit.address.to_string());
   }
-  const std::string action = tr_plural(edits.size(), "publish {} draft", "publish {} drafts", edits.size());
   if (session.dry_run) {
     TRYV(session.send_dry_run(api_client::make_request(contract::kWriteConfigs, writes)));
-    return session.print({{"dry_run", true}, {"configs", contract::to_json(writes.configs)}},
-                         [&] { return list + tr("would {}; nothing was changed\n", action); });
+    return session.print({{"dry_run", true}, {"configs", contract::to_json(writes.configs)}}, [&] {
+      return list +
+             format_dry_run(tr_plural(edits.size(), "would publish {} draft", "would publish {} drafts", edits.size()));
+    });
   }
   if (std::ranges::any_of(options.addresses, is_glob)) {
     fmt::print(stderr, "{}", list);
-    TRYV(session.confirm(action));
+    TRYV(session.confirm(
+        tr_plural(edits.size(), "Really publish {} draft?", "Really publish {} drafts?", edits.size())));
   }
   TRY(const auto outcome, session.call(contract::kWriteConfigs, writes));
   return wait_and_print_commit_result(session, outcome);

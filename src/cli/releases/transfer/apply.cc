@@ -107,8 +107,8 @@ Result<> mark_pruned_configs(Session& session, const ImportOptions& options, con
   }
   const std::size_t count = deleted.size();
   if (count == 0 || options.review.is_set()) return {};
-  return session.confirm(tr_plural(count, "delete {} config that is not in {}", "delete {} configs that are not in {}",
-                                   count, options.source_path));
+  return session.confirm(tr_plural(count, "Really delete {} config that is not in {}?",
+                                   "Really delete {} configs that are not in {}?", count, options.source_path));
 }
 
 // The target without --to: the scope that a directory was exported from, or else its name.

@@ -285,16 +285,17 @@ Result<> run_backup_prune(Session& session, const BackupOptions& options) {
     names.emplace_back(entry.file.location());
     text += fmt::format("  {}\n", entry.file.location());
   }
-  const std::string action = tr_plural(expired.size(), "remove {} backup out of {}", "remove {} backups out of {}",
-                                       expired.size(), backups.size());
   if (session.dry_run || expired.empty()) {
     return session.print({{"dry_run", session.dry_run}, {"removed", names}}, [&] {
-      return expired.empty() ? tr("nothing to delete: backup.retention keeps all backups\n")
-                             : tr("would {}:\n{}", action, text);
+      return expired.empty()
+                 ? tr("nothing to delete: backup.retention keeps all backups\n")
+                 : tr_plural(expired.size(), "would remove {} backup out of {}:\n{}",
+                             "would remove {} backups out of {}:\n{}", expired.size(), backups.size(), text);
     });
   }
   if (!session.assume_yes) fmt::print(stderr, "{}", text);
-  TRYV(session.confirm(action));
+  TRYV(session.confirm(tr_plural(expired.size(), "Really remove {} backup out of {}?",
+                                 "Really remove {} backups out of {}?", expired.size(), backups.size())));
   for (const backup::StoredBackup& entry : expired)
     TRYV(backup::remove_backup(entry));
   return session.print({{"dry_run", false}, {"removed", names}}, [&] {

@@ -109,20 +109,40 @@ Result<node::RestoreRequest> build_restore_request(const RestoreOptions& options
 
 std::string describe_restore(const node::RestoreRequest& request, const backup::Manifest& manifest,
                              const node::Settings& settings) {
-  std::string out = tr_plural(manifest.state_summary.config_count, "restore {} ({} config, revision {}) to {}",
-                              "restore {} ({} configs, revision {}) to {}", manifest.backup_name(),
-                              manifest.state_summary.config_count, manifest.state_summary.position.revision,
-                              settings.data_dir.string());
-  if (request.restore_archive) out += tr(", and its history to the archive at {}", settings.database.host);
-  if (request.later_changes == ClientState::known &&
-      request.changes_since_backup.config_changes.size() + request.changes_since_backup.non_config_changes.size() !=
-          0) {
-    const std::size_t configs = request.changes_since_backup.changed_config_count(),
-                      others = request.changes_since_backup.non_config_changes.size();
-    out += tr(", which loses changes to {} and {}", tr_plural(configs, "{} config", "{} configs", configs),
-              tr_plural(others, "{} other change", "{} other changes", others));
+  const auto count = manifest.state_summary.config_count;
+  const auto revision = manifest.state_summary.position.revision;
+  if (request.restore_archive) {
+    return tr_plural(count, "would restore {} ({} config, revision {}) to {}, and its history to the archive at {}",
+                     "would restore {} ({} configs, revision {}) to {}, and its history to the archive at {}",
+                     manifest.backup_name(), count, revision, settings.data_dir.string(), settings.database.host);
   }
-  return out;
+  return tr_plural(count, "would restore {} ({} config, revision {}) to {}",
+                   "would restore {} ({} configs, revision {}) to {}", manifest.backup_name(), count, revision,
+                   settings.data_dir.string());
+}
+
+std::string format_restore_question(const node::RestoreRequest& request, const backup::Manifest& manifest,
+                                    const node::Settings& settings) {
+  const auto count = manifest.state_summary.config_count;
+  const auto revision = manifest.state_summary.position.revision;
+  if (request.restore_archive) {
+    return tr_plural(count, "Really restore {} ({} config, revision {}) to {}, and its history to the archive at {}?",
+                     "Really restore {} ({} configs, revision {}) to {}, and its history to the archive at {}?",
+                     manifest.backup_name(), count, revision, settings.data_dir.string(), settings.database.host);
+  }
+  return tr_plural(count, "Really restore {} ({} config, revision {}) to {}?",
+                   "Really restore {} ({} configs, revision {}) to {}?", manifest.backup_name(), count, revision,
+                   settings.data_dir.string());
+}
+
+std::string describe_restore_losses(const node::RestoreRequest& request) {
+  const auto& changes = request.changes_since_backup;
+  if (request.later_changes != ClientState::known ||
+      (changes.config_changes.empty() && changes.non_config_changes.empty()))
+    return "";
+  const std::size_t configs = changes.changed_config_count(), others = changes.non_config_changes.size();
+  return tr("the restore loses changes to {} and {}\n", tr_plural(configs, "{} config", "{} configs", configs),
+            tr_plural(others, "{} other change", "{} other changes", others));
 }
 
 std::string describe_access_impact(const node::Settings& settings, const node::RestoreRequest& request,
@@ -159,11 +179,13 @@ Result<> restore_archive(Session& session, const RestoreOptions& options, const 
   TRY(const std::string key, node::find_backup_encryption_key(settings, file));
   TRY(const backup::Manifest manifest, backup::read_manifest(file, key));
   TRYV(node::check_can_restore_history(settings, manifest, options.replace, kClock));
-  const std::string action =
-      tr("restore the history of {} (up to revision {}) to the archive at {}, database {}", manifest.backup_name(),
-         manifest.archive->revision, settings.database.host, settings.database.database);
-  if (session.dry_run) return session.print_dry_run(action);
-  TRYV(session.confirm(action));
+  if (session.dry_run)
+    return session.print_dry_run(
+        tr("would restore the history of {} (up to revision {}) to the archive at {}, database {}",
+           manifest.backup_name(), manifest.archive->revision, settings.database.host, settings.database.database));
+  TRYV(session.confirm(tr("Really restore the history of {} (up to revision {}) to the archive at {}, database {}?",
+                          manifest.backup_name(), manifest.archive->revision, settings.database.host,
+                          settings.database.database)));
   BackupProgressBar progress(tr("reading"));
   TRY(const auto result, node::restore_history(settings, file, options.replace, kClock, progress.make_callback()));
   boost::json::object output = backup_to_json(manifest);
@@ -180,11 +202,10 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   TRY(const backup::Manifest manifest, backup::read_manifest(request.backup, key));
   if (request.restore_archive)
     TRYV(node::check_can_restore_history(settings, manifest, request.replace_existing, kClock));
-  const std::string action = describe_restore(request, manifest, settings);
-  fmt::print(stderr, "{}", describe_access_impact(settings, request, manifest));
-  if (session.dry_run) return session.print_dry_run(action);
+  fmt::print(stderr, "{}{}", describe_restore_losses(request), describe_access_impact(settings, request, manifest));
+  if (session.dry_run) return session.print_dry_run(describe_restore(request, manifest, settings));
   if (!session.assume_yes) fmt::print(stderr, "{}", restore_instructions());
-  TRYV(session.confirm(action));
+  TRYV(session.confirm(format_restore_question(request, manifest, settings)));
   BackupProgressBar progress(tr("restoring"));
   TRY(const node::RestoreResult result,
       node::restore_data_directory(settings, request, kClock, progress.make_callback()));

@@ -44,11 +44,11 @@ Result<> run_archive_verify(Session& session) {
         std::string out;
         for (const json::value& difference : differences)
           out += fmt::format("{}\n", std::string_view(difference.as_string()));
-        return out +
-               tr("compared {} and {}: ", tr_plural(releases, "{} release", "{} releases", releases),
-                  tr_plural(audits, "{} audit record", "{} audit records", audits)) +
-               (equal ? tr("no differences from the archive\n")
-                      : tr_plural(differences.size(), "{} difference\n", "{} differences\n", differences.size()));
+        const std::string release_count = tr_plural(releases, "{} release", "{} releases", releases);
+        const std::string audit_count = tr_plural(audits, "{} audit record", "{} audit records", audits);
+        if (equal) return out + tr("compared {} and {}: no differences from the archive\n", release_count, audit_count);
+        return out + tr_plural(differences.size(), "compared {} and {}: {} difference\n",
+                               "compared {} and {}: {} differences\n", release_count, audit_count, differences.size());
       }));
   if (equal) return {};
   return fail(Code::corruption,
@@ -56,9 +56,8 @@ Result<> run_archive_verify(Session& session) {
 }
 
 Result<> run_archive_rebuild(Session& session) {
-  const std::string action = tr("rewrite the nodes' data to the archive");
-  if (session.dry_run) return session.print_dry_run(action);
-  TRYV(session.confirm(action));
+  if (session.dry_run) return session.print_dry_run(tr("would rewrite the nodes' data to the archive"));
+  TRYV(session.confirm(tr("Really rewrite the nodes' data to the archive?")));
   TRYV(session.call(contract::kRebuildArchive));
   return session.print({{"rebuilding", true}}, [] {
     return tr(

@@ -94,8 +94,8 @@ Result<> add_member(Session& session, const MembershipOptions& options) {
   const bool is_new = find_member(before.cluster, node) == nullptr;
   if (session.dry_run) {
     if (is_new) {
-      return session.print_dry_run(options.observer ? tr("add node {} at {} as an observer", node, member.address)
-                                                    : tr("add node {} at {} as a voter", node, member.address));
+      return session.print_dry_run(options.observer ? tr("would add node {} at {} as an observer", node, member.address)
+                                                    : tr("would add node {} at {} as a voter", node, member.address));
     }
     return fail(Code::already_exists, tr("node {} is already in the cluster; see: config-center cluster status", node));
   }
@@ -119,14 +119,14 @@ Result<> add_member(Session& session, const MembershipOptions& options) {
 // --- the others ---
 
 Result<> remove_member(Session& session, const MembershipOptions& options) {
-  const std::string action = tr("permanently remove node {} from the cluster", options.node);
-  TRYV(session.confirm(action));
+  TRYV(session.confirm(tr("Really permanently remove node {} from the cluster?", options.node)));
   TRY(const auto before, session.call(contract::kReadNodeStatus));
   const bool was_member = find_member(before.cluster, options.node) != nullptr;
   const auto nothing_to_do = [&] { return tr("node {} is not in the cluster; nothing to do\n", options.node); };
   // A node without a leader may not know the member: the request tells.
   if (!was_member && !before.cluster.stale) return session.print(before.json, nothing_to_do);
-  if (session.dry_run) return session.print_dry_run(action);
+  if (session.dry_run)
+    return session.print_dry_run(tr("would permanently remove node {} from the cluster", options.node));
   TRY(const NodeId node, NodeId::parse(options.node, "the node"));
   TRY(const auto removed, session.call_ignoring_not_found(contract::kRemoveMember, {node}));
   if (!was_member && !removed) return session.print(before.json, nothing_to_do);
@@ -145,11 +145,12 @@ Result<> remove_member(Session& session, const MembershipOptions& options) {
 }
 
 Result<> set_membership(Session& session, const MembershipOptions& options, std::string_view membership) {
-  const std::string action = membership == "voter" ? tr("make node {} a voter", options.node)
-                                                   : tr("make node {} an observer, which does not vote", options.node);
+  const std::string dry_run_message = membership == "voter"
+                                          ? tr("would make node {} a voter", options.node)
+                                          : tr("would make node {} an observer, which does not vote", options.node);
   if (session.dry_run) {
     TRYV(require_member(session, options.node));
-    return session.print_dry_run(action);
+    return session.print_dry_run(dry_run_message);
   }
   TRY(const NodeId node, NodeId::parse(options.node, "the node"));
   TRY(const auto cluster, session.call(contract::kChangeMembership, {node, std::string(membership)}));
@@ -164,8 +165,8 @@ Result<> set_membership(Session& session, const MembershipOptions& options, std:
 Result<> transfer_leadership(Session& session, const MembershipOptions& options) {
   if (session.dry_run) {
     if (!options.node.empty()) TRYV(require_member(session, options.node));
-    return session.print_dry_run(options.node.empty() ? tr("transfer leadership to another node")
-                                                      : tr("transfer leadership to node {}", options.node));
+    return session.print_dry_run(options.node.empty() ? tr("would transfer leadership to another node")
+                                                      : tr("would transfer leadership to node {}", options.node));
   }
   contract::TransferLeadershipRequest request;
   if (!options.node.empty()) {

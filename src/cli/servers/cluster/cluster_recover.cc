@@ -32,27 +32,29 @@ json::object last_entry_to_json(const node::Settings& settings, const consensus:
           {"last_term", last_entry.term}};
 }
 
-Result<> preview_recovery(Session& session, const node::Settings& settings, const std::string& action) {
+Result<> preview_recovery(Session& session, const node::Settings& settings, const std::string& dry_run_message) {
   TRY(const auto last_entry, node::read_last_log_entry_id(settings));
   TRY(const std::string code, node::read_quorum_recovery_code(settings));
   json::object out = last_entry_to_json(settings, last_entry);
   out["recovery_code"] = code;
   out["dry_run"] = true;
-  out["would"] = action;
+  out["would"] = format_would_field(dry_run_message);
   return session.print(out, [&] {
-    return tr("the log of node {} ends with entry {} of term {}\nwould {}; nothing was changed\n",
-              settings.raft.node_id, last_entry.index, last_entry.term, action) +
-           tr("to do it at the next start instead, set raft.recover to {}\n", code);
+    return tr("the log of node {} ends with entry {} of term {}\n", settings.raft.node_id, last_entry.index,
+              last_entry.term) +
+           format_dry_run(dry_run_message) + tr("to do it at the next start instead, set raft.recover to {}\n", code);
   });
 }
 
 Result<> run_recover(Session& session, const NodeSettingsOptions& options) {
   TRY(const node::Settings settings, load_node_settings(options));
-  const std::string action =
-      tr("make node {} a new cluster, with the data in {}", settings.raft.node_id, settings.data_dir.string());
   fmt::print(stderr, "{}", recovery_instructions());
-  if (session.dry_run) return preview_recovery(session, settings, action);
-  TRYV(session.confirm(action));
+  if (session.dry_run)
+    return preview_recovery(
+        session, settings,
+        tr("would make node {} a new cluster, with the data in {}", settings.raft.node_id, settings.data_dir.string()));
+  TRYV(session.confirm(tr("Really make node {} a new cluster, with the data in {}?", settings.raft.node_id,
+                          settings.data_dir.string())));
   TRY(const auto last_entry, node::force_new_cluster(settings));
   return session.print(last_entry_to_json(settings, last_entry), [&] {
     return tr(

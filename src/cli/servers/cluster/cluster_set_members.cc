@@ -52,6 +52,27 @@ std::string describe_member_step(const MembershipStep& step) {
   return step.wait_reason;
 }
 
+std::string describe_planned_member_step(const MembershipStep& step) {
+  const std::string& node = step.member.node.text();
+  switch (step.kind) {
+    case MembershipStep::Kind::add:
+      return step.member.observer ? tr("would add node {} at {} as an observer", node, step.member.address)
+                                  : tr("would add node {} at {} as a voter", node, step.member.address);
+    case MembershipStep::Kind::promote:
+      return tr("would make node {} a voter", node);
+    case MembershipStep::Kind::demote:
+      return tr("would make node {} an observer, which does not vote", node);
+    case MembershipStep::Kind::remove:
+      return tr("would permanently remove node {} from the cluster", node);
+    case MembershipStep::Kind::transfer_leadership:
+      return tr("would transfer leadership to node {}", node);
+    case MembershipStep::Kind::wait:
+    case MembershipStep::Kind::done:
+      break;
+  }
+  return step.wait_reason;
+}
+
 // requires: the step is a change
 http::ClientRequest build_step_request(const MembershipStep& step) {
   const NodeId& node = step.member.node;
@@ -91,7 +112,7 @@ Result<> print_plan(Session& session, ClusterClient& cluster, const DesiredMembe
   for (; step.kind != MembershipStep::Kind::done && step.kind != MembershipStep::Kind::wait;
        step = plan_next_membership_step(state, desired)) {
     steps.emplace_back(describe_member_step(step));
-    text += tr("would {}\n", describe_member_step(step));
+    text += describe_planned_member_step(step) + "\n";
     state = simulate_membership_step(std::move(state), step);
   }
   if (!step.wait_reason.empty()) text += tr("would wait: {}\n", step.wait_reason);
@@ -109,7 +130,7 @@ Result<> set_members(Session& session, const SetMembersOptions& options) {
   TRY(ClusterClient cluster, ClusterClient::make(session, options.client));
   if (cluster.is_cluster_missing()) return print_no_cluster_notice(session);
   if (session.dry_run) return print_plan(session, cluster, desired);
-  TRYV(session.confirm(tr("add the listed nodes to the cluster, and remove others")));
+  TRYV(session.confirm(tr("Really add the listed nodes to the cluster, and remove others?")));
   std::vector<std::string> steps;
   for (Result<bool> done = false; !done || !*done;) {
     if (!done) TRYV(cluster.wait_before_retry(done.error()));

@@ -66,9 +66,9 @@ void add_encryption_command(CLI::App& parent, Session& session) {
   add_yes_flag(*rotate, session);
   rotate->footer(format_examples({"config-center cluster encryption rotate"}));
   set_handler(*rotate, session, [&session]() -> Result<> {
-    TRYV(session.confirm(
-        tr("encrypt everything with a new key; copies of SEALED(…) values outside config-center, such as in "
-           "Git, become invalid")));
+    TRYV(
+        session.confirm(tr("Really encrypt everything with a new key? Copies of SEALED(…) values outside "
+                           "config-center, such as in Git, become invalid.")));
     TRY(auto response, session.call(contract::kRotateEncryptionKey));
     const auto deadline = std::chrono::steady_clock::now() + kKeyRetirementTimeout;
     while (!response.old_keys_retired && std::chrono::steady_clock::now() < deadline) {

@@ -68,7 +68,8 @@ Result<> run_deploy_unlock(Session& session, const DeploymentOptions& options) {
   const Deadline deadline(installation.clock, installation.clock.now() + 1min);
   TRY(const std::string holder, deploy::read_lock_holder(*connection, deadline));
   if (holder.empty()) return session.print({{"unlocked", false}}, [] { return tr("no operation holds the lock\n"); });
-  TRYV(session.confirm(tr("remove the lock held by: {}", localize_message(deploy::describe_lock_holder(holder)))));
+  TRYV(session.confirm(
+      tr("Really remove the lock held by: {}?", localize_message(deploy::describe_lock_holder(holder)))));
   TRYV(deploy::force_unlock(*connection, deadline));
   return session.print({{"unlocked", true}, {"holder", holder}}, [&] {
     return tr("removed the lock held by: {}\n", localize_message(deploy::describe_lock_holder(holder)));
@@ -111,20 +112,21 @@ Result<> roll_back_deployment(Session& session, const DeploymentOptions& options
                                .release_name = target.release_name,
                                .roll_back_on_failure = !options.no_undo};
   const std::string time = format_display_time(target.started_at);
-  std::string action = tr("roll back the settings and the program to deployment {} ({}, {}), and keep the data",
-                          target.run_number, target.release_name, time);
+  std::string question =
+      tr("Really roll back the settings and the program to deployment {} ({}, {}), and keep the data?",
+         target.run_number, target.release_name, time);
   if (options.restore_data) {
     deployment.create_backup = false;  // the current release may be broken; instead, each node keeps its old data
     TRY(deployment.backup_to_restore, find_rollback_backup(current, target));
     TRY(const std::string lost, describe_lost_changes(current, *deployment.backup_to_restore));
     fmt::print(stderr, "{}\n{}", escape_control_chars_if_tty(lost), format_stricter_state_notice());
-    action =
-        tr("roll back the settings and the program to deployment {} ({}, {}), and restore the data from backup {} of "
-           "{}, which loses the changes listed above and makes the nodes unavailable meanwhile",
+    question =
+        tr("Really roll back the settings and the program to deployment {} ({}, {}), and restore the data from backup "
+           "{} of {}, which loses the changes listed above and makes the nodes unavailable meanwhile?",
            target.run_number, target.release_name, time, deployment.backup_to_restore->name,
            deployment.backup_to_restore->host);
   }
-  TRYV(session.confirm(action));
+  TRYV(session.confirm(question));
   return deploy_installation(session, previous, deployment);
 }
 
@@ -175,9 +177,10 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
                tr("All current data will be lost, and users will have the passwords from the backup. Without its "
                   "encryption key they will have none: then run config-center user reset-password admin on a node.\n"));
   }
-  TRYV(session.confirm(
-      tr("restore backup {} to all nodes of {}, which loses the current data and makes the nodes unavailable meanwhile",
-         deployment.backup_to_restore->name, installation.topology.name)));
+  TRYV(
+      session.confirm(tr("Really restore backup {} to all nodes of {}, which loses the current data and makes the "
+                         "nodes unavailable meanwhile?",
+                         deployment.backup_to_restore->name, installation.topology.name)));
   return deploy_installation(session, installation, deployment);
 }
 

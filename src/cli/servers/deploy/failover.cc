@@ -40,9 +40,9 @@ Result<> move_database(Session& session, const FailoverOptions& options, const I
   TRY(const Installation after, copy_with_topology(before, options.file, text));
   TRY(const deploy::ProgramRelease release, resolve_program_release(before, ""));
   TRYV(check_host_compatibility(session, after.topology, release));
-  TRYV(session.confirm(tr("move the database from {} to {}; the old servers are stopped, and their data is kept",
-                          format_list(deploy::database_hosts(*before.topology.database)),
-                          format_list(options.move_to))));
+  TRYV(session.confirm(
+      tr("Really move the database from {} to {}? The old servers are stopped, and their data is kept.",
+         format_list(deploy::database_hosts(*before.topology.database)), format_list(options.move_to))));
   const deploy::DesiredState copied = make_desired_state(after, release);
   TRYV(execute_deploy_operation(session, after,
                                 {.name = std::string(kMoveDatabaseOperationName),
@@ -79,10 +79,11 @@ Result<> failover_database(Session& session, const FailoverOptions& options) {
   TRY(const std::string text, deploy::set_database_primary(before.topology_yaml, before.topology, new_primary));
   TRY(Installation after, copy_with_topology(before, options.file, text));
   TRYV(skip_unreachable_sites(session, after));
-  TRYV(session.confirm(options.primary_lost
-                           ? tr("make {} the database primary and drop {}: changes that it did not replicate are lost",
-                                new_primary, old_primary)
-                           : tr("stop {} and make {} the database primary", old_primary, new_primary)));
+  TRYV(session.confirm(
+      options.primary_lost
+          ? tr("Really make {} the database primary and drop {}? Changes that it did not replicate are lost.",
+               new_primary, old_primary)
+          : tr("Really stop {} and make {} the database primary?", old_primary, new_primary)));
   const auto last = before.history.last_successful();
   if (!last) return fail(last.error());
   const deploy::DesiredState desired = make_desired_state(after, deploy::make_installed_release(last->release_name));
@@ -109,7 +110,7 @@ Result<> failover_cache(Session& session, const FailoverOptions& options) {
   TRYV(require_managed_component(installation.topology, "cache"));
   if (!installation.topology.cache || installation.topology.cache->sentinels.empty())
     return usage_error(tr("the topology has no Sentinels, which a cache failover requires"));
-  TRYV(session.confirm(tr("let the Sentinels promote another Redis to primary")));
+  TRYV(session.confirm(tr("Really let the Sentinels promote another Redis to primary?")));
   const deploy::DeploymentRun run{.number = installation.history.next_run_number()};
   return execute_deploy_operation(session, installation,
                                   {.name = "failover cache",

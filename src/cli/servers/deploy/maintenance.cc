@@ -107,10 +107,10 @@ Result<> run_maintenance(Session& session, const MaintenanceOptions& options) {
       find_due_steps(installation, {deploy::make_update_check_stage(installation.topology, installation.secrets)}));
   if (!outcomes.empty()) {
     fmt::print(stderr, "{}", escape_control_chars_if_tty(format_due_steps(outcomes)));
-    TRYV(session.confirm(
-        tr_plural(outcomes.size(), "update packages on {} host; services restart if their packages require it",
-                  "update packages on {} hosts, one host at a time; services restart if their packages require it",
-                  outcomes.size())));
+    TRYV(session.confirm(tr_plural(
+        outcomes.size(), "Really update packages on {} host? Services restart if their packages require it.",
+        "Really update packages on {} hosts, one host at a time? Services restart if their packages require it.",
+        outcomes.size())));
   }
   std::vector<std::string> hosts(outcomes.size());
   std::ranges::transform(outcomes, hosts.begin(), &deploy::StepResult::host);

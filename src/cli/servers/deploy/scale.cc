@@ -27,7 +27,7 @@ Result<> run_scale(Session& session, const ScaleOptions& options, bool scale_out
   if (!after) return usage_error(std::move(after).error());
   TRYV(skip_unreachable_sites(session, *after));
   if (!scale_out) {
-    TRYV(session.confirm(tr("remove {} from {}; their data is kept", format_list(options.hosts), list)));
+    TRYV(session.confirm(tr("Really remove {} from {}? Their data is kept.", format_list(options.hosts), list)));
   }
   TRYV(deploy_installation(session, *after, {.operation_name = scale_out ? "scale out" : "scale in", .verify = false}));
   // Before the verification: if that fails, the next deployment must not undo the change.

@@ -86,8 +86,8 @@ Result<> control_services(Session& session, const ServicesOptions& options, Serv
     stages = deploy::make_start_stages(desired, services);
   } else if (action == ServiceAction::stop) {
     name = "stop";
-    TRYV(session.confirm(tr_plural(services.size(), "stop {} service of {}", "stop {} services of {}", services.size(),
-                                   installation.topology.name)));
+    TRYV(session.confirm(tr_plural(services.size(), "Really stop {} service of {}?", "Really stop {} services of {}?",
+                                   services.size(), installation.topology.name)));
     stages = deploy::make_stop_stages(services);
   } else if (action == ServiceAction::reload) {
     name = "reload";
