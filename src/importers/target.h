@@ -24,7 +24,7 @@ struct Target {
   std::function<Result<http::ClientResponse>(http::ClientRequest)> send;  // fails for a status of 400 or more
   // Waits for the changes of an import that take steps, and updates the response.
   std::function<Result<>(api_client::ParsedResponse<contract::ImportResponse>&)> wait_for_changes;
-  std::function<Result<>(const MessageArg& action)> confirm;  // fails if the person declines
+  std::function<Result<>(const MessageArg& question)> confirm;  // fails if the person declines
   std::function<void(const MessageArg& line)> print;
   std::function<Progress(const MessageArg& label, std::uint64_t total)> show_progress;  // the total is 0 if unknown
   bool is_dry_run = false;                                                              // nothing may be changed

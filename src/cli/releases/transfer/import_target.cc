@@ -28,10 +28,7 @@ importers::Target::Progress show_progress(const MessageArg& label, std::uint64_t
 importers::Target connect_importers(Session& session) {
   return {.send = [&session](http::ClientRequest request) { return session.call(std::move(request)); },
           .wait_for_changes = [&session](auto& response) { return wait_for_commit(session, response); },
-          .confirm =
-              [&session](const MessageArg& action) {
-                return session.confirm(tr("Really {}?", format_for_terminal(action)));
-              },
+          .confirm = [&session](const MessageArg& question) { return session.confirm(format_for_terminal(question)); },
           .print = [](const MessageArg& line) { fmt::print(stderr, "{}\n", format_for_terminal(line)); },
           .show_progress = show_progress,
           .is_dry_run = session.dry_run,
