@@ -19,6 +19,8 @@ bool is_release_ref(std::string_view text) {
 }  // namespace
 
 Result<ConfigAddress> parse_config_address(std::string_view text) {
+  if (const ConfigAddressParts parts = split_config_address(text); !parts.cluster.empty() && parts.name.empty())
+    return usage_error(tr("\"{0}\" is a cluster, not a config; add a name, such as {0}application.yaml", text));
   auto address = ConfigAddress::parse(text);
   if (!address) return usage_error(std::move(address).error());
   return address;

@@ -72,6 +72,20 @@ def test_short_address_is_not_confused_with_a_cluster(cli, admin, app, tmp_path)
     assert len(cli.json("list", f"dev/{app}")) == 3
 
 
+def test_command_that_takes_no_cluster_says_what_it_takes(cli, admin, app):
+    cluster = f"dev/{app}/eu.west/"
+    first = admin.publish(cluster + "a.yaml", b"a: 1\n")
+    admin.publish(cluster + "a.yaml", b"a: 2\n")
+    for scope in (cluster, f"dev/{app}/north"):
+        for words in (("history",), ("history", "--since", "1h"), ("change", "list"), ("rollback",)):
+            assert f"specify the application dev/{app} or" in cli(*words, scope, expect=2).stderr, words
+    for words in (("get", cluster), ("diff", cluster), ("set", cluster, "a=3"), ("rollback", cluster, "1")):
+        assert f"such as {cluster}application.yaml" in cli(*words, expect=2).stderr, words
+    assert "--change N" in cli("rollback", "dev/", expect=2).stderr
+    cli("rollback", cluster, "--to", first["revision"], "--yes")
+    assert cli("get", cluster + "a.yaml").stdout == "a: 1\n"
+
+
 def test_content_is_passed_through_byte_for_byte(cli, app, tmp_path):
     content = bytes("\ufeff中文\r\nno newline at the end", "utf-8")
     address = f"dev/{app}/default/a.txt"

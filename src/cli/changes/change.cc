@@ -245,14 +245,7 @@ std::string format_progress_cell(const ChangeResponse& change) {
 
 Result<> list_changes(Session& session, const ChangeOptions& options) {
   contract::ListChangesRequest filter{.author = options.author, .waiting = options.waiting};
-  if (parse_config_address(options.scope)) {
-    filter.config = options.scope;
-  } else {
-    TRY(const AddressFilter scope, parse_address_filter(options.scope));
-    if (!scope.cluster.empty()) return usage_error(tr("specify an environment, environment/application, or a config"));
-    filter.environment = scope.environment;
-    filter.application = scope.application;
-  }
+  TRYV(set_change_scope(filter, options.scope));
   if (std::ranges::count(options.states, "all") == 0)
     filter.state = options.states.empty() ? "active,baking" : fmt::format("{}", fmt::join(options.states, ","));
   std::ranges::replace(filter.state, '-', '_');

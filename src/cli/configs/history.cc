@@ -87,14 +87,11 @@ Result<> run_history(Session& session, const HistoryOptions& options) {
   contract::ListChangesRequest query{
       .author = options.author, .emergency = options.emergency, .since = period.since, .until = period.until};
   const bool is_filtered = query.since || query.until || query.emergency || !query.author.empty();
-  const std::string prefix = options.scope.ends_with('/') ? options.scope : options.scope + '/';
-  const ConfigAddressParts scope = split_config_address(prefix);
-  if (std::ranges::count(prefix, '/') > 2) {
+  TRYV(set_change_scope(query, options.scope));
+  if (!query.config.empty()) {
     if (!is_filtered) return print_config_history(session, options);
     return usage_error(tr("--since, --until, --author and --emergency apply only to an environment or an application"));
   }
-  query.environment = scope.environment;
-  query.application = scope.application;
   ListOptions page = options.page;
   if (page.limit == 0 && !query.since) page.limit = kDefaultChangeLimit;
   return print_recent_changes(session, query, page, options.read_consistency);

@@ -6,6 +6,7 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
+#include "cli/address.h"
 #include "cli/changes/change_format.h"
 #include "cli/clients/instances.h"
 #include "cli/configs/compare.h"
@@ -155,6 +156,22 @@ Result<> validate_query_names(Session& session, const ListChangesRequest& query)
 }
 
 }  // namespace
+
+Result<> set_change_scope(ListChangesRequest& query, const std::string& scope) {
+  TRY(const AddressFilter filter, parse_address_filter(scope));
+  if (!filter.name_prefix.empty()) {
+    TRYV(parse_config_address(scope));
+    query.config = scope;
+    return {};
+  }
+  if (!filter.cluster.empty()) {
+    return usage_error(tr("changes cannot be listed by cluster; specify the application {}/{} or one of its configs",
+                          filter.environment, filter.application));
+  }
+  query.environment = filter.environment;
+  query.application = filter.application;
+  return {};
+}
 
 Result<> validate_change_author(Session& session, const std::string& author) {
   if (author.empty()) return {};

@@ -8,6 +8,9 @@
 
 namespace cc::cli {
 
+// Limits `query` to an environment, an application in it, or a config. Other scopes are usage errors.
+Result<> set_change_scope(contract::ListChangesRequest& query, const std::string& scope);
+
 // "  prod/shop/default/a.yaml: pool.size 10 → 3", one line for each key.
 std::string format_config_diff_summary(const contract::ConfigDiffSummary& diff_summary);
 

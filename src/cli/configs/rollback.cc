@@ -338,15 +338,20 @@ Result<> run_rollback(Session& session, RollbackOptions options) {
   }
   const bool by_release = options.release_number != 0, by_revision = options.revision != 0;
   const int selector_count = int{by_release} + int{by_revision} + int{options.change != 0} + int{!options.to.empty()};
-  if (selector_count > 1 || (selector_count == 0 && !options.scope.contains('/')) ||
+  TRY(const AddressFilter scope, parse_address_filter(options.scope));
+  if (selector_count > 1 || (selector_count == 0 && scope.application.empty()) ||
       (!options.to.empty() && options.scope.empty())) {
     return usage_error(
         tr("specify a config or an application to undo its latest change, or --change N, or --revision N, or a scope "
            "and --to"));
   }
-  if (by_release ||
-      (selector_count == 0 && std::ranges::count(options.scope, '/') > 1 && !options.scope.ends_with('/')))
-    TRYV(parse_config_address(options.scope));
+  if (by_release || (selector_count == 0 && !scope.name_prefix.empty())) TRYV(parse_config_address(options.scope));
+  if (selector_count == 0 && !scope.cluster.empty() && scope.name_prefix.empty()) {
+    return usage_error(
+        tr("a cluster can only go back to a revision or a time: add --to. To undo the latest change, specify the "
+           "application {}/{} or one of its configs",
+           scope.environment, scope.application));
+  }
   if (options.if_match && !by_release && (selector_count != 0 || !parse_config_address(options.scope)))
     return usage_error(tr("--if-match requires a single config; --revision checks all of its configs"));
   if (options.review.is_set() || !(by_release || (by_revision && options.scope.empty())))
