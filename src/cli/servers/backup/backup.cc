@@ -33,8 +33,6 @@
 namespace cc::cli {
 namespace {
 
-const SystemClock kSystemClock;
-
 struct BackupOptions {
   std::shared_ptr<NodeSettingsOptions> node = std::make_shared<NodeSettingsOptions>();
   std::string file, scope, destination;
@@ -69,9 +67,9 @@ Result<> create_backup(Session& session, const BackupOptions& options) {
   if (settings.backup.priority == "idle") set_thread_idle_priority();  // requests of clients have priority
   auto created =
       options.file.empty()
-          ? node::create_backup_in_storage(settings, !options.unencrypted, kSystemClock, progress.make_callback(),
+          ? node::create_backup_in_storage(settings, !options.unencrypted, SystemClock(), progress.make_callback(),
                                            uploading.make_callback())
-          : node::create_backup(settings, options.file, !options.unencrypted, kSystemClock, progress.make_callback());
+          : node::create_backup(settings, options.file, !options.unencrypted, SystemClock(), progress.make_callback());
   if (!created) return fail(std::move(created).error());
   const auto& history = created->manifest.archive;
   if (history && !history->position_read_error.empty())
@@ -110,7 +108,7 @@ Result<> show_backup(Session& session, const BackupOptions& options) {
 
 // Whether the backup is in the storage, which also records verifications.
 bool is_in_backup_storage(const node::Settings& settings, const backup::StorageFileRef& file) {
-  const auto storage = node::open_backup_storage(settings, kSystemClock);
+  const auto storage = node::open_backup_storage(settings);
   if (!storage) return false;
   const std::string location = (*storage)->location(file.name);
   std::error_code error;
@@ -144,17 +142,18 @@ Result<> run_backup_verify(Session& session, const BackupOptions& options) {
   const bool with_history = options.level != "checksums" && !options.without_archive;
   const auto level = options.level == "checksums" ? backup::VerifyLevel::checksums : backup::VerifyLevel::rows;
   TRY(const backup::Manifest manifest,
-      with_history ? node::verify_backup(settings, ref.file, ref.key, temp_path, kSystemClock, progress.make_callback())
-                   : backup::verify_backup(ref.file, ref.key, level, temp_path, progress.make_callback()));
+      with_history
+          ? node::verify_backup(settings, ref.file, ref.key, temp_path, SystemClock(), progress.make_callback())
+          : backup::verify_backup(ref.file, ref.key, level, temp_path, progress.make_callback()));
   if (options.level == "restored") {
     BackupProgressBar restoring(tr("restoring"));
-    TRYV(node::run_trial_restore(settings, ref.file, temp_path, kSystemClock, restoring.make_callback()));
+    TRYV(node::run_trial_restore(settings, ref.file, temp_path, SystemClock(), restoring.make_callback()));
   }
   const bool has_history = manifest.archive && manifest.archive->has_dump();
   const bool counts_as_verified = level == backup::VerifyLevel::rows && (with_history || !has_history);
   if (counts_as_verified && is_in_backup_storage(settings, ref.file)) {
-    TRYV(options.level == "rows" ? backup::mark_verified(ref.file, kSystemClock.wall_time())
-                                 : backup::mark_restore_tested(ref.file, kSystemClock.wall_time()));
+    TRYV(options.level == "rows" ? backup::mark_verified(ref.file, SystemClock().wall_time())
+                                 : backup::mark_restore_tested(ref.file, SystemClock().wall_time()));
   }
   if (has_history && !with_history)
     session.notice_text = tr("warning: the history was not restored, so the backup does not count as verified");
@@ -196,7 +195,7 @@ Result<> run_backup_compare(Session& session, const BackupOptions& options) {
   TRY(const node::Settings settings, load_node_settings(*options.node));
   TRY(const backup::StorageFileRef file, find_named_backup(settings, options.file));
   TRYV(node::flush_state_file_if_running(settings.data_dir));
-  TRY(const auto since, node::read_changes_since_backup(settings, file, kSystemClock));
+  TRY(const auto since, node::read_changes_since_backup(settings, file, SystemClock()));
   return session.print(backup::to_json(since), [&] { return format_changes_since_backup(since); });
 }
 
@@ -245,7 +244,7 @@ bool has_node_location(const NodeSettingsOptions& options) {
 Result<> list_backups(Session& session, const BackupOptions& options) {
   if (!session.server_option.empty()) return list_remote_backups(session);
   TRY(const node::Settings settings, load_node_settings(*options.node));
-  TRY(const auto storage, node::open_backup_storage(settings, kSystemClock));
+  TRY(const auto storage, node::open_backup_storage(settings));
   // On the machine of a node, a missing directory means that there are no backups yet. Elsewhere it means nothing.
   std::error_code error;
   if (settings.backup.type == "local" && !std::filesystem::exists(storage->location(""), error)) {
@@ -254,7 +253,7 @@ Result<> list_backups(Session& session, const BackupOptions& options) {
     if (!state) return list_remote_backups(session);
   }
   TRY(const std::string key, node::load_encryption_key(settings));
-  TRY(auto backups, backup::list_backups(storage, key, kSystemClock.wall_time()));
+  TRY(auto backups, backup::list_backups(storage, key, SystemClock().wall_time()));
   node::sort_current_timeline_first(backups, settings);
   boost::json::array items;
   TextTable table = make_backup_table();
@@ -274,8 +273,8 @@ Result<> run_backup_prune(Session& session, const BackupOptions& options) {
   TRY(const node::Settings settings, load_node_settings(*options.node));
   TRY(const std::string key, node::load_encryption_key(settings));
   TRY(const Path state, node::find_state_file(settings));
-  TRY(const auto storage, node::open_backup_storage(settings, kSystemClock));
-  TRY(const auto backups, node::list_current_timeline_backups(storage, key, state, kSystemClock.wall_time()));
+  TRY(const auto storage, node::open_backup_storage(settings));
+  TRY(const auto backups, node::list_current_timeline_backups(storage, key, state, SystemClock().wall_time()));
   if (!session.dry_run) TRYV(backup::remove_orphaned_files(*storage));
   const auto expired = backup::select_expired_backups(backups, node::make_backup_retention_policy(settings),
                                                       node::make_revision_age_function(state));
@@ -307,7 +306,7 @@ Result<> show_backup_schedule(Session& session, const BackupOptions& options) {
   TRY(const backup::CronSchedule cron, backup::CronSchedule::parse(settings.backup.cron));
   boost::json::array runs;
   std::string text;
-  Timestamp next_at = kSystemClock.wall_time();
+  Timestamp next_at = SystemClock().wall_time();
   for (int i = 0; i < options.count; ++i) {
     TRY(next_at, cron.next_run_time(next_at));
     runs.emplace_back(format_timestamp(next_at));

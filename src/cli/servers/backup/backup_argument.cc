@@ -15,8 +15,7 @@ void add_backup_name_argument(CLI::App& command, std::string& name) {
 }
 
 Result<backup::StorageFileRef> find_named_backup(const node::Settings& settings, const std::string& name) {
-  static const SystemClock clock;  // The storage of the result keeps a reference to it.
-  TRY(backup::StorageFileRef file, node::find_backup(settings, name, clock));
+  TRY(backup::StorageFileRef file, node::find_backup(settings, name, SystemClock()));
   if (name == node::kLatestBackup) fmt::print(stderr, "{}", tr("the latest backup is {}\n", file.location()));
   return file;
 }

@@ -18,8 +18,6 @@
 namespace cc::cli {
 namespace {
 
-const SystemClock kClock;
-
 using ClientState = state::RestoreOptions::PostBackupChanges;
 
 struct RestoreOptions {
@@ -77,7 +75,7 @@ HistoryOutput describe_history(const node::Settings& settings, const node::Resto
     return {.json = {{"location", location}, {"note", "database.host is not set"}},
             .text = tr("the history is in the archive at {}, but database.host is not set\n", location)};
   }
-  const auto current = node::inspect_archive(settings, manifest.state_summary.position.cluster_id, kClock);
+  const auto current = node::inspect_archive(settings, manifest.state_summary.position.cluster_id, SystemClock());
   const std::string note = format_archive_note(current, manifest);
   return {.json = {{"location", current.location}, {"revision", current.revision}, {"note", note}},
           .text = note.empty() ? tr("the history is in the archive at {}, up to revision {}\n", current.location,
@@ -158,14 +156,15 @@ Result<> restore_archive(Session& session, const RestoreOptions& options, const 
   TRY(const backup::StorageFileRef file, find_named_backup(settings, options.file));
   TRY(const std::string key, node::find_backup_encryption_key(settings, file));
   TRY(const backup::Manifest manifest, backup::read_manifest(file, key));
-  TRYV(node::check_can_restore_history(settings, manifest, options.replace, kClock));
+  TRYV(node::check_can_restore_history(settings, manifest, options.replace, SystemClock()));
   const std::string action =
       tr("restore the history of {} (up to revision {}) to the archive at {}, database {}", manifest.backup_name(),
          manifest.archive->revision, settings.database.host, settings.database.database);
   if (session.dry_run) return session.print_dry_run(action);
   TRYV(session.confirm(action));
   BackupProgressBar progress(tr("reading"));
-  TRY(const auto result, node::restore_history(settings, file, options.replace, kClock, progress.make_callback()));
+  TRY(const auto result,
+      node::restore_history(settings, file, options.replace, SystemClock(), progress.make_callback()));
   boost::json::object output = backup_to_json(manifest);
   HistoryOutput history = describe_restored_history(result);
   output["history"] = std::move(history.json);
@@ -179,7 +178,7 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   TRY(const std::string key, node::find_backup_encryption_key(settings, request.backup));
   TRY(const backup::Manifest manifest, backup::read_manifest(request.backup, key));
   if (request.restore_archive)
-    TRYV(node::check_can_restore_history(settings, manifest, request.replace_existing, kClock));
+    TRYV(node::check_can_restore_history(settings, manifest, request.replace_existing, SystemClock()));
   const std::string action = describe_restore(request, manifest, settings);
   fmt::print(stderr, "{}", describe_access_impact(settings, request, manifest));
   if (session.dry_run) return session.print_dry_run(action);
@@ -187,7 +186,7 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   TRYV(session.confirm(action));
   BackupProgressBar progress(tr("restoring"));
   TRY(const node::RestoreResult result,
-      node::restore_data_directory(settings, request, kClock, progress.make_callback()));
+      node::restore_data_directory(settings, request, SystemClock(), progress.make_callback()));
   if (result.has_dropped_passwords) {
     fmt::print(stderr, "{}\n",
                tr("warning: the passwords were not restored, because they need the security.encryption_key of "

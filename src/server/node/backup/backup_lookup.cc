@@ -19,7 +19,7 @@ Result<backup::StorageFileRef> find_backup(const Settings& settings, const std::
   std::error_code error;
   const bool is_file = std::filesystem::exists(name, error);
   if (is_file) return backup::make_local_file_ref(name);
-  TRY(auto storage, open_backup_storage(settings, clock, stop));
+  TRY(auto storage, open_backup_storage(settings, stop));
   std::string_view rest = name;
   if (const std::string prefix = storage->location(""); rest.starts_with(prefix)) rest.remove_prefix(prefix.size());
   if (rest.contains('/')) return backup::make_local_file_ref(name);
@@ -30,7 +30,7 @@ Result<backup::StorageFileRef> find_backup(const Settings& settings, const std::
 
 Result<std::vector<backup::StoredBackup>> list_backups_with_any_key(const Settings& settings, const Clock& clock,
                                                                     const std::stop_token& stop) {
-  TRY(const auto storage, open_backup_storage(settings, clock, stop));
+  TRY(const auto storage, open_backup_storage(settings, stop));
   TRY(const std::string key, load_encryption_key(settings));
   TRY(auto backups, backup::list_backups(storage, key, clock.wall_time()));
   const std::string& previous = settings.security.previous_encryption_key;

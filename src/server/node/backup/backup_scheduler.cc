@@ -59,8 +59,7 @@ ClusterClone find_newer_clone(const std::vector<backup::StoredBackup>& backups, 
 
 }  // namespace
 
-Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& settings, const Clock& clock,
-                                                             const std::stop_token& stop) {
+Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& settings, const std::stop_token& stop) {
   const auto& config = settings.backup;
   backup::StorageOptions options{.type = config.type,
                                  .path = config.path,
@@ -74,6 +73,8 @@ Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& set
   if (options.credentials.empty()) {
     TRY(options.credentials, read_credentials_from_env(config.type));
   }
+  // The storage keeps a reference to the clock, and an object store accepts only signatures with the real time.
+  static const SystemClock clock;
   return backup::open_storage(options, clock, stop);
 }
 
@@ -107,7 +108,7 @@ BackupScheduler::BackupScheduler(const Settings& settings, const Path& state_fil
 // A backup in a local directory is known only to the node that has made it, which may no longer be the leader.
 void BackupScheduler::run_refresh_loop(const std::stop_token& stop) {
   set_thread_name("cc-backup-list");
-  const auto storage = open_backup_storage(settings_, clock_, stop);
+  const auto storage = open_backup_storage(settings_, stop);
   if (!storage) return;  // run() logs it
   while (!stop.stop_requested())
     interruptible_sleep(refresh_backup_list(*storage) ? kBackupListInterval : kMinBackupRetryDelay, stop);
@@ -253,7 +254,7 @@ Result<> BackupScheduler::create_and_verify(const StoragePtr& storage, const std
 void BackupScheduler::run(const std::stop_token& stop) {
   const auto cron = backup::CronSchedule::parse(settings_.backup.cron);
   if (!cron) return kBackupLog.error("scheduled backups are disabled: invalid schedule", {{"reason", cron.error()}});
-  const auto storage = open_backup_storage(settings_, clock_, stop);
+  const auto storage = open_backup_storage(settings_, stop);
   if (!storage)
     return kBackupLog.error("scheduled backups are disabled: cannot open the storage", {{"reason", storage.error()}});
   if (const Path key = generated_encryption_key_path(settings_); !key.empty()) {

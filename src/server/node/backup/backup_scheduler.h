@@ -20,7 +20,7 @@ namespace cc::node {
 
 // Opens the storage in backup.storage. A directory is backups/ under data_dir unless a path is configured. Credentials
 // of an object store that are not configured are read from the environment variables of the provider's programs.
-Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& settings, const Clock& clock,
+Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& settings,
                                                              const std::stop_token& stop = {});
 // Lists the stored backups that belong to the timeline of `state_file`, plus any unreadable ones.
 Result<std::vector<backup::StoredBackup>> list_current_timeline_backups(const std::shared_ptr<backup::Storage>& storage,

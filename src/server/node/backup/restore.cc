@@ -258,7 +258,7 @@ Result<backup::CreateBackupResult> create_backup_in_storage(const Settings& sett
   TRY(const Path state, find_state_file(settings));
   TRY(const backup::CreateBackupOptions source, make_backup_options(settings, state, clock));
   TRY(const std::string key, select_backup_key(settings, encrypt));
-  TRY(const auto storage, open_backup_storage(settings, clock));
+  TRY(const auto storage, open_backup_storage(settings));
   return backup::create_backup(source, storage, key, clock.wall_time(), on_progress, on_upload_progress);
 }
 

@@ -39,7 +39,7 @@ void sort_current_timeline_first(std::vector<backup::StoredBackup>& backups, con
 }
 
 Result<contract::ListBackupsResponse> StoredBackupCatalog::list_backups() {
-  TRY(const auto storage, open_backup_storage(settings_, clock_));
+  TRY(const auto storage, open_backup_storage(settings_));
   contract::ListBackupsResponse report{.location = storage->location("")};
   TRY(auto backups, backup::list_backups(storage, settings_.security.encryption_key, clock_.wall_time()));
   sort_current_timeline_first(backups, settings_);

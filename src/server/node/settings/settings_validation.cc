@@ -120,8 +120,7 @@ Result<> validate_settings(const Settings& settings) {
   TRYV(check_tls("raft.tls", raft.tls_certificate_file, raft.tls_key_file, raft.tls_ca_file));
   TRYV(check_name_in_certificate(settings));
   if (settings.backup.enabled) {
-    const SystemClock clock;
-    if (auto opened = open_backup_storage(settings, clock); !opened)
+    if (auto opened = open_backup_storage(settings); !opened)
       return fail(std::move(opened).error().with_context("backup.storage"));
   }
   TRYV(load_alert_rules(settings));
