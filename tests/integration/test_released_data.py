@@ -60,11 +60,12 @@ def snapshot_directory(directory):
     }
 
 
-def restore_with_key(node, recorded):
+def restore_with_key(node, recorded, backup=BACKUP):
     node.settings["security_encryption_key"] = recorded["encryption_key"]
     command = Command(node.directory, CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=recorded["encryption_key"])
-    assert "2.0 reads" in command("backup", "verify", BACKUP).stdout
-    command("backup", "restore", BACKUP, "--data-dir", node.data, "--nothing-newer", "--yes")
+    verified = command("backup", "verify", backup).stdout
+    assert "2.0 reads" in verified or backup != BACKUP
+    command("backup", "restore", backup, "--data-dir", node.data, "--nothing-newer", "--yes")
 
 
 def follow_error_advice(node, _):
@@ -77,9 +78,9 @@ def follow_error_advice(node, _):
     subprocess.run(["bash", "-ec", "\n".join(script)], cwd=node.directory, env=command.environment(), check=True)
 
 
-def check_responses(admin, recorded):
-    wait_until_keys_retired(admin)  # A new node first checks its own files.
-    for path, earlier in recorded["answers"].items():
+def convert_answers_of_1_x(answers):
+    """Yields the paths that still exist, each with the answer that it must give now."""
+    for path, earlier in answers.items():
         if path.startswith(("/v1/gray", "/v1/change")) or "?gray=" in path:
             continue  # check_changes() compares these.
         for item in earlier.get("items", []) if isinstance(earlier, dict) else []:
@@ -87,9 +88,15 @@ def check_responses(admin, recorded):
             if "events" in item:
                 item["events"] = ["change" if name == "gray-release" else name for name in item["events"]]
                 item["events"].remove("change-request")
+        yield path, earlier
+
+
+def check_responses(admin, answers, audit):
+    wait_until_keys_retired(admin)  # A new node first checks its own files.
+    for path, earlier in answers:
         assert project_onto(fetch_body(admin, path), earlier) == earlier, path
-    oldest = admin.items("/v1/audit")[-len(recorded["audit"]) :]
-    assert project_onto(oldest, recorded["audit"]) == recorded["audit"]
+    oldest = admin.items("/v1/audit")[-len(audit) :]
+    assert project_onto(oldest, audit) == audit
 
 
 def check_changes(admin, answers):
@@ -164,7 +171,7 @@ def test_backup_restores_with_nothing_lost(node, restore):
     def user(name):
         return log_in(node, name, recorded["passwords"][name])
 
-    check_responses(user("admin"), recorded)
+    check_responses(user("admin"), convert_answers_of_1_x(recorded["answers"]), recorded["audit"])
     check_changes(user("admin"), recorded["answers"])
     check_access(node, recorded)
     check_writes(user("zhang"), user("maria"))
@@ -175,9 +182,7 @@ def test_backup_restores_with_nothing_lost(node, restore):
 def test_data_of_an_earlier_release_is_complete_and_usable(node, release, source):
     recorded = json.loads((release / "recorded.json").read_text())
     if source == "backup":
-        key = node.settings["security_encryption_key"] = recorded["encryption_key"]
-        command = Command(node.directory, CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=key)
-        command("backup", "restore", release / "backup.ccbackup", "--data-dir", node.data, "--nothing-newer", "--yes")
+        restore_with_key(node, recorded, release / "backup.ccbackup")
     else:
         unpack_data_directory(node, release)
     if source == "log":  # A node that was killed has its last changes only there.
@@ -188,12 +193,7 @@ def test_data_of_an_earlier_release_is_complete_and_usable(node, release, source
     def user(name):
         return log_in(node, name, recorded["passwords"][name])
 
-    admin = user("admin")
-    wait_until_keys_retired(admin)
-    for path, earlier in recorded["answers"].items():
-        assert project_onto(fetch_body(admin, path), earlier) == earlier, path
-    oldest = admin.items("/v1/audit")[-len(recorded["audit"]) :]
-    assert project_onto(oldest, recorded["audit"]) == recorded["audit"]
+    check_responses(user("admin"), recorded["answers"].items(), recorded["audit"])
     check_access(node, recorded)
     check_writes(user("zhang"), user("maria"))
 
