@@ -5,6 +5,7 @@ import pathlib
 import re
 import subprocess
 import time
+import uuid
 
 import yaml
 
@@ -131,6 +132,8 @@ class Operator:
         special = {
             "damaged-state/reason": self._with_corrupt_state,
             " BACKUP ": self._with_backup,
+            "change (show|resume|stop) NUMBER|instances --change": self._with_paused_change,
+            "rollback --change": self._with_published_change,
             "notify test": lambda command: self.run(command, expect=1),  # it shows why the receiver fails
             "ldap check": lambda command: self.run(command, expect=1),  # it shows that there is no directory
             "user password": lambda command: self.run(command, "--password-file password"),
@@ -169,6 +172,25 @@ class Operator:
         listed = self.shop.testbed.run(self.nodes[0], f"{ON_NODE} backup list {SETTINGS} -o json")
         self.values["BACKUP"] = pathlib.PurePath(max(re.findall(r'"([^"]+\.ccbackup)"', listed))).name
         self.run(command)
+
+    def _open_change(self, options):
+        """Returns the number of a new change to a config of its own."""
+        config = f"dev/runbooks/default/{uuid.uuid4().hex}.txt"
+        self.shell(f"echo one | config-center publish {config} --file -")
+        (self.shop.directory / "content").write_text("two\n")
+        return self.json(f"change open {config} --file content {options}")["number"]
+
+    def _with_paused_change(self, command):
+        number = self._open_change("--steps 50%,100% --every 1h")
+        self.shell(f"config-center change pause {number}")
+        self.run(command.replace("NUMBER", str(number)))
+        if "change stop" not in command:
+            self.shell(f"config-center change stop {number}")
+
+    def _with_published_change(self, command):
+        number = self._open_change("--title runbooks")
+        self.shell(f"config-center change publish {number} --yes")
+        self.run(command.replace("NUMBER", str(number)), "--yes")
 
     def _with_slot(self, command):
         primary = self.shop.component("database")["primary"]
