@@ -4,6 +4,7 @@ docs/reference/client-protocol.md."""
 import hashlib
 import http.server
 import threading
+import time
 
 import pytest
 
@@ -147,6 +148,40 @@ def test_a_refused_deletion_is_stopped(admin, reader, address):
     change = admin.post("/v1/changes", body, expect=201).json()
     reader.report(received=reader.read(), applied=good, members={"refusal": "retries is missing"})
     wait_until(lambda: read(admin, change)["state"] == "stopped", "the change is stopped")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("action", ["create", "delete"])
+@pytest.mark.parametrize("protocol", [Apollo, Nacos, Consul, Spring])
+def test_failing_requests_stop_a_change_that_creates_or_deletes_a_config(node, admin, app, protocol, action):
+    address = f"dev/{app}/default/{NAME}"
+    admin.publish(address if action == "delete" else f"dev/{app}/other/notes.txt", "retries=1\n")
+    reader = protocol(node, app, make_key(admin, app, environment="dev")["key"])
+    requests = {"completed": 0, "failed": 0}
+
+    def work(failures):
+        time.sleep(0.3)
+        requests["completed"] += 30
+        requests["failed"] += failures
+        version = reader.read()
+        reader.report(received=version, applied=version, members={"process": {"id": "1", "requests": requests}})
+
+    for _ in range(5):
+        work(failures=0)
+    edit = {"address": address} | ({"remove": True} if action == "delete" else {"content": "retries=0\n"})
+    targeting = {"steps": {"percents": [100], "interval": "12s"}}
+    change = admin.post("/v1/changes", {"edits": [edit], "targeting": targeting}, expect=201).json()
+    stop = wait_until(lambda: work(failures=30) or read(admin, change).get("stop"), "the change is stopped", 20)
+    assert stop["kind"] == "failing"
+
+
+@pytest.mark.parametrize("protocol", [Apollo, Nacos, Consul, Spring])
+def test_work_is_reported_more_often_while_others_try_a_new_config(node, admin, app, protocol):
+    admin.publish(f"dev/{app}/other/notes.txt", "retries=1\n")
+    reader = protocol(node, app, make_key(admin, app, environment="dev")["key"])
+    start_gray(admin, f"dev/{app}/default/{NAME}", "retries=0\n", members=["another"])
+    version, process = reader.read(), {"id": "1", "healthy": True}
+    assert reader.report(received=version, applied=version, members={"process": process}).json() == {"interval": 2}
 
 
 @pytest.mark.parametrize("protocol", [Consul, Spring])

@@ -285,6 +285,17 @@ service::FollowedConfigs resolve_namespace(const service::ServiceContext& servic
     for (const ReleasePtr& release : releases_in_merge_order(*releases))
       addresses.push_back(release->address_text);
   }
+  // The client would read a new config that takes the place of what it gets.
+  std::string served_application;
+  for (const NamespaceLocation& location :
+       find_all_namespace_locations(services, scope, name, include_shared, ctx.instance)) {
+    const std::string& prefix = location.address_prefix;
+    const std::string_view application = split_config_address(prefix).application;
+    if (location.first_existing(ctx.instance) != nullptr) served_application = application;
+    if (application == served_application) continue;
+    addresses.push_back((name.is_text ? prefix.substr(0, prefix.rfind('.')) : prefix) + '.' +
+                        service::kPrefixRecordSuffix);
+  }
   const auto current = parse_release_key(make_release_key(served.application_release, served.shared_release));
   return resolve_versions(config, std::move(addresses), [&](std::string_view release_key) {
     const std::vector<Revision> revisions = parse_release_key(release_key);

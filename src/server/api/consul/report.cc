@@ -18,13 +18,15 @@ namespace {
 service::FollowedConfigs resolve_key(const service::ServiceContext& services, const service::RequestContext& ctx,
                                      const contract::ClientReport::Config& config) {
   const std::string key = collapse_slashes(config.name);
-  const std::vector<std::string> addresses = services.view.find_packed(key) != nullptr
-                                                 ? std::vector{key}
-                                                 : service::list_tracked_configs(services, *ctx.caller, key);
+  const bool is_config = services.view.find_packed(key) != nullptr;
+  std::vector<std::string> addresses =
+      is_config ? std::vector{key} : service::list_tracked_configs(services, *ctx.caller, key);
   const bool is_missing = std::ranges::all_of(addresses, [&](const std::string& address) {
     return view::is_deleted_for(*services.view.find_packed(address), ctx.instance);
   });
-  return resolve_versions(config, addresses, [&](std::string_view index) {
+  // The client would read a new config with this key, or in this directory.
+  if (!is_config) addresses.push_back(key.ends_with('/') ? key + service::kPrefixRecordSuffix : key);
+  return resolve_versions(config, std::move(addresses), [&](std::string_view index) {
     // Spring keeps no index from a 404.
     return index.empty() && is_missing ? services.view.revision() : parse_uint(index, "index").value_or(0);
   });

@@ -295,6 +295,18 @@ Task<Result<http::Response>> take_report(service::ServiceContext& services, http
     std::vector<std::string> addresses;
     for (const ReleasePtr& release : releases)
       addresses.push_back(release->address_text);
+    // The client would read a new config of these applications, if it is for one of its profiles.
+    std::vector<std::string> applications = query.applications;
+    if (const auto shared = service::readable_shared_application(services, ctx, query.environment); !shared.empty())
+      applications.emplace_back(shared);
+    const std::vector<std::string> clusters =
+        service::cluster_search_order(std::array{std::string_view(query.cluster)});
+    for (const std::string& application : applications) {
+      for (const std::string& cluster : clusters) {
+        addresses.push_back(fmt::format("{}/{}/{}/application{}", query.environment, application, cluster,
+                                        service::kPrefixRecordSuffix));
+      }
+    }
     followed.push_back(resolve_versions(config, std::move(addresses), [](std::string_view version) {
       return parse_uint(version, "version").value_or(0);
     }));

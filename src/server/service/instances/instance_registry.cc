@@ -433,6 +433,11 @@ InstanceRegistry::RecordHandle InstanceRegistry::record_poll(const InstanceDescr
 
   const MutexLock lock(table_->mutex);
   if (!table_->has_capacity(descriptor.quota_owner.id())) return {};
+  // A report about a missing config shows nothing but its process.
+  if (release == nullptr && descriptor.process != nullptr && !descriptor.is_process_watcher) {
+    table_->touch(std::move(record_key), descriptor, RecordDetail::report_only, observed_at, false);
+    return {};
+  }
   Entry& entry = table_->touch(std::move(record_key), descriptor,
                                is_partial(descriptor.instance) ? RecordDetail::without_labels : RecordDetail::full,
                                observed_at, release != nullptr);

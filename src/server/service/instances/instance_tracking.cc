@@ -96,6 +96,11 @@ bool counts_as_instance(const Requester& requester, std::string_view address, co
          (waits || !requester.caller.has_permission(Permission::publish, parts.environment, parts.application));
 }
 
+// A record has the address in its key, and the caller can make one up.
+bool fits_record_key(const ServiceContext& services, std::string_view address) {
+  return address.size() <= services.limits.max_address_bytes() && !address.contains('\n');
+}
+
 TimeAndRevision request_stamp(const ServiceContext& services) {
   return {.time = services.clock.wall_time(), .revision = services.view.revision()};
 }
@@ -127,6 +132,30 @@ std::vector<std::uint64_t> hash_restart_keys(const std::vector<std::string>& key
   for (const std::string& key : keys | std::views::take(Evidence::kMaxRestartKeys))
     hashes.push_back(hash64(key));
   return hashes;
+}
+
+// A change that creates a config is judged like any other: by the past work of those who would read it, and by the work
+// of those who have not got it yet. `address` is that of a missing config or of a prefix record. Returns whether the
+// work is being judged.
+bool record_future_reader(ServiceContext& services, const Requester& requester, const InstanceDescriptor& descriptor,
+                          std::string_view address) {
+  if (descriptor.process == nullptr || std::ranges::count(address, '/') < 2 || !fits_record_key(services, address) ||
+      !counts_as_instance(requester, address, nullptr, true))
+    return false;
+  services.instances->record_poll(descriptor, address, nullptr, {.kind = PollRequest::Kind::immediate},
+                                  request_stamp(services));
+  if (!address.ends_with(kPrefixRecordSuffix)) return false;
+  address.remove_suffix(1);
+  bool is_judged = false;
+  for (const std::string& found : list_tracked_configs(services, requester.caller, address)) {
+    const view::PackedRelease* const release = services.view.find_packed(found);
+    const bool is_being_created = release != nullptr && release->is_deleted() && release->overlay() != nullptr &&
+                                  !release->overlay()->changes().empty();
+    if (is_being_created && can_read_content(requester.caller, *release) &&
+        services.instances->record_process(descriptor, *release, request_stamp(services)))
+      is_judged = true;
+  }
+  return is_judged;
 }
 
 }  // namespace
@@ -235,8 +264,7 @@ InstanceWaitGuard& InstanceWaitGuard::operator=(InstanceWaitGuard&&) noexcept = 
 
 void InstanceWaitGuard::acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor,
                                        std::string_view address, const view::PackedRelease* release, PollRequest poll) {
-  // A record has the address in its key, and the caller can make one up.
-  if (release == nullptr && (address.size() > services.limits.max_address_bytes() || address.contains('\n'))) return;
+  if (release == nullptr && !fits_record_key(services, address)) return;
   if (!state_) state_ = std::make_unique<State>(services);
   auto& handles = state_->handles;
   if (handles.size() >= kMaxConfigsPerWait) return;
@@ -377,11 +405,13 @@ std::chrono::seconds record_client_report(ServiceContext& services, const Reques
   };
   using enum ReportedApplyState;
   std::vector<Config> configs;
+  std::vector<std::string_view> missing;
   // A program that is stuck at a config of its own says nothing about a shared config that changes later.
   Revision stuck_since = std::numeric_limits<Revision>::max();
   for (const auto& [addresses, received, in_use] : followed) {
     for (const std::string& address : addresses) {
       const view::PackedRelease* const release = services.view.find_packed(address);
+      if (release == nullptr && missing.size() < kMaxConfigsPerWait) missing.push_back(address);
       if (release == nullptr || !can_read_content(requester.caller, *release)) continue;
       if (configs.size() == kMaxConfigsPerWait) break;
       const Revision revision = view::effective_revision(*release, requester.instance);
@@ -407,6 +437,8 @@ std::chrono::seconds record_client_report(ServiceContext& services, const Reques
     }
     if (services.instances->record_process(descriptor, *release, request_stamp(services))) is_judged = true;
   }
+  for (const std::string_view address : missing)
+    if (record_future_reader(services, requester, descriptor, address)) is_judged = true;
   return is_judged ? kWorkReportInterval : kIdleReportInterval;
 }
 
