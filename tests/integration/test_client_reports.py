@@ -140,6 +140,8 @@ def test_a_refusal_stops_a_change_and_work_is_reported_more_often_meanwhile(admi
     response = reader.report(received=reader.read(), applied=good, members={"refusal": "no", "process": process})
     assert response.json() == {"interval": 2}
     wait_until(lambda: read(admin, change)["state"] == "stopped", "the change is stopped")
+    evidence = read(admin, change)["evidence"]
+    assert [evidence[level] for level in ("healthy", "validated", "running", "unobserved")] == [0, 0, 0, 0]
 
 
 def test_a_refused_deletion_is_stopped(admin, reader, address):

@@ -194,8 +194,8 @@ RecordDescriptor describe(TypeTag<Evidence> tag) {
   return make_descriptor(
       tag,
       {.name = "Evidence",
-       .description =
-           "What the outcome of a change rests on. Each program that got it during its steps is in one of the counts"},
+       .description = "What the outcome of a change rests on. Each program that got it during its steps is in one of "
+                      "the counts, unless it refused it"},
       member<&T::healthy>("healthy", "They applied it, and report their work"),
       member<&T::validated>("validated", "They applied it"),
       member<&T::running>("running", "They were only seen running"),

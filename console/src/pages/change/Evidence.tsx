@@ -14,8 +14,7 @@ const kinds = ["healthy", "validated", "running", "unobserved"] as const;
 export function Evidence({ change }: { change: Change }) {
   const t = useMessages(messages);
   const { evidence } = change;
-  // A refusal during the steps speaks for itself, and the counts would call that instance "only seen running".
-  if (!evidence || (change.state === "stopped" && change.stop?.kind === "refused")) return null;
+  if (!evidence) return null;
   const { restart_keys: restartKeys = [], requests = [] } = evidence;
   const docs = `${basePath}/docs${getLanguage() === "zh" ? "/zh" : ""}`;
   // The count `healthy` includes the instances whose reports have stopped the change.

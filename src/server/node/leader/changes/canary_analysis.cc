@@ -59,6 +59,7 @@ bool reports_work(const ClientInstance& instance) {
 }
 
 EvidenceLevel find_evidence_level(const ClientInstance& instance) {
+  if (instance.reported_state == ReportedApplyState::refused) return EvidenceLevel::refused;
   if (instance.reported_state != ReportedApplyState::applied)
     return instance.is_watcher ? EvidenceLevel::running : EvidenceLevel::unobserved;
   const bool is_unhealthy = std::ranges::any_of(instance.processes, [](const ProcessRecord& process) {

@@ -45,8 +45,9 @@ struct CanaryFailure {
   bool is_ambiguous = false;  // See Stop::Withheld::ambiguous. Only for a content that is published.
 };
 
-// How much is known about a program that has a content, the least first. See Evidence.
-enum class EvidenceLevel : unsigned char { unobserved, running, validated, healthy };
+// How much is known about a program that has a content, the least first. See Evidence, which does not
+// count those that have refused it.
+enum class EvidenceLevel : unsigned char { refused, unobserved, running, validated, healthy };
 
 // Why the instances do not allow the next step yet.
 struct StepBlocker {
