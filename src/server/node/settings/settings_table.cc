@@ -216,7 +216,7 @@ std::vector<SettingDescriptor> make_table() {
       make_range_setting("cache.port", "6379", "Redis port", AT(cache.port), kAnyPort, kMaxPort),
       make_setting("cache.username", "", "Redis ACL user; empty: the default user", AT(cache.username)),
       make_secret_setting("cache.password", "Redis password; empty: none", AT(cache.password)),
-      make_range_setting("cache.pool_size", "8", "maximum number of connections to the primary; a node uses only three",
+      make_range_setting("cache.pool_size", "8", "has no effect: a node opens at most three connections to the primary",
                          AT(cache.pool_size), 3u, 1000u),
       with_non_empty_check(
           make_setting("cache.key_prefix", "config-center:",
