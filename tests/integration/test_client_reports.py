@@ -171,7 +171,7 @@ def test_failing_requests_stop_a_change_that_creates_or_deletes_a_config(node, a
     for _ in range(5):
         work(failures=0)
     edit = {"address": address} | ({"remove": True} if action == "delete" else {"content": "retries=0\n"})
-    targeting = {"steps": {"percents": [100], "interval": "12s"}}
+    targeting = {"steps": {"percents": [100], "interval": "6s", "then_publish": True}}
     change = admin.post("/v1/changes", {"edits": [edit], "targeting": targeting}, expect=201).json()
     stop = wait_until(lambda: work(failures=30) or read(admin, change).get("stop"), "the change is stopped", 20)
     assert stop["kind"] == "failing"
