@@ -106,7 +106,7 @@ if(NOT CC_SANITIZE)
   target_link_libraries(config-center PRIVATE PkgConfig::jemalloc)
 endif()
 if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
-  target_link_options(config-center PRIVATE -Wl,--gc-sections -Wl,-z,pack-relative-relocs)  # 1 MB less
+  target_link_options(config-center PRIVATE -Wl,--gc-sections,--icf=safe -Wl,-z,pack-relative-relocs)  # 2 MB less
 endif()
 target_precompile_headers(config-center REUSE_FROM cc_base)
 set_target_properties(config-center PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
