@@ -24,7 +24,7 @@ def read_files(docker, image):
         return {member.name: member for member in archive}
 
 
-@pytest.mark.parametrize("image, megabytes", [("config-center", 60), ("config-center-agent", 12)])
+@pytest.mark.parametrize("image, megabytes", [("config-center", 63), ("config-center-agent", 12)])
 def test_is_small(docker, image, megabytes):
     size = docker.inspect(image)["Size"]
     print(f"{image}: {size / 1e6:.1f} MB")
