@@ -154,7 +154,7 @@ def test_a_week_of_ordinary_work_needs_no_force_and_no_emergency(company):
     bad = {"cart/application.yaml": "pool: 0\nttl: 5\n", "cart/checkout.yaml": "checkout: v2\n"}
     company.commit("New checkout", {**bad, "billing/application.yaml": "retries: 4\n"})
     assert "has not published it: prod/cart/default/tokens.yaml" in company.run()
-    assert [change["title"] for change in company.active_changes().values()] == ["New checkout"] * 2
+    assert [change["title"] for change in company.active_changes().values()] == ["New checkout (li)"] * 2
     cart, billing = company.approve("cart"), company.approve("billing")
     company.expect_state(cart, "stopped")
     company.expect_state(billing, "published")

@@ -81,13 +81,13 @@ std::string find_path_in_checkout(const std::filesystem::path& directory) {
   return "";
 }
 
-std::string read_commit_subject(const std::filesystem::path& path, const std::string& commit) {
-  constexpr std::size_t kMaxSubjectBytes = 190;
+std::string describe_commit(const std::filesystem::path& path, const std::string& commit) {
+  constexpr std::size_t kMaxTitleBytes = 190;
   if (sanitize_provenance({.commit = commit}).commit.empty()) return "";
   std::error_code error;
   const std::filesystem::path directory = std::filesystem::is_directory(path, error) ? path : path.parent_path();
-  const auto subject = run_git(directory, {"log", "-1", "--no-show-signature", "--format=%s", commit, "--"});
-  return escape_unprintable(subject.value_or(ci_variable({"CI_COMMIT_TITLE"})), kMaxSubjectBytes);
+  const auto title = run_git(directory, {"log", "-1", "--no-show-signature", "--format=%s (%an)", commit, "--"});
+  return escape_unprintable(title.value_or(ci_variable({"CI_COMMIT_TITLE"})), kMaxTitleBytes);
 }
 
 std::string make_ci_pipeline_header(const std::filesystem::path& file, bool force) {

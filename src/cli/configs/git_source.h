@@ -16,8 +16,9 @@ ReleaseProvenance detect_release_source(const std::filesystem::path& path);
 // working directory. Returns "" for that root itself, for a directory outside all of them, and for a file.
 std::string find_path_in_checkout(const std::filesystem::path& directory);
 
-// Returns the first line of the message of `commit`, from the repository of `path` or from the CI system, or "".
-std::string read_commit_subject(const std::filesystem::path& path, const std::string& commit);
+// Returns the subject and author of `commit` from the repository of `path`, as in "Raise the limit (Li Wei)". Without
+// Git it returns the subject that the CI system states, or "".
+std::string describe_commit(const std::filesystem::path& path, const std::string& commit);
 
 // Returns the Session::pipeline_header for a command that is also used interactively: "" outside CI. `file` may be
 // empty.

@@ -146,7 +146,7 @@ Result<> apply_tree(Session& session, ImportOptions options) {
   TRY(const AddressFilter scope, begin_import(session, options));
   const ReleaseProvenance provenance = detect_release_source(options.source_path);
   session.pipeline_header = format_ci_pipeline_header({.provenance = provenance, .force = options.force});
-  if (options.message.empty()) options.message = read_commit_subject(options.source_path, provenance.commit);
+  if (options.message.empty()) options.message = describe_commit(options.source_path, provenance.commit);
   TRYV(refresh_base_revisions(session, options.source_path));
   TRY(ConfigTree tree, read_tree(options, make_import_target(session, scope)));
   report_tree_summary(tree);

@@ -210,7 +210,7 @@ Result<> check_nothing_refused(const contract::ImportResponse& outcome, bool is_
 }  // namespace
 
 void add_import_options(CLI::App& command, Session& session, ImportOptions& options) {
-  command.add_option("-m,--message", options.message, "Title of the changes; default: the message of the commit")
+  command.add_option("-m,--message", options.message, "Title of the changes; default: the commit's subject and author")
       ->type_name("TEXT");
   command.add_option("--include", options.read_options.include_glob, "Only files whose names match")
       ->type_name("'*.yml'");
