@@ -17,8 +17,15 @@ public class NacosFollower {
     service.addListener("counter", group, new AbstractListener() {
       public void receiveConfigInfo(String content) {
         try {
-          System.out.println("heard " + content + " " + service.publishConfig("echo", group, content));
-        } catch (NacosException error) {
+          boolean published = service.publishConfig("echo", group, content);
+          // When the client changes servers, it closes the old connection before it uses the new one. On a busy machine
+          // all of its immediate retries can fall into that gap.
+          if (!published) {
+            Thread.sleep(1000);
+            published = service.publishConfig("echo", group, content);
+          }
+          System.out.println("heard " + content + " " + published);
+        } catch (NacosException | InterruptedException error) {
           System.out.println("heard " + content + " " + error);
         }
       }
