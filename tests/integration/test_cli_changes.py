@@ -120,6 +120,7 @@ def test_an_outdated_change_must_be_updated_first(cli, make_user, protected_conf
     output = cli("change", "show", number).stdout
     assert f"change update {number} {protected_config} --file FILE" in output
     assert "change publish" not in output.partition("not possible now")[0]
+    assert "add --file FILE" in cli("change", "update", number, protected_config, expect=1).stderr
 
 
 def test_names_the_approvals_that_new_content_removes(cli, make_user, protected_config):

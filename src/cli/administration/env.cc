@@ -211,7 +211,7 @@ void add_env_command(CLI::App& root, Session& session) {
       {"config-center env set qa --description \"acceptance\"", "config-center env set prod --refuse-warnings all",
        "config-center env set prod --approvals 1", "config-center env set prod --steps default",
        "config-center env set prod --steps 1,25%,100% --every 5m --bake 30m --guard-webhook https://ops.example/ok",
-       "config-center env set prod --freeze '2026-12-24T18:00/2026-12-27T08:00 Christmas'",
+       "config-center env set prod --freeze '2027-12-24T18:00/2027-12-27T08:00 Christmas'",
        "config-center env set prod --freeze 'Fri 16:00-Mon 08:00 Europe/Berlin'"}));
   set_handler(*command, session, [&session, options] { return set_environment(session, *options); });
 

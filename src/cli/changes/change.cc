@@ -68,7 +68,10 @@ Result<std::vector<contract::EditRequest>> collect_edits(Session& session, const
   } else {
     if (!options.format.empty() || options.secret || options.allow_empty)
       return usage_error(tr("--format, --secret and --empty require --file; a draft has its own format"));
-    TRY(configs, collect_draft_edits(session, options.addresses));
+    auto drafts = collect_draft_edits(session, options.addresses);
+    if (!drafts && drafts.error().code == Code::not_found)
+      return fail(std::move(drafts).error().with_advice(tr("; to take the content from a file, add --file FILE")));
+    TRY(configs, std::move(drafts));
   }
   for (const std::string& name : options.deleted) {
     TRY(const ConfigAddress address, parse_config_address(name));
@@ -597,7 +600,7 @@ void add_progress_commands(CLI::App& group, Session& session, const std::shared_
   add_dry_run_flag(*command, session);
   command->footer(format_examples({
       "config-center change publish 12",
-      "config-center change publish 12 --at 2026-12-24T22:00",
+      "config-center change publish 12 --at 2027-12-24T22:00",
       "config-center change publish 12 --percent 20",
       "config-center change publish 12 --steps 5%,25%,100% --every 30m --then-publish",
       "config-center change publish 12 --emergency \"the shop is down\"",
