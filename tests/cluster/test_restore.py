@@ -2,6 +2,7 @@
 
 import base64
 import json
+import signal
 
 from harness.client import Client, log_in
 from harness.cluster.cluster import SECRETS
@@ -10,6 +11,7 @@ from harness.cluster.restore import restore, restore_command, restore_nodes, sta
 from harness.command import Command
 from harness.encryption import wait_until_keys_retired
 from harness.errors import has_reason
+from harness.node import wait_until
 from harness.node import wait_until
 
 
@@ -117,3 +119,31 @@ def test_follower_reports_the_backup_in_its_directory_after_a_restart(make_clust
     node.restart()
     wait_until(lambda: node.metrics().get("config_center_backup_last_bytes") == created["bytes"], "it is reported")
     assert node.metrics()["config_center_backup_last_success_timestamp_seconds"] > 0
+
+
+def test_nodes_that_are_restored_from_different_backups_do_not_serve(make_cluster, tmp_path):
+    """With a comparison, every backup is restored at the same revision."""
+    cluster = make_cluster()
+    command, files = restore_command(cluster, tmp_path), {}
+    for number in cluster.nodes:
+        publish(cluster, number, f"of backup {number}")
+        cluster.wait_converged()
+        files[number] = tmp_path / f"{number}.ccbackup"
+        command("backup", "create", files[number], "--data-dir", cluster[number].data)
+    for node in cluster:
+        node.stop()
+    since = tmp_path / "since.json"
+    for number, file in files.items():
+        since.write_text(json.dumps(command.json("backup", "compare", file, "--data-dir", cluster[3].data)))
+        restore(command, cluster, number, file, "--since", since, "--replace")
+    for node in cluster:
+        node.start(wait=False)
+    wait_until(lambda: any(node.process.poll() for node in cluster), "a node gives up")
+    for node in cluster:
+        wait_until(lambda node=node: has_reason(node.log(), "nodes_restored_differently"), "each node says why")
+        node.signal(signal.SIGTERM)
+        node.wait_for_exit()
+
+    restore_nodes(command, cluster, files[3], cluster.nodes, tmp_path)
+    start(cluster)
+    assert publish(cluster, 1, "after the repeated restore")

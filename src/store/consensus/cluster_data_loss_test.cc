@@ -85,7 +85,7 @@ TEST_F(ClusterTest, NodeRestoredAloneHasNoVote) {
     wipe_data(id);
     const Path snapshot = temp_dir.path() / "backup";
     ASSERT_TRUE((*before.begin_snapshot())->write(snapshot));
-    const auto begun = Log::create_from_snapshot(nodes[id].options, snapshot, {.term = 1000, .index = 1});
+    const auto begun = Log::create_from_snapshot(nodes[id].options, snapshot, "backup", {.term = 1000, .index = 1});
     ASSERT_TRUE(begun) << begun.error().message;
   };
   for (const NodeNumber id : {1, 2, 3})
@@ -136,7 +136,8 @@ class RestoredClusterTest : public ClusterTest {
     wipe_data(id);
     const Path snapshot = temp_dir.path() / "backup";
     ASSERT_TRUE((*state.begin_snapshot())->write(snapshot));
-    const auto begun = Log::create_from_snapshot(nodes[id].options, snapshot, {.term = index, .index = index});
+    const auto begun =
+        Log::create_from_snapshot(nodes[id].options, snapshot, "backup", {.term = index, .index = index});
     ASSERT_TRUE(begun) << begun.error().message;
   }
 

@@ -208,7 +208,7 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
                                              .join_existing = settings.raft.join,
                                              .restore_from_backup = request.peers_will_join,
                                              .stop_token = request.stop},
-                                            state, {.term = index, .index = index}));
+                                            state, options.backup_name, {.term = index, .index = index}));
   return out;
 }
 

@@ -72,10 +72,10 @@ TEST(Bootstrap, DoesNotHappenOnAJoiningNode) {
 TEST(Bootstrap, DerivesUniqueIdsFromABackup) {
   Options second = kFirst;
   second.node_id = 2;
-  EXPECT_EQ(initial_members_from_backup(kFirst, {.term = 7, .index = 7}),
-            initial_members_from_backup(second, {.term = 7, .index = 7}));
-  EXPECT_NE(initial_members_from_backup(kFirst, {.term = 7, .index = 7}),
-            initial_members_from_backup(kFirst, {.term = 8, .index = 8}));
+  const MemberList members = initial_members_from_backup(kFirst, "monday", {.term = 7, .index = 7});
+  EXPECT_EQ(members, initial_members_from_backup(second, "monday", {.term = 7, .index = 7}));
+  EXPECT_NE(members, initial_members_from_backup(kFirst, "monday", {.term = 8, .index = 8}));
+  EXPECT_NE(members, initial_members_from_backup(kFirst, "tuesday", {.term = 7, .index = 7}));
 }
 
 }  // namespace
