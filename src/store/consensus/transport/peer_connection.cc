@@ -66,7 +66,8 @@ void PeerConnection::report_partial_message() {
 }
 
 Result<> PeerConnection::handle_record(Record record) {
-  if (rejecting_ || closed_) return {};  // keeps reading, so that the other node can read the reason
+  // While rejecting, it keeps reading, so that the other node can read the reason. That node may have a reason, too.
+  if (closed_ || (rejecting_ && record.type != RecordType::rejection)) return {};
   switch (record.type) {
     case RecordType::message:
       delegate_.on_message(*this, std::move(record.content));
@@ -87,6 +88,7 @@ Result<> PeerConnection::handle_record(Record record) {
       TRY(const Error error, decode_error(record.content));
       was_rejected_ = true;
       delegate_.on_rejected(*this, error);
+      if (rejecting_) return {};
       return fail(error);
     }
     case RecordType::ping:

@@ -55,7 +55,8 @@ struct PeerConnectionManager::OutboundPeer {
   DialTarget target;
   bool is_configured;  // false: only because the other node has connected to this one
   bool stopped = false;
-  bool redial_immediately = false;  // dial again without a pause
+  bool redial_immediately = false;      // dial again without a pause
+  std::string rejected_incarnation_id;  // of the process whose last connection ended with a rejection
   asio::steady_timer redial_timer;
   milliseconds delay = kMinRedialDelay;
   SteadyTime started_at{};    // start of the last attempt
@@ -294,7 +295,11 @@ Task<> PeerConnectionManager::serve_inbound(std::unique_ptr<SecureChannel> chann
   }
   if (!stopping_) receiver_.on_hello(connection->peer_hello().node_info);
   update_dial_back(node);
-  redial_now(node);
+  // Two nodes that reject each other would otherwise keep each other redialing.
+  if (const auto dialed = outbound_peers_.find(node);
+      dialed == outbound_peers_.end() ||
+      dialed->second->rejected_incarnation_id != connection->peer_hello().incarnation_id)
+    redial_now(node);
   connection->send_hello(make_hello(node));
   tasks_.spawn("send to a connected node", PeerConnection::run_send_loop(connection));
   co_await PeerConnection::run_receive_loop(connection);
@@ -452,6 +457,7 @@ Task<bool> PeerConnectionManager::run_connection(std::shared_ptr<OutboundPeer> o
               {{"node", peer.id.text()}, {"address", peer.address}, {"reason", connection->close_reason()}});
     receiver_.on_disconnected(peer.id);
   }
+  outbound->rejected_incarnation_id = connection->was_rejected() ? connection->peer_hello().incarnation_id : "";
   if (!connection->was_rejected()) {
     outbound->disconnected_at = steady_now();
     outbound->redial_failed = false;
