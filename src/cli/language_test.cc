@@ -39,8 +39,8 @@ TEST(Language, IsEnglishWithoutACatalog) {
 }
 
 TEST_F(Chinese, InsertsValuesAtThePositionsOfTheTranslation) {
-  EXPECT_EQ(tr("add the application \"{}\"", "shop"), "添加应用“shop”");
-  EXPECT_EQ(tr("grant {} to {}", "developer", "lilei"), "授予 lilei 角色 developer");
+  EXPECT_EQ(tr("would add the application \"{}\"", "shop"), "将添加应用“shop”");
+  EXPECT_EQ(tr("would grant {} to {}", "developer", "lilei"), "将授予 lilei 角色 developer");
   EXPECT_EQ(format_list(std::vector<std::string>{"dev", "prod"}), "dev、prod");
 }
 

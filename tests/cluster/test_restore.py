@@ -12,7 +12,6 @@ from harness.command import Command
 from harness.encryption import wait_until_keys_retired
 from harness.errors import has_reason
 from harness.node import wait_until
-from harness.node import wait_until
 
 
 def decode(members):

@@ -236,7 +236,8 @@ Result<> Dispatcher::read_records(const std::stop_token& stop) {
         return record.id > position && should_deliver(channel.subscription, record);
       };
       if (is_refresh_only(channel.subscription.receiver_type)) {
-        for (const AuditRecord& record : changes.records | std::views::filter(is_new)) channel.refresh_id = record.id;
+        for (const AuditRecord& record : changes.records | std::views::filter(is_new))
+          channel.refresh_id = record.id;
       }
       if (channel.has_pending || channel.active_run.valid()) continue;  // a running thread reports its own position
       channel.has_pending = std::ranges::any_of(changes.records, is_new);
