@@ -41,11 +41,12 @@ export function Evidence({ change }: { change: Change }) {
           <b>{t("restart_keys")}</b> <bdi className="mono">{restartKeys.join(", ")}</bdi>
         </Text>
       )}
-      {requests.length > 0 ? (
+      {requests.length > 0 && (
         <Suspense fallback={<Skeleton h={257} />}>
           <ErrorRateChart windows={requests} />
         </Suspense>
-      ) : (
+      )}
+      {requests.length === 0 && counts.length > 0 && (
         <Text size="sm" c="dimmed">
           {t("no_requests")}{" "}
           <Anchor
