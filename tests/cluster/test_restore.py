@@ -143,6 +143,8 @@ def test_nodes_that_are_restored_from_different_backups_do_not_serve(make_cluste
         node.signal(signal.SIGTERM)
         node.wait_for_exit()
 
-    restore_nodes(command, cluster, files[3], cluster.nodes, tmp_path)
+    since.write_text(json.dumps(command.json("backup", "compare", files[3], "--data-dir", cluster[3].data)))
+    for number in cluster.nodes:
+        restore(command, cluster, number, files[3], "--since", since, "--replace")
     start(cluster)
     assert publish(cluster, 1, "after the repeated restore")
