@@ -67,7 +67,9 @@ class Operator:
         return self.shop.json("deploy", "monitoring", "query", expression)["series"]
 
     def leader(self):
-        [series] = wait_until(lambda: self.query('config_center_raft_role{role="leader"} == 1'), "there is a leader")
+        """Nodes are scraped at different moments, so Prometheus can show two leaders after a handover."""
+        leaders = 'config_center_raft_role{role="leader"} == 1'
+        [series] = wait_until(lambda: self.query(f"{leaders} and on() count({leaders}) == 1"), "there is one leader")
         return series["labels"]["host"]
 
     def substitute(self, command):
