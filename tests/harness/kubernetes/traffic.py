@@ -114,6 +114,11 @@ class Traffic:
     def check_nothing_lost(self, release, pods=None):
         for pod in pods or release.pods:
             client = Client(release.node(pod), self.token, validate=False)
+            # A new pod is ready before it reaches the leader, because DNS can still give the addresses of old pods.
+            eventually(
+                lambda client=client: client.get(releases_path(APP), query={"consistency": "strong"}).status != 503,
+                f"{pod} reaches the leader",
+            )
             for address, changes in self.acknowledged.items():
                 stored = {
                     item["sha256"] for item in client.items(releases_path(address), limit=1000, consistency="strong")
