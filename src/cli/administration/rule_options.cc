@@ -13,6 +13,17 @@
 #include "model/weakened_rules.h"
 
 namespace cc::cli {
+namespace {
+
+// The server never shows a guard's whole URL or its token, so a client cannot tell whether they change.
+Environment without_guard_addresses(Environment rules) {
+  if (!rules.steps) return rules;
+  for (Guard& guard : rules.steps->guards)
+    guard = {.query = guard.query, .stop_on_failure = guard.stop_on_failure};
+  return rules;
+}
+
+}  // namespace
 
 void add_change_rule_options(CLI::App& command, ChangeRuleOptions& options) {
   command
@@ -60,7 +71,8 @@ Result<> confirm_if_rules_weakened(Session& session, const Environment& before, 
                           .freezes = update.freezes.value_or(before.freezes),
                           .steps = update.steps ? update.steps->value : before.steps,
                           .exempt_applications = update.exempt_applications.value_or(before.exempt_applications)};
-  const std::vector<std::string> rules = find_weakened_rules(before, after, SystemClock().wall_time());
+  const std::vector<std::string> rules =
+      find_weakened_rules(without_guard_addresses(before), without_guard_addresses(after), SystemClock().wall_time());
   if (rules.empty() || !is_stdin_tty()) return {};
   return session.confirm(tr("Really weaken the rules of {} ({})?", before.name, format_list(rules)));
 }
