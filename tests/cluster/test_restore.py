@@ -7,7 +7,7 @@ import signal
 from harness.client import Client, log_in
 from harness.cluster.cluster import SECRETS
 from harness.cluster.publishing import publish
-from harness.cluster.restore import restore, restore_command, restore_nodes, start
+from harness.cluster.restore import restore, restore_command, restore_nodes, restore_stopped_nodes, start
 from harness.command import Command
 from harness.encryption import wait_until_keys_retired
 from harness.errors import has_reason
@@ -131,10 +131,13 @@ def test_nodes_that_are_restored_from_different_backups_do_not_serve(make_cluste
         command("backup", "create", files[number], "--data-dir", cluster[number].data)
     for node in cluster:
         node.stop()
-    since = tmp_path / "since.json"
+
+    def restore_from(file, numbers):
+        comparison = command.json("backup", "compare", file, "--data-dir", cluster[3].data)
+        restore_stopped_nodes(command, cluster, file, numbers, comparison, tmp_path)
+
     for number, file in files.items():
-        since.write_text(json.dumps(command.json("backup", "compare", file, "--data-dir", cluster[3].data)))
-        restore(command, cluster, number, file, "--since", since, "--replace")
+        restore_from(file, [number])
     for node in cluster:
         node.start(wait=False)
     wait_until(lambda: any(node.process.poll() for node in cluster), "a node gives up")
@@ -143,8 +146,6 @@ def test_nodes_that_are_restored_from_different_backups_do_not_serve(make_cluste
         node.signal(signal.SIGTERM)
         node.wait_for_exit()
 
-    since.write_text(json.dumps(command.json("backup", "compare", files[3], "--data-dir", cluster[3].data)))
-    for number in cluster.nodes:
-        restore(command, cluster, number, files[3], "--since", since, "--replace")
+    restore_from(files[3], cluster.nodes)
     start(cluster)
     assert publish(cluster, 1, "after the repeated restore")

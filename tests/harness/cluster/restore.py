@@ -41,8 +41,13 @@ def restore_nodes(command, cluster, file, numbers, tmp_path):
     for number in cluster.nodes:
         cluster[number].stop()
     comparisons = [command.json("backup", "compare", file, "--data-dir", node.data) for node in cluster]
+    return restore_stopped_nodes(command, cluster, file, numbers, latest_comparison(comparisons), tmp_path)
+
+
+def restore_stopped_nodes(command, cluster, file, numbers, comparison, tmp_path):
+    """Restores these nodes with one result of `backup compare`; the revisions that they will be at."""
     since = tmp_path / "since.json"
-    since.write_text(json.dumps(latest_comparison(comparisons)))
+    since.write_text(json.dumps(comparison))
     return {
         restore(command, cluster, number, file, "--since", since, "--replace")["restored_revision"]
         for number in numbers
