@@ -9,20 +9,22 @@ import threading
 import pytest
 
 from harness.accounts import make_key
+from harness.backups import back_up
 from harness.changes import CHANGES, read, start_gray
-from harness.client import Client
+from harness.client import Client, log_in
 from harness.command import Command
 from harness.node import Node, wait_until
 from harness.receivers import WebhookReceiver
 
 pytestmark = [pytest.mark.ci, pytest.mark.long]
+ENCRYPTION_KEY = "an encryption key that is long enough"
 STEPS = {"percents": [100], "interval": "1s", "bake_time": "1h"}
 OLD, NEW = "pool: 1\nport: 80\npassword: first-one\n", "pool: 2\nport: 80\npassword: first-one\n"
 
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory):
-    settings = {"notifications_receivers": "any", "security_encryption_key": "an encryption key that is long enough"}
+    settings = {"notifications_receivers": "any", "security_encryption_key": ENCRYPTION_KEY}
     node = Node(tmp_path_factory.mktemp("baking"), **settings).start()
     yield node
     node.stop()
@@ -126,6 +128,17 @@ def test_the_outcome_says_what_it_rests_on_and_baking_ends_by_itself(shop, admin
     change = shop.wait_for(number, lambda change: "baking_until" not in change, "baking ends")
     assert (change["state"], change["evidence"]["restart_keys"]) == ("published", ["port"])
     assert admin.items(CHANGES, application=shop.name, state="baking") == []
+
+
+def test_a_restore_ends_baking_because_a_rollback_may_be_its_reason(shop, node, make_node, tmp_path):
+    number = shop.publish()
+    command = Command(tmp_path / "home", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=ENCRYPTION_KEY)
+    backup = back_up(command, node, tmp_path / "backups")
+    assert "baking_until" in read(shop.admin, number)
+    restored = make_node(start=False, name="restored", security_encryption_key=ENCRYPTION_KEY)
+    command("backup", "restore", backup["file"], "--data-dir", restored.data, "--yes")
+    change = read(log_in(restored.start()), number)
+    assert change["state"] == "published" and "baking_until" not in change
 
 
 def test_late_harm_is_rolled_back_in_a_freeze_and_the_pipeline_reports_it(
