@@ -53,5 +53,5 @@ cc_fuzz(fuzz_sequences MUTATIONS 12 LINK checked_node cc_base_testing yaml-cpp)
 
 cc_test(fuzz/api_seeds fuzz ci COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/generate_api_seeds.py --check)
 
-add_executable(dies_replay dies.cc)  # for tests/integration/test_fuzz_replay.py
+add_executable(dies_replay dies.cc ${CC_SANITIZER_OBJECT})  # for tests/integration/test_fuzz_replay.py
 target_link_libraries(dies_replay PRIVATE fuzz_replay_main cc_warnings)
