@@ -135,8 +135,7 @@ Result<ImportedConfigs> read_apollo_server(const SourceOptions& options) {
   TRY(const http::ClientResponse portal, server.send("GET", "/openapi/v1/apps"));
   if (portal.status == 401 || portal.status == 403 || portal.status == 302)
     return fail(server.response_error("/openapi/v1/apps", portal, errors::ApolloAccessAdvice{}));
-  boost::system::error_code parse_error;
-  const json::value applications = json::parse(portal.body, parse_error);
+  const json::value applications = parse_json_or_null(portal.body);
   if (portal.status != 200 || !applications.is_array()) return read_admin_service(options);
   return OpenApiReader(std::move(server), options).read(applications.get_array());
 }

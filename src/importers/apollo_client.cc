@@ -22,8 +22,7 @@ constexpr std::size_t kApolloPageSize = 200;
 
 // The member is {"a":"1"}, or this object as a string.
 json::value parse_configurations(const json::value& release) {
-  boost::system::error_code parse_error;
-  return json::parse(string_field(release, "configurations"), parse_error);
+  return parse_json_or_null(string_field(release, "configurations"));
 }
 
 // requires: check_release() has accepted it

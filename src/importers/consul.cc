@@ -45,9 +45,8 @@ Result<std::vector<KvPair>> parse_kv_pairs(const json::value& entries, std::stri
 Result<std::vector<KvPair>> parse_kv_export(const std::vector<ZipEntry>& files) {
   std::vector<KvPair> out;
   for (const ZipEntry& file : files) {
-    boost::system::error_code parse_error;
-    const json::value entries = json::parse(file.content, parse_error);
-    if (parse_error || !entries.is_array()) {
+    const json::value entries = parse_json_or_null(file.content);
+    if (!entries.is_array()) {
       return fail(errors::NotConsulExport{.file = file.name});
     }
     TRY(std::vector<KvPair> pairs, parse_kv_pairs(entries, "key", "value"));

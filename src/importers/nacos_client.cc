@@ -86,8 +86,7 @@ std::string undecrypted_data_key(const json::value& detail) {
 }
 
 bool has_content(const json::value& object) {
-  const json::value* const content = object.is_object() ? object.get_object().if_contains("content") : nullptr;
-  return content != nullptr && content->is_string();
+  return member_or_null(object, "content").is_string();
 }
 
 // Returns the rows of a config's history, latest first. `query` comes from nacos_query().
@@ -147,8 +146,7 @@ class NacosConfigReader {
     } else {
       TRY(const std::optional<std::string> text, client_.try_get(target, kNacosLoginAdvice));
       if (!text || text->empty()) return detail;
-      boost::system::error_code parse_error;
-      detail = json::parse(*text, parse_error);
+      detail = parse_json_or_null(*text);
     }
     if (string_field(detail, "dataId") == nacos_data_id(config_) && has_content(detail)) return detail;
     return fail(errors::NacosDetailsMissing{.name = config_.source_name});
@@ -189,8 +187,7 @@ class NacosConfigReader {
         TRY(const json::value detail, fetch_history_detail(row));
         if (!detail.is_null() && !has_content(detail))
           return fail(errors::ImportResponseUnexpected{.url = client_.base_path() + "/cs/history"});
-        boost::system::error_code parse_error;
-        const json::value extension = json::parse(string_field(detail, "extInfo"), parse_error);
+        const json::value extension = parse_json_or_null(string_field(detail, "extInfo"));
         ThirdPartyRelease release = before.value_or(ThirdPartyRelease{.author = string_field(extension, "src_user")});
         release.content = string_field(detail, "content");
         release.encrypted_data_key = undecrypted_data_key(detail);
@@ -209,8 +206,7 @@ class NacosConfigReader {
   Result<> read_beta(std::vector<SourceGrayRelease>& grays) {
     TRY(const json::value found,
         fetch_nacos_json(client_, path("/v1/cs/configs?beta=true&", "/v3/admin/cs/config/beta?")));
-    boost::system::error_code parse_error;
-    const std::string ips = is_v3_ ? string_field(json::parse(string_field(found, "grayRule"), parse_error), "expr")
+    const std::string ips = is_v3_ ? string_field(parse_json_or_null(string_field(found, "grayRule")), "expr")
                                    : string_field(found, "betaIps");
     SourceGrayRelease beta{.name = "beta", .content = string_field(found, "content")};
     for (const std::string_view entry : split(ips, ',')) {
@@ -265,8 +261,7 @@ Result<SourceClient> connect_to_nacos(const SourceOptions& options) {
     TRY(const http::ClientResponse response,
         server.send("POST", path, form, {{"Content-Type", "application/x-www-form-urlencoded"}}));
     if (response.status == 404 || response.status == 405 || response.status == 501) continue;
-    boost::system::error_code parse_error;
-    const std::string token = string_field(json::parse(response.body, parse_error), "accessToken");
+    const std::string token = string_field(parse_json_or_null(response.body), "accessToken");
     if (response.status != 200 || token.empty()) {
       Error error = server.response_error(path, response, errors::NacosAccessAdvice{});
       if (response.status == 500) error = std::move(error).with_advice(errors::NacosWrongPasswordAdvice{});
@@ -371,8 +366,7 @@ Result<bool> NacosClient::allows_anonymous_read(const NacosConfigId& config_id) 
   if (response.status == 401 || response.status == 403) return false;
   if (response.status == 404 && !is_v3_) return true;
   if (response.status != 200) return fail(anonymous_client_.response_error(path, response, {}));
-  boost::system::error_code parse_error;
-  const std::string code = string_field(json::parse(response.body, parse_error), "code");
+  const std::string code = string_field(parse_json_or_null(response.body), "code");
   return !is_v3_ || code == "0" || code == kNacosNotFoundCode;
 }
 

@@ -142,6 +142,17 @@ Result<> read_in_parallel(const SourceClient& client, std::size_t count,
   return parallel_for(count, [&](std::size_t index, std::size_t thread) { return read(connections[thread], index); });
 }
 
+json::value parse_json_or_null(std::string_view text) {
+  boost::system::error_code parse_error;
+  return json::parse(text, parse_error);
+}
+
+const json::value& member_or_null(const json::value& object, std::string_view member) {
+  static const json::value kNull;
+  const json::value* const value = object.is_object() ? object.get_object().if_contains(member) : nullptr;
+  return value != nullptr ? *value : kNull;
+}
+
 Timestamp time_field(const json::value& object, std::string_view member) {
   constexpr std::uint64_t kYear3000 = 32'503'680'000'000;
   const std::string text = string_field(object, member);
@@ -159,9 +170,9 @@ Timestamp time_field(const json::value& object, std::string_view member) {
 }
 
 std::string string_field(const json::value& object, std::string_view member) {
-  const json::value* const value = object.is_object() ? object.get_object().if_contains(member) : nullptr;
-  if (value == nullptr || value->is_null()) return {};
-  return value->is_string() ? std::string(value->get_string()) : json::serialize(*value);
+  const json::value& value = member_or_null(object, member);
+  if (value.is_null()) return {};
+  return value.is_string() ? std::string(value.get_string()) : json::serialize(value);
 }
 
 const json::array& array_or_empty(const json::value& value) {
@@ -169,8 +180,7 @@ const json::array& array_or_empty(const json::value& value) {
 }
 
 const json::array& array_or_empty(const json::value& object, std::string_view member) {
-  const json::value* const value = object.is_object() ? object.get_object().if_contains(member) : nullptr;
-  return value != nullptr ? array_or_empty(*value) : kEmptyArray;
+  return array_or_empty(member_or_null(object, member));
 }
 
 bool bool_field(const json::value& object, std::string_view member, std::string_view fallback_member) {

@@ -71,7 +71,9 @@ std::vector<SourceClient> clone_per_thread(const SourceClient& client);
 Result<> read_in_parallel(const SourceClient& client, std::size_t count,
                           const std::function<Result<>(SourceClient&, std::size_t)>& read);
 
+boost::json::value parse_json_or_null(std::string_view text);
 // Members of a JSON object. Empty if they are missing or have another type.
+const boost::json::value& member_or_null(const boost::json::value& object, std::string_view member);
 std::string string_field(const boost::json::value& object, std::string_view member);
 const boost::json::array& array_or_empty(const boost::json::value& object, std::string_view member);
 const boost::json::array& array_or_empty(const boost::json::value& value);

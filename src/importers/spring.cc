@@ -70,10 +70,10 @@ std::string property_source_file(std::string_view source, std::string_view appli
 // The properties in the server's response, for a source without a readable file.
 std::string render_property_source(const json::value& source) {
   std::string out;
-  const json::value* const properties = source.is_object() ? source.get_object().if_contains("source") : nullptr;
-  if (properties == nullptr || !properties->is_object()) return out;
-  for (const auto& [key, value] : properties->get_object())
-    out += format_property_line(key, string_field(*properties, key));
+  const json::value& properties = member_or_null(source, "source");
+  if (!properties.is_object()) return out;
+  for (const auto& [key, value] : properties.get_object())
+    out += format_property_line(key, string_field(properties, key));
   return out;
 }
 

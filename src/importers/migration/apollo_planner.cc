@@ -43,8 +43,7 @@ Result<SourceClient> log_in_to_portal(const SourceOptions& options, json::value&
   TRY(SourceClient portal, SourceClient::create(options.url, options.ca_file));
   portal.add_header("Authorization", "Basic " + to_base64(options.user + ":" + options.password));
   TRY(const http::ClientResponse response, portal.send("GET", "/system-info"));
-  boost::system::error_code parse_error;
-  system = json::parse(response.body, parse_error);
+  system = parse_json_or_null(response.body);
   if (response.status != 200 || array_or_empty(system, "environments").empty())
     return fail(errors::ApolloPortalRefused{.url = options.url, .status = response.status});
   // With a session, the portal does not hash the password for each request.

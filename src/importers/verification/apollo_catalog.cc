@@ -14,8 +14,6 @@ namespace cc::verification {
 namespace {
 
 namespace json = boost::json;
-using importers::array_or_empty;
-using importers::string_field;
 
 constexpr auto kAdminAdvice = errors::ApolloAccessAdvice{};
 constexpr std::size_t kAdminPageSize = 500;

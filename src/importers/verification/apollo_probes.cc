@@ -121,7 +121,7 @@ std::function<ObservedContent()> make_expected_content(const std::vector<ApolloR
         keys[key] = value;
     }
     if (format == ResponseFormat::text)
-      return {.exists = keys.contains("content"), .text = importers::string_field(keys, "content")};
+      return {.exists = keys.contains("content"), .text = string_field(keys, "content")};
     return format == ResponseFormat::properties ? content_from_properties(keys) : content_from_key_values(keys);
   };
 }

@@ -17,8 +17,6 @@ namespace cc::verification {
 namespace {
 
 namespace json = boost::json;
-using importers::array_or_empty;
-using importers::string_field;
 
 // The suffix of `source_name` for a config that combines a directory's keys as properties.
 constexpr std::string_view kMergedKeysSuffix = "…";

@@ -11,14 +11,11 @@
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/properties_text.h"
-#include "importers/source_client.h"
 
 namespace cc::verification {
 namespace {
 
 namespace json = boost::json;
-using importers::array_or_empty;
-using importers::string_field;
 
 // "hosts" for "hosts[1].name", and for "hosts".
 std::string_view strip_list_index(std::string_view key) {
@@ -132,17 +129,6 @@ std::optional<std::string> first_moved_key(const ObservedContent& expected, cons
 }
 
 }  // namespace
-
-json::value parse_json_or_null(std::string_view text) {
-  boost::system::error_code parse_error;
-  return json::parse(text, parse_error);
-}
-
-const json::value& member_or_null(const json::value& object, std::string_view member) {
-  static const json::value kNull;
-  const json::value* const value = object.is_object() ? object.get_object().if_contains(member) : nullptr;
-  return value != nullptr ? *value : kNull;
-}
 
 ObservedContent content_from_key_values(const json::object& key_values) {
   ObservedContent content{.exists = true};

@@ -11,10 +11,16 @@
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 
+#include "importers/source_client.h"
 #include "importers/verification/finding.h"
 #include "net/http/client/client.h"
 
 namespace cc::verification {
+
+using importers::array_or_empty;
+using importers::member_or_null;
+using importers::parse_json_or_null;
+using importers::string_field;
 
 struct ObservedContent {
   bool exists = false;
@@ -44,8 +50,5 @@ ObservedContent content_from_properties(const boost::json::object& key_values);
 
 // Returns one finding per difference. The caller fills in the subject and the other members that identify the probe.
 std::vector<Finding> compare_contents(const ObservedContent& expected, const ObservedContent& actual);
-
-boost::json::value parse_json_or_null(std::string_view text);
-const boost::json::value& member_or_null(const boost::json::value& object, std::string_view member);
 
 }  // namespace cc::verification

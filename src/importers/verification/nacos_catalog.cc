@@ -16,8 +16,6 @@ namespace cc::verification {
 namespace {
 
 namespace json = boost::json;
-using importers::array_or_empty;
-using importers::string_field;
 
 constexpr auto kLoginAdvice = errors::NacosLoginAdvice{};
 constexpr std::size_t kListPageSize = 500;  // the largest page of a history

@@ -160,10 +160,9 @@ class NacosProbePlanner {
   Result<> expect_decrypted(SourceClient& admin, const NacosConfigName& name, Probe& probe) const {
     TRY(const boost::json::value response, admin.get_json("/v3/admin/cs/config?" + catalog_.v3_query_string(name)));
     const boost::json::value details = member_or_null(response, "data");
-    ObservedContent content{.exists = true,
-                            .text = importers::string_field(details, "content"),
-                            .config_type = importers::string_field(details, "type")};
-    if (md5_hex(content.text) != importers::string_field(details, "md5"))
+    ObservedContent content{
+        .exists = true, .text = string_field(details, "content"), .config_type = string_field(details, "type")};
+    if (md5_hex(content.text) != string_field(details, "md5"))
       probe.expected_content = [expected = std::move(content)] { return expected; };
     return {};
   }
@@ -212,7 +211,7 @@ class NacosProbePlanner {
         .headers = {{"Content-Type", "application/x-www-form-urlencoded"}},
         .body = fmt::format("username={}&password={}", percent_encode(name), percent_encode(password))};
     TRY(const http::ClientResponse response, send_to_target(login));
-    const std::string token = importers::string_field(parse_json_or_null(response.body), "accessToken");
+    const std::string token = string_field(parse_json_or_null(response.body), "accessToken");
     if (token.empty()) {
       plan_.findings.push_back({.subject = login.target, .kind = Finding::Kind::credential_denied, .detail = user});
       return {};
