@@ -1,6 +1,5 @@
 #include "importers/migration/mapping_migrator.h"
 
-#include <map>
 #include <utility>
 
 #include "base/text/text.h"
@@ -12,7 +11,7 @@ namespace cc::importers {
 
 // The value of a mapping's mark is its target.
 MappingMigrator::MappingMigrator(MigrationContext& context) : context_(context) {
-  std::map<std::string, NameMappingEntry> result;  // by mark
+  std::vector<NameMappingEntry> result;  // the last entry for a name wins
   for (const NameMappingEntry& mapping : context.inventory.mappings.list()) {
     const std::string mark = mapping_mark(mapping);
     const bool was_dropped = mapping.kind == NameMappingKind::nacos_group &&
@@ -23,25 +22,21 @@ MappingMigrator::MappingMigrator(MigrationContext& context) : context_(context) 
       continue;
     }
     if (was_dropped) context.report.notes.add(errors::MigrationMappingsDropped{}, mapping.name);
-    result.emplace(mark, mapping);
+    result.push_back(mapping);
   }
   for (const NameMappingEntry& mapping : importers::planned_mappings(context.plan)) {
     const std::string mark = mapping_mark(mapping), last = context.marks.get(mark);
     // check_collisions() has found another migration's mapping to be the same. That of a group gets both marks.
     if (mapping.kind != NameMappingKind::nacos_group && !context.marks.find_foreign_owner(mark).empty()) continue;
-    const std::string current_target = result.contains(mark) ? result[mark].target : mapping.name;
+    const std::string current_target = context.inventory.mappings.resolve(mapping.kind, mapping.name);
     if (current_target != mapping.target && !last.empty() && last != current_target && !context.options.force) {
       context.record_local_modification(mark);
       continue;
     }
     changes_.push_back({mapping, current_target});
-    result[mark] = mapping;
+    result.push_back(mapping);
   }
-  std::vector<NameMappingEntry> mappings;
-  mappings.reserve(result.size());
-  for (const auto& [mark, mapping] : result)
-    mappings.push_back(mapping);
-  planned_ = NameMappings(mappings);
+  planned_ = NameMappings(result);
 }
 
 Result<> MappingMigrator::check_conflicts(const EnvironmentMigration& environment) const {

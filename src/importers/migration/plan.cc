@@ -1,6 +1,7 @@
 #include "importers/migration/plan.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include <boost/json.hpp>
@@ -357,13 +358,8 @@ std::vector<NameMappingEntry> planned_mappings(const MigrationPlan& plan) {
 }
 
 NameMappings merge_planned_mappings(const MigrationPlan& plan, const NameMappings& existing) {
-  std::vector<NameMappingEntry> mappings = planned_mappings(plan);
-  std::set<std::pair<NameMappingKind, std::string>> planned;
-  for (const NameMappingEntry& item : mappings)
-    planned.emplace(item.kind, item.name);
-  for (const NameMappingEntry& item : existing.list()) {
-    if (!planned.contains({item.kind, item.name})) mappings.push_back(item);
-  }
+  std::vector<NameMappingEntry> mappings = existing.list();
+  std::ranges::move(planned_mappings(plan), std::back_inserter(mappings));  // the last entry for a name wins
   return NameMappings(mappings);
 }
 
