@@ -20,11 +20,6 @@ namespace {
 
 namespace json = boost::json;
 
-bool is_application_selected(const SourceOptions& options, std::string_view application) {
-  return options.applications.empty() ||
-         std::ranges::find(options.applications, application) != options.applications.end();
-}
-
 // For unselected applications, only public namespaces are kept, because the selected ones may read them.
 Result<ImportedConfigs> read_admin_service(const SourceOptions& options) {
   TRY(ApolloClient server, ApolloClient::connect(options));
@@ -32,8 +27,7 @@ Result<ImportedConfigs> read_admin_service(const SourceOptions& options) {
   ImportedConfigs result;
   result.configs = to_source_configs(applications, options.target.shared_application);
   std::erase_if(result.configs, [&](const SourceConfig& config) {
-    return config.application != options.target.shared_application &&
-           !is_application_selected(options, config.application);
+    return config.application != options.target.shared_application && !options.selects_application(config.application);
   });
   TRYV(server.fetch_configs(result.configs, [&](const SourceConfig&) { return options.include_history; }));
   return result;
@@ -87,7 +81,7 @@ class OpenApiReader {
     TRY(const json::value namespaces, get(base));
     for (const json::value& entry : array_or_empty(namespaces)) {
       const ApolloNamespace ns = parse_apollo_namespace(cluster, string_field(entry, "namespaceName"), entry);
-      if (!ns.is_public && !is_application_selected(options_, application)) continue;
+      if (!ns.is_public && !options_.selects_application(application)) continue;
       if (ns.is_public) holders_[ns.name].insert(application);
       std::vector<ApolloItem> items;
       for (const json::value& item : array_or_empty(entry, "items"))
@@ -109,7 +103,7 @@ class OpenApiReader {
     for (const auto& [name, applications] : holders_) {
       if (applications.size() < 2) continue;
       if (std::ranges::any_of(applications, [&](const std::string& application) {
-            return is_application_selected(options_, application);
+            return options_.selects_application(application);
           })) {
         return fail(errors::ApolloNamespaceAmbiguous{
             .name = escape_unprintable(name),

@@ -117,10 +117,8 @@ Result<NacosNamespace> select_namespace(NacosClient& server, const SourceOptions
 }
 
 Result<> select_groups(const SourceOptions& options, const NameMappings& mappings, ImportedConfigs& result) {
-  std::erase_if(result.configs, [&](const SourceConfig& config) {
-    return !options.applications.empty() &&
-           std::ranges::find(options.applications, nacos_group(config)) == options.applications.end();
-  });
+  std::erase_if(result.configs,
+                [&](const SourceConfig& config) { return !options.selects_application(nacos_group(config)); });
   if (options.target.application.empty()) return {};
   return filter_groups_by_application(options.target.application, mappings, result.configs, result.notes);
 }

@@ -30,23 +30,18 @@ std::string format_name_list(const std::set<std::string>& names) {
   return fmt::format("{}{}", fmt::join(listed, ", "), more);
 }
 
-// Returns `requested` if some config has that value of `member`, or else the only value that occurs.
-Result<std::string> select_field_value(const std::vector<SourceConfig>& configs, std::string SourceConfig::* member,
-                                       const std::string& requested, const LocalizedMessage& subject) {
+// Keeps the configs whose `member` is `requested`. If only one other value occurs, renames that.
+Result<> filter_and_rename(std::vector<SourceConfig>& configs, std::string SourceConfig::* member,
+                           const std::string& requested, const LocalizedMessage& subject) {
   std::set<std::string> existing;
   for (const SourceConfig& config : configs)
     existing.insert(config.*member);
-  if (existing.contains(requested)) return requested;
-  if (existing.size() == 1) return *existing.begin();
-  return fail(errors::ImportSourceAmbiguous{
-      .what = subject, .names = format_name_list(existing), .name = escape_unprintable(requested)});
-}
-
-Result<> filter_and_rename(std::vector<SourceConfig>& configs, std::string SourceConfig::* member,
-                           const std::string& requested, const LocalizedMessage& subject) {
-  if (configs.empty()) return {};
-  TRY(const std::string selected, select_field_value(configs, member, requested, subject));
-  std::erase_if(configs, [&](const SourceConfig& config) { return config.*member != selected; });
+  if (existing.size() > 1 && !existing.contains(requested)) {
+    return fail(errors::ImportSourceAmbiguous{
+        .what = subject, .names = format_name_list(existing), .name = escape_unprintable(requested)});
+  }
+  if (existing.size() > 1)
+    std::erase_if(configs, [&](const SourceConfig& config) { return config.*member != requested; });
   for (SourceConfig& config : configs)
     config.*member = requested;
   return {};
@@ -64,6 +59,10 @@ bool matches_any_pattern(const std::string& path, const std::vector<std::string>
     return ::fnmatch(pattern.c_str(), path.c_str(), 0) == 0 ||
            ::fnmatch(pattern.c_str(), path.substr(path.rfind('/') + 1).c_str(), 0) == 0;
   });
+}
+
+bool SourceOptions::selects_application(std::string_view name) const {
+  return applications.empty() || std::ranges::find(applications, name) != applications.end();
 }
 
 bool ThirdPartySource::is_selected(const std::string& source_name, const std::string& target_name) const {
@@ -136,13 +135,13 @@ Result<ImportedConfigs> read_source_configs(SourceKind kind, const SourceOptions
                                                  : read_spring_configs;
   TRY(ImportedConfigs imported, read(options, std::move(files)));
   // The reader of Nacos has applied both the selection and the target.
-  if (!options.applications.empty() && kind != SourceKind::nacos) {
+  if (kind != SourceKind::nacos) {
     std::erase_if(imported.configs, [&](const SourceConfig& config) {
       return config.application != options.target.shared_application &&
-             std::ranges::find(options.applications, config.application) == options.applications.end();
+             !options.selects_application(config.application);
     });
+    TRYV(restrict_to_target(imported, options.target));
   }
-  if (kind != SourceKind::nacos) TRYV(restrict_to_target(imported, options.target));
   std::ranges::sort(imported.configs, {}, &SourceConfig::path);
   return imported;
 }

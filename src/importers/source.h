@@ -43,6 +43,8 @@ struct SourceOptions {
   std::string user, password, token;                // All empty for anonymous access.
   std::string ca_file;                              // PEM. Defaults to the system's CA certificates.
   bool include_history = false;                     // Apollo and Nacos: also read the earlier releases
+
+  bool selects_application(std::string_view name) const;
 };
 
 // Content for clients that match one of `ips` or `labels`, or for all clients if both are empty.
