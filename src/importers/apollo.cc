@@ -137,8 +137,6 @@ Result<ImportedConfigs> read_apollo_server(const SourceOptions& options) {
 Result<ImportedConfigs> read_apollo_export(const SourceOptions& options, std::vector<ZipEntry> files) {
   ExportManifest manifest;
   ImportTarget target{.environment = options.environment.empty() ? options.target.environment : options.environment,
-                      .application = {},
-                      .cluster = {},
                       .shared_application = options.target.shared_application};
   const std::map<std::string, std::string> owners = find_apollo_public_namespace_owners(files);
   TRY(const std::string product, convert_third_party_export(files, manifest, target));
@@ -149,8 +147,7 @@ Result<ImportedConfigs> read_apollo_export(const SourceOptions& options, std::ve
   for (ZipEntry& file : files) {
     const std::size_t first = file.name.find('/'), second = file.name.find('/', first + 1);
     if (second == std::string::npos) continue;
-    SourceConfig config{.source_name = {},
-                        .application = file.name.substr(0, first),
+    SourceConfig config{.application = file.name.substr(0, first),
                         .cluster = file.name.substr(first + 1, second - first - 1),
                         .name = file.name.substr(second + 1),
                         .content = std::move(file.content),

@@ -75,14 +75,13 @@ bool is_spring_key(std::string_view key) {
 SourceConfig kv_pair_to_config(const KvPair& pair, std::string_view key, const ImportTarget& target) {
   const std::size_t slash = key.find('/');
   const bool has_application = !target.application.empty();
-  SourceConfig config{.source_name = pair.key,
-                      .application = has_application ? target.application : std::string(key.substr(0, slash)),
-                      .cluster = target.cluster.empty() ? kDefaultConfigCluster : target.cluster,
-                      .name = std::string(has_application                   ? key
-                                          : slash == std::string_view::npos ? ""
-                                                                            : key.substr(slash + 1)),
-                      .content = pair.value};
-  return config;
+  return {.source_name = pair.key,
+          .application = has_application ? target.application : std::string(key.substr(0, slash)),
+          .cluster = target.cluster.empty() ? kDefaultConfigCluster : target.cluster,
+          .name = std::string(has_application                   ? key
+                              : slash == std::string_view::npos ? ""
+                                                                : key.substr(slash + 1)),
+          .content = pair.value};
 }
 
 // The format of the document is a setting of the Spring application. YAML parses a document of properties as a single

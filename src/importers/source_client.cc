@@ -122,9 +122,8 @@ Result<> parallel_for(std::size_t count, const std::function<Result<>(std::size_
       });
     }
   }
-  for (const Result<>& result : results) {
-    if (!result) return result;
-  }
+  for (const Result<>& result : results)
+    TRYV(result);
   return {};
 }
 

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
+#include "base/text/replace_all.h"
 #include "base/text/text.h"
 #include "documents/keys/properties_text.h"
 #include "importers/errors.h"
@@ -178,10 +179,7 @@ Result<ImportedConfigs> read_spring_server(const SourceOptions& options) {
 }  // namespace
 
 std::string encode_spring_label(std::string_view label) {
-  std::string out;
-  for (const char c : label)
-    out += c == '/' ? std::string("(_)") : std::string(1, c);
-  return percent_encode(out);
+  return percent_encode(replace_all(label, "/", "(_)"));
 }
 
 Result<SourceClient> connect_to_spring(const std::string& url, const SourceOptions& options) {

@@ -58,11 +58,7 @@ class SpringProbePlanner {
         continue;
       add_config_profile(address.application, address.name);
       if (config.is_imported && address.application != shared_application()) imported_.insert(address.application);
-      target_configs_.push_back({.source_name = {},
-                                 .application = address.application,
-                                 .cluster = address.cluster,
-                                 .name = address.name,
-                                 .content = {}});
+      target_configs_.push_back({.application = address.application, .cluster = address.cluster, .name = address.name});
     }
   }
 
@@ -185,8 +181,6 @@ Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const impor
     if (scope.is_selected(address) && !config.is_imported && scope.source_options.applications.empty() &&
         !allows_anonymous.contains(address.application))
       plan.coverage_gaps[CoverageGap::target_only].insert(address.application);
-  }
-  for (const auto& [address, config] : scope.target_configs) {
     if (allows_anonymous.contains(address.application) ||
         address.application == scope.source_options.target.shared_application)
       add_gray_release_finding(scope, address, plan);
