@@ -75,9 +75,7 @@ Result<> import_environment(Session& session, const SourceFlags& flags, ImportOp
   TRY(const AddressFilter scope, begin_import(session, options));
   const bool has_credential = !flags.user.empty() || !flags.token_file.empty();
   if (has_credential && !options.force) TRYV(importers::check_not_open(connect_importers(session), scope.environment));
-  const SourceSelection selection{options.source_path, options.read_options.include_glob, options.exclude_patterns,
-                                  publishes};
-  TRY(const auto source, read_third_party_source(flags, selection, make_import_target(session, scope)));
+  TRY(const auto source, read_third_party_source(flags, options, make_import_target(session, scope), publishes));
   const std::string migration = name.empty() ? default_migration_name(source.kind, source.options.url) : name;
   options.migration_source = make_migration_source(flags.product, source.imported.source_environment, migration);
   options.target_scope = scope.environment;

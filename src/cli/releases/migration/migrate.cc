@@ -256,8 +256,8 @@ Result<VerificationReport> verify_source(Session& session, MigrateOptions& optio
   TRY(const AddressFilter scope, parse_import_scope(import.target_scope));
   TRYV(validate_verification_flags(options.source, import.source_path));
   TRYV(session.call(contract::kReadEnvironment, {scope.environment}));
-  const SourceSelection selection{import.source_path, import.read_options.include_glob, import.exclude_patterns};
-  TRY(const auto source, read_third_party_source(options.source, selection, make_import_target(session, scope)));
+  TRY(const auto source,
+      read_third_party_source(options.source, import, make_import_target(session, scope), /*with_history=*/false));
   return verify_import(session, options.source, source);
 }
 

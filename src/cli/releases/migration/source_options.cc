@@ -150,9 +150,9 @@ Result<importers::SourceOptions> make_importer_options(const SourceFlags& flags,
   return options;
 }
 
-Result<ThirdPartySource> read_third_party_source(const SourceFlags& flags, const SourceSelection& selection,
-                                                 const ImportTarget& target) {
-  const auto& [location, include_glob, exclude_patterns, with_history] = selection;
+Result<ThirdPartySource> read_third_party_source(const SourceFlags& flags, const ImportOptions& import,
+                                                 const ImportTarget& target, bool with_history) {
+  const std::string &location = import.source_path, &include_glob = import.read_options.include_glob;
   TRY(importers::SourceOptions options, make_importer_options(flags, location, target));
   options.include_history = with_history;
   std::vector<std::string> notes;
@@ -160,7 +160,8 @@ Result<ThirdPartySource> read_third_party_source(const SourceFlags& flags, const
   if (options.url.empty()) {
     TRY(files, read_export(flags, location, notes));
   }
-  ThirdPartySource source{.kind = flags.kind(), .options = std::move(options), .exclude_patterns = exclude_patterns};
+  ThirdPartySource source{
+      .kind = flags.kind(), .options = std::move(options), .exclude_patterns = import.exclude_patterns};
   if (source.kind == SourceKind::nacos || source.kind == SourceKind::consul) source.export_files = files;
   if (!include_glob.empty()) source.include_patterns.push_back(include_glob);
   importers::ImportedConfigs& found = source.imported;

@@ -7,6 +7,7 @@
 
 #include "base/result.h"
 #include "cli/administration/password_option.h"
+#include "cli/releases/transfer/import_options.h"
 #include "documents/import/third_party_export.h"
 #include "importers/source.h"
 
@@ -44,14 +45,8 @@ Result<> load_source_credentials(const SourceFlags& flags, importers::SourceOpti
 Result<importers::SourceOptions> make_importer_options(const SourceFlags& flags, const std::string& location,
                                                        const ImportTarget& target);
 
-struct SourceSelection {
-  std::string location;  // a directory, a file, "-", or the URL of a running server
-  std::string include_pattern{};
-  std::vector<std::string> exclude_patterns{};
-  bool with_history = false;
-};
-// Prints notes to standard error.
-Result<importers::ThirdPartySource> read_third_party_source(const SourceFlags& flags, const SourceSelection& selection,
-                                                            const ImportTarget& target);
+// Reads what `import` selects from a directory, a file, "-", or a running server. Prints notes to standard error.
+Result<importers::ThirdPartySource> read_third_party_source(const SourceFlags& flags, const ImportOptions& import,
+                                                            const ImportTarget& target, bool with_history);
 
 }  // namespace cc::cli
