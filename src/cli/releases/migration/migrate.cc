@@ -124,18 +124,15 @@ Result<> write_plan(Session& session, const MigrateOptions& options) {
 // --- run ---
 
 std::string format_remarks(const importers::Remarks& remarks, bool are_problems) {
-  constexpr std::size_t kMaxReasons = 10, kMaxNames = 5;
+  constexpr std::size_t kMaxReasons = 10;
   std::string out;
   std::size_t count = 0;
   for (const auto& [message, names] : remarks.by_english_text() | std::views::values) {
     if (count++ == kMaxReasons)
       return out + tr("and {} more; -o json lists all\n", remarks.by_english_text().size() - kMaxReasons);
-    std::vector<std::string> sample;
-    std::copy_n(names.begin(), std::min(names.size(), kMaxNames), std::back_inserter(sample));
     const std::string reason = localize_message(message);
-    out += fmt::format("{}\n  {}{}\n", escape_for_terminal(are_problems ? tr("not moved: {}", reason) : reason),
-                       escape_for_terminal(format_list(sample)),
-                       names.size() > kMaxNames ? tr(" and {} more", names.size() - kMaxNames) : "");
+    out += fmt::format("{}\n  {}\n", escape_for_terminal(are_problems ? tr("not moved: {}", reason) : reason),
+                       format_name_sample(names));
   }
   return out;
 }

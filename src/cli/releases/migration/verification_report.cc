@@ -148,13 +148,6 @@ std::string format_cause(const CauseDescription& description,
   return text + "\n";
 }
 
-std::string format_name_sample(const std::set<std::string>& names) {
-  std::vector<std::string> first(std::min(names.size(), kMaxExamplesPerCause));
-  std::copy_n(names.begin(), first.size(), first.begin());
-  return escape_for_terminal(format_list(first)) +
-         (names.size() > first.size() ? tr(" and {} more", names.size() - first.size()) : "");
-}
-
 // The name in JSON, and the sentence.
 std::pair<std::string_view, std::string> describe_limitation(CoverageGap limit, const std::set<std::string>& names) {
   const std::string sample = format_name_sample(names);
@@ -215,6 +208,13 @@ boost::json::object finding_to_json(const verification::Finding& finding, std::s
 }
 
 }  // namespace
+
+std::string format_name_sample(const std::set<std::string>& names) {
+  std::vector<std::string> first(std::min(names.size(), kMaxExamplesPerCause));
+  std::copy_n(names.begin(), first.size(), first.begin());
+  return escape_for_terminal(format_list(first)) +
+         (names.size() > first.size() ? tr(" and {} more", names.size() - first.size()) : "");
+}
 
 VerificationReport build_verification_report(const verification::VerificationResults& results) {
   std::map<std::tuple<bool, verification::ProbeVariant, FindingKind>, std::vector<const verification::Finding*>>
