@@ -24,7 +24,6 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kInitialRetryDelay{1'000};
 constexpr milliseconds kMaxRetryDelay{60'000};
-constexpr milliseconds kNoTimeout{-1};
 constexpr milliseconds kSignalTargetPollInterval{500};
 
 // Exponential backoff between retries.
@@ -84,13 +83,7 @@ class OutputManager {
     return {};
   }
 
-  milliseconds time_until_due() const {
-    SteadyTime due = SteadyTime::max();
-    for (const std::optional<SteadyTime>& deadline : {files_due_, signal_targets_due_, objects_due_})
-      due = std::min(due, deadline.value_or(SteadyTime::max()));
-    if (due == SteadyTime::max()) return kNoTimeout;
-    return std::max(milliseconds(0), std::chrono::ceil<milliseconds>(due - steady_now()));
-  }
+  milliseconds time_until_due() const { return time_until_first({files_due_, signal_targets_due_, objects_due_}); }
   bool is_rolling_out() const { return objects_state_.requeue_at.has_value(); }
   bool is_applied() const {
     return files_ok_ && objects_state_.all_written &&

@@ -12,7 +12,6 @@
 #include "api_client/errors.h"
 #include "base/async/backoff.h"
 #include "base/async/interruptible_sleep.h"
-#include "base/clock.h"
 #include "base/mutex.h"
 #include "base/system/thread_name.h"
 
@@ -40,6 +39,14 @@ void wait_readable(std::vector<int> fds, std::chrono::milliseconds timeout) {
 bool is_readable(int fd) {
   pollfd polled{.fd = fd, .events = POLLIN, .revents = 0};
   return ::poll(&polled, 1, 0) > 0;
+}
+
+std::chrono::milliseconds time_until_first(std::initializer_list<std::optional<SteadyTime>> times) {
+  SteadyTime first = SteadyTime::max();
+  for (const std::optional<SteadyTime>& time : times)
+    first = std::min(first, time.value_or(first));
+  if (first == SteadyTime::max()) return std::chrono::milliseconds(-1);
+  return std::max(std::chrono::milliseconds(0), std::chrono::ceil<std::chrono::milliseconds>(first - steady_now()));
 }
 
 Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vector<std::string>& selectors,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <thread>
@@ -10,6 +11,7 @@
 #include "agent/config_set.h"
 #include "agent/disk_cache.h"
 #include "agent/status_reporter.h"
+#include "base/clock.h"
 #include "base/mutex.h"
 #include "base/system/unique_fd.h"
 
@@ -62,5 +64,7 @@ class ConfigWatcher {
 // Blocks until one of `fds` is readable or `timeout` expires; a negative timeout never does. Ignores entries of -1.
 void wait_readable(std::vector<int> fds, std::chrono::milliseconds timeout);
 bool is_readable(int fd);
+// Returns the timeout with which wait_readable() ends at the earliest of the times that are set.
+std::chrono::milliseconds time_until_first(std::initializer_list<std::optional<SteadyTime>> times);
 
 }  // namespace cc::agent

@@ -33,8 +33,7 @@ using EnvMap = ProgramTrial::EnvMap;
 
 constexpr int kExitNotFound = 127, kExitCannotExecute = 126;  // the exit statuses of a shell
 constexpr std::size_t kMaxRestartKeys = 20;                   // A node keeps no more.
-constexpr milliseconds kForever{-1};
-constexpr milliseconds kGroupPollInterval{20};  // only the end of a child process causes a signal
+constexpr milliseconds kGroupPollInterval{20};                // only the end of a child process causes a signal
 constexpr milliseconds kStartupPollInterval{200};
 constexpr milliseconds kKillTimeout{5'000};  // a process that waits for a device, or is not reaped, survives SIGKILL
 
@@ -241,12 +240,7 @@ class Supervisor {
   }
 
   milliseconds time_until_next_event() const {
-    if (group_.exit_status()) return kGroupPollInterval;
-    std::optional<SteadyTime> next;
-    for (const std::optional<SteadyTime>& due : {change_due_, kill_due_, next_stage_at()})
-      if (due && (!next || *due < *next)) next = due;
-    if (!next) return kForever;
-    return std::max(milliseconds(0), std::chrono::ceil<milliseconds>(*next - steady_now()));
+    return group_.exit_status() ? kGroupPollInterval : time_until_first({change_due_, kill_due_, next_stage_at()});
   }
 
   void handle_signal(const signalfd_siginfo& info) {
