@@ -17,6 +17,7 @@
 
 #include "agent/errors.h"
 #include "base/crypto/crypto.h"
+#include "base/error_json.h"
 #include "base/system/unique_fd.h"
 
 namespace cc::agent {
@@ -34,12 +35,10 @@ std::string hash_identity(std::string_view credential) {
   if (credential.starts_with("ck_")) return sha256_hex(credential);
   const std::size_t first = credential.find('.'), last = credential.rfind('.');
   if (first == last) return "";
-  boost::system::error_code parse_error;
-  const boost::json::value body =
-      boost::json::parse(from_base64url(credential.substr(first + 1, last - first - 1)).value_or(""), parse_error);
-  const boost::json::object* const claims = body.if_object();
-  if (claims == nullptr || !claims->contains("iss") || !claims->contains("sub")) return "";
-  return sha256_hex(boost::json::serialize(claims->at("iss")) + boost::json::serialize(claims->at("sub")));
+  const boost::json::object claims =
+      parse_json_object_or_empty(from_base64url(credential.substr(first + 1, last - first - 1)).value_or(""));
+  if (!claims.contains("iss") || !claims.contains("sub")) return "";
+  return sha256_hex(boost::json::serialize(claims.at("iss")) + boost::json::serialize(claims.at("sub")));
 }
 
 // Checks ownership, so that another user with write access to the directory cannot inject configs.

@@ -11,6 +11,7 @@
 #include "agent/kubernetes/errors.h"
 #include "base/clock.h"
 #include "base/crypto/crypto.h"
+#include "base/error_json.h"
 #include "base/system/file.h"
 #include "base/text/text.h"
 #include "net/http/client/url.h"
@@ -37,15 +38,10 @@ Result<std::string> read_service_account_file(const Path& file) {
   return std::string(trim(*text));
 }
 
-json::value parse_json_or_null(std::string_view text) {
-  boost::system::error_code parse_error;
-  return json::parse(text, parse_error);
-}
-
 std::string token_subject(std::string_view token) {
   const std::vector<std::string_view> parts = split(token, '.');
   if (parts.size() != 3) return "";
-  return get_nested_string(parse_json_or_null(from_base64url(parts[1]).value_or("")), {"sub"});
+  return get_nested_string(parse_json_object_or_empty(from_base64url(parts[1]).value_or("")), {"sub"});
 }
 
 }  // namespace
@@ -115,7 +111,8 @@ Result<json::value> KubernetesClient::send(std::string_view verb, const Resource
   if (connection_error_) return fail(*connection_error_);
   const auto response = client_.send(request);
   if (!response) return fail(connection_error_.emplace(errors::KubernetesNoResponse{.cause = response.error()}));
-  json::value body = parse_json_or_null(response->body);
+  boost::system::error_code parse_error;
+  json::value body = json::parse(response->body, parse_error);
   if (response->status / 100 == 2 && body.is_object()) return body;
   const std::string message = escape_unprintable(get_nested_string(body, {"message"}), kMaxKubernetesMessageBytes);
   // Quotas and admission policies also respond with 403.
