@@ -35,11 +35,7 @@ class AtomicFile {
   ~AtomicFile();  // deletes the new file unless commit() was called
   AtomicFile(AtomicFile&& other) noexcept
       : target_path_(std::move(other.target_path_)), temp_path_(std::exchange(other.temp_path_, Path())) {}
-  AtomicFile& operator=(AtomicFile&& other) noexcept {
-    target_path_.swap(other.target_path_);
-    temp_path_.swap(other.temp_path_);
-    return *this;
-  }
+  AtomicFile& operator=(AtomicFile&&) = delete;
 
   Result<> commit();  // Replaces the target. Call at most once.
 

@@ -80,8 +80,11 @@ Result<CacheEntry> read_cache_entry(const Path& file) {
   }
 }
 
-std::vector<Path> list_cache_files(const Path& directory, std::string_view prefix) {
-  std::vector<std::pair<std::filesystem::file_time_type, Path>> found;
+using TimedFile = std::pair<std::filesystem::file_time_type, Path>;
+
+// The latest comes first.
+std::vector<TimedFile> list_cache_files(const Path& directory, std::string_view prefix) {
+  std::vector<TimedFile> found;
   std::error_code error, ignored;
   for (std::filesystem::directory_iterator it(directory, error), end; !error && it != end; it.increment(error)) {
     const std::string name = it->path().filename().string();
@@ -89,11 +92,7 @@ std::vector<Path> list_cache_files(const Path& directory, std::string_view prefi
       found.emplace_back(it->last_write_time(ignored), it->path());
   }
   std::ranges::sort(found, std::greater{});
-  std::vector<Path> files;
-  files.reserve(found.size());
-  for (auto& [time, file] : found)
-    files.push_back(std::move(file));
-  return files;
+  return found;
 }
 
 }  // namespace
@@ -147,7 +146,7 @@ Result<ConfigSet> DiskCache::load() const {
   if (directory_.empty()) return fail(errors::AgentCopyDisabled{});
   std::optional<ConfigSet> fallback;
   std::set<std::string> timelines;
-  for (const Path& path : list_cache_files(directory_, file_prefix_)) {
+  for (const auto& [written_at, path] : list_cache_files(directory_, file_prefix_)) {
     auto entry = read_cache_entry(path);
     if (!entry && path == file_path()) return fail(std::move(entry).error());
     if (!entry) continue;

@@ -83,22 +83,14 @@ Result<> send_action_request(const Hook& hook, std::chrono::milliseconds timeout
                                          .body = escape_unprintable(response.body, kMaxOutputBytes)});
 }
 
-// Captures the output of a command in a memory file. A pipe would stay open if the command starts a service.
-class CapturedOutput {
- public:
-  int fd() const { return fd_.get(); }
-  // The end of the output, which usually contains the error.
-  std::string tail() const {
-    std::string text(kMaxOutputBytes, '\0');
-    const off_t size = ::lseek(fd(), 0, SEEK_END);
-    const ssize_t count = ::pread(fd(), text.data(), text.size(), std::max<off_t>(0, size - off_t(kMaxOutputBytes)));
-    text.resize(static_cast<std::size_t>(std::max<ssize_t>(0, count)));
-    return std::string(trim(text));
-  }
-
- private:
-  UniqueFd fd_{::memfd_create("output", MFD_CLOEXEC)};
-};
+// Returns the end of a command's output, which usually contains the error.
+std::string read_output_tail(int fd) {
+  std::string text(kMaxOutputBytes, '\0');
+  const off_t size = ::lseek(fd, 0, SEEK_END);
+  const ssize_t count = ::pread(fd, text.data(), text.size(), std::max<off_t>(0, size - off_t(kMaxOutputBytes)));
+  text.resize(static_cast<std::size_t>(std::max<ssize_t>(0, count)));
+  return std::string(trim(text));
+}
 
 Result<pid_t> start_command(const std::vector<std::string>& command, const EnvironmentVariables& variables,
                             int output) {
@@ -180,8 +172,9 @@ bool has_signal_target(const Hook& hook) {
 Result<> run_hook(const Hook& hook, std::chrono::milliseconds timeout, const EnvironmentVariables& variables) {
   if (!hook.url.empty()) return send_action_request(hook, timeout);
   if (hook.signal != 0) return hook.process_name.empty() ? signal_by_pid_file(hook, hook.signal) : signal_by_name(hook);
-  const CapturedOutput output;
-  TRY(const pid_t child, start_command(hook.command, variables, output.fd()));
+  // A pipe would stay open if the command starts a service.
+  const UniqueFd output(::memfd_create("output", MFD_CLOEXEC));
+  TRY(const pid_t child, start_command(hook.command, variables, output.get()));
   const SteadyTime deadline = steady_now() + timeout;
   int status = 0;
   while (::waitpid(child, &status, WNOHANG) == 0) {
@@ -193,7 +186,7 @@ Result<> run_hook(const Hook& hook, std::chrono::milliseconds timeout, const Env
     std::this_thread::sleep_for(kExitPollInterval);
   }
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
-  const std::string output_tail = output.tail();
+  const std::string output_tail = read_output_tail(output.get());
   Error error = WIFEXITED(status) ? Error(errors::CommandExitStatus{.status = WEXITSTATUS(status)})
                                   : Error(errors::CommandEndedBySignal{.signal = signal_name(WTERMSIG(status))});
   if (output_tail.empty()) return fail(std::move(error));

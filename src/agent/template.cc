@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <memory>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -148,8 +147,7 @@ class TemplateContext final : public mustache::basic_context<std::string> {
   // Returns null if there is no such key, unless the parent is a key without a value.
   const data* expand_wildcard(std::string_view pattern) const {
     const std::string_view start = pattern.substr(0, pattern.size() - 1);
-    auto& cached = lists_[std::string(pattern)];
-    if (cached) return cached.get();
+    if (const auto cached = lists_.find(pattern); cached != lists_.end()) return &cached->second;
     mustache::list list;
     for (const auto& [key, value, type] : keys_) {
       if (!key.starts_with(start)) continue;
@@ -160,8 +158,7 @@ class TemplateContext final : public mustache::basic_context<std::string> {
       list.push_back(std::move(entry));
     }
     if (list.empty() && !start.empty() && !by_full_name_.contains(start.substr(0, start.size() - 1))) return nullptr;
-    cached = std::make_unique<data>(list);
-    return cached.get();
+    return &lists_.emplace(pattern, list).first->second;
   }
 
   const FlatKeyValues& keys_;
@@ -169,7 +166,7 @@ class TemplateContext final : public mustache::basic_context<std::string> {
   const data false_{false};
   std::map<std::string, data, std::less<>> by_full_name_;
   std::vector<const data*> section_stack_;  // of the enclosing sections
-  mutable std::map<std::string, std::unique_ptr<data>, std::less<>> lists_;
+  mutable std::map<std::string, data, std::less<>> lists_;
   mutable std::map<std::string, Error> errors_;  // by message
 };
 
