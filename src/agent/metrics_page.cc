@@ -7,7 +7,6 @@
 #include <cstdlib>
 #include <map>
 #include <string>
-#include <utility>
 
 #include "base/text/text.h"
 

@@ -4,7 +4,6 @@
 #include <chrono>
 #include <map>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "agent/atomic_file.h"

@@ -1,7 +1,6 @@
 #include "importers/nacos_client.h"
 
 #include <algorithm>
-#include <cstdint>
 #include <functional>
 #include <limits>
 #include <optional>

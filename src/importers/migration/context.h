@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "base/result.h"
 #include "importers/migration/collisions.h"

@@ -12,7 +12,6 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
-#include "base/text/text.h"
 #include "contract/configs/drafts.h"
 #include "contract/scopes/applications.h"
 #include "importers/migration/errors.h"

@@ -4,7 +4,6 @@
 #include <string>
 #include <utility>
 
-#include "base/text/text.h"
 #include "contract/configs/configs.h"
 #include "contract/scopes/environments.h"
 #include "importers/migration/collisions.h"

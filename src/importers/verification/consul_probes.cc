@@ -1,7 +1,6 @@
 // The keys and values come from Consul's own list. Only their new names come from the import.
 #include <algorithm>
 #include <map>
-#include <optional>
 #include <set>
 #include <utility>
 

@@ -1,7 +1,6 @@
 // Spring's server cannot list anything, so probes are derived from its repository's files and the target's configs.
 #include <algorithm>
 #include <map>
-#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,6 +1,5 @@
 #include "cli/releases/migration/source_options.h"
 
-#include <algorithm>
 #include <cstdlib>
 
 #include <CLI/CLI.hpp>
