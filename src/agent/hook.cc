@@ -43,7 +43,8 @@ Result<> signal_process(pid_t process, int signal) {
 Result<> signal_by_pid_file(const Hook& hook, int signal) {
   TRY(const std::string text, read_file(hook.pid_file));
   const auto process = parse_uint(trim(text), "process");
-  if (!process || *process <= 1) {
+  // A number that pid_t cannot hold could turn negative, and kill() would then signal many processes.
+  if (!process || *process <= 1 || !std::in_range<pid_t>(*process)) {
     return fail(errors::PidFileInvalid{.file = hook.pid_file.string()});
   }
   return signal_process(static_cast<pid_t>(*process), signal);
