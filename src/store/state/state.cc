@@ -335,8 +335,7 @@ Result<ReleasePtr> State::read_config(const std::string& address) {
 Result<std::string> State::read_wrapped_keyring() {
   return catch_sqlite_errors(impl_->file, [&]() -> Result<std::string> {
     if (!impl_->database) TRYV(impl_->open());
-    RowCursor rows = impl_->database->query("SELECT wrapped FROM keyring");
-    return rows.next() ? rows.get_string(0) : std::string();
+    return impl_->database->query_string("SELECT wrapped FROM keyring");
   });
 }
 

@@ -9,13 +9,6 @@
 namespace cc::state {
 namespace {
 
-// The number of the last record that the state has from this journal.
-std::uint64_t journal_position(ApplyContext& context, const std::string& journal) {
-  RowCursor rows = context.db.query("SELECT number FROM journal_position WHERE node = ? AND journal = ?",
-                                    context.command.proposer(), journal);
-  return rows.next() ? rows.get_uint(0) : 0;
-}
-
 void store_audit_record(ApplyContext& context, const log::RecordAudit::Record& record) {
   const bool is_done = record.outcome() == "done";
   const bool is_retained = is_done && record.action() != AuditAction::audit_overflow;
@@ -41,7 +34,11 @@ void store_audit_record(ApplyContext& context, const log::RecordAudit::Record& r
 
 void store_audit_records(ApplyContext& context, const log::RecordAudit& op) {
   const bool is_numbered = !op.journal().empty();
-  std::uint64_t position = is_numbered ? journal_position(context, op.journal()) : 0;
+  std::uint64_t position = 0;  // the number of the last record that the state has from this journal
+  if (is_numbered) {
+    position = context.db.query_uint("SELECT number FROM journal_position WHERE node = ? AND journal = ?",
+                                     context.command.proposer(), op.journal());
+  }
   for (const auto& record : op.records()) {
     if (is_numbered && record.number() <= position) continue;
     position = record.number();

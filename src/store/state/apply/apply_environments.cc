@@ -206,12 +206,9 @@ struct ConfigCount {
 ConfigCount count_with_prefix(Database& db, const std::string& prefix) {
   // '0' is the character after '/'.
   const std::string end = prefix.substr(0, prefix.size() - 1) + "0";
-  ConfigCount counts;
-  RowCursor configs = db.query("SELECT count(*) FROM config WHERE key >= ? AND key < ? AND deleted = 0", prefix, end);
-  if (configs.next()) counts.configs = configs.get_uint(0);
-  RowCursor drafts = db.query("SELECT count(*) FROM draft WHERE key >= ? AND key < ?", prefix, end);
-  if (drafts.next()) counts.drafts = drafts.get_uint(0);
-  return counts;
+  return {
+      .configs = db.query_uint("SELECT count(*) FROM config WHERE key >= ? AND key < ? AND deleted = 0", prefix, end),
+      .drafts = db.query_uint("SELECT count(*) FROM draft WHERE key >= ? AND key < ?", prefix, end)};
 }
 
 Result<> require_empty(const ConfigCount& counts, const LocalizedMessage& scope) {
@@ -233,11 +230,7 @@ Result<> require_no_active_changes(Database& db, const std::string& prefix, cons
 }
 
 std::vector<std::string> list_environment_names(Database& db) {
-  std::vector<std::string> names;
-  RowCursor rows = db.query("SELECT name FROM environment ORDER BY name");
-  while (rows.next())
-    names.push_back(rows.get_string(0));
-  return names;
+  return db.query_column("SELECT name FROM environment ORDER BY name");
 }
 
 std::optional<Environment> find_environment(Database& db, const std::string& name) {
@@ -245,7 +238,7 @@ std::optional<Environment> find_environment(Database& db, const std::string& nam
 }
 
 bool application_exists(Database& db, const std::string& name) {
-  return db.query("SELECT 1 FROM application WHERE name = ?", name).next();
+  return db.has_row("SELECT 1 FROM application WHERE name = ?", name);
 }
 
 // Succeeds if a new application with this name would take over neither the clients nor the history of another one.
@@ -256,10 +249,9 @@ Result<> check_application_name_is_free(ApplyContext& context, const std::string
     return fail(errors::ApplicationNameHasHistory{.name = name});
   // A label creates no application, because anyone who may start a gray release can write one.
   const std::string label = fmt::format(R"("{}{}")", kApplicationLabelPrefix, name);
-  if (context.db
-          .query("SELECT 1 FROM change INDEXED BY change_active WHERE active AND instr(audience || pinned_audience, ?)",
-                 label)
-          .next())
+  if (context.db.has_row(
+          "SELECT 1 FROM change INDEXED BY change_active WHERE active AND instr(audience || pinned_audience, ?)",
+          label))
     return fail(errors::ApplicationNameInAudience{.name = name});
   return {};
 }
@@ -299,10 +291,9 @@ Result<> check_cluster_change_allowed(ApplyContext& context, const std::string& 
                                       const std::string& application, const std::string& name) {
   const bool has_alternative =
       name != "default" &&
-      context.db
-          .query("SELECT 1 FROM cluster WHERE environment = ? AND application = ? AND name NOT IN ('default', ?)",
-                 environment, application, name)
-          .next();
+      context.db.has_row(
+          "SELECT 1 FROM cluster WHERE environment = ? AND application = ? AND name NOT IN ('default', ?)", environment,
+          application, name);
   if (!has_alternative) return {};
   Result<> allowed = check_change_allowed(context, ConfigAddress{environment, application, name, {}});
   if (!allowed && is_missing_approvals_error(allowed.error()))
@@ -405,7 +396,7 @@ std::vector<std::string> find_dangling_references(Database& db) {
 }
 
 Result<> check_environment_exists(ApplyContext& context, const std::string& name) {
-  if (context.db.query("SELECT 1 FROM environment WHERE name = ?", name).next()) return {};
+  if (context.db.has_row("SELECT 1 FROM environment WHERE name = ?", name)) return {};
   const auto existing = list_environment_names(context.db);
   return fail(errors::EnvironmentNotFound{
       .name = name, .names = existing.empty() ? MessageArg(errors::NoEnvironmentsYet{}) : existing});
@@ -413,7 +404,7 @@ Result<> check_environment_exists(ApplyContext& context, const std::string& name
 
 Result<> check_application_name(ApplyContext& context, const std::string& name) {
   if (name.empty() || application_exists(context.db, name)) return {};
-  if (!context.db.query("SELECT 1 FROM application WHERE name = ? COLLATE NOCASE", name).next()) return {};
+  if (!context.db.has_row("SELECT 1 FROM application WHERE name = ? COLLATE NOCASE", name)) return {};
   // Nacos tells such groups apart, so a migration can need both.
   const std::vector<Grant> grants = load_effective_grants(context.db, context.command.actor());
   if (is_granted(context.db, grants, Permission::manage_applications, "", "")) return {};
@@ -428,10 +419,8 @@ void ensure_application(ApplyContext& context, const std::string& name) {
 
 void ensure_application_and_cluster(ApplyContext& context, const std::string& environment,
                                     const std::string& application, const std::string& cluster) {
-  if (context.db
-          .query("SELECT 1 FROM cluster WHERE environment = ? AND application = ? AND name = ?", environment,
-                 application, cluster)
-          .next())
+  if (context.db.has_row("SELECT 1 FROM cluster WHERE environment = ? AND application = ? AND name = ?", environment,
+                         application, cluster))
     return;
   ensure_application(context, application);
   save_record<kClusterTable>(context, new_cluster(context, environment, application, cluster));

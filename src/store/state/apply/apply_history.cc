@@ -16,7 +16,7 @@ namespace {
 
 void purge_ended_change(ApplyContext& context, ChangeNumber number) {
   Database& db = context.db;
-  if (!db.query("SELECT 1 FROM change WHERE number = ? AND " CC_CAN_PURGE_CHANGE, number).next()) return;
+  if (!db.has_row("SELECT 1 FROM change WHERE number = ? AND " CC_CAN_PURGE_CHANGE, number)) return;
   const std::vector<Edit> edits = load_edits(db, number);
   purge_change(db, number);
   // A config that only stopped changes have created has no tombstone, with which its overlay would go.

@@ -53,13 +53,10 @@ Result<StoredUser> require_user(ApplyContext& context, const std::string& name) 
 
 // Another enabled user must keep all permissions. Teams do not count: a directory could empty them.
 Result<> require_other_administrator(ApplyContext& context, const std::string& user) {
-  bool is_admin = false, has_other_admin = false;
-  RowCursor rows = context.db.query(
+  const std::vector<std::string> administrators = context.db.query_column(
       "SELECT g.user FROM role_grant g JOIN user u ON u.name = g.user WHERE g.role = 'admin' AND g.environment = '' "
       "AND g.application = '' AND g.team = '' AND u.disabled = 0");
-  while (rows.next())
-    (rows.get_string_view(0) == user ? is_admin : has_other_admin) = true;
-  if (!is_admin || has_other_admin) return {};
+  if (administrators.size() != 1 || administrators.front() != user) return {};
   return fail(errors::LastAdministrator{.user = user});
 }
 
@@ -86,9 +83,8 @@ void revoke_all_tokens(ApplyContext& context, const std::string& user) {
 
 // Expired tokens are rejected anyway, and are not counted.
 std::uint64_t count_revoked_tokens(ApplyContext& context, const std::string& user) {
-  RowCursor rows = context.db.query("SELECT count(*) FROM revoked_token WHERE user = ? AND expires >= ?", user,
-                                    context.command.time_ms());
-  return rows.next() ? rows.get_uint(0) : 0;
+  return context.db.query_uint("SELECT count(*) FROM revoked_token WHERE user = ? AND expires >= ?", user,
+                               context.command.time_ms());
 }
 
 // All nodes keep all keys in memory, so users who are not administrators have a limit.
@@ -96,10 +92,10 @@ Result<> check_delegated_key_quota(ApplyContext& context) {
   constexpr std::uint64_t kMaxDelegatedKeys = 1000;
   const std::string& user = context.command.actor();
   TRYV(require_user(context, user));  // if the user was just deleted, nothing would revoke the key
-  RowCursor rows = context.db.query(
+  const std::uint64_t count = context.db.query_uint(
       "SELECT count(*) FROM access_key WHERE created_by = ? AND revoked = 0 AND (expires IS NULL OR expires > ?)", user,
       context.command.time_ms());
-  if (!rows.next() || rows.get_uint(0) < kMaxDelegatedKeys) return {};
+  if (count < kMaxDelegatedKeys) return {};
   return fail(errors::TooManyKeysOfUser{.user = user, .limit = kMaxDelegatedKeys});
 }
 
@@ -184,7 +180,7 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
     const std::string& account = op.account();
     if (op.password_hash().empty() && account.empty())
       return fail(errors::CreatedUserWithoutPassword{.name = op.name()});
-    if (!account.empty() && context.db.query("SELECT 1 FROM user WHERE account = ?", account).next())
+    if (!account.empty() && context.db.has_row("SELECT 1 FROM user WHERE account = ?", account))
       return fail(errors::ProviderAccountHasUser{});
     add_user(context, op.name(), op.display_name(), op.password_hash(), op.disabled(), account);
     if (!account.empty()) relink_sso_author(context.db, op.name(), account);
@@ -282,12 +278,10 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& op) {
   TRYV(require_user(context, op.user()));
   TRY(const Role role, parse_role(op.role()));
   const Grant grant{role, scope_from_proto(op.scope())};
-  const bool exists = context.db
-                          .query(
-                              "SELECT 1 FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND "
-                              "application = ? AND team = ?",
-                              op.user(), op.role(), grant.scope.environment, grant.scope.application, grant.scope.team)
-                          .next();
+  const bool exists = context.db.has_row(
+      "SELECT 1 FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND "
+      "application = ? AND team = ?",
+      op.user(), op.role(), grant.scope.environment, grant.scope.application, grant.scope.team);
   if (op.revoke()) {
     if (!exists) {
       return fail(errors::GrantNotFound{.user = op.user(), .role = op.role(), .scope = localize_scope(grant.scope)});
@@ -318,7 +312,7 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& op) {
 Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
   context.set_audit_action(AuditAction::key_create, op.id());
   TRYV(check_credential_is_encrypted(context, op.encrypted_text()));
-  if (context.db.query("SELECT 1 FROM access_key WHERE id = ?", op.id()).next())
+  if (context.db.has_row("SELECT 1 FROM access_key WHERE id = ?", op.id()))
     return fail(errors::AccessKeyExists{.id = op.id()});
   if (!op.environment().empty()) TRYV(check_environment_exists(context, op.environment()));
   if (!op.team().empty()) TRYV(check_team_exists(context, op.team()));

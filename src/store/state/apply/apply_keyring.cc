@@ -71,7 +71,7 @@ Result<> apply(ApplyContext& context, const log::Reencrypt& op) {
     // The views have encrypted values as they are stored, also those within a secret content.
     if (kind == Kind::edit ||
         (kind == Kind::release &&
-         context.db.query("SELECT 1 FROM config WHERE key = ? AND release = ?", item.address(), item.number()).next()))
+         context.db.has_row("SELECT 1 FROM config WHERE key = ? AND release = ?", item.address(), item.number())))
       apply_state.pending_changes.reencrypted_configs.insert(item.address());
     // The policies, here and in the memory of the node, have the credentials of their guards.
     if (kind == Kind::environment_guard || kind == Kind::team_guard) {

@@ -46,13 +46,11 @@ bool resolves_to_published_config(Database& database, NameMappingKind kind, cons
   const std::string cluster = kind == NameMappingKind::spring_label ? target : "default";
   const bool is_one_name = kind == NameMappingKind::nacos_data_id;
   const std::string first = is_one_name ? target : "", last = is_one_name ? target : "\U0010FFFF";
-  return database
-      .query(
-          "SELECT 1 FROM (SELECT environment || '/' || application || '/' || name || '/' AS prefix FROM cluster "
-          "WHERE environment = ? AND application = ? AND name = ?) "
-          "CROSS JOIN config WHERE key BETWEEN prefix || ? AND prefix || ? AND NOT deleted LIMIT 1",
-          environment, application, cluster, first, last)
-      .next();
+  return database.has_row(
+      "SELECT 1 FROM (SELECT environment || '/' || application || '/' || name || '/' AS prefix FROM cluster "
+      "WHERE environment = ? AND application = ? AND name = ?) "
+      "CROSS JOIN config WHERE key BETWEEN prefix || ? AND prefix || ? AND NOT deleted LIMIT 1",
+      environment, application, cluster, first, last);
 }
 
 // The change of a mapping for a part of a group. It can take dataIds from any other part, or give them back.
@@ -139,11 +137,9 @@ Result<> check_not_mapped(ApplyContext& context, const std::string& environment,
   const bool is_environment = !environment.empty();
   const std::string kind(to_string(is_environment ? NameMappingKind::nacos_namespace : NameMappingKind::nacos_group));
   const std::string& target = is_environment ? environment : application;
-  std::vector<std::string> names;
-  RowCursor rows = context.db.query("SELECT name FROM name_mapping WHERE kind = ? AND target = ? ORDER BY name LIMIT ?",
-                                    kind, target, kMaxListedMappings);
-  while (rows.next())
-    names.push_back(rows.get_string(0));
+  const std::vector<std::string> names =
+      context.db.query_column("SELECT name FROM name_mapping WHERE kind = ? AND target = ? ORDER BY name LIMIT ?", kind,
+                              target, kMaxListedMappings);
   if (names.empty()) return {};
   return fail(errors::ScopeHasMappings{.target = target, .kind = kind, .names = names});
 }

@@ -46,8 +46,7 @@ void add_promotion(Database& db, const log::PromoteConfigs& op, const std::strin
 
 Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& op) {
   context.set_audit_action(AuditAction::environment_keys_update, op.application().empty() ? "*" : op.application());
-  if (!op.application().empty() &&
-      !context.db.query("SELECT 1 FROM application WHERE name = ?", op.application()).next())
+  if (!op.application().empty() && !context.db.has_row("SELECT 1 FROM application WHERE name = ?", op.application()))
     return fail(errors::UnknownApplication{.name = op.application()});
   std::optional<std::string> before;
   if (RowCursor rows =

@@ -52,8 +52,7 @@ ApplyState read_dry_run_apply_state(Database& database) {
   if (RowCursor rows = database.query("SELECT version, change, release FROM number_floor"); rows.next())
     apply_state.sequence_floors = {
         .release_number = rows.get_uint(0), .change_number = rows.get_uint(1), .release_id = rows.get_uint(2)};
-  for (RowCursor rows = database.query("SELECT key FROM overlay"); rows.next();)
-    apply_state.addresses_with_overlay.insert(rows.get_string(0));
+  apply_state.addresses_with_overlay = database.query_column<std::set<std::string>>("SELECT key FROM overlay");
   return apply_state;
 }
 

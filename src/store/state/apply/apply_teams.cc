@@ -54,14 +54,14 @@ Result<> check_new_team_member(ApplyContext& context, const Team& team, const lo
     return fail(errors::TooManyGroupsOfTeam{.name = team.name, .limit = kMaxGroupsPerTeam});
   }
   // Otherwise whoever gets the name later would be a member.
-  if (context.db.query("SELECT 1 FROM user WHERE name = ?", op.name()).next()) return {};
+  if (context.db.has_row("SELECT 1 FROM user WHERE name = ?", op.name())) return {};
   return fail(errors::NewMemberNotFound{.name = op.name()});
 }
 
 }  // namespace
 
 Result<> check_team_exists(ApplyContext& context, const std::string& name) {
-  if (context.db.query("SELECT 1 FROM team WHERE name = ?", name).next()) return {};
+  if (context.db.has_row("SELECT 1 FROM team WHERE name = ?", name)) return {};
   return fail(errors::TeamNotFound{.name = name});
 }
 

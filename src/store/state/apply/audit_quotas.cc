@@ -114,16 +114,13 @@ std::uint64_t AuditQuotas::delete_oldest(ApplyContext& context, const std::strin
   std::uint64_t& oldest = bucket_group(bucket).buckets[bucket].oldest_id;
   const std::uint64_t max_id =
       std::min(context.apply_state.archive_progress.max_purgeable_audit_id(), context.apply_state.last_audit_id);
-  std::vector<std::uint64_t> ids;
-  {
-    RowCursor rows = is_change_bucket
-                         ? db.query("SELECT id FROM audit WHERE id BETWEEN ? AND ? AND share = ? ORDER BY id LIMIT ?",
-                                    oldest, max_id, bucket, count)
-                         : db.query("SELECT id FROM attempt WHERE id BETWEEN ? AND ? AND share = ? ORDER BY id LIMIT ?",
-                                    oldest, max_id, bucket, count);
-    while (rows.next())
-      ids.push_back(rows.get_uint(0));
-  }
+  using Ids = std::vector<std::uint64_t>;
+  const Ids ids =
+      is_change_bucket
+          ? db.query_column<Ids>("SELECT id FROM audit WHERE id BETWEEN ? AND ? AND share = ? ORDER BY id LIMIT ?",
+                                 oldest, max_id, bucket, count)
+          : db.query_column<Ids>("SELECT id FROM attempt WHERE id BETWEEN ? AND ? AND share = ? ORDER BY id LIMIT ?",
+                                 oldest, max_id, bucket, count);
   for (const std::uint64_t id : ids)
     is_change_bucket ? db.execute("DELETE FROM audit WHERE id = ?", id)
                      : db.execute("DELETE FROM attempt WHERE id = ?", id);

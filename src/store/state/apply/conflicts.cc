@@ -111,12 +111,10 @@ Result<> check_no_newer_encrypted_values(ApplyContext& context, const std::strin
                                          const std::optional<LatestRelease>& latest_release,
                                          Revision checked_revision) {
   if (!is_published(latest_release) || latest_release->revision == checked_revision) return {};
-  const bool has_values = context.db
-                              .query(
-                                  "SELECT 1 FROM config c JOIN release r ON r.id = c.release WHERE c.key = ? AND "
-                                  "instr(r.content, CAST('SEALED(' AS BLOB)) > 0",
-                                  address)
-                              .next();
+  const bool has_values = context.db.has_row(
+      "SELECT 1 FROM config c JOIN release r ON r.id = c.release WHERE c.key = ? AND "
+      "instr(r.content, CAST('SEALED(' AS BLOB)) > 0",
+      address);
   if (!has_values) return {};
   return context.reject_as_outdated(errors::ConfigWasPublished{.key = address});
 }

@@ -45,8 +45,7 @@ void report_dependent(ApplyContext& context, std::string_view kind, const std::s
 }
 
 std::string stored_key_actor(ApplyContext& context, const std::string& id) {
-  RowCursor rows = context.db.query("SELECT name FROM access_key WHERE id = ?", id);
-  return format_access_key_actor(id, rows.next() ? rows.get_string_view(0) : std::string_view());
+  return format_access_key_actor(id, context.db.query_string("SELECT name FROM access_key WHERE id = ?", id));
 }
 
 std::string dependent_scope(const AccessScope& scope) {
@@ -164,11 +163,9 @@ void report_permission_change_dependents(ApplyContext& context, const User& chan
 
 // Includes all users who have a dependent or a role of their own. Most members of a large group have neither.
 std::set<std::string> find_users_with_dependents(Database& database) {
-  std::set<std::string> names;
-  for (RowCursor rows = database.query("SELECT created_by FROM access_key WHERE revoked = 0 UNION SELECT owner FROM "
-                                       "subscription UNION SELECT user FROM role_grant");
-       rows.next();)
-    names.insert(rows.get_string(0));
+  auto names = database.query_column<std::set<std::string>>(
+      "SELECT created_by FROM access_key WHERE revoked = 0 UNION SELECT owner FROM "
+      "subscription UNION SELECT user FROM role_grant");
   for (const Change& change : load_active_changes(database)) {
     names.insert(change.publisher);
     for (const Edit& edit : change.edits)
@@ -182,7 +179,7 @@ void report_direct_team_roles(ApplyContext& context, const User& user, const std
   for (const Grant& grant : user.grants) {
     const AccessScope& scope = grant.scope;
     if (scope.team != team &&
-        !context.db.query("SELECT 1 FROM application WHERE name = ? AND team = ?", scope.application, team).next())
+        !context.db.has_row("SELECT 1 FROM application WHERE name = ? AND team = ?", scope.application, team))
       continue;
     report_dependent(context, "role", fmt::format("{}: {}", user.name, to_string(grant.role)), dependent_scope(scope),
                      "kept");

@@ -9,19 +9,11 @@
 namespace cc::state {
 namespace {
 
-Revision read_first_revision(RowCursor rows) {
-  return rows.next() ? rows.get_uint(0) : 0;
-}
-
-Revision find_pipeline_mark(Database& db, const std::string& address) {
-  return read_first_revision(db.query("SELECT revision FROM pipeline_mark WHERE key = ?", address));
-}
-
 Revision find_last_stop_revision(Database& db, const std::string& address) {
-  return read_first_revision(
-      db.query("SELECT coalesce(max(c.state_revision), 0) FROM change_edit e JOIN change c ON c.number = e.change "
-               "WHERE e.key = ? AND c.state IN ('stopped', 'rolled_back') AND c.first_release = 0",
-               address));
+  return db.query_uint(
+      "SELECT coalesce(max(c.state_revision), 0) FROM change_edit e JOIN change c ON c.number = e.change "
+      "WHERE e.key = ? AND c.state IN ('stopped', 'rolled_back') AND c.first_release = 0",
+      address);
 }
 
 std::string find_owning_pipeline(Database& db, const std::string& address) {
@@ -47,10 +39,10 @@ std::string find_owning_pipeline(Database& db, const std::string& address) {
 Result<> check_unchanged_since_ci_check(ApplyContext& context, const std::string& address) {
   const log::Command& command = context.command;
   if (!command.has_pipeline_checked_revision()) return {};
-  const Revision manual = read_first_revision(
-      context.db.query("SELECT r.revision FROM config c JOIN release r ON r.id = c.release WHERE c.key = ? "
-                       "AND (r.source = '' OR r.rolled_back_from IS NOT NULL)",
-                       address));
+  const Revision manual = context.db.query_uint(
+      "SELECT r.revision FROM config c JOIN release r ON r.id = c.release WHERE c.key = ? "
+      "AND (r.source = '' OR r.rolled_back_from IS NOT NULL)",
+      address);
   if (std::max(manual, find_last_stop_revision(context.db, address)) <= command.pipeline_checked_revision()) return {};
   return context.reject_as_outdated(errors::ConfigWasPublished{.key = address});
 }
@@ -59,8 +51,8 @@ void record_ci_sync(ApplyContext& context, const std::string& address) {
   const log::Command& command = context.command;
   if (command.pipeline().empty() && (!command.has_pipeline_checked_revision() || command.source().empty())) return;
   Database& db = context.db;
-  const Revision published = read_first_revision(
-      db.query("SELECT r.revision FROM config c JOIN release r ON r.id = c.release WHERE c.key = ?", address));
+  const Revision published =
+      db.query_uint("SELECT r.revision FROM config c JOIN release r ON r.id = c.release WHERE c.key = ?", address);
   if (published == 0) return;
   const Revision revision = std::max(published, find_last_stop_revision(db, address));
   const std::string pipeline = command.pipeline().empty() ? find_owning_pipeline(db, address) : command.pipeline();
@@ -72,7 +64,9 @@ void record_ci_sync(ApplyContext& context, const std::string& address) {
 }
 
 Result<Revision> Queries::get_last_ci_sync_revision(const std::string& address) const {
-  return query([&](Database& db) -> Result<Revision> { return find_pipeline_mark(db, address); });
+  return query([&](Database& db) -> Result<Revision> {
+    return db.query_uint("SELECT revision FROM pipeline_mark WHERE key = ?", address);
+  });
 }
 
 Result<std::string> Queries::get_owning_pipeline(const std::string& address) const {

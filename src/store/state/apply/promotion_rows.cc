@@ -14,7 +14,7 @@ constexpr std::size_t kMaxPartialBases = 10;
 
 // The latest of the recent releases of the source that equals a recent release of the target, or 0.
 ReleaseNumber find_common_release(Database& db, const std::string& source, const std::string& target) {
-  RowCursor rows = db.query(
+  return db.query_uint(
       "WITH recent (is_source, version, sha256) AS MATERIALIZED ("
       "SELECT * FROM (SELECT 1, r.version, sha256 FROM config c CROSS JOIN release r ON r.config = c.number "
       "WHERE key = ?1 AND NOT r.deleted ORDER BY r.version DESC LIMIT 100) UNION ALL "
@@ -23,7 +23,6 @@ ReleaseNumber find_common_release(Database& db, const std::string& source, const
       "SELECT s.version FROM recent s JOIN recent t USING (sha256) WHERE s.is_source AND NOT t.is_source "
       "ORDER BY t.version DESC, s.version DESC LIMIT 1",
       source, target);
-  return rows.next() ? rows.get_uint(0) : 0;
 }
 
 // Follows the history of `release` back, in which a rollback continues the release that it restores. Returns the

@@ -25,7 +25,7 @@
 namespace cc::state {
 namespace {
 
-constexpr int kMaxComments = 1000;  // For each change. A comment has up to 4 KiB.
+constexpr std::uint64_t kMaxComments = 1000;  // For each change. A comment has up to 4 KiB.
 
 // --- edits ---
 
@@ -315,10 +315,9 @@ bool is_fully_approved(ApplyContext& context, Change change) {
 Result<> check_comment_allowed(ApplyContext& context, const Change& change) {
   // Comments are possible for as long as a review is.
   if (has_ended(change.state)) TRYV(check_action(context, change, ChangeAction::approve));
-  RowCursor comments =
-      context.db.query("SELECT count(*) FROM change_event WHERE change = ? AND action = 'comment'", change.number);
-  if (context.audit_action() != AuditAction::change_comment || (comments.next() && comments.get_int(0) < kMaxComments))
-    return {};
+  const std::uint64_t count =
+      context.db.query_uint("SELECT count(*) FROM change_event WHERE change = ? AND action = 'comment'", change.number);
+  if (context.audit_action() != AuditAction::change_comment || count < kMaxComments) return {};
   return fail(errors::TooManyComments{.number = change.number, .limit = kMaxComments});
 }
 

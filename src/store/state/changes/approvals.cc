@@ -86,7 +86,7 @@ ReviewerPermissions get_reviewer_permissions(Database& db, const std::string& us
 }
 
 Result<ReviewerPermissions> check_approver(Database& db, const std::string& actor, const Change& change) {
-  if (!db.query("SELECT 1 FROM user WHERE name = ?", actor).next()) return fail(errors::AccessKeyCannotApprove{});
+  if (!db.has_row("SELECT 1 FROM user WHERE name = ?", actor)) return fail(errors::AccessKeyCannotApprove{});
   if (contains_user(change.authors, actor))
     return fail(errors::AuthorCannotApprove{.user = actor, .number = change.number});
   ReviewerPermissions reviewer = get_reviewer_permissions(db, actor, change);

@@ -154,7 +154,7 @@ void purge_change_of_release(Database& db, ChangeNumber number, std::uint64_t re
       "AND ?2 IS NOT (SELECT change FROM release WHERE id > ?1 ORDER BY id LIMIT 1)",
       release_id, number);
   // Most changes were published at once, and have nothing else.
-  if (purged != 0 && db.query("SELECT 1 FROM change_event WHERE change = ?", number).next())
+  if (purged != 0 && db.has_row("SELECT 1 FROM change_event WHERE change = ?", number))
     delete_change_details(db, number);
 }
 

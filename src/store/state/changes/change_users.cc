@@ -24,10 +24,8 @@ bool names_actor(const Change& change, const std::string& actor) {
 
 void add_author(Database& db, Change& change, const std::string& actor) {
   std::vector<std::string> names{actor};
-  if (const std::string key(parse_access_key_actor(actor).id); !key.empty()) {
-    if (RowCursor rows = db.query("SELECT created_by FROM access_key WHERE id = ?", key); rows.next())
-      names.push_back(rows.get_string(0));
-  }
+  if (const std::string key(parse_access_key_actor(actor).id); !key.empty())
+    names.push_back(db.query_string("SELECT created_by FROM access_key WHERE id = ?", key));
   for (std::string& name : names) {
     if (!name.empty() && std::ranges::count(change.authors, name) == 0) change.authors.push_back(std::move(name));
   }

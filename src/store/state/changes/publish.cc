@@ -602,12 +602,10 @@ struct UndoneChange {
 };
 
 bool has_live_release(Database& db, const Change& change) {
-  return db
-      .query(
-          "SELECT 1 FROM release r CROSS JOIN config c ON c.number = r.config AND c.release = r.id "
-          "WHERE r.id >= ?1 AND r.id < ?1 + ?2 AND r.change = ?3",
-          change.first_release_id, change.edit_count, change.number)
-      .next();
+  return db.has_row(
+      "SELECT 1 FROM release r CROSS JOIN config c ON c.number = r.config AND c.release = r.id "
+      "WHERE r.id >= ?1 AND r.id < ?1 + ?2 AND r.change = ?3",
+      change.first_release_id, change.edit_count, change.number);
 }
 
 void mark_rolled_back(ApplyContext& context, const UndoneChange& undone, const log::StopChange* failure) {

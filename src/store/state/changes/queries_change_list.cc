@@ -39,13 +39,12 @@ Result<ChangePosition> decode_change_cursor(const PageRequest& page) {
 
 // The applications in the scopes. Each costs one seek.
 std::set<AppScope> expand_scopes(Database& db, const std::set<AppScope>& scopes) {
-  const auto first_text = [](RowCursor rows) { return rows.next() ? rows.get_string(0) : std::string(); };
   const auto environment_after = [&](const std::string& name) {
-    return first_text(db.query("SELECT min(environment) FROM change WHERE environment > ?", name));
+    return db.query_string("SELECT min(environment) FROM change WHERE environment > ?", name);
   };
   const auto application_after = [&](const std::string& environment, const std::string& name) {
-    return first_text(
-        db.query("SELECT min(application) FROM change WHERE environment = ? AND application > ?", environment, name));
+    return db.query_string("SELECT min(application) FROM change WHERE environment = ? AND application > ?", environment,
+                           name);
   };
   std::set<AppScope> app_scopes;
   const auto add = [&](const std::string& environment, const std::string& application) {
@@ -205,10 +204,10 @@ class ChangeLister {
 
   // Adds the edit of ChangeFilter::config to a change that was published at once, unless it is among the first.
   void add_requested_edit(Change& change) {
-    RowCursor rows = db_.query(
+    const std::uint64_t id = db_.query_uint(
         "SELECT max(r.id) FROM config c CROSS JOIN release r ON r.config = c.number WHERE c.key = ? AND r.change = ?",
         filter_.config, change.number);
-    const Change single{.first_release_id = rows.next() ? rows.get_uint(0) : 0, .edit_count = 1};
+    const Change single{.first_release_id = id, .edit_count = 1};
     for (Edit& edit : load_release_edits(db_, single, 1, filter_.exclude_secrets)) {
       if (change.find_edit(edit.address) == nullptr) change.edits.push_back(std::move(edit));
     }
@@ -217,11 +216,10 @@ class ChangeLister {
 
   // Counts the releases that are not secret, and whose config is not secret now.
   std::uint64_t count_public_releases(const Change& change) {
-    RowCursor rows = db_.query(
+    return db_.query_uint(
         "SELECT count(*) FROM release r CROSS JOIN config c ON c.number = r.config CROSS JOIN release newest "
         "ON newest.id = c.release WHERE r.id >= ? AND r.id < ? AND NOT (r.secret OR newest.secret)",
         change.first_release_id, change.first_release_id + change.edit_count);
-    return rows.next() ? rows.get_uint(0) : 0;
   }
 
   struct StoredRelease {

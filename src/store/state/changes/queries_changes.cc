@@ -280,18 +280,16 @@ Result<std::vector<PublishedConfigStatus>> Queries::get_published_statuses(
 Result<std::uint64_t> Queries::count_releases_in_revision(Revision revision, const std::string& address_prefix) const {
   const ConfigAddress scope = ConfigAddress::from_parts(split_config_address(address_prefix));
   return query([&](Database& db) -> Result<std::uint64_t> {
-    RowCursor rows = db.query(
+    return db.query_uint(
         "SELECT sum(edit_count) FROM change WHERE state_revision = ?1 AND first_release <> 0 "
         "AND ?2 IN ('', environment) AND ?3 IN ('', application)",
         revision, scope.environment, scope.application);
-    return rows.next() ? rows.get_uint(0) : 0;
   });
 }
 
 Result<bool> Queries::has_full_history(const ConfigAddress& address) const {
   return query([&](Database& db) -> Result<bool> {
-    return db.query("SELECT 1 FROM config c JOIN release r ON r.id = c.number WHERE c.key = ?", address.to_string())
-        .next();
+    return db.has_row("SELECT 1 FROM config c JOIN release r ON r.id = c.number WHERE c.key = ?", address.to_string());
   });
 }
 

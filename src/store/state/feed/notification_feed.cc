@@ -123,11 +123,10 @@ Result<std::optional<Change>> NotificationFeed::find_change(ChangeNumber number,
 Result<std::string> NotificationFeed::get_edit_content(const Change& change, const std::string& address,
                                                        std::size_t max_bytes, const Deadline& deadline) const {
   return impl_->query(deadline, [&](Database& db) -> Result<std::string> {
-    RowCursor rows = db.query(
+    return db.query_string(
         "SELECT e.content FROM change_edit e JOIN change c ON c.number = e.change "
         "WHERE c.number = ? AND c.revision = ? AND e.key = ? AND e.size <= ?",
         change.number, change.revision, address, max_bytes);
-    return rows.next() ? rows.get_string(0) : std::string();
   });
 }
 

@@ -118,13 +118,11 @@ std::optional<std::uint64_t> read_changes_to_index(Database& state, Revision aft
 
 // A secret release whose predecessor was purged counts too, to be safe.
 bool has_config_that_became_secret(Database& state, std::uint64_t after, std::uint64_t last_id) {
-  return state
-      .query(
-          "SELECT 1 FROM release r WHERE id > ? AND id <= ? AND secret AND coalesce((SELECT NOT secret FROM release "
-          "WHERE config = r.config AND version <= r.version AND id < r.id ORDER BY version DESC, id DESC LIMIT 1), "
-          "id <> config)",
-          after, last_id)
-      .next();
+  return state.has_row(
+      "SELECT 1 FROM release r WHERE id > ? AND id <= ? AND secret AND coalesce((SELECT NOT secret FROM release "
+      "WHERE config = r.config AND version <= r.version AND id < r.id ORDER BY version DESC, id DESC LIMIT 1), "
+      "id <> config)",
+      after, last_id);
 }
 
 // Estimates the weight of a freshly built index.
@@ -159,7 +157,7 @@ IndexBatch read_index_batch(Database& state, const SearchIndexPosition& latest, 
 }
 
 std::optional<StoredIndex> read_stored_index(Database& index, std::string_view prefix) {
-  if (!index.query("SELECT 1 FROM sqlite_master WHERE name = ?", fmt::format("{}position", prefix)).next())
+  if (!index.has_row("SELECT 1 FROM sqlite_master WHERE name = ?", fmt::format("{}position", prefix)))
     return std::nullopt;
   SQLite::Statement statement = index.prepare(fmt::format("SELECT * FROM {}position", prefix));
   RowCursor rows(statement);

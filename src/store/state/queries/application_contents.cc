@@ -28,10 +28,9 @@ ScopeSet find_applications_with_configs(Database& db, const ScopeSet& scopes) {
         continue;
       }
       const std::string directory = fmt::format("{}/{}", first.environment, application);
-      if (db.query("SELECT 1 FROM config WHERE key > ?1 || '/' AND key < ?1 || '0' UNION ALL "
-                   "SELECT 1 FROM overlay WHERE key > ?1 || '/' AND key < ?1 || '0'",
-                   directory)
-              .next())
+      if (db.has_row("SELECT 1 FROM config WHERE key > ?1 || '/' AND key < ?1 || '0' UNION ALL "
+                     "SELECT 1 FROM overlay WHERE key > ?1 || '/' AND key < ?1 || '0'",
+                     directory))
         found.emplace(first.environment, application);
       from = fmt::format("{}0", first.environment);
     }
@@ -64,10 +63,9 @@ Result<std::vector<ApplicationContents>> Queries::list_application_contents(cons
           {.environment = environment,
            .application = application,
            .has_secrets = has_secrets,
-           .has_unpublished_contents = db.query("SELECT 1 FROM change_edit WHERE key > ?1 || '/' AND key < ?1 || '0' "
-                                                "AND content_id <> 0 AND version = 0",
-                                                directory)
-                                           .next()});
+           .has_unpublished_contents = db.has_row("SELECT 1 FROM change_edit WHERE key > ?1 || '/' AND key < ?1 || '0' "
+                                                  "AND content_id <> 0 AND version = 0",
+                                                  directory)});
     }
     return found;
   });

@@ -35,11 +35,7 @@ Result<std::uint64_t> get_config_id(Database& db, const ConfigAddress& address) 
 
 // The id of the first release of this revision or a later one. Revisions grow with the ids, which may have gaps.
 std::uint64_t first_release_since(Database& db, Revision revision) {
-  const auto latest = [&] {
-    RowCursor rows = db.query("SELECT max(id) FROM release");
-    return rows.next() ? rows.get_uint(0) : 0;
-  };
-  std::uint64_t from = 1, end = latest() + 1;
+  std::uint64_t from = 1, end = db.query_uint("SELECT max(id) FROM release") + 1;
   while (from < end) {
     const std::uint64_t middle = from + (end - from) / 2;
     RowCursor rows = db.query("SELECT id, revision FROM release WHERE id >= ? ORDER BY id LIMIT 1", middle);
@@ -58,10 +54,9 @@ ReleaseNumber previous_release_number(Database& db, std::uint64_t config, std::u
   if (info.deleted) return info.number;
   const ReleaseRef first = find_first_release_in_revision(db, config, {release, info.number}, info.revision);
   if (first.id == config) return 0;  // the number of a config is the id of its first release
-  RowCursor rows =
-      db.query("SELECT deleted FROM release WHERE config = ? AND id < ? ORDER BY version DESC, id DESC LIMIT 1", config,
-               first.id);
-  const bool was_deleted = rows.next() && rows.get_bool(0);
+  const bool was_deleted =
+      db.query_uint("SELECT deleted FROM release WHERE config = ? AND id < ? ORDER BY version DESC, id DESC LIMIT 1",
+                    config, first.id) != 0;
   return was_deleted ? 0 : first.release_number - 1;
 }
 

@@ -70,11 +70,10 @@ Result<> Queries::fill_last_change_times(std::span<Application> applications,
 Result<std::string> Queries::get_revision_comment(Revision revision, const std::string& environment,
                                                   const std::string& application) const {
   return query([&](Database& db) -> Result<std::string> {
-    RowCursor rows = db.query(
+    return db.query_string(
         "SELECT title FROM change WHERE environment = ? AND application = ? AND state_revision = ? "
         "AND state NOT IN ('open', 'closed') ORDER BY state = 'stopped' LIMIT 1",
         environment, application, revision);
-    return rows.next() ? rows.get_string(0) : std::string();
   });
 }
 

@@ -42,12 +42,11 @@ void collect_purgeable_releases(Database& db, const Queries::RetentionPolicy& po
     // numbers.
     std::uint64_t first_retained = 0;
     if (release_number > policy.max_releases_per_config) {
-      RowCursor rows = db.query(
+      first_retained = db.query_uint(
           "SELECT min(id) FROM release WHERE config = ?1 AND version <= ?3 "
           "AND EXISTS (SELECT 1 FROM release WHERE config = ?1 AND version <= ?3 - ?2) "
           "GROUP BY version ORDER BY version DESC LIMIT 1 OFFSET ?2 - 1",
           config, policy.max_releases_per_config, release_number);
-      if (rows.next()) first_retained = rows.get_uint(0);
     }
     // Keep the latest expired release: it was still published at the start of the retention period.
     if (expired_revision != 0 && config != latest) {
@@ -63,11 +62,10 @@ void collect_purgeable_releases(Database& db, const Queries::RetentionPolicy& po
       return;
     }
     if (configs.get_bool(4) && latest <= archived &&
-        db.query(
-              "SELECT 1 FROM config c CROSS JOIN release r ON r.id = c.release WHERE c.number = ? AND r.revision <= ? "
-              "AND r.id < (SELECT max(id) FROM release) AND " CC_CAN_PURGE_CONFIG,
-              config, expired_revision)
-            .next())
+        db.has_row(
+            "SELECT 1 FROM config c CROSS JOIN release r ON r.id = c.release WHERE c.number = ? AND r.revision <= ? "
+            "AND r.id < (SELECT max(id) FROM release) AND " CC_CAN_PURGE_CONFIG,
+            config, expired_revision))
       found.tombstone_ids.push_back(latest);
   }
 }
@@ -96,13 +94,11 @@ Result<Queries::PurgeCandidates> Queries::find_purge_candidates(const RetentionP
     const Revision expired_revision = ages.last_revision_older_than(policy.history_ttl);
     collect_purgeable_releases(db, policy, expired_revision, limit, start_address, found);
     if (start_address.empty()) {
-      RowCursor rows = db.query(
+      found.change_numbers = db.query_column<std::vector<ChangeNumber>>(
           "SELECT number FROM change INDEXED BY change_without_releases WHERE state_revision <= max(?, ifnull((SELECT "
           "state_revision FROM change INDEXED BY change_without_releases WHERE first_release = 0 AND NOT active ORDER "
           "BY state_revision DESC LIMIT 1 OFFSET ?), 0)) AND " CC_CAN_PURGE_CHANGE " ORDER BY number LIMIT ?",
           expired_revision, policy.max_changes_without_releases, limit);
-      while (rows.next())
-        found.change_numbers.push_back(rows.get_uint(0));
     }
     {
       RowCursor rows = db.query(

@@ -88,17 +88,12 @@ std::map<std::string, std::array<std::string, 2>> read_receiver_hashes(Database&
 }
 
 std::set<std::uint64_t> read_change_numbers(Database& database, const std::string& state, bool only_sent_back = false) {
-  std::set<std::uint64_t> result;
-  for (RowCursor rows =
-           database.query("SELECT number FROM change WHERE state = ? AND sent_back >= ?", state, only_sent_back);
-       rows.next();)
-    result.insert(rows.get_uint(0));
-  return result;
+  return database.query_column<std::set<std::uint64_t>>("SELECT number FROM change WHERE state = ? AND sent_back >= ?",
+                                                        state, only_sent_back);
 }
 
 std::string read_wrapped_keyring(Database& database) {
-  RowCursor rows = database.query("SELECT wrapped FROM keyring");
-  return rows.next() ? rows.get_string(0) : std::string();
+  return database.query_string("SELECT wrapped FROM keyring");
 }
 
 AccessControlSnapshot::RoleGrant full_admin_grant(const std::string& user) {

@@ -18,7 +18,7 @@ namespace cc::state {
 namespace {
 
 bool has_environment(Database& database, std::string_view name) {
-  return database.query("SELECT 1 FROM environment WHERE name = ?", std::string(name)).next();
+  return database.has_row("SELECT 1 FROM environment WHERE name = ?", std::string(name));
 }
 
 void append_missing(std::vector<std::string>& names, const std::vector<std::string>& more) {
@@ -158,9 +158,7 @@ void merge_schemas(ApplyContext& context, const PolicySnapshot& snapshot) {
   for (const auto& [pattern, later] : snapshot.schemas_by_pattern) {
     const ConfigAddressParts scope = split_config_address(pattern);
     if (!scope.environment.contains('*') && !has_environment(context.db, scope.environment)) continue;
-    std::string backup;
-    if (RowCursor rows = context.db.query("SELECT content FROM json_schema WHERE pattern = ?", pattern); rows.next())
-      backup = rows.get_string(0);
+    const std::string backup = context.db.query_string("SELECT content FROM json_schema WHERE pattern = ?", pattern);
     if (backup == later) continue;
     store_schema(context, pattern, backup.empty() ? later : require_both_schemas(backup, later));
   }

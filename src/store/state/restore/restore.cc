@@ -254,15 +254,11 @@ std::vector<AuditRecord> load_changes_after(Database& database, std::uint64_t au
 
 // The later state no longer has a secret config that was deleted and purged, but its audit log may still tell.
 std::set<std::string> read_secret_configs(Database& database, Revision backup_revision) {
-  std::set<std::string> addresses;
-  for (RowCursor rows = database.query(
-           "SELECT c.key FROM config c JOIN release r ON r.id = c.release WHERE r.secret AND r.revision > ?1 UNION "
-           "SELECT target FROM audit WHERE revision > ?1 AND action = 'config.delete' AND "
-           R"(instr(before, '"secret":true') AND target NOT IN (SELECT key FROM config))",
-           backup_revision);
-       rows.next();)
-    addresses.insert(rows.get_string(0));
-  return addresses;
+  return database.query_column<std::set<std::string>>(
+      "SELECT c.key FROM config c JOIN release r ON r.id = c.release WHERE r.secret AND r.revision > ?1 UNION "
+      "SELECT target FROM audit WHERE revision > ?1 AND action = 'config.delete' AND "
+      R"(instr(before, '"secret":true') AND target NOT IN (SELECT key FROM config))",
+      backup_revision);
 }
 
 // Returns RestoreOutcome::kept.
@@ -335,8 +331,7 @@ Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, 
     changes.access_snapshot = read_access_control_snapshot(*database, backup_position.revision);
     changes.policy_snapshot = read_policy_snapshot(*database, backup_position.revision);
     changes.secret_configs = read_secret_configs(*database, backup_position.revision);
-    for (RowCursor rows = database->query("SELECT key FROM draft WHERE secret"); rows.next();)
-      changes.secret_drafts.insert(rows.get_string(0));
+    changes.secret_drafts = database->query_column<std::set<std::string>>("SELECT key FROM draft WHERE secret");
     changes.backup_revision = backup_position.revision;
     changes.compared_at = now;
     if (const PurgeWatermark latest = read_purge_watermark(*database); latest.revision > backup_position.revision)

@@ -57,19 +57,16 @@ std::string_view pattern_application(std::string_view pattern) {
 // The applications of a team share one quota, because the team can create more of them.
 Result<> check_schema_quota(ApplyContext& context, const std::string& pattern, std::uint64_t size) {
   const std::string application(pattern_application(pattern));
-  std::set<std::string, std::less<>> applications{application};
-  for (RowCursor rows = context.db.query(
-           "SELECT name FROM application WHERE team = (SELECT team FROM application WHERE name = ? AND team <> '')",
-           application);
-       rows.next();)
-    applications.insert(rows.get_string(0));
+  auto applications = context.db.query_column<std::set<std::string, std::less<>>>(
+      "SELECT name FROM application WHERE team = (SELECT team FROM application WHERE name = ? AND team <> '')",
+      application);
+  applications.insert(application);
   std::uint64_t count = 1;
   for (RowCursor rows = context.db.query("SELECT pattern FROM json_schema WHERE pattern <> ?", pattern); rows.next();) {
     if (!applications.contains(pattern_application(rows.get_string_view(0)))) continue;
-    RowCursor content =
-        context.db.query("SELECT length(CAST(content AS BLOB)) FROM json_schema WHERE pattern = ?", rows.get_string(0));
     ++count;
-    size += content.next() ? content.get_uint(0) : 0;
+    size += context.db.query_uint("SELECT length(CAST(content AS BLOB)) FROM json_schema WHERE pattern = ?",
+                                  rows.get_string(0));
   }
   if (count <= kMaxSchemasPerTeam && size <= kMaxSchemaBytesPerTeam) return {};
   return fail(errors::TooManySchemas{.limit = kMaxSchemasPerTeam, .size = format_byte_size(kMaxSchemaBytesPerTeam)});

@@ -371,9 +371,9 @@ class Converter {
     reviewed->edit_count = change.edit_count;
     if (reviewed->edits.size() == change.edit_count) return;
     remove_edits(*reviewed, [&](const Edit& edit) {
-      return !db_.query("SELECT 1 FROM config c JOIN release r ON r.config = c.number WHERE c.key = ? AND r.change = ?",
-                        edit.address.to_string(), change.number)
-                  .next();
+      return !db_.has_row(
+          "SELECT 1 FROM config c JOIN release r ON r.config = c.number WHERE c.key = ? AND r.change = ?",
+          edit.address.to_string(), change.number);
     });
   }
 
@@ -519,10 +519,8 @@ class Converter {
           add_name(change.authors, author);
       }
       add_name(change.authors, edit.author);
-      for (RowCursor keys = db_.query("SELECT created_by FROM access_key WHERE id = ?",
-                                      std::string(parse_access_key_actor(edit.author).id));
-           keys.next();)
-        add_name(change.authors, keys.get_string(0));
+      const std::string key(parse_access_key_actor(edit.author).id);
+      add_name(change.authors, db_.query_string("SELECT created_by FROM access_key WHERE id = ?", key));
       insert_edit(db_, change.number, edit, row.get_string_view(9));
       link_replaced(address, name, row.get_uint(13), change.number);
       running_[{address, name}] = change.number;
@@ -575,9 +573,8 @@ class Converter {
 };
 
 void convert_required_steps(Database& db) {
-  std::set<std::string> stored;
-  for (RowCursor rows = db.query("SELECT steps FROM environment UNION SELECT steps FROM team_rule"); rows.next();)
-    stored.insert(rows.get_string(0));
+  const auto stored =
+      db.query_column<std::set<std::string>>("SELECT steps FROM environment UNION SELECT steps FROM team_rule");
   for (const std::string& old : stored) {
     const std::string steps = serialize_if_set(read_steps(old, 0));
     db.execute("UPDATE environment SET steps = ? WHERE steps = ?", steps, old);
@@ -610,11 +607,9 @@ void convert_to_changes(Database& db) {
 }
 
 bool lacks_overlays(Database& db) {
-  return db
-      .query(
-          "SELECT 1 FROM change c INDEXED BY change_active CROSS JOIN change_edit e ON e.change = c.number "
-          "WHERE active AND state <> 'open' AND e.key NOT IN (SELECT key FROM overlay)")
-      .next();
+  return db.has_row(
+      "SELECT 1 FROM change c INDEXED BY change_active CROSS JOIN change_edit e ON e.change = c.number "
+      "WHERE active AND state <> 'open' AND e.key NOT IN (SELECT key FROM overlay)");
 }
 
 void build_missing_overlays(Database& db) {

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include <SQLiteCpp/Database.h>
 #include <SQLiteCpp/Exception.h>
@@ -88,11 +89,34 @@ class Database {
     (bind_copy(statement, ++index, values), ...);
     return rows;
   }
-  // Returns the first column of the first row, or 0 if there is no row.
+  // Returns true if the query has a row.
   template <std::size_t N>
-  [[nodiscard]] std::uint64_t query_uint(const char (&sql)[N]) {
-    RowCursor rows = query(sql);
+  [[nodiscard]] bool has_row(const char (&sql)[N], const auto&... values) {
+    return query(sql, values...).next();
+  }
+  // These two return the first column of the first row, or 0 and "" if there is no row.
+  template <std::size_t N>
+  [[nodiscard]] std::uint64_t query_uint(const char (&sql)[N], const auto&... values) {
+    RowCursor rows = query(sql, values...);
     return rows.next() ? rows.get_uint(0) : 0;
+  }
+  template <std::size_t N>
+  [[nodiscard]] std::string query_string(const char (&sql)[N], const auto&... values) {
+    RowCursor rows = query(sql, values...);
+    return rows.next() ? rows.get_string(0) : std::string();
+  }
+  // Returns the first column of all rows, in a container of strings or unsigned integers.
+  template <class Container = std::vector<std::string>, std::size_t N>
+  [[nodiscard]] Container query_column(const char (&sql)[N], const auto&... values) {
+    Container column;
+    for (RowCursor rows = query(sql, values...); rows.next();) {
+      if constexpr (std::integral<typename Container::value_type>) {
+        column.insert(column.end(), rows.get_uint(0));
+      } else {
+        column.insert(column.end(), rows.get_string(0));
+      }
+    }
+    return column;
   }
   // Runs a write and returns the number of changed rows. `sql` must be a literal, as for query().
   template <std::size_t N, class... Values>

@@ -63,8 +63,7 @@ Result<std::string> read_wrapped_keyring_from_file(const Path& state_file) {
   return catch_sqlite_errors(state_file, [&]() -> Result<std::string> {
     Database database(state_file, Database::OpenMode::write);
     TRYV(migrate_schema(database, state_file));
-    RowCursor rows = database.query("SELECT wrapped FROM keyring");
-    return rows.next() ? rows.get_string(0) : std::string();
+    return database.query_string("SELECT wrapped FROM keyring");
   });
 }
 
@@ -104,8 +103,8 @@ Result<StateSummary> verify_state(const Path& state_file, const std::stop_token&
     const std::stop_callback end_query(stop, [&database] { sqlite3_interrupt(database.handle()); });
     TRYV(migrate_schema(database, state_file));
     TRYV(check_not_stopped(stop));
-    if (RowCursor rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.get_string_view(0) != "ok")
-      return fail(errors::StateCheckFailed{.finding = rows.get_string(0)});
+    if (const std::string finding = database.query_string("PRAGMA integrity_check(1)"); finding != "ok")
+      return fail(errors::StateCheckFailed{.finding = finding});
     std::uint64_t read = 0;
     for_each_release(database, [&](const Release&) {  // verifies the checksums of the contents
       ++read;

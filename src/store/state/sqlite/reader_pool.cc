@@ -43,7 +43,7 @@ std::unique_ptr<Database> open_read_connection(const Path& file) {
   const ReaderMutexLock lock(state_file_replacement_mutex());
   auto database = std::make_unique<Database>(file, Database::OpenMode::read);
   // SQLite opens the -wal at the first query: run it while the lock is held.
-  static_cast<void>(database->query("SELECT revision FROM position").next());
+  static_cast<void>(database->has_row("SELECT revision FROM position"));
   return database;
 }
 

@@ -45,8 +45,7 @@ Result<> verify(const Path& file, std::uint32_t supported_command_version, const
     const std::stop_callback end_query(stop, [&database] { sqlite3_interrupt(database.handle()); });
     TRYV(migrate_schema(database, file, supported_command_version));
     TRYV(check_not_stopped(stop));
-    if (RowCursor rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.get_string_view(0) != "ok")
-      return fail(errors::StateSnapshotDamaged{});
+    if (database.query_string("PRAGMA integrity_check(1)") != "ok") return fail(errors::StateSnapshotDamaged{});
     return {};
   });
   if (!verified) TRYV(check_not_stopped(stop));  // instead of the error of the interrupted query

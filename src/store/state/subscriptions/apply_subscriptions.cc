@@ -27,7 +27,7 @@ Result<Subscription> require_subscription(ApplyContext& context, const std::stri
 }
 
 Result<> require_application(ApplyContext& context, const std::string& name) {
-  if (context.db.query("SELECT 1 FROM application WHERE name = ?", name).next()) return {};
+  if (context.db.has_row("SELECT 1 FROM application WHERE name = ?", name)) return {};
   return fail(errors::ApplicationNotFound{.name = name});
 }
 
@@ -75,12 +75,12 @@ Result<> validate_subscription(ApplyContext& context, const log::PutSubscription
 // applications of a team share one, because the team can create more of them.
 Result<> check_subscription_quota(ApplyContext& context, const log::PutSubscription& op) {
   const std::uint64_t max = op.application().empty() && op.team().empty() ? 1000 : 250;
-  RowCursor rows = context.db.query(
+  const std::uint64_t count = context.db.query_uint(
       "WITH own (name) AS (SELECT ?4 WHERE ?4 <> '' UNION SELECT team FROM application WHERE name = ?2 AND team <> '') "
       "SELECT count(*) FROM subscription WHERE environment = ?1 AND name <> ?3 AND until = 0 AND ((application = ?2 "
       "AND team = ?4) OR team IN own OR application IN (SELECT name FROM application WHERE team IN own))",
       op.environment(), op.application(), op.name(), op.team());
-  if (!rows.next() || rows.get_uint(0) < max) return {};
+  if (count < max) return {};
   return fail(errors::TooManySubscriptions{.limit = max});
 }
 
@@ -171,7 +171,7 @@ Result<> apply(ApplyContext& context, const log::RetryDeliveries& op) {
   context.set_audit_action(AuditAction::subscription_retry, op.name());
   TRY(const Subscription subscription, require_subscription(context, op.name()));
   for (const std::uint64_t first : op.deliveries()) {
-    if (!context.db.query("SELECT 1 FROM delivery WHERE subscription = ? AND first = ?", op.name(), first).next()) {
+    if (!context.db.has_row("SELECT 1 FROM delivery WHERE subscription = ? AND first = ?", op.name(), first)) {
       return fail(errors::DeliveryNotFound{.name = op.name(), .number = first, .kept = kMaxStoredDeliveries});
     }
   }
@@ -207,7 +207,7 @@ Result<> apply(ApplyContext& context, const log::RecordDeliveries& op) {
     for (const auto& delivery : item.deliveries())
       put_delivery(context.db, name, delivery);
     if (!item.deliveries().empty()) purge_deliveries(context.db, name);
-    if (context.db.query("SELECT 1 FROM subscription WHERE name = ? AND until <> 0 AND position >= until", name).next())
+    if (context.db.has_row("SELECT 1 FROM subscription WHERE name = ? AND until <> 0 AND position >= until", name))
       remove_subscription(context.db, name);
   }
   return {};

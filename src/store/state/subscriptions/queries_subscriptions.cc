@@ -30,7 +30,7 @@ Result<Page<NotificationDelivery>> Queries::list_deliveries(const std::string& s
       decode_numeric_cursor(page, kDeliveryCursor, std::numeric_limits<std::int64_t>::max()));
   const std::string state_filter(state ? to_string(*state) : "");
   return query([&](Database& db) -> Result<Page<NotificationDelivery>> {
-    if (!db.query("SELECT 1 FROM subscription WHERE name = ? AND until = 0", subscription_name).next())
+    if (!db.has_row("SELECT 1 FROM subscription WHERE name = ? AND until = 0", subscription_name))
       return fail(errors::SubscriptionNotFound{.name = subscription_name});
     Page<NotificationDelivery> found;
     RowCursor rows =

@@ -20,10 +20,7 @@ namespace cc::state {
 
 // Returns the names in sorted order.
 inline std::vector<std::string> read_team_applications(Database& database, const std::string& team) {
-  std::vector<std::string> names;
-  for (RowCursor rows = database.query("SELECT name FROM application WHERE team = ? ORDER BY name", team); rows.next();)
-    names.push_back(rows.get_string(0));
-  return names;
+  return database.query_column("SELECT name FROM application WHERE team = ? ORDER BY name", team);
 }
 
 // Reads a row selected with CC_SUBSCRIPTION_COLUMNS.

@@ -74,7 +74,7 @@ bool is_granted(Database& database, const std::vector<Grant>& grants, Permission
 
 bool is_user_denied(Database& database, const std::string& user, Permission permission, const AccessScope& scope) {
   return !is_granted(database, load_effective_grants(database, user), permission, scope) &&
-         database.query("SELECT 1 FROM user WHERE name = ?", user).next();
+         database.has_row("SELECT 1 FROM user WHERE name = ?", user);
 }
 
 }  // namespace cc::state

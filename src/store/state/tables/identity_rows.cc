@@ -52,7 +52,7 @@ std::vector<AccessKey> mark_paused_keys(Database& database, std::vector<AccessKe
     };
     // A creator without a row has no permissions to lose: the keys of a deleted user were revoked.
     key.paused = is_access_key_creation_denied(key, is_missing) &&
-                 database.query("SELECT 1 FROM user WHERE name = ?", key.created_by).next();
+                 database.has_row("SELECT 1 FROM user WHERE name = ?", key.created_by);
   }
   return keys;
 }
@@ -111,10 +111,7 @@ std::vector<RevokedToken> load_revoked_tokens(Database& database) {
 }
 
 std::vector<std::string> load_token_public_keys(Database& database) {
-  std::vector<std::string> keys;
-  for (RowCursor rows = database.query("SELECT public_key FROM token_key ORDER BY public_key"); rows.next();)
-    keys.push_back(rows.get_string(0));
-  return keys;
+  return database.query_column("SELECT public_key FROM token_key ORDER BY public_key");
 }
 
 Result<IdentityData> load_identity_data(Database& database) {

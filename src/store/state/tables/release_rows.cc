@@ -35,12 +35,9 @@ std::string describe_release(const auto& release, std::string_view format, std::
 
 // Skips releases that still have to be archived.
 void delete_releases_up_to(ApplyContext& context, std::uint64_t config_id, ReleaseNumber last) {
-  std::vector<std::uint64_t> ids;
-  for (RowCursor rows =
-           context.db.query("SELECT id FROM release WHERE config = ? AND version <= ? AND id <= ? ORDER BY version",
-                            config_id, last, context.apply_state.archive_progress.max_purgeable_release_id());
-       rows.next();)
-    ids.push_back(rows.get_uint(0));
+  const auto ids = context.db.query_column<std::vector<std::uint64_t>>(
+      "SELECT id FROM release WHERE config = ? AND version <= ? AND id <= ? ORDER BY version", config_id, last,
+      context.apply_state.archive_progress.max_purgeable_release_id());
   for (const std::uint64_t id : ids)
     delete_release_unless_latest(context.db, id);
 }
@@ -50,7 +47,7 @@ void delete_releases_up_to(ApplyContext& context, std::uint64_t config_id, Relea
 std::optional<LatestRelease> find_latest_release(ApplyContext& context, const std::string& address) {
   if (const LatestRelease* known = context.apply_state.latest_releases.find(address)) return *known;
   // The next query flushes the deferred releases, which an import of new configs would then write one at a time.
-  if (!context.db.query("SELECT 1 FROM config WHERE key = ?", address).next()) return std::nullopt;
+  if (!context.db.has_row("SELECT 1 FROM config WHERE key = ?", address)) return std::nullopt;
   RowCursor rows = context.db.query(
       "SELECT c.number, c.version, c.deleted, r.revision, r.format, r.md5, r.sha256, r.size, r.secret, c.created, "
       "c.flags, c.release, r.declared_type, r.encrypted_data_key FROM config c "
@@ -137,12 +134,10 @@ ReleaseRef find_first_release_in_revision(Database& db, std::uint64_t config_id,
 }
 
 bool is_history_only_release(Database& db, std::uint64_t release_id) {
-  return db
-      .query(
-          "SELECT 1 FROM release this JOIN release next ON next.config = this.config AND next.version = this.version + "
-          "1 AND next.revision = this.revision WHERE this.id = ?",
-          release_id)
-      .next();
+  return db.has_row(
+      "SELECT 1 FROM release this JOIN release next ON next.config = this.config AND next.version = this.version + "
+      "1 AND next.revision = this.revision WHERE this.id = ?",
+      release_id);
 }
 
 void delete_release_unless_latest(Database& db, std::uint64_t release_id) {
