@@ -121,6 +121,11 @@ void ApplyContext::audit_no_op() {
   audit_non_change(make_audit_record(), select_non_change_audit_bucket(quota_owner()));
 }
 
+Result<> ApplyContext::accept_as_no_op() {
+  audit_no_op();
+  return {};
+}
+
 void ApplyContext::audit_rejection(const Error& error) {
   AuditRecord rejection = make_audit_record();
   rejection.outcome = to_string(error.code);

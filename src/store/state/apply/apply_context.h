@@ -77,6 +77,8 @@ class ApplyContext {
                     const std::string& after_json);
   // Audits a command that succeeded without changing anything.
   void audit_no_op();
+  // Likewise, as the result of a handler.
+  Result<> accept_as_no_op();
   void audit_rejection(const Error& error);
   // Audits an event that changed nothing, under a new ID. See audit_quotas.h for `quota_bucket`.
   void audit_non_change(const AuditRecord& record, const std::string& quota_bucket);

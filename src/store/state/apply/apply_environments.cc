@@ -474,10 +474,7 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& op) {
   if (op.has_freezes() || !op.add_freezes().empty()) {
     TRY(after.freezes, merge_freezes(context, op, after.freezes));
   }
-  if (before == after) {
-    context.audit_no_op();
-    return {};
-  }
+  if (before == after) return context.accept_as_no_op();
   for (const std::string& application : after.exempt_applications)
     TRYV(check_application_name(context, application));
   TRYV(apply_embedded_publish(context, op.configs()));
@@ -511,10 +508,7 @@ Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
   TRY(later.freezes, merge_freezes(context, change, later.freezes));
   const TeamRules after{
       .environment = change.name(), .approvals = later.approvals, .freezes = later.freezes, .steps = later.steps};
-  if (before == after) {
-    context.audit_no_op();
-    return {};
-  }
+  if (before == after) return context.accept_as_no_op();
   store_team_rules(context, op.team(), before, after);
   return {};
 }
@@ -597,10 +591,7 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
   }
   update_sorted_names(after.anonymous_read_environments, op.allow_anonymous_read(), op.deny_anonymous_read());
   update_sorted_names(after.shared_secret_environments, op.allow_shared_secrets(), op.deny_shared_secrets());
-  if (before == after) {
-    context.audit_no_op();
-    return {};
-  }
+  if (before == after) return context.accept_as_no_op();
   const std::vector<std::string> weakened =
       before ? find_rules_weakened_by_team_changes(context, *before, after) : std::vector<std::string>();
   save_record<kApplicationTable>(context, after);
@@ -673,10 +664,7 @@ Result<> apply(ApplyContext& context, const log::PutCluster& op) {
   context.outcome.set_created(!before);
   ConfigCluster after = before.value_or(new_cluster(context, op.environment(), op.application(), op.name()));
   if (op.has_description()) after.description = op.description();
-  if (before == after) {
-    context.audit_no_op();
-    return {};
-  }
+  if (before == after) return context.accept_as_no_op();
   if (!before) TRYV(check_cluster_change_allowed(context, op.environment(), op.application(), op.name()));
   ensure_application(context, op.application());
   save_record<kClusterTable>(context, after);

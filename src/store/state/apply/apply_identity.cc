@@ -198,11 +198,8 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
   const bool by_directory = op.has_disabled() ? disabled && op.disabled_by_directory() : before->disabled_by_directory;
   if (!new_password && display_name == before->display_name && disabled == before->disabled &&
       groups == before->groups && by_directory == before->disabled_by_directory) {
-    if (op.confirm()) {
-      confirm_account(context, op.name());
-    } else {
-      context.audit_no_op();
-    }
+    if (!op.confirm()) return context.accept_as_no_op();
+    confirm_account(context, op.name());
     return {};
   }
   if (disabled && !before->disabled) {
@@ -293,10 +290,7 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& op) {
         op.user(), op.role(), grant.scope.environment, grant.scope.application, grant.scope.team);
   } else {
     TRYV(check_scope_exists(context, grant.scope));
-    if (exists) {
-      context.audit_no_op();
-      return {};
-    }
+    if (exists) return context.accept_as_no_op();
     ensure_application(context, grant.scope.application);
     context.db.execute("INSERT INTO role_grant VALUES (?, ?, ?, ?, ?)", op.user(), op.role(), grant.scope.environment,
                        grant.scope.application, grant.scope.team);
@@ -354,10 +348,7 @@ Result<> apply(ApplyContext& context, const log::RevokeAccessKey& op) {
   {
     RowCursor rows = context.db.query("SELECT revoked FROM access_key WHERE id = ?", op.id());
     if (!rows.next()) return fail(errors::AccessKeyNotFound{.id = op.id()});
-    if (rows.get_bool(0)) {
-      context.audit_no_op();
-      return {};
-    }
+    if (rows.get_bool(0)) return context.accept_as_no_op();
   }
   add_access_key_dependents_to_outcome(context, op.id());
   context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.get_or_assign_revision(),

@@ -157,10 +157,7 @@ Result<> apply(ApplyContext& context, const log::PutMapping& op) {
   if (kind == NameMappingKind::nacos_namespace) TRYV(check_environment_exists(context, op.target()));
   if (kind == NameMappingKind::nacos_group) TRYV(check_application_name(context, op.target()));
   const auto before = find_mapping_target(context.db, op.kind(), op.name());
-  if (before == op.target()) {
-    context.audit_no_op();
-    return {};
-  }
+  if (before == op.target()) return context.accept_as_no_op();
   if (!before && context.db.query_uint("SELECT count(*) FROM name_mapping") >= kMaxNameMappings)
     return fail(errors::TooManyMappings{.limit = kMaxNameMappings});
   TRYV(check_mapping_change_allowed(context, {kind, op.name(), op.target()}, before.value_or(op.name())));

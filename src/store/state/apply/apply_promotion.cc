@@ -54,10 +54,7 @@ Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& op) {
       rows.next())
     before = rows.get_string(0);
   const std::string after = fmt::format("{}", fmt::join(op.patterns(), "\n"));
-  if (op.reset() ? !before : before == after) {
-    context.audit_no_op();
-    return {};
-  }
+  if (op.reset() ? !before : before == after) return context.accept_as_no_op();
   if (op.reset()) {
     context.db.execute("DELETE FROM environment_keys WHERE application = ?", op.application());
   } else {

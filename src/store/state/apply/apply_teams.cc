@@ -75,10 +75,7 @@ Result<> apply(ApplyContext& context, const log::PutTeam& op) {
   context.set_audit_action(before && !op.create_only() ? AuditAction::team_update : AuditAction::team_create,
                            op.name());
   if (before && op.create_only()) return fail(errors::TeamExists{.name = op.name()});
-  if (before && (!op.has_description() || op.description() == before->description)) {
-    context.audit_no_op();
-    return {};
-  }
+  if (before && (!op.has_description() || op.description() == before->description)) return context.accept_as_no_op();
   context.db.execute("REPLACE INTO team VALUES (?, ?, ?, ?)", op.name(), op.description(),
                      context.get_or_assign_revision(), to_unix_ms(before ? before->created_at : context.now()));
   context.outcome.set_created(!before);
@@ -142,10 +139,7 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamMember& op) {
                        op.name());
   } else {
     TRYV(check_new_team_member(context, team, op, before.has_value()));
-    if (before == after) {
-      context.audit_no_op();
-      return {};
-    }
+    if (before == after) return context.accept_as_no_op();
     if (before && before->is_admin) {
       *it = after;
       add_team_dependents_to_outcome(context, team, changed);
@@ -177,10 +171,7 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& op) {
         team.name, op.role(), scope.environment, scope.application, scope.team);
   } else {
     TRYV(check_scope_exists(context, scope));
-    if (exists) {
-      context.audit_no_op();
-      return {};
-    }
+    if (exists) return context.accept_as_no_op();
     if (team.grants.size() >= kMaxGrantsPerTeam)
       return fail(errors::TooManyGrantsOfTeam{.name = team.name, .limit = kMaxGrantsPerTeam});
     ensure_application(context, scope.application);

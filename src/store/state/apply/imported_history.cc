@@ -114,11 +114,8 @@ Result<> apply(ApplyContext& context, const log::PutImportMarks& op) {
                   "INSERT INTO import_mark VALUES (?1, ?2) ON CONFLICT DO UPDATE SET value = ?2 WHERE value <> ?2",
                   mark.name(), mark.value());
   }
-  if (changed == 0) {
-    context.audit_no_op();
-  } else {
-    context.audit_change("", to_json_string({{"marks", changed}}));
-  }
+  if (changed == 0) return context.accept_as_no_op();
+  context.audit_change("", to_json_string({{"marks", changed}}));
   return {};
 }
 

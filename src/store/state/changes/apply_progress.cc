@@ -19,8 +19,7 @@ namespace {
 
 Result<> report_no_op(ApplyContext& context, const Change& change) {
   report_change(context, change);
-  context.audit_no_op();
-  return {};
+  return context.accept_as_no_op();
 }
 
 Result<> check_state_revision(const Change& change, const auto& op) {

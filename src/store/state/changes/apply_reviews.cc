@@ -275,10 +275,7 @@ Result<ChangeEvent> plan_review_event(ApplyContext& context, const Change& chang
 Result<> resolve_thread(ApplyContext& context, const Change& change, const log::ReviewChange& op) {
   TRY(ChangeEvent first, find_thread(context.db, change, op.thread()));
   const bool resolves = op.verdict() == "resolve";
-  if (resolves != first.resolved_by.empty()) {
-    context.audit_no_op();
-    return {};
-  }
+  if (resolves != first.resolved_by.empty()) return context.accept_as_no_op();
   first.resolved_by = resolves ? context.command.actor() : "";
   boost::json::object details{{"thread", op.thread()}};
   if (!first.address.empty()) details["key"] = first.address;

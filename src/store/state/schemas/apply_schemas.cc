@@ -159,10 +159,7 @@ Result<> apply(ApplyContext& context, const log::PutSchema& op) {
   if (application != "*") TRYV(check_application_name(context, application));
   const auto before = find_schema(context.db, pattern);
   TRYV(check_schema_precondition(op.has_expected() ? &op.expected() : nullptr, pattern, before));
-  if (before && before->content == op.content()) {
-    context.audit_no_op();
-    return {};
-  }
+  if (before && before->content == op.content()) return context.accept_as_no_op();
   TRYV(check_schema_quota(context, pattern, op.content().size()));
   store_schema(context, pattern, op.content());
   context.outcome.set_created(!before);

@@ -132,10 +132,7 @@ Result<> apply(ApplyContext& context, const log::PutSubscription& op) {
   TRYV(validate_subscription(context, op));
   TRYV(check_subscription_quota(context, op));
   context.outcome.set_created(!before);
-  if (before && is_same(*before, op) && !before->paused) {
-    context.audit_no_op();
-    return {};
-  }
+  if (before && is_same(*before, op) && !before->paused) return context.accept_as_no_op();
   const std::string after = describe_subscription({op.environment(), op.application(), op.team()}, op.events(),
                                                   op.receiver_type(), op.language());
   context.audit_change(before ? describe(*before) : "", after);
@@ -185,10 +182,7 @@ Result<> apply(ApplyContext& context, const log::RetryDeliveries& op) {
     // The leader sends the message that is failing now as soon as the revision of the subscription changes.
     if (subscription.failure.attempt_count != 0) ++retried;
   }
-  if (retried == 0) {
-    context.audit_no_op();
-    return {};
-  }
+  if (retried == 0) return context.accept_as_no_op();
   context.db.execute("UPDATE subscription SET revision = ? WHERE name = ?", context.get_or_assign_revision(),
                      op.name());
   context.audit_change("", to_json_string({{"deliveries", retried}}));
