@@ -67,6 +67,14 @@ struct State::Impl {
   Result<> begin();
   ApplyResult apply_entry(const Entry& entry);
   Result<> replay_transaction();
+  // Returns `read(*database)`, which also sees uncommitted changes.
+  template <class T>
+  Result<T> query(const auto& read) {
+    return catch_sqlite_errors(file, [&]() -> Result<T> {
+      if (!database) TRYV(open());
+      return read(*database);
+    });
+  }
   void set_committed(AppliedPosition position) {
     const MutexLock lock(mutex);
     committed = std::move(position);
@@ -310,54 +318,35 @@ Result<std::unique_ptr<ReleaseReader>> State::open_release_reader(std::size_t co
 }
 
 Result<IdentityData> State::read_identity_data() {
-  return catch_sqlite_errors(impl_->file, [&]() -> Result<IdentityData> {
-    if (!impl_->database) TRYV(impl_->open());
-    return load_identity_data(*impl_->database);
-  });
+  return impl_->query<IdentityData>(load_identity_data);
 }
 
 Result<IdentityUpdate> State::take_identity_update(bool force_full_reload) {
-  return catch_sqlite_errors(impl_->file, [&]() -> Result<IdentityUpdate> {
-    if (!impl_->database) TRYV(impl_->open());
-    return take_identity_changes(*impl_->database, force_full_reload);
-  });
+  return impl_->query<IdentityUpdate>([&](Database& db) { return take_identity_changes(db, force_full_reload); });
 }
 
 Result<ReleasePtr> State::read_config(const std::string& address) {
-  return catch_sqlite_errors(impl_->file, [&]() -> Result<ReleasePtr> {
-    if (!impl_->database) TRYV(impl_->open());
-    std::shared_ptr<Release> release = read_latest_release(*impl_->database, address);
-    load_overlay_or_mark(*impl_->database, *release);
+  return impl_->query<ReleasePtr>([&](Database& db) {
+    std::shared_ptr<Release> release = read_latest_release(db, address);
+    load_overlay_or_mark(db, *release);
     return release;
   });
 }
 
 Result<std::string> State::read_wrapped_keyring() {
-  return catch_sqlite_errors(impl_->file, [&]() -> Result<std::string> {
-    if (!impl_->database) TRYV(impl_->open());
-    return impl_->database->query_string("SELECT wrapped FROM keyring");
-  });
+  return impl_->query<std::string>([](Database& db) { return db.query_string("SELECT wrapped FROM keyring"); });
 }
 
 Result<SchemaSet> State::read_schemas(const SchemaSet& previous) {
-  return catch_sqlite_errors(impl_->file, [&]() -> Result<SchemaSet> {
-    if (!impl_->database) TRYV(impl_->open());
-    return load_schemas(*impl_->database, previous);
-  });
+  return impl_->query<SchemaSet>([&](Database& db) { return load_schemas(db, previous); });
 }
 
 Result<NameMappings> State::read_name_mappings() {
-  return catch_sqlite_errors(impl_->file, [&]() -> Result<NameMappings> {
-    if (!impl_->database) TRYV(impl_->open());
-    return load_name_mappings(*impl_->database);
-  });
+  return impl_->query<NameMappings>(load_name_mappings);
 }
 
 Result<PurgeWatermark> State::get_purge_watermark() {
-  return catch_sqlite_errors(impl_->file, [&]() -> Result<PurgeWatermark> {
-    if (!impl_->database) TRYV(impl_->open());
-    return read_purge_watermark(*impl_->database);
-  });
+  return impl_->query<PurgeWatermark>(read_purge_watermark);
 }
 
 Result<std::string> State::compute_checksum() const {
