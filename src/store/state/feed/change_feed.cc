@@ -127,37 +127,30 @@ Revision complete_revision(const FeedBatch& batch, Revision latest) {
 
 }  // namespace
 
-struct ChangeFeed::Impl {
-  explicit Impl(Path file) : connections(std::move(file), 1) {}
-  ReaderPool connections;
-};
-
-ChangeFeed::ChangeFeed(Path state_file) : impl_(std::make_unique<Impl>(std::move(state_file))) {}
+ChangeFeed::ChangeFeed(Path state_file) : connections_(std::make_unique<ReaderPool>(std::move(state_file), 1)) {}
 ChangeFeed::~ChangeFeed() = default;
 
 Result<FeedBatch> ChangeFeed::read_batch(const FeedPosition& after, const FeedReadOptions& options,
                                          const Deadline& deadline) const {
-  return catch_sqlite_errors(impl_->connections.file(), [&]() -> Result<FeedBatch> {
-    const auto db = impl_->connections.acquire(deadline);
-    const AppliedPosition position = read_applied_position(*db);
-    FeedBatch batch{.end_position = after, .head_position = read_head_position(*db), .cluster_id = position.cluster_id};
-    const ArchiveProgress archived = read_archive_progress(*db);
-    batch.last_purged_release_id = read_purge_watermark(*db).release_id;
+  return connections_->query(deadline, [&](Database& db) -> Result<FeedBatch> {
+    const AppliedPosition position = read_applied_position(db);
+    FeedBatch batch{.end_position = after, .head_position = read_head_position(db), .cluster_id = position.cluster_id};
+    const ArchiveProgress archived = read_archive_progress(db);
+    batch.last_purged_release_id = read_purge_watermark(db).release_id;
     batch.archive_position = {.release_id = archived.last_release_id, .audit_id = archived.last_audit_id};
-    read_releases(*db, batch, after.release_id, options);
-    read_audits(*db, batch, after.audit_id, options);
-    if (options.include_hierarchy || can_change_hierarchy(batch)) batch.hierarchy = read_hierarchy(*db);
+    read_releases(db, batch, after.release_id, options);
+    read_audits(db, batch, after.audit_id, options);
+    if (options.include_hierarchy || can_change_hierarchy(batch)) batch.hierarchy = read_hierarchy(db);
     batch.revision = complete_revision(batch, position.revision);
     return batch;
   });
 }
 
 Result<FeedHead> ChangeFeed::read_head(const Deadline& deadline) const {
-  return catch_sqlite_errors(impl_->connections.file(), [&]() -> Result<FeedHead> {
-    const auto db = impl_->connections.acquire(deadline);
-    AppliedPosition position = read_applied_position(*db);
-    const ArchiveProgress archived = read_archive_progress(*db);
-    return FeedHead{.position = read_head_position(*db),
+  return connections_->query(deadline, [&](Database& db) -> Result<FeedHead> {
+    AppliedPosition position = read_applied_position(db);
+    const ArchiveProgress archived = read_archive_progress(db);
+    return FeedHead{.position = read_head_position(db),
                     .cluster_id = std::move(position.cluster_id),
                     .revision = position.revision,
                     .archive_position = {.release_id = archived.last_release_id, .audit_id = archived.last_audit_id}};
@@ -166,14 +159,13 @@ Result<FeedHead> ChangeFeed::read_head(const Deadline& deadline) const {
 
 Result<FeedPosition> ChangeFeed::for_each_published_config(const std::function<Result<>(FeedRelease)>& visitor,
                                                            const Deadline& deadline) const {
-  return catch_sqlite_errors(impl_->connections.file(), [&]() -> Result<FeedPosition> {
-    const auto db = impl_->connections.acquire(deadline);
+  return connections_->query(deadline, [&](Database& db) -> Result<FeedPosition> {
     RowCursor rows = select_releases<
-        ", c.key FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 ORDER BY c.key">(*db);
+        ", c.key FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 ORDER BY c.key">(db);
     while (rows.next())
       TRYV(visitor({.id = rows.get_uint(kReleaseIdColumn),
-                    .release = read_release_or_mark(*db, rows, rows.get_string(kReleaseColumnCount))}));
-    return read_head_position(*db);
+                    .release = read_release_or_mark(db, rows, rows.get_string(kReleaseColumnCount))}));
+    return read_head_position(db);
   });
 }
 

@@ -15,6 +15,8 @@
 
 namespace cc::state {
 
+class ReaderPool;
+
 // The latest release and audit record that were read.
 struct FeedPosition {
   std::uint64_t release_id = 0, audit_id = 0;
@@ -63,9 +65,7 @@ struct FeedBatch {
   FeedPosition archive_position;  // the position of the archive; this node has deleted no later rows
   // Tombstones up to this ID may be missing. See store/state/purge_watermark.h.
   std::uint64_t last_purged_release_id = 0;
-  bool is_caught_up() const {
-    return end_position.release_id >= head_position.release_id && end_position.audit_id >= head_position.audit_id;
-  }
+  bool is_caught_up() const { return !is_behind(end_position, head_position); }
 };
 
 // The latest positions, from one committed state.
@@ -94,8 +94,7 @@ class ChangeFeed {
                                                  const Deadline& deadline) const;
 
  private:
-  struct Impl;
-  std::unique_ptr<Impl> impl_;
+  std::unique_ptr<ReaderPool> connections_;
 };
 
 }  // namespace cc::state

@@ -11,27 +11,13 @@
 
 namespace cc::state {
 
-struct NotificationFeed::Impl {
-  Impl(Path file, std::size_t limit) : connections(std::move(file), limit) {}
-
-  template <class QueryFn>
-  auto query(const Deadline& deadline, const QueryFn& query_fn) -> decltype(query_fn(std::declval<Database&>())) {
-    return catch_sqlite_errors(connections.file(), [&] {
-      const auto db = connections.acquire(deadline);
-      return query_fn(*db);
-    });
-  }
-
-  ReaderPool connections;
-};
-
 NotificationFeed::NotificationFeed(Path state_file, std::size_t max_connections)
-    : impl_(std::make_unique<Impl>(std::move(state_file), max_connections)) {}
+    : connections_(std::make_unique<ReaderPool>(std::move(state_file), max_connections)) {}
 NotificationFeed::~NotificationFeed() = default;
 
 Result<NotificationFeed::SubscriptionsFingerprint> NotificationFeed::read_subscriptions_fingerprint(
     const Deadline& deadline) const {
-  return impl_->query(deadline, [](Database& db) -> Result<SubscriptionsFingerprint> {
+  return connections_->query(deadline, [](Database& db) -> Result<SubscriptionsFingerprint> {
     RowCursor rows = db.query("SELECT count(*), ifnull(max(revision), 0) FROM subscription");
     if (!rows.next()) return SubscriptionsFingerprint{};
     return SubscriptionsFingerprint{.subscription_count = rows.get_uint(0), .revision = rows.get_uint(1)};
@@ -40,12 +26,12 @@ Result<NotificationFeed::SubscriptionsFingerprint> NotificationFeed::read_subscr
 
 Result<std::vector<std::string>> NotificationFeed::list_team_applications(const std::string& team,
                                                                           const Deadline& deadline) const {
-  return impl_->query(
+  return connections_->query(
       deadline, [&](Database& db) -> Result<std::vector<std::string>> { return read_team_applications(db, team); });
 }
 
 Result<std::vector<Subscription>> NotificationFeed::list_subscriptions(const Deadline& deadline) const {
-  return impl_->query(deadline, [](Database& db) -> Result<std::vector<Subscription>> {
+  return connections_->query(deadline, [](Database& db) -> Result<std::vector<Subscription>> {
     std::vector<Subscription> found;
     RowCursor rows = db.query("SELECT " CC_SUBSCRIPTION_COLUMNS " FROM subscription ORDER BY name");
     while (rows.next())
@@ -56,7 +42,7 @@ Result<std::vector<Subscription>> NotificationFeed::list_subscriptions(const Dea
 
 Result<std::vector<NotificationDelivery>> NotificationFeed::list_pending_deliveries(
     const std::string& subscription_name, const Deadline& deadline) const {
-  return impl_->query(deadline, [&](Database& db) -> Result<std::vector<NotificationDelivery>> {
+  return connections_->query(deadline, [&](Database& db) -> Result<std::vector<NotificationDelivery>> {
     std::vector<NotificationDelivery> found;
     RowCursor rows = db.query("SELECT " CC_DELIVERY_COLUMNS
                               " FROM delivery WHERE subscription = ? AND state = 'waiting' ORDER BY first",
@@ -69,7 +55,7 @@ Result<std::vector<NotificationDelivery>> NotificationFeed::list_pending_deliver
 
 Result<NotificationFeed::AuditBatch> NotificationFeed::read_audit_batch(std::uint64_t after_id, std::size_t limit,
                                                                         const Deadline& deadline) const {
-  return impl_->query(deadline, [&](Database& db) -> Result<AuditBatch> {
+  return connections_->query(deadline, [&](Database& db) -> Result<AuditBatch> {
     AuditBatch changes{.last_id = after_id};
     RowCursor rows =
         db.query("SELECT " CC_AUDIT_COLUMNS " FROM audit WHERE id > ? ORDER BY id LIMIT ?", after_id, limit);
@@ -82,13 +68,13 @@ Result<NotificationFeed::AuditBatch> NotificationFeed::read_audit_batch(std::uin
 }
 
 Result<std::uint64_t> NotificationFeed::read_latest_audit_id(const Deadline& deadline) const {
-  return impl_->query(deadline,
-                      [](Database& db) -> Result<std::uint64_t> { return db.query_uint("SELECT max(id) FROM audit"); });
+  return connections_->query(
+      deadline, [](Database& db) -> Result<std::uint64_t> { return db.query_uint("SELECT max(id) FROM audit"); });
 }
 
 Result<std::uint64_t> NotificationFeed::last_audit_id_older_than(std::chrono::milliseconds age,
                                                                  const Deadline& deadline) const {
-  return impl_->query(deadline, [&](Database& db) -> Result<std::uint64_t> {
+  return connections_->query(deadline, [&](Database& db) -> Result<std::uint64_t> {
     return read_cluster_clock(db).last_audit_id_older_than(age);
   });
 }
@@ -96,7 +82,7 @@ Result<std::uint64_t> NotificationFeed::last_audit_id_older_than(std::chrono::mi
 Result<NotificationFeed::ConfigChange> NotificationFeed::get_config_change(const std::string& address,
                                                                            Revision revision,
                                                                            const Deadline& deadline) const {
-  return impl_->query(deadline, [&](Database& db) -> Result<ConfigChange> {
+  return connections_->query(deadline, [&](Database& db) -> Result<ConfigChange> {
     ConfigChange change;
     RowCursor rows = select_releases<
         ", newest.secret FROM config c JOIN release ON release.config = c.number JOIN release newest ON newest.id = "
@@ -116,13 +102,13 @@ Result<NotificationFeed::ConfigChange> NotificationFeed::get_config_change(const
 }
 
 Result<std::optional<Change>> NotificationFeed::find_change(ChangeNumber number, const Deadline& deadline) const {
-  return impl_->query(deadline,
-                      [&](Database& db) -> Result<std::optional<Change>> { return state::find_change(db, number); });
+  return connections_->query(
+      deadline, [&](Database& db) -> Result<std::optional<Change>> { return state::find_change(db, number); });
 }
 
 Result<std::string> NotificationFeed::get_edit_content(const Change& change, const std::string& address,
                                                        std::size_t max_bytes, const Deadline& deadline) const {
-  return impl_->query(deadline, [&](Database& db) -> Result<std::string> {
+  return connections_->query(deadline, [&](Database& db) -> Result<std::string> {
     return db.query_string(
         "SELECT e.content FROM change_edit e JOIN change c ON c.number = e.change "
         "WHERE c.number = ? AND c.revision = ? AND e.key = ? AND e.size <= ?",

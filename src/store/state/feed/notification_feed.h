@@ -17,6 +17,8 @@
 
 namespace cc::state {
 
+class ReaderPool;
+
 // Sees only what has been committed to the state file. Thread-safe. All calls block, and fail with timeout at the
 // deadline.
 class NotificationFeed {
@@ -67,8 +69,7 @@ class NotificationFeed {
                                        const Deadline& deadline) const;
 
  private:
-  struct Impl;
-  std::unique_ptr<Impl> impl_;
+  std::unique_ptr<ReaderPool> connections_;
 };
 
 }  // namespace cc::state

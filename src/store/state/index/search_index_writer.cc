@@ -308,8 +308,8 @@ Result<SearchIndexWriter::Progress> SearchIndexWriter::index_next_batch() {
 }
 
 Result<std::uint64_t> SearchIndexWriter::count_pending_entries() const {
-  return catch_sqlite_errors(impl_->states.file(), [&]() -> Result<std::uint64_t> {
-    return entries_between(impl_->indexed, SearchIndexPosition::read_latest(*impl_->states.acquire({})).last_ids);
+  return impl_->states.query({}, [&](Database& state) -> Result<std::uint64_t> {
+    return entries_between(impl_->indexed, SearchIndexPosition::read_latest(state).last_ids);
   });
 }
 

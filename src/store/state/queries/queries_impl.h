@@ -31,10 +31,7 @@ std::invoke_result_t<const QueryFn&, Database&> Queries::query(const QueryFn& qu
 // Like query(), but does not flush first.
 template <class QueryFn>
 std::invoke_result_t<const QueryFn&, Database&> Queries::query_committed(const QueryFn& query_fn) const {
-  return catch_sqlite_errors(impl_->connections.file(), [&] {
-    const auto lease = impl_->connections.acquire(deadline_);
-    return query_fn(*lease);
-  });
+  return impl_->connections.query(deadline_, query_fn);
 }
 
 // Like query(), but calls `query_fn(database, index)`. If reading the index fails, calls it again without an index, so
@@ -42,19 +39,17 @@ std::invoke_result_t<const QueryFn&, Database&> Queries::query_committed(const Q
 template <class QueryFn>
 std::invoke_result_t<const QueryFn&, Database&, const SearchIndexReader&> Queries::query_indexed(
     const QueryFn& query_fn) const {
-  TRYV(impl_->wait_for_flush(deadline_));
-  return catch_sqlite_errors(impl_->connections.file(), [&] {
-    const auto state = impl_->connections.acquire(deadline_);
+  return query([&](Database& state) {
     bool has_index = false;
     try {
       const auto index = impl_->index_connections.acquire(deadline_);
       has_index = true;
-      return query_fn(*state, SearchIndexReader(*index, *state));
+      return query_fn(state, SearchIndexReader(*index, state));
     } catch (const SQLite::Exception&) {
       if (has_index) throw;
     } catch (const SearchIndexReadError&) {  // NOLINT(bugprone-empty-catch): its writer replaces a corrupt index
     }
-    return query_fn(*state, SearchIndexReader());
+    return query_fn(state, SearchIndexReader());
   });
 }
 

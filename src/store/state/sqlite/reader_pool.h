@@ -31,6 +31,9 @@ class ReaderPool {
   // Blocks until a connection is free, and starts a read transaction that sees one committed state. If the deadline
   // passes, the wait or the running query throws an SQLite::Exception with SQLITE_INTERRUPT.
   Lease acquire(const Deadline& deadline);
+  // Returns `query_fn(database)` for an acquired connection, or the Error for an exception.
+  template <class QueryFn>
+  std::invoke_result_t<const QueryFn&, Database&> query(const Deadline& deadline, const QueryFn& query_fn);
 
  private:
   struct Connection;
@@ -62,5 +65,10 @@ class ReaderPool::Lease {
   std::unique_ptr<Connection> connection_;
   Deadline deadline_;
 };
+
+template <class QueryFn>
+std::invoke_result_t<const QueryFn&, Database&> ReaderPool::query(const Deadline& deadline, const QueryFn& query_fn) {
+  return catch_sqlite_errors(file_, [&] { return query_fn(*acquire(deadline)); });
+}
 
 }  // namespace cc::state
