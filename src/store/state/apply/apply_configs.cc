@@ -167,7 +167,7 @@ Result<std::vector<PlannedRelease>> plan_releases(ApplyContext& context, const l
   plans.reserve(static_cast<std::size_t>(op.configs_size()));
   for (const auto& item : op.configs()) {
     PlannedRelease& planned = plans.emplace_back();
-    planned.release = make_empty_release(item.address());
+    planned.release = make_empty_release(to_config_address(item.address()));
     const std::string& address = planned.release.address_text;
     context.set_audit_action(context.audit_action(), address);
     if (op.configs_size() > 1 && !addresses.insert(address).second)
@@ -195,7 +195,8 @@ Result<> apply(ApplyContext& context, const log::PublishConfigs& op) {
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteConfig& op) {
-  PlannedRelease planned{.release = make_empty_release(op.address()), .has_no_instances = op.has_no_instances()};
+  PlannedRelease planned{.release = make_empty_release(to_config_address(op.address())),
+                         .has_no_instances = op.has_no_instances()};
   const std::string address = planned.release.address_text;
   context.set_audit_action(AuditAction::config_delete, address);
   TRY(planned.before, require_published(context, address));
@@ -208,7 +209,7 @@ Result<> apply(ApplyContext& context, const log::DeleteConfig& op) {
 }
 
 Result<> apply(ApplyContext& context, const log::RollBackConfig& op) {
-  Release release = make_empty_release(op.address());
+  Release release = make_empty_release(to_config_address(op.address()));
   const std::string address = release.address_text;
   context.set_audit_action(AuditAction::config_rollback, address);
   const auto before = find_latest_release(context, address);

@@ -34,9 +34,7 @@ std::optional<ReleaseNumber> find_rollback_target(ApplyContext& context, const R
 
 void store_history_release(ApplyContext& context, const Release& current, const log::PublishConfigs::Item& item,
                            Timestamp time) {
-  Release release;
-  release.address = current.address;
-  release.address_text = current.address_text;
+  Release release = make_empty_release(current.address);
   release.is_secret = current.is_secret;
   release.declared_type = current.declared_type;
   release.format = parse_format(item.format()).value_or(ConfigFormat::text);

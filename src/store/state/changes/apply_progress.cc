@@ -49,10 +49,8 @@ Result<> publish_edits(ApplyContext& context, const Change& change, Revision sch
   TRYV(check_edit_schemas(context, change, schema_revision));
   std::vector<PlannedRelease> plans;
   for (const Edit& edit : change.edits) {
-    PlannedRelease& plan = plans.emplace_back();
+    PlannedRelease& plan = plans.emplace_back(PlannedRelease{.release = make_empty_release(edit.address)});
     Release& release = plan.release;
-    release.address = edit.address;
-    release.address_text = edit.address.to_string();
     release.deleted = edit.remove;
     release.format = edit.format;
     release.is_secret = edit.secret.value_or(false);

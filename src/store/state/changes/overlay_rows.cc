@@ -35,20 +35,12 @@ ReleasePtr load_candidate(Database& db, ChangeNumber number, const Release& publ
   const auto edit = find_row<kEditTable, "WHERE change = ? AND key = ?">(db, number, published.address_text);
   if (!change || !edit || !is_in_progress(change->state))
     throw InvariantViolation("the overlay does not match the changes in progress");
-  auto release = make_absent_release(published.address_text);
+  auto release = make_edit_release(*change, *edit);
   release->is_candidate = true;
-  release->change_number = number;
-  release->change_name = change->name;
   release->revision = change->start_revision;
   release->etag = fmt::format("\"{}\"", release->revision);
-  release->number = edit->base_release;
   release->format = edit->format;
   release->is_secret = edit->secret.value_or(false);
-  release->author = edit->author;
-  release->comment = change->title;
-  release->provenance_json = edit->source;
-  release->published_at = change->created_at;
-  release->deleted = edit->remove;
   if (edit->remove) return release;
   release->content = read_edit_content(db, number, published.address_text).value_or("");
   release->size_bytes = release->content.size();

@@ -81,22 +81,12 @@ void add_change_details(Database& db, PolicyCache& policies, Timestamp now, Chan
 
 ReleasePtr load_edit_as_release(Database& db, const Change& change, const Edit& edit) {
   if (change.first_release_id != 0) return nullptr;
-  auto release = std::make_shared<Release>();
-  release->address = edit.address;
-  release->address_text = edit.address.to_string();
+  auto release = make_edit_release(change, edit);
   const auto content = read_edit_content(db, change.number, release->address_text);
   if (!content && !edit.remove) return nullptr;
-  release->number = edit.base_release;
   release->revision = edit.content_id != 0 ? edit.content_id : change.revision;
   release->etag = fmt::format("\"{}\"", release->revision);
-  release->deleted = edit.remove;
   release->is_secret = edit.masked || edit.secret.value_or(false);
-  release->author = edit.author;
-  release->comment = change.title;
-  release->published_at = change.created_at;
-  release->provenance_json = edit.source;
-  release->change_number = change.number;
-  release->change_name = change.name;
   release->is_candidate = true;
   if (edit.remove) return release;
   release->format = edit.format;

@@ -56,24 +56,14 @@ std::uint64_t read_edits_stopped_at(Database& db, Revision revision, std::vector
     for (const Edit& edit : load_edits(db, change.number)) {
       auto content = read_edit_content(db, change.number, edit.address.to_string());
       if (!content && !edit.remove) continue;
-      auto release = std::make_shared<Release>();
-      release->address = edit.address;
-      release->address_text = edit.address.to_string();
-      release->number = edit.base_release;
+      auto release = make_edit_release(change, edit);
       release->revision = change.start_revision;
-      release->deleted = edit.remove;
       release->format = edit.format;
       release->is_secret = edit.secret.value_or(edit.masked);
       release->content = std::move(content).value_or("");
       release->size_bytes = edit.size_bytes;
       release->md5 = edit.md5;
       release->sha256 = edit.sha256;
-      release->author = edit.author;
-      release->comment = change.title;
-      release->published_at = change.created_at;
-      release->provenance_json = edit.source;
-      release->change_number = change.number;
-      release->change_name = change.name;
       bytes += edit.size_bytes;
       stopped_edits.push_back(std::move(release));
     }

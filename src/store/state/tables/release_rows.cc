@@ -153,10 +153,23 @@ void delete_release_unless_latest(Database& db, std::uint64_t release_id) {
   purge_change_of_release(db, *change, release_id);
 }
 
-Release make_empty_release(const log::ConfigAddress& address) {
+Release make_empty_release(ConfigAddress address) {
   Release release;
-  release.address = to_config_address(address);
+  release.address = std::move(address);
   release.address_text = release.address.to_string();
+  return release;
+}
+
+std::shared_ptr<Release> make_edit_release(const Change& change, const Edit& edit) {
+  auto release = std::make_shared<Release>(make_empty_release(edit.address));
+  release->number = edit.base_release;
+  release->deleted = edit.remove;
+  release->author = edit.author;
+  release->comment = change.title;
+  release->published_at = change.created_at;
+  release->provenance_json = edit.source;
+  release->change_number = change.number;
+  release->change_name = change.name;
   return release;
 }
 

@@ -55,7 +55,9 @@ ReleaseRef find_first_release_in_revision(Database& db, std::uint64_t config_id,
 void delete_release_unless_latest(Database& db, std::uint64_t release_id);
 
 // Returns a release with only its address set.
-Release make_empty_release(const log::ConfigAddress& address);
+Release make_empty_release(ConfigAddress address);
+// Returns a release with the address and the origin of the edit, but with nothing about its content.
+std::shared_ptr<Release> make_edit_release(const Change& change, const Edit& edit);
 
 // Returns the declared type that add_release() would store: the release's own, or the one it inherits.
 std::string resolve_declared_type(const std::optional<LatestRelease>& previous_release, const Release& release);
