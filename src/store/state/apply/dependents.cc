@@ -10,6 +10,7 @@
 
 #include "store/state/changes/change_rows.h"
 #include "store/state/changes/change_users.h"
+#include "store/state/changes/transitions.h"
 #include "store/state/sqlite/table_statements.h"
 #include "store/state/subscriptions/subscription_rows.h"
 #include "store/state/tables/grant_rows.h"
@@ -188,7 +189,10 @@ void report_direct_team_roles(ApplyContext& context, const User& user, const std
 
 // `cause`: "deleted", "disabled" or "revoked".
 void cancel_actor_schedules(ApplyContext& context, const std::string& actor, std::string_view cause) {
-  cancel_publishes_pending_for(context, actor, fmt::format("{}, who scheduled it, was {}", actor, cause));
+  const std::string reason = fmt::format("{}, who scheduled it, was {}", actor, cause);
+  for (Change& change : find_changes_naming(context.db, actor)) {
+    if (change.publisher == actor) cancel_pending_publish(context, change, reason);
+  }
 }
 
 }  // namespace

@@ -8,13 +8,6 @@ namespace {
 
 constexpr int kMaxEventsPerChange = 2000;
 
-std::vector<Change> with_edits(Database& db, std::vector<Change> changes) {
-  std::ranges::sort(changes, {}, &Change::number);
-  for (Change& change : changes)
-    change.edits = load_edits(db, change.number);
-  return changes;
-}
-
 void delete_change_details(Database& db, ChangeNumber number) {
   db.execute("DELETE FROM change_edit WHERE change = ?", number);
   db.execute("DELETE FROM change_event WHERE change = ?", number);
@@ -52,6 +45,13 @@ void ChangeColumnCodec::read(const RowCursor& cursor, int index, std::optional<S
 void ChangeColumnCodec::read(const RowCursor& cursor, int index, std::optional<Evidence>& value) {
   const std::string_view text = cursor.get_string_view(index);
   value = text.empty() ? std::nullopt : std::optional(parse_evidence(text).value_or(Evidence()));
+}
+
+std::vector<Change> with_edits(Database& db, std::vector<Change> changes) {
+  std::ranges::sort(changes, {}, &Change::number);
+  for (Change& change : changes)
+    change.edits = load_edits(db, change.number);
+  return changes;
 }
 
 std::optional<Change> find_change(Database& db, ChangeNumber number) {

@@ -91,6 +91,8 @@ std::vector<Change> load_changes_in_progress(Database& db, const std::string& en
                                              const std::string& application);
 
 std::vector<Edit> load_edits(Database& db, ChangeNumber number);
+// Sorts the changes by number, and loads their edits.
+std::vector<Change> with_edits(Database& db, std::vector<Change> changes);
 // Returns the content as stored, or nullopt if the change is published or its contents were purged.
 std::optional<std::string> read_edit_content(Database& db, ChangeNumber number, const std::string& address);
 // Sets ChangeEvent::outdated by the edits of `change`.

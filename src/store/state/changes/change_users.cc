@@ -5,7 +5,6 @@
 
 #include "model/roles.h"
 #include "store/state/changes/change_rows.h"
-#include "store/state/changes/transitions.h"
 
 namespace cc::state {
 namespace {
@@ -36,18 +35,10 @@ std::vector<Change> find_changes_naming(Database& db, const std::string& actor) 
   std::vector<Change> found = load_rows<kChangeTable,
                                         "INDEXED BY change_active WHERE active AND (?1 IN (change.author, owner, "
                                         "publisher) OR instr(authors || reviewers, ?1) OR EXISTS (SELECT 1 FROM "
-                                        "change_edit e WHERE e.change = number AND instr(approvals, ?1))) "
-                                        "ORDER BY number">(db, actor);
-  for (Change& change : found)
-    change.edits = load_edits(db, change.number);
+                                        "change_edit e WHERE e.change = number AND instr(approvals, ?1)))">(db, actor);
+  found = with_edits(db, std::move(found));
   std::erase_if(found, [&](const Change& change) { return !names_actor(change, actor); });
   return found;
-}
-
-void cancel_publishes_pending_for(ApplyContext& context, const std::string& actor, const std::string& reason) {
-  for (Change& change : find_changes_naming(context.db, actor)) {
-    if (change.publisher == actor) cancel_pending_publish(context, change, reason);
-  }
 }
 
 void detach_deleted_user(ApplyContext& context, const std::string& user) {

@@ -15,9 +15,6 @@ void add_author(Database& db, Change& change, const std::string& actor);
 // Returns the active changes that name the user or access key as author, reviewer, approver or publisher.
 std::vector<Change> find_changes_naming(Database& db, const std::string& actor);
 
-// `reason` goes into their events and audit records.
-void cancel_publishes_pending_for(ApplyContext& context, const std::string& actor, const std::string& reason);
-
 // Renames a deleted user in drafts, active changes, access keys and subscriptions, so that a later user with the same
 // name does not inherit them. Removes the user's approvals from open changes.
 void detach_deleted_user(ApplyContext& context, const std::string& user);

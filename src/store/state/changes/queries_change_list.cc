@@ -183,9 +183,7 @@ class ChangeLister {
     const auto is_visible = [&](const Edit& edit) { return !visible || visible(edit.address); };
     if (std::ranges::none_of(change.edits, is_visible)) return;
     add_change_details(db_, policies_, filter_.now, change);
-    if (!filter_.waiting_for.empty() &&
-        (change.state != ChangeState::open || !is_waiting_for_user(db_, change, filter_.waiting_for)))
-      return;
+    if (!filter_.waiting_for.empty() && !is_waiting_for_user(db_, change, filter_.waiting_for)) return;
     if (has_edit_rows) {
       if (filter_.exclude_secrets)
         std::erase_if(change.edits, [&](const Edit& edit) { return describe_edit(change, edit, false).is_secret; });

@@ -125,20 +125,16 @@ Result<std::vector<Change>> Queries::list_active_changes(const std::string& envi
                                                          const std::string& application) const {
   return query([&](Database& db) -> Result<std::vector<Change>> {
     if (!environment.empty() && !application.empty()) return load_active_changes(db, environment, application);
-    std::vector<Change> found = load_active_changes(db);
-    std::erase_if(found, [&](const Change& change) {
-      return (!environment.empty() && change.environment != environment) ||
-             (!application.empty() && change.application != application);
-    });
-    return found;
+    return with_edits(db, load_rows<kChangeTable,
+                                    "INDEXED BY change_active WHERE active AND ? IN ('', environment) "
+                                    "AND ? IN ('', application)">(db, environment, application));
   });
 }
 
 Result<std::vector<Change>> Queries::list_watched_changes() const {
   const auto read = [](Database& db) -> Result<std::vector<Change>> {
-    auto found = load_rows<kChangeTable, "INDEXED BY change_active WHERE active AND state <> 'open'">(db);
-    for (Change& change : found)
-      change.edits = load_edits(db, change.number);
+    auto found =
+        with_edits(db, load_rows<kChangeTable, "INDEXED BY change_active WHERE active AND state <> 'open'">(db));
     std::ranges::move(load_baking_changes(db), std::back_inserter(found));
     std::ranges::sort(found, {}, &Change::number);
     return found;
