@@ -14,38 +14,13 @@
 #include "store/state/changes/change_users.h"
 #include "store/state/commands/grant_change.h"
 #include "store/state/errors.h"
+#include "store/state/tables/identity_rows.h"
 #include "store/state/tables/record_table.h"
 
 namespace cc::state {
 namespace {
 
-struct StoredUser {
-  std::string display_name, password_hash;
-  bool disabled = false;
-  Revision token_epoch = 0;
-  std::string account;
-  std::vector<std::string> groups;
-  bool disabled_by_directory = false;
-  Timestamp confirmed_at{};
-};
-
-std::optional<StoredUser> find_user(Database& db, const std::string& name) {
-  RowCursor rows = db.query(
-      "SELECT display_name, password_hash, disabled, token_epoch, account, group_names, disabled_by_directory, "
-      "confirmed FROM user WHERE name = ?",
-      name);
-  if (!rows.next()) return std::nullopt;
-  return StoredUser{.display_name = rows.get_string(0),
-                    .password_hash = rows.get_string(1),
-                    .disabled = rows.get_bool(2),
-                    .token_epoch = rows.get_uint(3),
-                    .account = rows.get_string(4),
-                    .groups = LineListCodec::parse(rows.get_string_view(5)),
-                    .disabled_by_directory = rows.get_bool(6),
-                    .confirmed_at = rows.get_timestamp(7)};
-}
-
-Result<StoredUser> require_user(ApplyContext& context, const std::string& name) {
+Result<User> require_user(ApplyContext& context, const std::string& name) {
   auto user = find_user(context.db, name);
   if (!user) return fail(errors::UserNotFound{.name = name});
   return *std::move(user);
@@ -170,8 +145,8 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
   context.set_audit_action(before && !op.create_only() ? AuditAction::user_update : AuditAction::user_create,
                            op.name());
   TRYV(check_credential_is_encrypted(context, op.password_hash()));
-  if (!op.expected_account().empty() &&
-      (!before || before->account != op.expected_account() || (before->disabled && !before->disabled_by_directory))) {
+  if (!op.expected_account().empty() && (!before || before->external_account != op.expected_account() ||
+                                         (before->disabled && !before->disabled_by_directory))) {
     return fail(errors::UserChangedMeanwhile{.user = op.name()});
   }
   if (op.has_expected_confirmed_ms() && (!before || before->confirmed_at != from_unix_ms(op.expected_confirmed_ms())))
@@ -230,7 +205,7 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
 
 Result<> apply(ApplyContext& context, const log::DeleteUser& op) {
   context.set_audit_action(AuditAction::user_delete, op.name());
-  TRY(const StoredUser before, require_user(context, op.name()));
+  TRY(const User before, require_user(context, op.name()));
   TRYV(require_other_administrator(context, op.name()));
   add_user_dependents_to_outcome(context, op.name(), DeactivationReason::deleted);
   context.db.execute("DELETE FROM user WHERE name = ?", op.name());
@@ -242,7 +217,7 @@ Result<> apply(ApplyContext& context, const log::DeleteUser& op) {
   context.db.execute("DELETE FROM revoked_token WHERE user = ?", op.name());
   context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(describe(before.display_name, before.disabled, false), "");
-  if (!before.account.empty()) record_deleted_sso_author(context.db, op.name(), before.account);
+  if (!before.external_account.empty()) record_deleted_sso_author(context.db, op.name(), before.external_account);
   deactivate_user_dependents(context, op.name(), DeactivationReason::deleted);
   return {};
 }
@@ -250,7 +225,7 @@ Result<> apply(ApplyContext& context, const log::DeleteUser& op) {
 Result<> apply(ApplyContext& context, const log::SetPassword& op) {
   context.set_audit_action(op.reset() ? AuditAction::user_reset_password : AuditAction::user_password, op.name());
   TRYV(check_credential_is_encrypted(context, op.password_hash()));
-  TRY(const StoredUser before, require_user(context, op.name()));
+  TRY(const User before, require_user(context, op.name()));
   if (op.epoch() != 0 && op.epoch() != before.token_epoch) {
     return fail(errors::PasswordChangedMeanwhile{.user = op.name()});
   }

@@ -11,9 +11,9 @@
 #include "store/state/changes/change_rows.h"
 #include "store/state/changes/change_users.h"
 #include "store/state/changes/transitions.h"
-#include "store/state/sqlite/table_statements.h"
 #include "store/state/subscriptions/subscription_rows.h"
 #include "store/state/tables/grant_rows.h"
+#include "store/state/tables/identity_rows.h"
 #include "store/state/tables/team_rows.h"
 
 namespace cc::state {
@@ -72,28 +72,8 @@ void report_automatic_changes(ApplyContext& context, const std::string& actor, c
   }
 }
 
-// The valid keys, with the members that decide what they depend on.
-std::vector<AccessKey> find_keys_created_by(ApplyContext& context, const std::string& user) {
-  std::vector<AccessKey> keys;
-  RowCursor rows = context.db.query(
-      "SELECT id, applications, environment, role, secrets, delegated, team FROM access_key WHERE created_by = ? AND "
-      "revoked "
-      "= 0 AND (expires IS NULL OR expires > ?) ORDER BY id",
-      user, context.command.time_ms());
-  while (rows.next()) {
-    keys.push_back({.id = rows.get_string(0),
-                    .applications = LineListCodec::parse(rows.get_string_view(1)),
-                    .environment = rows.get_string(2),
-                    .role = parse_role(rows.get_string_view(3)).value_or(Role::viewer),
-                    .can_read_secrets = rows.get_bool(4),
-                    .delegated = rows.get_bool(5),
-                    .team = rows.get_string(6)});
-  }
-  return keys;
-}
-
 void report_created_keys(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
-  std::vector<AccessKey> keys = find_keys_created_by(context, user);
+  std::vector<AccessKey> keys = load_keys_created_by(context.db, user, context.now());
   std::erase_if(keys, [&](const AccessKey& key) {
     return !is_access_key_creation_denied(key, loss.includes_scope) ||
            is_access_key_creation_denied(key, loss.was_missing);
@@ -285,7 +265,7 @@ Revision add_application_dependents_to_outcome(ApplyContext& context, const std:
 void deactivate_user_dependents(ApplyContext& context, const std::string& user,
                                 DeactivationReason deactivation_reason) {
   const bool is_deleted = deactivation_reason == DeactivationReason::deleted;
-  for (const AccessKey& key : find_keys_created_by(context, user)) {
+  for (const AccessKey& key : load_keys_created_by(context.db, user, context.now())) {
     if (!key.requires_creator_permissions()) continue;
     if (is_deleted) {
       context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?",

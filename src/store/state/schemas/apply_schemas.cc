@@ -13,23 +13,17 @@
 #include "store/state/errors.h"
 #include "store/state/schemas/errors.h"
 #include "store/state/schemas/schema_rows.h"
+#include "store/state/sqlite/table_statements.h"
 
 namespace cc::state {
 namespace {
 
-struct StoredSchema {
-  Revision revision = 0;
-  std::string content, author;
-  Timestamp time{};
-};
+constexpr auto kSchemaTable = make_table<Schema>(
+    "json_schema", column("pattern", &Schema::address_pattern), column("content", &Schema::content),
+    column("author", &Schema::author), column("revision", &Schema::revision), column("time", &Schema::updated_at));
 
-std::optional<StoredSchema> find_schema(Database& database, const std::string& pattern) {
-  RowCursor rows = database.query("SELECT revision, content, author, time FROM json_schema WHERE pattern = ?", pattern);
-  if (!rows.next()) return std::nullopt;
-  return StoredSchema{.revision = rows.get_uint(0),
-                      .content = rows.get_string(1),
-                      .author = rows.get_string(2),
-                      .time = rows.get_timestamp(3)};
+std::optional<Schema> find_schema(Database& database, const std::string& pattern) {
+  return find_row<kSchemaTable, "WHERE pattern = ?">(database, pattern);
 }
 
 std::string describe_schema(Revision revision, const std::string& content) {
@@ -37,16 +31,17 @@ std::string describe_schema(Revision revision, const std::string& content) {
 }
 
 Result<> check_schema_precondition(const log::Precondition* expected, const std::string& pattern,
-                                   const std::optional<StoredSchema>& before) {
+                                   const std::optional<Schema>& before) {
   if (expected == nullptr) return {};
   const Revision revision = before ? before->revision : 0;
   if (expected->must_exist() ? revision != 0 : expected->revision() == revision) return {};
   const std::string details = boost::json::serialize(boost::json::object{{"revision", revision}});
   if (!before) return fail(errors::ExpectedSchemaMissing{.pattern = pattern}, details);
-  return fail(
-      errors::SchemaChanged{
-          .pattern = pattern, .revision = revision, .author = before->author, .time = format_timestamp(before->time)},
-      details);
+  return fail(errors::SchemaChanged{.pattern = pattern,
+                                    .revision = revision,
+                                    .author = before->author,
+                                    .time = format_timestamp(before->updated_at)},
+              details);
 }
 
 std::string_view pattern_application(std::string_view pattern) {
@@ -93,13 +88,9 @@ SchemaSet load_schemas(Database& database, const SchemaSet& previous) {
       changed.erase(pattern);
       continue;
     }
-    RowCursor rest = database.query("SELECT content, author, time FROM json_schema WHERE pattern = ?", pattern);
-    if (!rest.next()) continue;
-    added.push_back({.address_pattern = pattern,
-                     .content = rest.get_string(0),
-                     .author = rest.get_string(1),
-                     .revision = rows.get_uint(1),
-                     .updated_at = rest.get_timestamp(2)});
+    auto schema = find_schema(database, pattern);
+    if (!schema) continue;
+    added.push_back(*std::move(schema));
     changed.insert(std::move(pattern));
   }
   schemas.items = previous.items.with_changes(std::vector(changed.begin(), changed.end()), std::move(added));
@@ -143,7 +134,7 @@ void delete_schemas(ApplyContext& context, const std::string& environment, const
       patterns.push_back(rows.get_string(0));
   }
   for (const std::string& pattern : patterns) {
-    const StoredSchema schema = find_schema(context.db, pattern).value_or(StoredSchema{});
+    const Schema schema = find_schema(context.db, pattern).value_or(Schema{});
     context.db.execute("DELETE FROM json_schema WHERE pattern = ?", pattern);
     context.audit_change(AuditAction::schema_delete, pattern, describe_schema(schema.revision, schema.content), "");
   }

@@ -67,6 +67,16 @@ Result<> add_grant(const RowCursor& rows, User& user) {
 
 }  // namespace
 
+std::optional<User> find_user(Database& database, const std::string& name) {
+  return find_row<kUserTable, "WHERE name = ?">(database, name);
+}
+
+std::vector<AccessKey> load_keys_created_by(Database& database, const std::string& user, Timestamp now) {
+  return load_rows<kAccessKeyTable,
+                   "WHERE created_by = ? AND revoked = 0 AND (expires IS NULL OR expires > ?) ORDER BY id">(
+      database, user, to_unix_ms(now));
+}
+
 Result<std::vector<User>> load_users(Database& database) {
   std::vector<User> users = load_rows<kUserTable, "ORDER BY name">(database);
   std::unordered_map<std::string, std::size_t> index_by_name;
@@ -83,7 +93,7 @@ Result<std::vector<User>> load_users(Database& database) {
 Result<std::vector<User>> load_users(Database& database, std::span<const std::string> names) {
   std::vector<User> users;
   for (const std::string& name : names) {
-    auto user = find_row<kUserTable, "WHERE name = ?">(database, name);
+    auto user = find_user(database, name);
     if (!user) continue;
     RowCursor grants =
         database.query(CC_GRANT_COLUMNS "WHERE user = ? ORDER BY role, environment, application, team", name);

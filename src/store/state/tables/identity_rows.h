@@ -8,6 +8,9 @@
 
 namespace cc::state {
 
+std::optional<User> find_user(Database& database, const std::string& name);  // without grants
+// Returns the keys that are neither revoked nor expired, by ID. Does not set AccessKey::paused.
+std::vector<AccessKey> load_keys_created_by(Database& database, const std::string& user, Timestamp now);
 std::vector<std::string> load_token_public_keys(Database& database);  // sorted
 Result<std::vector<User>> load_users(Database& database);             // sorted by name
 // These two skip names and IDs that do not exist.
