@@ -2,7 +2,6 @@
 #include <set>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "base/text/text.h"
 #include "model/changes/overlay.h"
@@ -30,21 +29,6 @@
 namespace cc::state {
 namespace {
 
-// For names, which can contain commas.
-struct NameLinesCodec {
-  static std::vector<std::string> parse(std::string_view text) {
-    std::vector<std::string> names;
-    for (const std::string_view line : split(text, '\n')) {
-      if (!line.empty()) names.emplace_back(line);
-    }
-    return names;
-  }
-  static void read(const RowCursor& rows, int index, std::vector<std::string>& value) {
-    value = parse(rows.get_string_view(index));
-  }
-  static std::string write(const std::vector<std::string>& value) { return fmt::format("{}", fmt::join(value, "\n")); }
-};
-
 constexpr auto kEnvironmentTable = make_table<Environment>(
     "environment", column("name", &Environment::name), column("description", &Environment::description),
     column("revision", &Environment::revision), column("created", &Environment::created_at),
@@ -53,7 +37,7 @@ constexpr auto kEnvironmentTable = make_table<Environment>(
     column<CommaListCodec>("refuse_warnings", &Environment::refuse_warnings),
     column("approvals", &Environment::approvals), column<FreezeWindowsCodec>("freezes", &Environment::freezes),
     column<StepsCodec>("steps", &Environment::steps),
-    column<NameLinesCodec>("exempt", &Environment::exempt_applications),
+    column<LineListCodec>("exempt", &Environment::exempt_applications),
     column("anonymous_read", &Environment::anonymous_read));
 
 struct ConfigTeamsCodec {
@@ -78,8 +62,8 @@ constexpr auto kApplicationTable = make_table<Application, 1>(
     column("description", &Application::description), column("revision", &Application::revision),
     column("created", &Application::created_at), column<CommaListCodec>("readers", &Application::parsers),
     column<ConfigTeamsCodec>("config_teams", &Application::config_teams),
-    column<NameLinesCodec>("anonymous_read", &Application::anonymous_read_environments),
-    column<NameLinesCodec>("shared_secrets", &Application::shared_secret_environments));
+    column<LineListCodec>("anonymous_read", &Application::anonymous_read_environments),
+    column<LineListCodec>("shared_secrets", &Application::shared_secret_environments));
 
 constexpr auto kClusterTable = make_table<ConfigCluster>(
     "cluster", column("environment", &ConfigCluster::environment), column("application", &ConfigCluster::application),
@@ -447,7 +431,7 @@ void to_proto(const EnvironmentUpdate& update, log::PutEnvironment& out) {
   for (const FreezeWindow& freeze : more_freezes)
     to_proto(freeze, *out.add_add_freezes());
   if (steps) out.set_steps(StepsCodec::write(steps->value));
-  if (exempt) out.set_exempt_applications(NameLinesCodec::write(*exempt));
+  if (exempt) out.set_exempt_applications(LineListCodec::write(*exempt));
   if (anonymous_read) out.set_anonymous_read(*anonymous_read);
 }
 
@@ -459,7 +443,7 @@ Environment merge_environment_update(const log::PutEnvironment& op, Environment 
   if (op.has_refuse_warnings()) environment.refuse_warnings = CommaListCodec::parse(op.refuse_warnings());
   if (op.has_approvals()) environment.approvals = op.approvals();
   if (op.has_steps()) environment.steps = StepsCodec::parse(op.steps());
-  if (op.has_exempt_applications()) environment.exempt_applications = NameLinesCodec::parse(op.exempt_applications());
+  if (op.has_exempt_applications()) environment.exempt_applications = LineListCodec::parse(op.exempt_applications());
   if (op.has_anonymous_read()) environment.anonymous_read = op.anonymous_read();
   return environment;
 }

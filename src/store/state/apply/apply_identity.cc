@@ -97,15 +97,6 @@ void store_groups(ApplyContext& context, const std::string& user, const std::vec
   bump_owned_subscription_revisions(context, user);
 }
 
-std::string join_lines(const google::protobuf::RepeatedPtrField<std::string>& items) {
-  std::string text;
-  for (const std::string& item : items) {
-    if (!text.empty()) text += '\n';
-    text += item;
-  }
-  return text;
-}
-
 }  // namespace
 
 Result<> apply(ApplyContext& context, const log::InitializeCluster& op) {
@@ -294,9 +285,9 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
   if (op.expires_ms() != 0) expires = op.expires_ms();
   const bool secrets = op.role().empty() && !op.exclude_secrets();
   context.db.execute("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, ?, ?)",
-                     op.id(), op.secret_hash(), op.description(), join_lines(op.applications()), op.environment(),
-                     join_lines(op.allowed_ips()), expires, context.command.actor(), context.command.time_ms(),
-                     context.get_or_assign_revision(), Blob{op.encrypted_text()},
+                     op.id(), op.secret_hash(), op.description(), LineListCodec::write(op.applications()),
+                     op.environment(), LineListCodec::write(op.allowed_ips()), expires, context.command.actor(),
+                     context.command.time_ms(), context.get_or_assign_revision(), Blob{op.encrypted_text()},
                      op.role().empty() ? std::string("viewer") : op.role(), secrets, op.delegated(), op.name(),
                      !op.exclude_shared_secrets(), op.team());
   context.apply_state.pending_changes.identity_changed = true;

@@ -4,7 +4,6 @@
 
 #include <boost/json/serialize.hpp>
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/errors.h"
@@ -33,7 +32,7 @@ std::string describe_promoted(const ApplyContext& context, const PlannedDraft& p
 void add_promotion(Database& db, const log::PromoteConfigs& op, const std::string& address, const auto& item,
                    Revision draft, ReleaseNumber release) {
   db.execute("INSERT INTO promotion VALUES (NULL, ?1, ?2, ?3, ?4, ?5, ?5, ?6)", address, item.source_address(),
-             item.source_release(), fmt::format("{}", fmt::join(op.selected_keys(), "\n")), draft, release);
+             item.source_release(), LineListCodec::write(op.selected_keys()), draft, release);
   delete_abandoned_promotions(db, address);
   // A rollback needs the older ones. The latest whole one stays, however many promotions of selected keys follow it.
   db.execute(
@@ -53,7 +52,7 @@ Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& op) {
           context.db.query("SELECT patterns FROM environment_keys WHERE application = ?", op.application());
       rows.next())
     before = rows.get_string(0);
-  const std::string after = fmt::format("{}", fmt::join(op.patterns(), "\n"));
+  const std::string after = LineListCodec::write(op.patterns());
   if (op.reset() ? !before : before == after) return context.accept_as_no_op();
   if (op.reset()) {
     context.db.execute("DELETE FROM environment_keys WHERE application = ?", op.application());

@@ -3,8 +3,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/text/text.h"
 #include "store/state/queries/queries_impl.h"
+#include "store/state/tables/record_table.h"
 
 namespace cc::state {
 namespace {
@@ -74,13 +74,12 @@ Result<std::vector<PromotionBase>> Queries::list_promotion_bases(const std::stri
     while (rows.next()) {
       current = skip_undone_releases(db, target, current, rows.get_uint(0));
       if (current != rows.get_uint(0)) continue;
-      PromotionBase base{.source_release = rows.get_uint(1)};
-      if (rows.get_string_view(2).empty()) {
+      PromotionBase base{.source_release = rows.get_uint(1),
+                         .selected_keys = LineListCodec::parse(rows.get_string_view(2))};
+      if (base.selected_keys.empty()) {
         bases.insert(bases.begin(), std::move(base));
         return bases;
       }
-      for (const std::string_view pattern : split(rows.get_string_view(2), '\n'))
-        base.selected_keys.emplace_back(pattern);
       if (bases.size() < kMaxPartialBases) bases.insert(bases.begin(), std::move(base));
     }
     const ReleaseNumber common = find_common_release(db, source, target);

@@ -1,5 +1,4 @@
 // Subscriptions to notifications, and their progress.
-#include <fmt/format.h>
 
 #include "model/encrypted_content.h"
 #include "store/state/apply/apply_context.h"
@@ -43,18 +42,14 @@ std::string describe_subscription(const AccessScope& scope, const std::string& e
   return to_json_string(details);
 }
 
-std::string join_events(const std::vector<std::string>& events) {
-  return fmt::format("{}", fmt::join(events, ","));
-}
-
 std::string describe(const Subscription& subscription) {
-  return describe_subscription(subscription.scope(), join_events(subscription.events),
+  return describe_subscription(subscription.scope(), CommaListCodec::write(subscription.events),
                                to_string(subscription.receiver_type), to_string(subscription.language));
 }
 
 bool is_same(const Subscription& subscription, const log::PutSubscription& op) {
   return subscription.environment == op.environment() && subscription.application == op.application() &&
-         subscription.team == op.team() && join_events(subscription.events) == op.events() &&
+         subscription.team == op.team() && CommaListCodec::write(subscription.events) == op.events() &&
          to_string(subscription.receiver_type) == op.receiver_type() &&
          to_string(subscription.language) == op.language() && subscription.include_values == op.include_values() &&
          subscription.receiver_address == op.url() && subscription.secret == op.secret();

@@ -71,8 +71,8 @@ struct ListCodec {
   static void read(const auto& cursor, int column_index, std::vector<std::string>& value) {
     value = parse(cursor.get_string_view(column_index));
   }
-  static std::string write(const std::vector<std::string>& value) {
-    return fmt::to_string(fmt::join(value, std::string(1, Separator)));
+  static std::string write(const auto& strings) {
+    return fmt::to_string(fmt::join(strings, std::string(1, Separator)));
   }
 };
 using CommaListCodec = ListCodec<','>;
