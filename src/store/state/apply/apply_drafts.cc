@@ -5,6 +5,7 @@
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/conflicts.h"
 #include "store/state/apply/errors.h"
+#include "store/state/apply/json_text.h"
 #include "store/state/apply/promotion_rows.h"
 #include "store/state/errors.h"
 #include "store/state/tables/draft_rows.h"
@@ -95,19 +96,19 @@ void store_draft(ApplyContext& context, PlannedDraft& planned_draft) {
   fill_publish_result(*context.outcome.add_published(), draft);
 }
 
-std::string old_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned_draft) {
-  return describe(context, planned_draft.previous_draft, planned_draft.draft.secret);
-}
-
-std::string new_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned_draft) {
-  return describe(context, planned_draft.draft, planned_draft.draft.secret);
+void audit_draft(ApplyContext& context, AuditAction action, const PlannedDraft& planned_draft,
+                 const std::string& members) {
+  const Draft& draft = planned_draft.draft;
+  const std::string after = describe(context, draft, draft.secret);
+  context.audit_change(action, draft.address, describe(context, planned_draft.previous_draft, draft.secret),
+                       members.empty() ? after : append_json_members(after, members));
 }
 
 Result<> apply(ApplyContext& context, const log::SaveDraft& op) {
   context.set_audit_action(AuditAction::draft_save, to_config_address(op.address()).to_string());
   TRY(PlannedDraft planned, plan_draft(context, op, false));
   store_draft(context, planned);
-  context.audit_change(old_draft_to_audit_json(context, planned), new_draft_to_audit_json(context, planned));
+  audit_draft(context, AuditAction::draft_save, planned);
   return {};
 }
 

@@ -19,13 +19,9 @@ std::string describe_keys(const std::string& patterns) {
   return to_json_string({{"patterns", patterns}});
 }
 
-// Describes the draft with the config from which it was promoted.
-std::string describe_promoted(const ApplyContext& context, const PlannedDraft& planned,
-                              const log::PromoteConfigs::Item& item) {
-  std::string text = new_draft_to_audit_json(context, planned);
-  text.pop_back();
-  return text + fmt::format(R"(,"from":{},"from_version":{}}})",
-                            boost::json::serialize(boost::json::string(item.source_address())), item.source_release());
+std::string describe_source(const log::PromoteConfigs::Item& item) {
+  return fmt::format(R"("from":{},"from_version":{})",
+                     boost::json::serialize(boost::json::string(item.source_address())), item.source_release());
 }
 
 // Pass the revision of the promoted draft, or else the release that needed no change.
@@ -80,8 +76,7 @@ Result<> apply(ApplyContext& context, const log::PromoteConfigs& op) {
     const log::PromoteConfigs::Item& item = op.configs(static_cast<int>(i));
     store_draft(context, plans[i]);
     add_promotion(context.db, op, plans[i].draft.address, item, plans[i].draft.revision, 0);
-    context.audit_change(kAction, plans[i].draft.address, old_draft_to_audit_json(context, plans[i]),
-                         describe_promoted(context, plans[i], item));
+    audit_draft(context, kAction, plans[i], describe_source(item));
   }
   for (const log::PromoteConfigs::Unchanged& item : op.unchanged()) {
     add_promotion(context.db, op, item.address(), item, 0, item.release());

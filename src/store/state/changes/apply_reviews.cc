@@ -89,8 +89,7 @@ Revision correct_draft(ApplyContext& context, const Edit& old, const Edit& edit)
   corrected.author = edit.author;
   corrected.secret = draft->secret || edit.masked;
   store_draft(context, planned);
-  context.audit_change(AuditAction::draft_save, draft->address, old_draft_to_audit_json(context, planned),
-                       new_draft_to_audit_json(context, planned));
+  audit_draft(context, AuditAction::draft_save, planned);
   return corrected.revision;
 }
 

@@ -33,8 +33,8 @@ struct PlannedDraft {
 Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& op, bool is_secret);
 // Saves the draft and adds it to the outcome. Audits a newly created application; the caller audits the draft itself.
 void store_draft(ApplyContext& context, PlannedDraft& planned_draft);
-// These return the `before_json` and `after_json` of the audit record. The former is "" if there was no draft.
-std::string old_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned_draft);
-std::string new_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned_draft);
+// Audits a stored draft. The comma-separated JSON `members` are appended to its description.
+void audit_draft(ApplyContext& context, AuditAction action, const PlannedDraft& planned_draft,
+                 const std::string& members = {});
 
 }  // namespace cc::state
