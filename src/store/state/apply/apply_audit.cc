@@ -5,6 +5,8 @@
 #include "store/state/apply/audit_quotas.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/commands/observer_commands.h"
+#include "store/state/errors.h"
+#include "store/state/tables/identity_rows.h"
 
 namespace cc::state {
 namespace {
@@ -32,7 +34,15 @@ void store_audit_record(ApplyContext& context, const log::RecordAudit::Record& r
 
 }  // namespace
 
-void store_audit_records(ApplyContext& context, const log::RecordAudit& op) {
+// Skips the records that the state already has from the same journal.
+Result<> apply(ApplyContext& context, const log::RecordAudit& op) {
+  const std::string& user = op.unlocked_user();
+  context.set_audit_action(user.empty() ? AuditAction::audit_record : AuditAction::user_unlock, user);
+  if (!user.empty()) {
+    if (!find_user(context.db, user)) return fail(errors::UserNotFound{.name = user});
+    context.audit_non_change(context.make_audit_record(), std::string(kQuotaExemptAuditBucket));
+    context.apply_state.pending_changes.unlocked_users.push_back(user);
+  }
   const bool is_numbered = !op.journal().empty();
   std::uint64_t position = 0;  // the number of the last record that the state has from this journal
   if (is_numbered) {
@@ -47,6 +57,7 @@ void store_audit_records(ApplyContext& context, const log::RecordAudit& op) {
   if (is_numbered)
     context.db.execute("REPLACE INTO journal_position VALUES (?, ?, ?)", context.command.proposer(), op.journal(),
                        position);
+  return {};
 }
 
 }  // namespace cc::state

@@ -144,9 +144,6 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& op);
 Result<> apply(ApplyContext& context, const log::PutTeamRules& op);
 Result<> apply(ApplyContext& context, const log::PutImportMarks& op);
 
-// Stores the records of `op`, skipping those already stored from the same journal.
-void store_audit_records(ApplyContext& context, const log::RecordAudit& op);
-
 // These three store and audit a change without any check, and create the applications that it names. A restore uses
 // them, because the rules of two states together can exceed the limits of a command.
 void store_environment(ApplyContext& context, const std::optional<Environment>& before, const Environment& after);

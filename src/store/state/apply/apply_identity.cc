@@ -7,7 +7,6 @@
 #include "model/scope_message.h"
 #include "model/workload_rule.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/audit_quotas.h"
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
@@ -351,18 +350,6 @@ Result<> apply(ApplyContext& context, const log::PutTokenKeys& op) {
 
 Result<> apply(ApplyContext& context, const log::RaiseVersion& op) {
   context.apply_state.position.command_version = std::max(context.apply_state.position.command_version, op.version());
-  return {};
-}
-
-Result<> apply(ApplyContext& context, const log::RecordAudit& op) {
-  context.set_audit_action(op.unlocked_user().empty() ? AuditAction::audit_record : AuditAction::user_unlock,
-                           op.unlocked_user());
-  if (!op.unlocked_user().empty()) {
-    TRYV(require_user(context, op.unlocked_user()));
-    context.audit_non_change(context.make_audit_record(), std::string(kQuotaExemptAuditBucket));
-    context.apply_state.pending_changes.unlocked_users.push_back(op.unlocked_user());
-  }
-  store_audit_records(context, op);
   return {};
 }
 

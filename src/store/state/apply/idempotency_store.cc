@@ -39,18 +39,11 @@ Hash128 hash_idempotency_key(std::string_view key, std::string_view actor) {
 }  // namespace
 
 void IdempotencyStore::load(Database& database) {
-  sequence_by_key_hash_.clear();
-  first_sequence_ = 1;
-  last_sequence_ = 0;
-  last_command_time_ = {};
-  last_logical_time_ = LogicalTime(0);
-  {
-    RowCursor rows = database.query("SELECT sequence, request_id, actor FROM answered ORDER BY sequence");
-    while (rows.next()) {
-      if (last_sequence_ == 0) first_sequence_ = rows.get_uint(0);
-      last_sequence_ = rows.get_uint(0);
-      sequence_by_key_hash_[hash_idempotency_key(rows.get_string_view(1), rows.get_string_view(2))] = last_sequence_;
-    }
+  for (RowCursor rows = database.query("SELECT sequence, request_id, actor FROM answered ORDER BY sequence");
+       rows.next();) {
+    if (last_sequence_ == 0) first_sequence_ = rows.get_uint(0);
+    last_sequence_ = rows.get_uint(0);
+    sequence_by_key_hash_[hash_idempotency_key(rows.get_string_view(1), rows.get_string_view(2))] = last_sequence_;
   }
   load_latest(database);
 }

@@ -33,7 +33,7 @@ namespace cc::state {
 // Not thread-safe. A command without an idempotency key is stored under its request ID.
 class IdempotencyStore {
  public:
-  // Rebuilds the in-memory index from the table.
+  // Builds the in-memory index from the table. REQUIRES: The store is new.
   void load(Database& database);
   // Loads only what find() needs for this command. Dry runs use it instead of load().
   void load_for_command(Database& database, const log::Command& command);

@@ -6,6 +6,7 @@
 
 #include "model/migration.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/queries/address_scanner.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
 #include "store/state/tables/release_rows.h"
@@ -127,9 +128,7 @@ Result<Page<MigratedConfig>> Queries::list_migrated_configs(const std::string& a
         "i.key CROSS JOIN release r ON r.id = c.release WHERE i.key > ? ORDER BY i.key",
         std::max(address_prefix, after));
     while (rows.next() && rows.get_string_view(0).starts_with(address_prefix)) {
-      if (visibility_filter &&
-          !visibility_filter(ConfigAddress::from_parts(split_config_address(rows.get_string_view(0)))))
-        continue;
+      if (!is_visible(visibility_filter, rows.get_string_view(0))) continue;
       MigratedConfig item{.address = rows.get_string(0),
                           .source = rows.get_string(1),
                           .modified_locally = rows.get_bool(2),

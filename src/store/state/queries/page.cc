@@ -5,22 +5,13 @@
 #include "store/state/queries/errors.h"
 
 namespace cc::state {
-namespace {
-
-constexpr std::size_t kMaxItems = 1000;
-
-std::unexpected<Error> invalid_cursor_error() {
-  return fail(errors::CursorInvalid{});
-}
-
-}  // namespace
 
 Result<std::string> decode_cursor(const PageRequest& page, char cursor_tag) {
-  if (page.limit == 0 || page.limit > kMaxItems)
-    return fail(errors::PageLimitOutOfRange{.limit = page.limit, .max = kMaxItems});
+  if (page.limit == 0 || page.limit > PageRequest::kMaxLimit)
+    return fail(errors::PageLimitOutOfRange{.limit = page.limit, .max = PageRequest::kMaxLimit});
   if (page.cursor.empty()) return std::string();
   const auto text = from_base64url(page.cursor);
-  if (!text || text->size() < 2 || text->front() != cursor_tag) return invalid_cursor_error();
+  if (!text || text->size() < 2 || text->front() != cursor_tag) return fail(errors::CursorInvalid{});
   return text->substr(1);
 }
 
@@ -28,7 +19,7 @@ Result<std::uint64_t> decode_numeric_cursor(const PageRequest& page, char cursor
   TRY(const std::string last_position, decode_cursor(page, cursor_tag));
   if (last_position.empty()) return default_position;
   const auto number = parse_uint(last_position, "cursor");
-  if (!number || *number > default_position) return invalid_cursor_error();
+  if (!number || *number > default_position) return fail(errors::CursorInvalid{});
   return *number;
 }
 

@@ -25,13 +25,9 @@ constexpr auto kPragmas = "PRAGMA temp_store = MEMORY; PRAGMA trusted_schema = O
 
 // For the whole process, before the first connection: disables the memory statistics, which need a global lock for each
 // allocation.
-void configure() {
+const char* configured_vfs() {
   static const int done = sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
   static_cast<void>(done);
-}
-
-const char* configured_vfs() {
-  configure();
   return page_checksum_vfs_name();
 }
 

@@ -100,14 +100,12 @@ void delete_failing_delivery(Database& db, const log::RecordDeliveries::Progress
 }
 
 void purge_deliveries(Database& db, const std::string& subscription) {
-  db.execute(
-      "DELETE FROM delivery WHERE subscription = ?1 AND state = 'delivered' AND first <= (SELECT first FROM delivery "
-      "WHERE subscription = ?1 AND state = 'delivered' ORDER BY first DESC LIMIT 1 OFFSET ?2)",
-      subscription, kMaxStoredDeliveries);
-  db.execute(
-      "DELETE FROM delivery WHERE subscription = ?1 AND state = 'failed' AND first <= (SELECT first FROM delivery "
-      "WHERE subscription = ?1 AND state = 'failed' ORDER BY first DESC LIMIT 1 OFFSET ?2)",
-      subscription, kMaxStoredDeliveries);
+  for (const std::string state : {"delivered", "failed"}) {
+    db.execute(
+        "DELETE FROM delivery WHERE subscription = ?1 AND state = ?2 AND first <= (SELECT first FROM delivery "
+        "WHERE subscription = ?1 AND state = ?2 ORDER BY first DESC LIMIT 1 OFFSET ?3)",
+        subscription, state, kMaxStoredDeliveries);
+  }
 }
 
 }  // namespace
