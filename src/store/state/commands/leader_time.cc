@@ -3,6 +3,8 @@
 #include <chrono>
 #include <cstdint>
 
+#include <google/protobuf/io/coded_stream.h>
+
 #include "store/proto/command.pb.h"
 
 namespace cc::state {
@@ -10,32 +12,16 @@ namespace {
 
 constexpr std::chrono::seconds kMaxClockSkew{1};
 
-// Consumes a protobuf varint from the front of `bytes`.
-std::optional<std::uint64_t> take_varint(std::string_view& bytes) {
-  std::uint64_t number = 0;
-  for (unsigned shift = 0; shift < 64 && !bytes.empty(); shift += 7) {
-    const auto byte = static_cast<unsigned char>(bytes.front());
-    bytes.remove_prefix(1);
-    number |= static_cast<std::uint64_t>(byte & 0x7fu) << shift;
-    if (byte < 0x80) return number;
-  }
-  return std::nullopt;
-}
-
 // Fields are written in the order of their numbers: the request id, then the time.
 std::optional<Timestamp> peek_command_time(std::string_view command) {
-  constexpr char kRequestId = 0x0a, kTime = 0x10;
-  if (command.starts_with(kRequestId)) {
-    command.remove_prefix(1);
-    const auto size = take_varint(command);
-    if (!size || *size > command.size()) return std::nullopt;
-    command.remove_prefix(*size);
-  }
-  if (!command.starts_with(kTime)) return std::nullopt;
-  command.remove_prefix(1);
-  const auto time = take_varint(command);
-  if (!time) return std::nullopt;
-  return Timestamp(std::chrono::milliseconds(static_cast<std::int64_t>(*time)));
+  constexpr std::uint32_t kRequestIdTag = 0x0a, kTimeTag = 0x10;
+  google::protobuf::io::CodedInputStream input(reinterpret_cast<const std::uint8_t*>(command.data()),
+                                               static_cast<int>(command.size()));
+  int size = 0;
+  if (input.ExpectTag(kRequestIdTag) && !(input.ReadVarintSizeAsInt(&size) && input.Skip(size))) return std::nullopt;
+  std::uint64_t time = 0;
+  if (!input.ExpectTag(kTimeTag) || !input.ReadVarint64(&time)) return std::nullopt;
+  return Timestamp(std::chrono::milliseconds(static_cast<std::int64_t>(time)));
 }
 
 }  // namespace
