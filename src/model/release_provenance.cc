@@ -6,6 +6,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/error_json.h"
 #include "base/text/text.h"
 
 namespace cc {
@@ -56,18 +57,16 @@ std::string serialize_provenance(const ReleaseProvenance& provenance) {
 }
 
 ReleaseProvenance parse_provenance(const std::string& text) {
-  boost::system::error_code error;
-  const boost::json::value parsed = boost::json::parse(text, error);
-  if (!parsed.is_object()) return {};
+  const boost::json::object parsed = parse_json_object_or_empty(text);
   const auto member = [&](std::string_view name) {
-    const boost::json::value* const value = parsed.get_object().if_contains(name);
+    const boost::json::value* const value = parsed.if_contains(name);
     return value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
   };
   return {.repository = member("repository"),
           .commit = member("commit"),
           .run_url = member("run"),
           .user = member("user"),
-          .verified = parsed.get_object().contains("verified")};
+          .verified = parsed.contains("verified")};
 }
 
 std::string format_ci_pipeline_header(const CiPipelineRun& run) {

@@ -3,6 +3,7 @@
 #include <exception>
 
 #include <boost/json.hpp>
+#include <fmt/format.h>
 
 namespace cc {
 
@@ -24,10 +25,7 @@ std::optional<WorkloadIdentityRule> decode_workload_rule(std::string_view stored
 
 std::string format_audit_message(std::string_view error_message, std::string_view workload_identity) {
   if (workload_identity.empty()) return std::string(error_message);
-  return std::string("workload ")
-      .append(workload_identity)
-      .append(error_message.empty() ? "" : ": ")
-      .append(error_message);
+  return fmt::format("workload {}{}{}", workload_identity, error_message.empty() ? "" : ": ", error_message);
 }
 
 }  // namespace cc

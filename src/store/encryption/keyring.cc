@@ -443,7 +443,7 @@ Result<DecryptedContent> decrypt_content(const Keyring* keyring, std::string_vie
   return keyring->decrypt(config, ciphertext);
 }
 
-ReleasePtr with_content(const Release& release, DecryptedContent decrypted) {
+std::shared_ptr<Release> with_content(const Release& release, DecryptedContent decrypted) {
   auto copy = std::make_shared<Release>(release);
   copy->content = std::move(decrypted.content);
   copy->size_bytes = copy->content.size();
@@ -454,17 +454,21 @@ ReleasePtr with_content(const Release& release, DecryptedContent decrypted) {
   return copy;
 }
 
+ReleasePtr make_revealed_copy(const Release& release, DecryptedContent revealed) {
+  auto copy = with_content(release, std::move(revealed));
+  copy->overlay = nullptr;
+  copy->is_revealed = true;
+  copy->etag = fmt::format("\"{}{}\"", release.revision, kRevealedEtagSuffix);
+  return copy;
+}
+
 // Attaches an undecryptable `revealed_copy`. Without it, authorized callers would silently get "SEALED(…)" as a value.
 ReleasePtr withhold_values(const ReleasePtr& release) {
   const std::string& stored = release->content.unchecked_bytes();
   if (is_encrypted(stored) || !has_encrypted_values(stored)) return release;
-  auto values = std::make_shared<Release>(
-      *with_content(*release, {.content = std::string(kEncryptedContentMagic), .md5 = "", .sha256 = ""}));
-  values->overlay = nullptr;
-  values->is_revealed = true;
-  values->etag = fmt::format("\"{}{}\"", release->revision, kRevealedEtagSuffix);
   auto result = std::make_shared<Release>(*release);
-  result->revealed_copy = std::move(values);
+  result->revealed_copy =
+      make_revealed_copy(*release, {.content = std::string(kEncryptedContentMagic), .md5 = "", .sha256 = ""});
   return result;
 }
 
@@ -499,12 +503,8 @@ Result<ReleasePtr> decrypt_release(const Keyring* keyring, ReleasePtr release) {
   result->has_undecryptable_values = has_encrypted_values_outside_comments(release->format, content);
   if (content == stored) return result;
   std::string md5 = md5_hex(content), sha256 = sha256_hex(content);
-  auto decrypted = std::make_shared<Release>(
-      *with_content(*result, {.content = std::move(content), .md5 = std::move(md5), .sha256 = std::move(sha256)}));
-  decrypted->overlay = nullptr;
-  decrypted->is_revealed = true;
-  decrypted->etag = fmt::format("\"{}{}\"", release->revision, kRevealedEtagSuffix);
-  result->revealed_copy = std::move(decrypted);
+  result->revealed_copy =
+      make_revealed_copy(*result, {.content = std::move(content), .md5 = std::move(md5), .sha256 = std::move(sha256)});
   return result;
 }
 
