@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <cstring>
 #include <new>
 #include <string>
 #include <utility>
@@ -14,6 +13,7 @@
 
 #include "base/compression.h"
 #include "base/crypto/crypto.h"
+#include "base/little_endian.h"
 #include "base/mutex.h"
 
 namespace cc::view {
@@ -29,7 +29,7 @@ constexpr std::size_t kMaxPackedAuthorBytes = 2047, kMaxPackedCommentBytes = 65'
 constexpr std::size_t kMd5Size = 16, kSha256Size = 32;
 
 static_assert(boost::pfr::tuple_size_v<ReleaseInfo> == 20,
-              "store the new member in pack_inline() or pack_details(), and read it in unpack_into()");
+              "store the new member in pack_inline() and read it in unpack_into(), or add it to kDetails");
 
 // requires: lower-case hex
 std::string from_hex(std::string_view hex) {
@@ -55,27 +55,24 @@ std::uint64_t unpack_number(std::string_view bytes) {
   return number;
 }
 
-// The header of the optional fields. Their strings follow it.
-struct PackedDetails {
-  std::uint64_t draft_author_size, warnings_size, emergency_size, source_size;
-  std::uint32_t declared_type_size, data_key_size;
-};
+// The optional fields are stored as their sizes, followed by their strings.
+constexpr std::array kDetails{&ReleaseInfo::draft_author,     &ReleaseInfo::warnings_json,
+                              &ReleaseInfo::emergency_reason, &ReleaseInfo::provenance_json,
+                              &ReleaseInfo::declared_type,    &ReleaseInfo::encrypted_data_key};
+using DetailSize = std::uint32_t;
 
 bool has_details(const ReleaseInfo& info) {
-  return !info.draft_author.empty() || !info.warnings_json.empty() || !info.emergency_reason.empty() ||
-         !info.provenance_json.empty() || !info.declared_type.empty() || !info.encrypted_data_key.empty();
+  return std::ranges::any_of(kDetails, [&](auto field) { return !(info.*field).empty(); });
 }
 
 std::string pack_details(const ReleaseInfo& info) {
   if (!has_details(info)) return "";
-  const PackedDetails head{info.draft_author.size(),
-                           info.warnings_json.size(),
-                           info.emergency_reason.size(),
-                           info.provenance_json.size(),
-                           static_cast<std::uint32_t>(info.declared_type.size()),
-                           static_cast<std::uint32_t>(info.encrypted_data_key.size())};
-  return std::string(reinterpret_cast<const char*>(&head), sizeof head) + info.draft_author + info.warnings_json +
-         info.emergency_reason + info.provenance_json + info.declared_type + info.encrypted_data_key;
+  std::string bytes(kDetails.size() * sizeof(DetailSize), '\0');
+  for (std::size_t i = 0; i < kDetails.size(); ++i) {
+    put_little_endian(&bytes[i * sizeof(DetailSize)], static_cast<DetailSize>((info.*kDetails[i]).size()));
+    bytes += info.*kDetails[i];
+  }
+  return bytes;
 }
 
 // A release that is not shown as it was published, such as a masked one, has no checksums or its own entity tag.
@@ -264,14 +261,9 @@ void PackedRelease::unpack_into(Release& release) const {
                                                             : sha256_hex(release.content.unchecked_bytes());
   }
   if (has_optional_fields_) {
-    PackedDetails head{};
-    std::memcpy(&head, std::exchange(pos, pos + sizeof head), sizeof head);
-    release.draft_author = next(head.draft_author_size);
-    release.warnings_json = next(head.warnings_size);
-    release.emergency_reason = next(head.emergency_size);
-    release.provenance_json = next(head.source_size);
-    release.declared_type = next(head.declared_type_size);
-    release.encrypted_data_key = next(head.data_key_size);
+    const std::string_view sizes = next(kDetails.size() * sizeof(DetailSize));
+    for (std::size_t i = 0; i < kDetails.size(); ++i)
+      release.*kDetails[i] = next(get_little_endian<DetailSize>(sizes.substr(i * sizeof(DetailSize))));
   }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), revision_);
   release.published_at = header.time;
