@@ -360,9 +360,13 @@ void Session::warn_about_gray_release(const std::string& address, ChangeNumber n
          address, number));
 }
 
-Result<> Session::send_dry_run(http::ClientRequest request) {
+http::ClientRequest Session::as_dry_run(http::ClientRequest request) {
   request.target += request.target.contains('?') ? "&dry_run=true" : "?dry_run=true";
-  TRY(const http::ClientResponse response, call(std::move(request)));
+  return request;
+}
+
+Result<> Session::send_dry_run(http::ClientRequest request) {
+  TRY(const http::ClientResponse response, call(as_dry_run(std::move(request))));
   if (!response.header(contract::kRolloutHeader).empty())
     add_notice(tr("the environment requires steps: this change would be rolled out"));
   constexpr std::string_view kChangeParameter = "?change=";
@@ -456,11 +460,6 @@ Result<> Session::confirm(std::string_view question) {
 Result<> Session::print_dry_run(std::string_view dry_run_message) {
   return print({{"dry_run", true}, {"would", format_would_field(dry_run_message)}},
                [&] { return format_dry_run(dry_run_message); });
-}
-
-Result<> Session::validate_and_print_dry_run(http::ClientRequest request, std::string_view dry_run_message) {
-  TRYV(send_dry_run(std::move(request)));
-  return print_dry_run(dry_run_message);
 }
 
 void add_global_options(CLI::App& root, Session& session) {

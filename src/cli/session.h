@@ -104,9 +104,6 @@ class Session {
   // Like send(), but returns a status >= 400 as an error with advice. Adds a notice for each change that the request
   // has superseded.
   Result<http::ClientResponse> call(http::ClientRequest request);
-  // For --dry-run: returns the error that the change would cause. The server checks it by the same rules and changes
-  // nothing. Warns of the gray releases that would keep the change from instances.
-  Result<> send_dry_run(http::ClientRequest request);
   // Returns null for an empty body. Fails with corruption if the body is not JSON.
   Result<boost::json::value> parse_json_body(const http::ClientResponse& response);
   // Converts an error response to an Error, and adds advice such as how to log in.
@@ -126,16 +123,47 @@ class Session {
   Result<> confirm(std::string_view question);
   // For --dry-run: prints a whole sentence that says what would be done ("would delete prod/shop/default/a.yaml").
   Result<> print_dry_run(std::string_view dry_run_message);
-  // Calls send_dry_run(), then print_dry_run().
-  Result<> validate_and_print_dry_run(http::ClientRequest request, std::string_view dry_run_message);
 
   // --- The operations of contract/ ---
 
+  // Returns the response without decoding it, for operations whose body is a config or a schema.
+  template <class Request, class Response>
+  Result<http::ClientResponse> call_raw(const contract::Operation<Request, Response>& operation,
+                                        const std::type_identity_t<Request>& request,
+                                        const ReadConsistency& consistency = {}) {
+    return call(api_client::with_consistency(api_client::make_request(operation, request), consistency));
+  }
+
   template <class Request, class Response>
   Result<api_client::ParsedResponse<Response>> call(const contract::Operation<Request, Response>& operation,
-                                                    const std::type_identity_t<Request>& request = {}) {
-    TRY(const http::ClientResponse response, call(api_client::make_request(operation, request)));
+                                                    const std::type_identity_t<Request>& request = {},
+                                                    const ReadConsistency& consistency = {}) {
+    TRY(const http::ClientResponse response, call_raw(operation, request, consistency));
     return api_client::parse_response(operation, response);
+  }
+
+  // Returns the response to a dry run, for operations that say in it what they would do.
+  template <class Request, class Response>
+  Result<api_client::ParsedResponse<Response>> preview(const contract::Operation<Request, Response>& operation,
+                                                       const std::type_identity_t<Request>& request) {
+    TRY(const http::ClientResponse response, call(as_dry_run(api_client::make_request(operation, request))));
+    return api_client::parse_response(operation, response);
+  }
+
+  // For --dry-run: returns the error that the change would cause. The server checks it by the same rules and changes
+  // nothing. Warns of the gray releases that would keep the change from instances.
+  Result<> send_dry_run(http::ClientRequest request);
+  template <class Request, class Response>
+  Result<> send_dry_run(const contract::Operation<Request, Response>& operation,
+                        const std::type_identity_t<Request>& request) {
+    return send_dry_run(api_client::make_request(operation, request));
+  }
+
+  template <class Request, class Response>
+  Result<> validate_and_print_dry_run(const contract::Operation<Request, Response>& operation,
+                                      const std::type_identity_t<Request>& request, std::string_view dry_run_message) {
+    TRYV(send_dry_run(operation, request));
+    return print_dry_run(dry_run_message);
   }
 
   // Like call(), but returns nullopt instead of failing with not_found.
@@ -167,7 +195,7 @@ class Session {
   Result<> call_and_print(const contract::Operation<Request, Response>& operation,
                           const std::type_identity_t<Request>& request, std::string_view dry_run_message,
                           const std::string& success_message) {
-    if (dry_run) return validate_and_print_dry_run(api_client::make_request(operation, request), dry_run_message);
+    if (dry_run) return validate_and_print_dry_run(operation, request, dry_run_message);
     TRY(const auto response, call(operation, request));
     return print(response.json, [&] { return success_message; });
   }
@@ -183,6 +211,7 @@ class Session {
   }
 
  private:
+  static http::ClientRequest as_dry_run(http::ClientRequest request);
   static PageRequest& page_request(PageRequest& request) { return request; }
   static PageRequest& page_request(auto& request) { return request.page; }
   // `page` must point into `request`, so that updating it changes the next request.

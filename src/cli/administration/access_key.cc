@@ -146,7 +146,7 @@ Result<> create_access_key(Session& session, const AccessKeyOptions& options) {
   const std::string applications =
       request.team.empty() ? join_with_commas(display_names) : tr("the applications of the team {}", request.team);
   if (session.dry_run) {
-    return session.validate_and_print_dry_run(api_client::make_request(contract::kCreateAccessKey, request),
+    return session.validate_and_print_dry_run(contract::kCreateAccessKey, request,
                                               all_applications ? tr("would create an access key for all applications")
                                                                : tr("would create an access key for {}", applications));
   }
@@ -178,14 +178,6 @@ Result<> create_access_key(Session& session, const AccessKeyOptions& options) {
   });
 }
 
-Result<api_client::ParsedResponse<contract::AccessKeyResponse>> preview_revocation(Session& session,
-                                                                                   const std::string& id) {
-  http::ClientRequest dry_run = api_client::make_request(contract::kRevokeAccessKey, {id});
-  dry_run.target += "?dry_run=true";
-  TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
-  return api_client::parse_response(contract::kRevokeAccessKey, response);
-}
-
 std::string describe_revocation(const std::string& id, const contract::AccessKeyResponse& info) {
   if (info.in_use)
     return tr("would revoke the access key {}, which is IN USE (last used {})", id, format_last_used(info));
@@ -202,12 +194,12 @@ std::string format_revocation_question(const std::string& id, const contract::Ac
 
 Result<> revoke_access_key(Session& session, const AccessKeyOptions& options) {
   if (session.dry_run) {
-    TRY(const auto preview, preview_revocation(session, options.id));
+    TRY(const auto preview, session.preview(contract::kRevokeAccessKey, {options.id}));
     return print_dry_run_with_dependents(session, describe_revocation(options.id, preview), preview.dependents);
   }
   if (!session.assume_yes) {
     // A leaked access key must also be revoked when the check fails.
-    const auto preview = preview_revocation(session, options.id);
+    const auto preview = session.preview(contract::kRevokeAccessKey, {options.id});
     const contract::AccessKeyResponse unknown{};
     TRYV(session.confirm(preview ? format_revocation_question(options.id, *preview)
                                  : format_revocation_question(options.id, unknown)));

@@ -145,10 +145,7 @@ Result<> remove_application(Session& session, const AppOptions& options) {
   const std::string dry_run_message = tr("would delete the application \"{}\"", name);
   contract::DeleteApplicationRequest request{.name = name, .with_configs = options.with_configs};
   if (options.with_configs && (session.dry_run || !session.assume_yes)) {
-    http::ClientRequest dry_run = api_client::make_request(contract::kDeleteApplication, request);
-    dry_run.target += "&dry_run=true";
-    TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
-    TRY(const auto preview, api_client::parse_response(contract::kDeleteApplication, response));
+    TRY(const auto preview, session.preview(contract::kDeleteApplication, request));
     if (session.dry_run) {
       return session.print(preview.json,
                            [&] { return format_deletion_preview(preview) + format_dry_run(dry_run_message); });
@@ -157,8 +154,7 @@ Result<> remove_application(Session& session, const AppOptions& options) {
     request.preview_revision = preview.revision;
   }
   if (session.dry_run)
-    return session.validate_and_print_dry_run(api_client::make_request(contract::kDeleteApplication, request),
-                                              dry_run_message);
+    return session.validate_and_print_dry_run(contract::kDeleteApplication, request, dry_run_message);
   TRYV(session.confirm(tr("Really delete the application \"{}\"?", name)));
   TRY(const auto result, session.call(contract::kDeleteApplication, request));
   return session.print(result.json, [&] {

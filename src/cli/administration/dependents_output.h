@@ -28,10 +28,7 @@ Result<> print_dry_run_with_dependents(Session& session, std::string_view dry_ru
 template <class Request, class Response>
 Result<> preview_with_dependents(Session& session, const contract::Operation<Request, Response>& operation,
                                  const std::type_identity_t<Request>& request, std::string_view dry_run_message) {
-  http::ClientRequest dry_run = api_client::make_request(operation, request);
-  dry_run.target += "?dry_run=true";
-  TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
-  TRY(const auto preview, api_client::parse_response(operation, response));
+  TRY(const auto preview, session.preview(operation, request));
   return print_dry_run_with_dependents(session, dry_run_message, preview.dependents);
 }
 

@@ -45,7 +45,7 @@ Result<> put_environment_keys(Session& session, const EnvKeysOptions& options,
   const contract::PutEnvironmentKeyPatternsRequest change{options.application, std::move(patterns)};
   if (session.dry_run) {
     return session.validate_and_print_dry_run(
-        api_client::make_request(contract::kPutEnvironmentKeyPatterns, change),
+        contract::kPutEnvironmentKeyPatterns, change,
         options.application.empty() ? tr("would change the environment-specific keys for all applications")
                                     : tr("would change the environment-specific keys for {}", options.application));
   }

@@ -58,14 +58,8 @@ template <class Request, class Response>
 Result<> change_mapping(Session& session, const contract::Operation<Request, Response>& operation,
                         const Request& request, bool always_confirm, const std::string& question,
                         const std::string& dry_run_message, const std::string& success_message) {
-  http::ClientRequest dry_run = api_client::make_request(operation, request);
-  dry_run.target += "?dry_run=true";
-  TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
-  contract::NameMappingPreview preview;
-  if (!response.body.empty()) {
-    TRY(const auto received, api_client::parse_response(operation, response));
-    preview = received.preview;
-  }
+  TRY(const auto received, session.preview(operation, request));
+  const contract::NameMappingPreview& preview = received.preview;
   if (session.dry_run) {
     boost::json::object output = contract::to_json(preview).as_object();
     output["dry_run"] = true;

@@ -117,7 +117,7 @@ Result<> add_subscription(Session& session, const NotifyOptions& options) {
   }
   warn_if_unknown_application(session, options.application.value_or(""));
   if (session.dry_run)
-    return session.validate_and_print_dry_run(api_client::make_request(contract::kPutSubscription, change),
+    return session.validate_and_print_dry_run(contract::kPutSubscription, change,
                                               tr("would add the subscription \"{}\"", options.name));
   TRY(const auto item, session.call(contract::kPutSubscription, change));
   return session.print(item.json, [&] { return format_saved_subscription(item, true); });
@@ -130,7 +130,7 @@ Result<> set_subscription(Session& session, const NotifyOptions& options) {
   TRYV(session.call(contract::kReadSubscription, {options.name}));
   warn_if_unknown_application(session, options.application.value_or(""));
   if (session.dry_run)
-    return session.validate_and_print_dry_run(api_client::make_request(contract::kPutSubscription, change),
+    return session.validate_and_print_dry_run(contract::kPutSubscription, change,
                                               tr("would change the subscription \"{}\"", options.name));
   TRY(const auto item, session.call(contract::kPutSubscription, change));
   return session.print(item.json, [&] { return format_saved_subscription(item, false); });

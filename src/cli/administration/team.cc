@@ -91,11 +91,7 @@ Result<> apply_team_requests(Session& session, const contract::Operation<Request
   boost::json::value last;
   Team team;
   for (const Request& request : requests) {
-    http::ClientRequest http_request = api_client::make_request(operation, request);
-    if (session.dry_run) http_request.target += "?dry_run=true";
-    TRY(const http::ClientResponse response, session.call(std::move(http_request)));
-    if (response.status == 204) continue;
-    TRY(const auto changed, api_client::parse_response(operation, response));
+    TRY(const auto changed, session.dry_run ? session.preview(operation, request) : session.call(operation, request));
     dependents.insert(dependents.end(), changed.dependents.begin(), changed.dependents.end());
     last = changed.json;
     team = static_cast<const Team&>(changed);

@@ -74,7 +74,7 @@ Result<> create_user(Session& session, const UserOptions& options) {
   const contract::PutUserRequest change{
       .name = options.name, .display_name = options.display_name.value_or(""), .password = password};
   if (session.dry_run)
-    return session.validate_and_print_dry_run(api_client::make_request(contract::kPutUser, change),
+    return session.validate_and_print_dry_run(contract::kPutUser, change,
                                               tr("would add the user \"{}\"", options.name));
   TRY(auto user, session.call(contract::kPutUser, change));
   if (options.generate) user.json.as_object()["password"] = password;

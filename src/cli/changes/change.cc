@@ -105,9 +105,9 @@ Result<std::optional<PublishedConfig>> fetch_replaced_content(Session& session, 
       session.list_all(contract::kListChanges, {.config = address.to_string(), .state = "in_progress"}));
   const auto named = std::ranges::find(changes, targeting->name, &ChangeResponse::name);
   if (named == changes.end()) return fetch_published_config(session, address);
-  auto response = session.call(api_client::make_request(
+  auto response = session.call_raw(
       contract::kReadConfig,
-      {.address = address, .change_number = named->number, .value_mode = contract::kValueModeEncrypted}));
+      {.address = address, .change_number = named->number, .value_mode = contract::kValueModeEncrypted});
   if (!response && response.error().code == Code::not_found) return std::nullopt;  // It deletes the config.
   TRYV(response);
   return parse_published_config(*std::move(response));

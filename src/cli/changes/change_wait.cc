@@ -101,11 +101,8 @@ bool is_retryable_poll_error(const Error& error) {
 
 // A node that lacks `revision` does not know the change yet.
 Result<> poll_change(Session& session, AwaitedChange& change, Revision revision, bool is_brief) {
-  TRY(const http::ClientResponse response,
-      session.call(api_client::with_consistency(
-          api_client::make_request(contract::kReadChange, {.number = change.status->number, .brief = is_brief}),
-          {.consistency = {}, .min_revision = std::to_string(std::max(revision, change.latest.state_revision))})));
-  TRY(change.latest, api_client::parse_response(contract::kReadChange, response));
+  TRY(change.latest, session.call(contract::kReadChange, {.number = change.status->number, .brief = is_brief},
+                                  {.min_revision = std::to_string(std::max(revision, change.latest.state_revision))}));
   const contract::ChangeResponse& latest = change.latest;
   if (is_brief && latest.state == ChangeState::published && latest.edits.size() < latest.edit_count)
     return poll_change(session, change, revision, false);  // The numbers of all releases are needed.

@@ -54,10 +54,7 @@ Result<std::optional<std::string>> fetch_side_content(Session& session, const st
                                                       std::optional<ReleaseNumber> release_number) {
   if (!release_number) return std::optional<std::string>("");
   TRY(const ConfigAddress address, parse_config_address(name));
-  TRY(http::ClientResponse response,
-      session.call(api_client::make_request(
-          contract::kReadConfig,
-          {.address = address, .release_number = release_number, .value_mode = contract::kValueModeEncrypted})));
+  TRY(http::ClientResponse response, fetch_release(session, address, *release_number));
   if (!response.header("X-Config-Secret").empty()) return std::nullopt;
   return std::move(response.body);
 }
@@ -102,12 +99,7 @@ Result<contract::CompareSide> parse_comparison_side(const std::string& scope, co
 // Two environments are compared in parts, each within the time of one request.
 Result<api_client::ParsedResponse<contract::CompareResponse>> read_comparison(
     Session& session, contract::CompareRequest request, const contract::ReadConsistency& consistency) {
-  const auto read_page = [&]() -> Result<api_client::ParsedResponse<contract::CompareResponse>> {
-    TRY(const http::ClientResponse response,
-        session.call(
-            api_client::with_consistency(api_client::make_request(contract::kCompareConfigs, request), consistency)));
-    return api_client::parse_response(contract::kCompareConfigs, response);
-  };
+  const auto read_page = [&] { return session.call(contract::kCompareConfigs, request, consistency); };
   if (request.left.scope.contains('/')) return read_page();
   request.limit = PageRequest::kMaxLimit;
   auto result = read_page();

@@ -26,8 +26,7 @@ Result<> delete_config(Session& session, const DeleteOptions& options) {
   const contract::DeleteConfigRequest config{
       .address = address, .comment = options.message, .if_match = format_etag(options.if_match)};
   if (session.dry_run)
-    return session.validate_and_print_dry_run(api_client::make_request(contract::kDeleteConfig, config),
-                                              tr("would delete {}", options.address));
+    return session.validate_and_print_dry_run(contract::kDeleteConfig, config, tr("would delete {}", options.address));
   TRYV(session.confirm(tr("Really delete {}?", options.address)));
   TRY(auto deleted, session.call(contract::kDeleteConfig, config));
   report_warnings(session, deleted.address, deleted.warnings);

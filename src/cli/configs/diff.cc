@@ -53,8 +53,7 @@ struct DraftComparison {
 Result<DraftComparison> fetch_draft_comparison(Session& session, const ConfigAddress& address,
                                                const ReadConsistency& read_consistency) {
   DraftComparison sides;
-  auto response = session.call(
-      api_client::with_consistency(api_client::make_request(contract::kReadDraft, {address}), read_consistency));
+  auto response = session.call_raw(contract::kReadDraft, {address}, read_consistency);
   if (!response && response.error().is<errors::DraftNotFound>())
     return fail(std::move(response).error().with_advice(tr("; to compare two releases, add them, such as 1..2")));
   TRY(http::ClientResponse draft, std::move(response));
@@ -67,10 +66,7 @@ Result<DraftComparison> fetch_draft_comparison(Session& session, const ConfigAdd
     return fail(reveal_required_error(address.to_string()));
   if (sides.base_release == "0") return sides;
   TRY(const ReleaseNumber base_release, parse_uint(sides.base_release, "release"));
-  TRY(http::ClientResponse base,
-      session.call(api_client::make_request(
-          contract::kReadConfig,
-          {.address = address, .release_number = base_release, .value_mode = contract::kValueModeEncrypted})));
+  TRY(http::ClientResponse base, fetch_release(session, address, base_release));
   if (is_secret_masked(base)) return fail(reveal_required_error(address.to_string()));
   sides.base = std::move(base.body);
   return sides;
@@ -117,8 +113,7 @@ Result<bool> diff_releases(Session& session, const DiffOptions& options) {
   const contract::ReleaseDiffQuery query{
       .address = address, .diff_range = range.from + ".." + range.to, .output_format = structured ? "json" : "unified"};
   TRY(const http::ClientResponse response,
-      session.call(api_client::with_consistency(api_client::make_request(contract::kReadReleaseDiff, query),
-                                                options.read_consistency)));
+      session.call_raw(contract::kReadReleaseDiff, query, options.read_consistency));
   if (structured) {
     TRY(const boost::json::value lines, session.parse_json_body(response));
     TRYV(session.print(lines, [] { return std::string(); }));

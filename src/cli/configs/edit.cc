@@ -79,24 +79,6 @@ Result<std::string> run_editor(const Path& file) {
   return read_file(file);
 }
 
-Result<http::ClientResponse> submit_edit(Session& session, const EditOptions& options, const ConfigAddress& address,
-                                         const EditBase& base, const std::string& content) {
-  if (!options.draft) {
-    return session.call(api_client::make_request(
-        contract::kPublishConfig, {.address = address,
-                                   .content = content,
-                                   .comment = options.message,
-                                   .allow_empty = options.allow_empty,
-                                   .precondition = contract::make_precondition(base.published_revision)}));
-  }
-  return session.call(api_client::make_request(contract::kSaveDraft,
-                                               {.address = address,
-                                                .content = content,
-                                                .base_release = base.base_release,
-                                                .allow_empty = options.allow_empty,
-                                                .precondition = contract::make_precondition(base.draft_revision)}));
-}
-
 // Saves a text that was not published, and returns its file name.
 Result<std::string> save_recovery_file(const ConfigAddress& address, const std::string& content) {
   std::error_code error;
@@ -114,12 +96,14 @@ Error add_recovery_advice(Error error, const ConfigAddress& address, const std::
                                                  : "\n" + localize_error(saved_path.error()));
 }
 
-Result<> print_edit_result(Session& session, const EditOptions& options, const http::ClientResponse& response) {
-  if (!options.draft) {
-    TRY(const auto release, api_client::parse_response(contract::kPublishConfig, response));
-    return wait_and_print_publish_result(session, release);
-  }
-  TRY(const auto draft, api_client::parse_response(contract::kSaveDraft, response));
+Result<> save_edited_draft(Session& session, const EditOptions& options, const ConfigAddress& address,
+                           const EditBase& base, const std::string& content) {
+  TRY(const auto draft,
+      session.call(contract::kSaveDraft, {.address = address,
+                                          .content = content,
+                                          .base_release = base.base_release,
+                                          .allow_empty = options.allow_empty,
+                                          .precondition = contract::make_precondition(base.draft_revision)}));
   if (draft.problem)
     session.notice_text = tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error));
   return session.print(draft.json,
@@ -129,9 +113,15 @@ Result<> print_edit_result(Session& session, const EditOptions& options, const h
 // Publishes the content, or saves it as a draft or in an open change, and prints the result.
 Result<> finish_edit(Session& session, const EditOptions& options, const ConfigAddress& address, const EditBase& base,
                      const std::string& content) {
+  if (options.draft) return save_edited_draft(session, options, address, base, content);
   if (!options.review.is_set()) {
-    TRY(const http::ClientResponse response, submit_edit(session, options, address, base, content));
-    return print_edit_result(session, options, response);
+    TRY(const auto release,
+        session.call(contract::kPublishConfig, {.address = address,
+                                                .content = content,
+                                                .comment = options.message,
+                                                .allow_empty = options.allow_empty,
+                                                .precondition = contract::make_precondition(base.published_revision)}));
+    return wait_and_print_publish_result(session, release);
   }
   if (content == base.published_content) return propose_edits(session, options.review, options.message, {}, {address});
   return propose_edits(session, options.review, options.message,

@@ -11,6 +11,7 @@
 #include "cli/changes/change_format.h"
 #include "cli/commands.h"
 #include "cli/configs/git_source.h"
+#include "cli/configs/release_output.h"
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
 #include "cli/option_validators.h"
@@ -165,10 +166,7 @@ Result<int> explain_value(Session& session, const ExplainOptions& options) {
   request.environment = scope.environment;
   request.application = scope.application;
   request.cluster = scope.cluster.empty() ? "default" : scope.cluster;
-  TRY(const http::ClientResponse response,
-      session.call(api_client::with_consistency(api_client::make_request(contract::kExplainKey, request),
-                                                options.read_consistency)));
-  TRY(const auto explanation, api_client::parse_response(contract::kExplainKey, response));
+  TRY(const auto explanation, session.call(contract::kExplainKey, request, options.read_consistency));
   TRYV(validate_merged_config_scope(session, options.scope, explanation.configs));
   const bool list_all = request.key.empty();
   TRYV(session.print(explanation.json,
@@ -206,17 +204,11 @@ std::string format_blame(const contract::BlameResponse& blame, std::string_view 
 
 Result<> run_blame(Session& session, const ExplainOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.scope));
-  TRY(const http::ClientResponse response,
-      session.call(api_client::with_consistency(
-          api_client::make_request(contract::kBlameConfig,
-                                   {.address = address, .release_number = options.release_number}),
-          options.read_consistency)));
-  TRY(const auto result, api_client::parse_response(contract::kBlameConfig, response));
+  TRY(const auto result,
+      session.call(contract::kBlameConfig, {.address = address, .release_number = options.release_number},
+                   options.read_consistency));
   if (session.output_format != OutputFormat::table) return session.print(result.json, {});
-  TRY(const http::ClientResponse release,
-      session.call(api_client::make_request(
-          contract::kReadConfig,
-          {.address = address, .release_number = result.release_number, .value_mode = contract::kValueModeEncrypted})));
+  TRY(const http::ClientResponse release, fetch_release(session, address, result.release_number));
   return session.print(result.json, [&] { return format_blame(result, release.body); });
 }
 

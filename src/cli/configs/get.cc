@@ -79,10 +79,7 @@ Result<> get_merged(Session& session, const GetOptions& options) {
   if (!options.profiles.empty()) request.profiles = options.profiles;
   if (!options.configs.empty()) request.configs = options.configs;
   if (options.output_format != "properties") request.output_format = options.output_format;
-  TRY(const http::ClientResponse response,
-      session.call(api_client::with_consistency(api_client::make_request(contract::kReadMergedConfig, request),
-                                                options.read_consistency)));
-  TRY(const auto merged, api_client::parse_response(contract::kReadMergedConfig, response));
+  TRY(const auto merged, session.call(contract::kReadMergedConfig, request, options.read_consistency));
   FlatKeyValues keys;
   for (const auto& [key, value] : merged.keys)
     keys.push_back({key, value});
@@ -109,9 +106,7 @@ Result<> run_get(Session& session, const GetOptions& options) {
       .change_number = options.change_number,
       .if_none_match = format_etag(options.if_none_match),
       .value_mode = options.encrypted ? contract::kValueModeEncrypted : default_mode};
-  TRY(const http::ClientResponse response,
-      session.call(api_client::with_consistency(api_client::make_request(contract::kReadConfig, request),
-                                                options.read_consistency)));
+  TRY(const http::ClientResponse response, session.call_raw(contract::kReadConfig, request, options.read_consistency));
   const bool human_readable = session.output_format == OutputFormat::table;
   if (response.status == 304) {
     if (!human_readable) return session.print({{"address", options.address}, {"changed", false}}, {});

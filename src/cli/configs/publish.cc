@@ -34,9 +34,9 @@ Result<> preview_publish(Session& session, const PublishOptions& options,
   std::optional<ConfigFormat> requested_format = config.format;
   bool secret_draft = false;
   if (options.from_draft) {
-    TRY(http::ClientResponse draft, session.call(api_client::make_request(contract::kReadDraft, {address})));
+    TRY(http::ClientResponse draft, session.call_raw(contract::kReadDraft, {address}));
     if (is_secret_masked(draft)) {
-      TRYV(session.send_dry_run(api_client::make_request(contract::kPublishConfig, config)));
+      TRYV(session.send_dry_run(contract::kPublishConfig, config));
       return print_release_preview(session, tr("would publish the draft of {}", options.address), address, draft);
     }
     TRY(requested_format, parse_format(draft.header("X-Config-Format")));
@@ -49,7 +49,7 @@ Result<> preview_publish(Session& session, const PublishOptions& options,
   const bool secret = config.secret.value_or(was_secret || secret_draft);
   const bool hidden = secret || secret_draft || (before && diff_could_expose_secret(*before, content));
   TRYV(validate_content_on_server(session, address, format, content, hidden));
-  TRYV(session.send_dry_run(api_client::make_request(contract::kPublishConfig, config)));
+  TRYV(session.send_dry_run(contract::kPublishConfig, config));
   const std::string size = format_byte_size(content.size());
   const std::string dry_run_message =
       secret ? tr("would publish {} ({}, {}, secret)", options.address, to_string(format), size)

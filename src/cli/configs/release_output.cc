@@ -95,6 +95,11 @@ Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, 
   return parse_published_config(std::move(response));
 }
 
+Result<http::ClientResponse> fetch_release(Session& session, const ConfigAddress& address, ReleaseNumber number) {
+  return session.call_raw(contract::kReadConfig,
+                          {.address = address, .release_number = number, .value_mode = contract::kValueModeEncrypted});
+}
+
 Result<PublishedConfig> parse_published_config(http::ClientResponse response) {
   PublishedConfig config{.content = std::move(response.body),
                          .format = parse_format(response.header("X-Config-Format")).value_or(ConfigFormat::text),

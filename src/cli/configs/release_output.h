@@ -34,6 +34,8 @@ struct PublishedConfig {
 };
 Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, const ConfigAddress& address,
                                                               const ReadConsistency& read_consistency = {});
+// Reads a release of the history. Its encrypted values stay encrypted.
+Result<http::ClientResponse> fetch_release(Session& session, const ConfigAddress& address, ReleaseNumber number);
 // Parses a successful response to contract::kReadConfig.
 Result<PublishedConfig> parse_published_config(http::ClientResponse response);
 

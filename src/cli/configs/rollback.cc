@@ -85,11 +85,8 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
                                                 .comment = options.message,
                                                 .precondition = contract::make_precondition(options.if_match)};
   if (session.dry_run) {
-    TRYV(session.send_dry_run(api_client::make_request(contract::kRollBackConfig, request)));
-    TRY(const http::ClientResponse old,
-        session.call(api_client::make_request(contract::kReadConfig, {.address = address,
-                                                                      .release_number = options.release_number,
-                                                                      .value_mode = contract::kValueModeEncrypted})));
+    TRYV(session.send_dry_run(contract::kRollBackConfig, request));
+    TRY(const http::ClientResponse old, fetch_release(session, address, options.release_number));
     return print_release_preview(session, tr("would roll back {} to release {}", options.scope, release_number),
                                  address, old);
   }
@@ -148,7 +145,7 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
   const contract::RollbackRevisionRequest request{
       .revision = options.revision, .comment = options.message, .force = options.force};
   if (session.dry_run) {
-    TRYV(session.send_dry_run(api_client::make_request(contract::kRollBackRevision, request)));
+    TRYV(session.send_dry_run(contract::kRollBackRevision, request));
     TextTable table(translate_table_headers({"CONFIG", "CURRENT", "AFTER ROLLBACK"}));
     for (const contract::HistoryEntry& release : changed.changes) {
       const ReleaseNumber before = release.previous_release.value_or(0);
@@ -199,7 +196,7 @@ Result<> open_rollback_changes(Session& session, const RollbackOptions& options,
   request.title = options.review.title;
   request.reviewers = fmt::format("{}", fmt::join(options.review.reviewers, ","));
   if (session.dry_run) {
-    TRYV(session.send_dry_run(api_client::make_request(contract::kRollBack, request)));
+    TRYV(session.send_dry_run(contract::kRollBack, request));
     return print_rollback_dry_run(session, preview,
                                   tr_plural(preview.config_count, "would open a change for {} config",
                                             "would open a change for {} configs", preview.config_count));
@@ -290,7 +287,7 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
                                                       "would roll back {} configs in {}", preview.config_count, scope);
   // The preview does not take --emergency into account.
   if (session.dry_run || (preview.rejection && session.emergency_reason.empty()))
-    TRYV(session.send_dry_run(api_client::make_request(contract::kRollBack, request)));
+    TRYV(session.send_dry_run(contract::kRollBack, request));
   if (session.dry_run) return print_rollback_dry_run(session, preview, dry_run_message);
   // Who names only a config expects an earlier release, and not that there is none.
   const bool only_deletes = std::ranges::none_of(

@@ -64,8 +64,7 @@ Result<> put_schema(Session& session, const SchemaOptions& options) {
 
 Result<> get_schema(Session& session, const SchemaOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.pattern));
-  TRY(const http::ClientResponse response,
-      session.call(api_client::make_request(contract::kReadSchema, {address, options.effective})));
+  TRY(const http::ClientResponse response, session.call_raw(contract::kReadSchema, {address, options.effective}));
   if (session.output_format == OutputFormat::table) return write_stdout(escape_control_chars_if_tty(response.body));
   TRY(const boost::json::value schema, session.parse_json_body(response));
   return session.print(schema, {});
@@ -84,7 +83,7 @@ Result<> list_schemas(Session& session, const SchemaOptions& options) {
 Result<> delete_schema(Session& session, const SchemaOptions& options) {
   TRY(const ConfigAddress pattern, parse_config_address(options.pattern));
   if (session.dry_run) {
-    TRYV(session.call(api_client::make_request(contract::kReadSchema, {pattern})));
+    TRYV(session.call_raw(contract::kReadSchema, {pattern}));
     return session.print_dry_run(tr("would delete the schema for {}", options.pattern));
   }
   TRYV(session.confirm(tr("Really delete the schema for {}?", options.pattern)));
@@ -95,8 +94,7 @@ Result<> delete_schema(Session& session, const SchemaOptions& options) {
 Result<> generate_schema(Session& session, const SchemaOptions& options) {
   for (const std::string& address : options.addresses)
     TRYV(parse_config_address(address));
-  TRY(const http::ClientResponse response,
-      session.call(api_client::make_request(contract::kInferSchema, {options.addresses})));
+  TRY(const http::ClientResponse response, session.call_raw(contract::kInferSchema, {options.addresses}));
   TRY(const boost::json::value schema, session.parse_json_body(response));
   return session.print(schema, [&] { return to_pretty_json(schema); });
 }

@@ -235,7 +235,7 @@ Result<> set_values(Session& session, const SetOptions& options) {
   if (options.force) session.pipeline_header = format_ci_pipeline_header({.provenance = {}, .force = true});
   const contract::WriteConfigsRequest writes = build_config_writes(options, edits);
   if (session.dry_run) {
-    TRYV(session.send_dry_run(api_client::make_request(contract::kWriteConfigs, writes)));
+    TRYV(session.send_dry_run(contract::kWriteConfigs, writes));
     for (const ConfigEdit& edit : edits) {
       TRYV(validate_content_on_server(session, edit.address, edit.before.format, edit.after,
                                       diff_could_expose_secret(edit.before, edit.after)));

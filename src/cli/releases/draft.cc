@@ -89,9 +89,7 @@ Result<> run_draft_save(Session& session, const DraftOptions& options) {
 
 Result<> show_draft(Session& session, const DraftOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.address));
-  TRY(const http::ClientResponse response,
-      session.call(api_client::with_consistency(api_client::make_request(contract::kReadDraft, {address}),
-                                                options.read_consistency)));
+  TRY(const http::ClientResponse response, session.call_raw(contract::kReadDraft, {address}, options.read_consistency));
   if (is_secret_masked(response) && session.output_format == OutputFormat::table)
     return fail(reveal_required_error(options.address));
   if (is_secret_masked(response)) session.add_notice(reveal_required_error(options.address).message);
@@ -107,7 +105,7 @@ Result<> show_draft(Session& session, const DraftOptions& options) {
 Result<> run_draft_discard(Session& session, const DraftOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.address));
   if (session.dry_run) {
-    TRYV(session.call(api_client::make_request(contract::kReadDraft, {address})));
+    TRYV(session.call_raw(contract::kReadDraft, {address}));
     TRYV(check_draft(session, options, address));
     return session.print_dry_run(tr("would discard the draft of {}", options.address));
   }
@@ -141,8 +139,8 @@ Result<> publish_draft(Session& session, const DraftOptions& options) {
                                               .force = options.force,
                                               .precondition = {format_etag(options.if_match), {}}};
   if (session.dry_run) {
-    TRY(const http::ClientResponse draft, session.call(api_client::make_request(contract::kReadDraft, {address})));
-    TRYV(session.send_dry_run(api_client::make_request(contract::kPublishConfig, config)));
+    TRY(const http::ClientResponse draft, session.call_raw(contract::kReadDraft, {address}));
+    TRYV(session.send_dry_run(contract::kPublishConfig, config));
     return print_release_preview(session, tr("would publish the draft of {}", options.address), address, draft);
   }
   TRY(const auto outcome, session.call(contract::kPublishConfig, config));
@@ -159,7 +157,7 @@ Result<> publish_drafts(Session& session, const DraftOptions& options) {
     list += tr("to be published: {}\n", edit.address.to_string());
   }
   if (session.dry_run) {
-    TRYV(session.send_dry_run(api_client::make_request(contract::kWriteConfigs, writes)));
+    TRYV(session.send_dry_run(contract::kWriteConfigs, writes));
     return session.print({{"dry_run", true}, {"configs", contract::to_json(writes.configs)}}, [&] {
       return list +
              format_dry_run(tr_plural(edits.size(), "would publish {} draft", "would publish {} drafts", edits.size()));
