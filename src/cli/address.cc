@@ -21,9 +21,7 @@ bool is_release_ref(std::string_view text) {
 Result<ConfigAddress> parse_config_address(std::string_view text) {
   if (const ConfigAddressParts parts = split_config_address(text); !parts.cluster.empty() && parts.name.empty())
     return usage_error(tr("\"{0}\" is a cluster, not a config; add a name, such as {0}application.yaml", text));
-  auto address = ConfigAddress::parse(text);
-  if (!address) return usage_error(std::move(address).error());
-  return address;
+  return or_usage_error(ConfigAddress::parse(text));
 }
 
 Result<AddressFilter> parse_address_filter(std::string_view text) {
@@ -67,9 +65,7 @@ std::string format_etag(const std::optional<std::uint64_t>& revision) {
 
 Result<std::optional<ConfigFormat>> parse_format_option(std::string_view text) {
   if (text.empty()) return std::nullopt;
-  auto format = parse_format(text);
-  if (!format) return usage_error(std::move(format).error());
-  return *format;
+  return or_usage_error(parse_format(text));
 }
 
 }  // namespace cc::cli

@@ -118,9 +118,7 @@ Result<std::vector<std::string>> Session::server_urls() {
   }
   std::vector<std::string> normalized_urls;
   for (const std::string_view url : split(urls, ',')) {
-    auto normalized = normalize_server_url(trim(url));
-    if (!normalized) return usage_error(std::move(normalized).error());
-    normalized_urls.push_back(*std::move(normalized));
+    TRY(normalized_urls.emplace_back(), or_usage_error(normalize_server_url(trim(url))));
   }
   return normalized_urls;
 }
@@ -174,15 +172,13 @@ Result<TlsFiles> Session::tls_files() {
 Result<http::Client> Session::make_client(const std::string& url, api_client::TokenSource bearer,
                                           http::ConnectionAuthenticator token_selector) {
   TRY(const TlsFiles files, tls_files());
-  auto http_client = http::Client::create({.url = url,
-                                           .connection_authenticator = std::move(token_selector),
-                                           .token_provider = std::move(bearer),
-                                           .ca_file = files.ca_file,
-                                           .certificate_file = files.cert_file,
-                                           .key_file = files.key_file,
-                                           .headers = http::instance_headers_from_env()});
-  if (!http_client) return usage_error(std::move(http_client).error());
-  return http_client;
+  return or_usage_error(http::Client::create({.url = url,
+                                              .connection_authenticator = std::move(token_selector),
+                                              .token_provider = std::move(bearer),
+                                              .ca_file = files.ca_file,
+                                              .certificate_file = files.cert_file,
+                                              .key_file = files.key_file,
+                                              .headers = http::instance_headers_from_env()}));
 }
 
 Result<http::Client*> Session::current_client() {

@@ -35,6 +35,11 @@ enum class OutputFormat { table, json, yaml };
 [[nodiscard]] std::unexpected<Error> usage_error(std::string message);
 // Turns another layer's error about a command-line value into a usage error.
 [[nodiscard]] std::unexpected<Error> usage_error(Error error);
+template <class T>
+Result<T> or_usage_error(Result<T> result) {
+  if (!result) return usage_error(std::move(result).error());
+  return result;
+}
 bool is_usage_error(const Error& error);
 
 // The requested part of a list.

@@ -22,9 +22,8 @@ struct MappingOptions {
 };
 
 Result<NameMappingKind> validate_mapping_options(const MappingOptions& options) {
-  const auto kind = parse_mapping_kind(options.kind);
-  if (!kind) return usage_error(kind.error());
-  if (auto valid = validate_mapping_name(*kind, options.name); !valid) return usage_error(std::move(valid).error());
+  TRY(const NameMappingKind kind, or_usage_error(parse_mapping_kind(options.kind)));
+  TRYV(or_usage_error(validate_mapping_name(kind, options.name)));
   return kind;
 }
 

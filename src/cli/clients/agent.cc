@@ -49,19 +49,18 @@ Result<agent::FileSettings> common_file_settings(const FileAgentOptions& options
 }
 
 Result<agent::AgentSettings> settings_from_options(const FileAgentOptions& options) {
-  const auto common = common_file_settings(options);
-  if (!common) return usage_error(common.error());
+  TRY(const agent::FileSettings common, or_usage_error(common_file_settings(options)));
   agent::AgentSettings settings;
   for (const std::string& spec : options.files) {
     const std::size_t equals = spec.find('=');
     if (equals == std::string::npos) {
       return usage_error(tr("\"{}\" is not CONFIG=PATH, for example dev/shop/nginx.conf=/etc/nginx/nginx.conf", spec));
     }
-    agent::FileSettings& file = settings.files.emplace_back(*common);
+    agent::FileSettings& file = settings.files.emplace_back(common);
     file.selectors = {spec.substr(0, equals)};
     file.path = std::filesystem::absolute(spec.substr(equals + 1));
-    if (auto valid = validate_file_settings(file); !valid) return usage_error(std::move(valid).error());
-    if (auto valid = validate_last_file_path(settings.files); !valid) return usage_error(std::move(valid).error());
+    TRYV(or_usage_error(validate_file_settings(file)));
+    TRYV(or_usage_error(validate_last_file_path(settings.files)));
   }
   return settings;
 }
@@ -69,9 +68,7 @@ Result<agent::AgentSettings> settings_from_options(const FileAgentOptions& optio
 Result<agent::AgentSettings> load_agent_settings(const FileAgentOptions& options) {
   if (options.config.empty()) return settings_from_options(options);
   TRY(const std::string text, read_file(options.config));
-  auto settings = agent::parse_agent_settings(text, options.config);
-  if (!settings) return usage_error(std::move(settings).error());
-  return settings;
+  return or_usage_error(agent::parse_agent_settings(text, options.config));
 }
 
 struct PreparedAgent {

@@ -38,8 +38,7 @@ Result<> override_probe_url(std::string& url, const std::string& option, const c
   const char* const value = std::getenv(variable);
   if (value != nullptr && *value != '\0') url = value;
   if (!option.empty()) url = option;
-  if (auto valid = agent::validate_hook({.url = url}); !valid) return usage_error(std::move(valid).error());
-  return {};
+  return or_usage_error(agent::validate_hook({.url = url}));
 }
 
 }  // namespace
@@ -84,7 +83,7 @@ Result<agent::ServerPoolOptions> make_server_pool_options(Session& session, cons
     TRY(token, session.token_source());
   } else {
     token = api_client::make_file_token_source(options.token_file, urls);
-    if (auto readable = token(); !readable) return usage_error(std::move(readable).error());
+    TRYV(or_usage_error(token()));
   }
   return agent::ServerPoolOptions{.urls = std::move(urls),
                                   .token_source = std::move(token),
@@ -112,9 +111,7 @@ Result<> apply_agent_options(const AgentOptions& options, std::chrono::milliseco
   if (options.log_format == "text") set_log_format(LogFormat::text);
   if (options.log_format == "json") set_log_format(LogFormat::json);
   if (options.start_timeout.empty()) return {};
-  auto parsed = parse_duration(options.start_timeout);
-  if (!parsed) return usage_error(std::move(parsed).error());
-  start_timeout = *parsed;
+  TRY(start_timeout, or_usage_error(parse_duration(options.start_timeout)));
   return {};
 }
 

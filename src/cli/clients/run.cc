@@ -19,24 +19,20 @@ struct RunOptions {
 
 Result<> parse_signal_option(const std::string& text, int& out) {
   if (text.empty()) return {};
-  auto signal = agent::parse_signal(text);
-  if (!signal) return usage_error(std::move(signal).error());
-  out = *signal;
+  TRY(out, or_usage_error(agent::parse_signal(text)));
   return {};
 }
 
 Result<> parse_duration_into(const std::string& text, std::chrono::milliseconds& out) {
   if (text.empty()) return {};
-  auto duration = parse_duration(text);
-  if (!duration) return usage_error(std::move(duration).error());
-  out = *duration;
+  TRY(out, or_usage_error(parse_duration(text)));
   return {};
 }
 
 Result<int> run_with_configs(Session& session, RunOptions& options) {
   agent::ChildProcessSettings& program = options.program;
   for (const std::string& name : program.selectors)
-    if (auto valid = agent::validate_selector(name); !valid) return usage_error(std::move(valid).error());
+    TRYV(or_usage_error(agent::validate_selector(name)));
   if (options.restart) program.change_mode = agent::ConfigChangeMode::restart;
   if (!options.signal.empty()) program.change_mode = agent::ConfigChangeMode::signal;
   TRYV(parse_signal_option(options.signal, program.change_signal));

@@ -149,9 +149,8 @@ class ConfigWatcher {
 
   Result<> run() {
     if (!options_.timeout.empty()) {
-      auto timeout = parse_duration(options_.timeout);
-      if (!timeout) return usage_error(std::move(timeout).error());
-      deadline_ = clock_.now() + *timeout;
+      TRY(const milliseconds timeout, or_usage_error(parse_duration(options_.timeout)));
+      deadline_ = clock_.now() + timeout;
     }
     TRYV(validate_environments());
     if (!options_.command.empty()) {

@@ -105,13 +105,12 @@ Result<int> run_lint(const Session& session, const LintOptions& options) {
     return usage_error(tr("--fix needs a file, not standard input"));
   lint::ParserSpecs parsers;
   for (const std::string& name : options.parsers) {
-    auto parser = lint::resolve_parser(name);
-    if (!parser) return usage_error(std::move(parser).error());
-    if (const int latest = lint::latest_major_version(parser->name); parser->version.major > latest) {
+    TRY(auto parser, or_usage_error(lint::resolve_parser(name)));
+    if (const int latest = lint::latest_major_version(parser.name); parser.version.major > latest) {
       fmt::print(stderr, "{}",
                  tr("note: {} is unknown; using the rules for version {}\n", escape_for_terminal(name), latest));
     }
-    parsers.push_back(*std::move(parser));
+    parsers.push_back(std::move(parser));
   }
   if (parsers.empty()) parsers = lint::default_parsers();
   std::optional<schema::Schema> schema;

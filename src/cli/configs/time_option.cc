@@ -204,12 +204,11 @@ Result<FreezeWindow> parse_freeze_window(std::string_view text, Timestamp now) {
     return parse_one_time_freeze(range.substr(0, slash), range.substr(slash + 1), rest, now);
   }
   const auto [range, rest] = split_after_words(normalized, 3);
-  auto weekly = parse_weekly_range(range);
-  if (!weekly) return usage_error(std::move(weekly).error());
+  TRY(auto weekly, or_usage_error(parse_weekly_range(range)));
   const auto [zone, reason] = split_after_words(rest, 1);
   if (zone.empty()) return usage_error(tr("\"{}\" has no time zone, such as Europe/Berlin", text));
-  weekly->time_zone = zone;
-  return FreezeWindow{.weekly = *std::move(weekly), .reason = std::string(reason)};
+  weekly.time_zone = zone;
+  return FreezeWindow{.weekly = std::move(weekly), .reason = std::string(reason)};
 }
 
 }  // namespace cc::cli

@@ -252,13 +252,12 @@ Result<> apply_format_overrides(const ImportOptions& options, ConfigTree& tree) 
     const std::size_t equals = spec.rfind('=');
     if (equals == std::string::npos)
       return usage_error(tr("--format {}: use 'PATTERN=FORMAT', such as '*.tmpl.yaml=text'", spec));
-    auto format = parse_format(std::string_view(spec).substr(equals + 1));
-    if (!format) return usage_error(std::move(format).error());
+    TRY(const ConfigFormat format, or_usage_error(parse_format(std::string_view(spec).substr(equals + 1))));
     const std::vector<std::string> pattern{spec.substr(0, equals)};
     std::size_t matched = 0;
     for (const ZipEntry& entry : tree.entries) {
       if (!importers::matches_any_pattern(entry.name, pattern)) continue;
-      tree.manifest.configs[entry.name].format = *format;
+      tree.manifest.configs[entry.name].format = format;
       ++matched;
     }
     if (matched == 0) return usage_error(tr("--format {}: no file matches", spec));

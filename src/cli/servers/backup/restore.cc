@@ -98,9 +98,7 @@ Result<node::RestoreRequest> build_restore_request(const RestoreOptions& options
                                .restore_archive = options.with_archive};
   if (request.later_changes == ClientState::known) {
     TRY(const std::string text, read_file_or_stdin(options.since));
-    auto since = backup::parse_changes_since_backup(text);
-    if (!since) return usage_error(std::move(since).error());
-    request.changes_since_backup = *std::move(since);
+    TRY(request.changes_since_backup, or_usage_error(backup::parse_changes_since_backup(text)));
   }
   return request;
 }

@@ -64,9 +64,8 @@ void add_cluster_client_options(CLI::App& command, ClusterClientOptions& options
 }
 
 Result<ClusterClient> ClusterClient::make(Session& session, const ClusterClientOptions& options) {
-  auto timeout = parse_duration(options.wait_timeout);
-  if (!timeout) return usage_error(std::move(timeout).error());
-  ClusterClient cluster(session, std::chrono::steady_clock::now() + *timeout);
+  TRY(const auto timeout, or_usage_error(parse_duration(options.wait_timeout)));
+  ClusterClient cluster(session, std::chrono::steady_clock::now() + timeout);
   TRY(cluster.urls_, session.server_urls());
   cluster.is_cluster_missing_ = options.allow_missing_cluster && std::ranges::all_of(cluster.urls_, is_unknown_host);
   if (options.use_cluster_secret && !cluster.is_cluster_missing_) {  // the secret can be missing, too

@@ -87,8 +87,7 @@ std::string format_join_instructions(const AddMemberRequest& member) {
 Result<> add_member(Session& session, const MembershipOptions& options) {
   TRY(AddMemberRequest member, parse_cluster_member(options.member));
   member.observer = options.observer;
-  auto timeout = parse_duration(options.wait);
-  if (!timeout) return usage_error(std::move(timeout).error());
+  TRY(const auto timeout, or_usage_error(parse_duration(options.wait)));
   const std::string& node = member.node.text();
   TRY(const auto before, session.call(contract::kReadNodeStatus));
   const bool is_new = find_member(before.cluster, node) == nullptr;
@@ -107,8 +106,8 @@ Result<> add_member(Session& session, const MembershipOptions& options) {
     TRYV(write_stdout(is_new ? added + format_join_instructions(member)
                              : tr("node {} is already in the cluster\n", node)));
   }
-  if (*timeout > milliseconds::zero()) {
-    TRYV(wait_until_caught_up(session, node, *timeout));
+  if (timeout > milliseconds::zero()) {
+    TRYV(wait_until_caught_up(session, node, timeout));
     if (human_readable) return write_stdout(tr("node {} has caught up\n", node));
     TRY(const auto after, session.call(contract::kReadNodeStatus));
     return session.print(after.json, {});

@@ -23,9 +23,9 @@ struct RandomSecretOptions {
 };
 
 Result<> make_random_secret(Session& session, const RandomSecretOptions& options) {
-  if (auto valid = agent::validate_resource_name(options.name); !valid) return usage_error(std::move(valid).error());
+  TRYV(or_usage_error(agent::validate_resource_name(options.name)));
   for (const std::string& key : options.keys)
-    if (auto valid = agent::validate_kube_data_key(key); !valid) return usage_error(std::move(valid).error());
+    TRYV(or_usage_error(agent::validate_kube_data_key(key)));
   std::map<std::string, std::string> labels;
   for (const std::string& label : options.labels) {
     const std::size_t equals = label.find('=');

@@ -91,8 +91,7 @@ Result<> wait_for_delivery(MonitoringClient& alertmanager, const IntegrationCoun
 }
 
 Result<> send_test_alert(Session& session, const TestAlertOptions& options) {
-  auto timeout = parse_duration(options.timeout);
-  if (!timeout) return usage_error(std::move(timeout).error());
+  TRY(const auto timeout, or_usage_error(parse_duration(options.timeout)));
   TRY(const AlertmanagerTarget target, resolve_alertmanager(options));
   TRY(MonitoringClient alertmanager, MonitoringClient::make(session, target.server));
   TRY(const std::string status, alertmanager.get("/api/v2/status"));
@@ -109,7 +108,7 @@ Result<> send_test_alert(Session& session, const TestAlertOptions& options) {
                                 .starts_at = clock.wall_time()};
   TRYV(alertmanager.post("/api/v2/alerts", deploy::to_json(alert)));
   TRYV(check_alert_routing(alertmanager, alert));
-  TRYV(wait_for_delivery(alertmanager, integrations, before, {clock, clock.now() + *timeout}));
+  TRYV(wait_for_delivery(alertmanager, integrations, before, {clock, clock.now() + timeout}));
   boost::json::array types;
   std::vector<std::string> names;
   for (const auto& [integration, count] : integrations) {

@@ -20,19 +20,18 @@ Result<> run_scale(Session& session, const ScaleOptions& options, bool scale_out
   TRY(const Installation before, open_installation(options.file));
   TRYV(require_managed_component(before.topology, options.component));
   const std::string list = options.component == "app" ? "app.hosts" : options.component + ".replicas";
-  auto text = scale_out ? deploy::add_hosts_to_list(before.topology_yaml, list, options.hosts)
-                        : deploy::remove_hosts_from_list(before.topology_yaml, list, options.hosts);
-  if (!text) return usage_error(std::move(text).error());
-  auto after = copy_with_topology(before, options.file, *text);
-  if (!after) return usage_error(std::move(after).error());
-  TRYV(skip_unreachable_sites(session, *after));
+  TRY(const std::string text,
+      or_usage_error(scale_out ? deploy::add_hosts_to_list(before.topology_yaml, list, options.hosts)
+                               : deploy::remove_hosts_from_list(before.topology_yaml, list, options.hosts)));
+  TRY(Installation after, or_usage_error(copy_with_topology(before, options.file, text)));
+  TRYV(skip_unreachable_sites(session, after));
   if (!scale_out) {
     TRYV(session.confirm(tr("Really remove {} from {}? Their data is kept.", format_list(options.hosts), list)));
   }
-  TRYV(deploy_installation(session, *after, {.operation_name = scale_out ? "scale out" : "scale in", .verify = false}));
+  TRYV(deploy_installation(session, after, {.operation_name = scale_out ? "scale out" : "scale in", .verify = false}));
   // Before the verification: if that fails, the next deployment must not undo the change.
-  TRYV(write_output_file(options.file, *text));
-  return verify_installation(session, *after);
+  TRYV(write_output_file(options.file, text));
+  return verify_installation(session, after);
 }
 
 }  // namespace

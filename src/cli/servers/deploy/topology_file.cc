@@ -63,12 +63,11 @@ Result<deploy::Topology> read_topology_file(const std::string& file) {
         tr("{} not found: create one with config-center deploy topology init, or specify yours with -t", file));
   }
   if (!text) return usage_error(std::move(text).error());
-  auto topology = deploy::parse_topology(*text, file);
-  if (!topology) return usage_error(std::move(topology).error());
-  TRYV(check_settings(file, topology->app.settings));
-  for (const auto& [host, settings] : topology->app.host_settings)
+  TRY(deploy::Topology topology, or_usage_error(deploy::parse_topology(*text, file)));
+  TRYV(check_settings(file, topology.app.settings));
+  for (const auto& [host, settings] : topology.app.host_settings)
     TRYV(check_settings(file, settings));
-  for (const deploy::Site& site : topology->sites) {
+  for (const deploy::Site& site : topology.sites) {
     TRYV(check_settings(file, site.settings));
     TRYV(check_settings(file, {{"raft.site", site.name}}));
   }
@@ -82,9 +81,8 @@ Path secrets_directory(const std::string& topology_file, const deploy::Topology&
 Result<deploy::LocalFileContents> load_local_files(const Path& directory, const deploy::Topology& topology) {
   deploy::LocalFileContents merged;
   for (const deploy::Topology& site : deploy::split_topology_by_site(topology)) {
-    auto files = deploy::read_local_files(site.app, directory);
-    if (!files) return usage_error(std::move(files).error());
-    merged.merge(*files);
+    TRY(auto files, or_usage_error(deploy::read_local_files(site.app, directory)));
+    merged.merge(files);
   }
   return merged;
 }

@@ -32,9 +32,9 @@ Result<node::Settings> load_node_settings(const NodeSettingsOptions& options) {
 }
 
 Result<node::Settings> load_node_settings_without_vault(const NodeSettingsOptions& options) {
-  auto settings = node::load_settings({.config_path = options.config_path, .flags = options.overrides});
-  if (!settings) return usage_error(std::move(settings).error());
-  TRYV(node::check_data_directory_version(settings->data_dir));
+  TRY(node::Settings settings,
+      or_usage_error(node::load_settings({.config_path = options.config_path, .flags = options.overrides})));
+  TRYV(node::check_data_directory_version(settings.data_dir));
   return settings;
 }
 

@@ -47,7 +47,7 @@ Result<> check_without_files(Session& session, const std::string& file, const st
   }
   node::SettingSources sources = make_setting_sources(file);
   sources.get_env = [&](const char* name) { return secret_files.contains(name) ? nullptr : std::getenv(name); };
-  if (auto settings = node::load_settings(sources); !settings) return usage_error(std::move(settings).error());
+  TRYV(or_usage_error(node::load_settings(sources)));
   return session.print({{"file", file}, {"not_mounted", not_mounted}}, [&] {
     return tr("{} is not mounted yet, so only the names and values of the settings were checked\n", not_mounted);
   });
@@ -56,32 +56,30 @@ Result<> check_without_files(Session& session, const std::string& file, const st
 Result<> check_settings(Session& session, const std::string& file, const std::vector<std::string>& mounts) {
   if (const auto missing = std::ranges::find_if_not(mounts, is_mounted); missing != mounts.end())
     return check_without_files(session, file, *missing);
-  auto settings = node::load_settings(make_setting_sources(file));
-  if (!settings) return usage_error(std::move(settings).error());
-  if (auto valid = node::validate_settings(*settings); !valid) return usage_error(std::move(valid).error());
+  TRY(node::Settings settings, or_usage_error(node::load_settings(make_setting_sources(file))));
+  TRYV(or_usage_error(node::validate_settings(settings)));
   boost::json::array warnings;
   std::string lines;
   const auto add = [&](const MessageArg& warning) {
     warnings.emplace_back(format_message(warning, MessageLanguage::english));
     lines += tr("warning: {}\n", localize_message(warning));
   };
-  for (const Error& warning : node::collect_secret_file_warnings(*settings))
+  for (const Error& warning : node::collect_secret_file_warnings(settings))
     add(warning);
-  const std::vector<node::ConfiguredCertificate> certificates = node::load_certificates(*settings);
+  const std::vector<node::ConfiguredCertificate> certificates = node::load_certificates(settings);
   for (const node::ConfiguredCertificate& certificate : certificates)
     if (const auto warning = node::certificate_expiry_warning(certificate, SystemClock().wall_time())) add(*warning);
-  if (const auto warning = node::certificate_hostname_warning(*settings, certificates)) add(*warning);
-  for (const MessageArg& exposure : node::collect_security_warnings(*settings))
+  if (const auto warning = node::certificate_hostname_warning(settings, certificates)) add(*warning);
+  for (const MessageArg& exposure : node::collect_security_warnings(settings))
     add(exposure);
   return session.print({{"file", file}, {"valid", true}, {"warnings", warnings}},
                        [&] { return lines + tr("{}: valid\n", settings_display_name(file)); });
 }
 
 Result<> connect_to_servers(Session& session, const std::string& file) {
-  auto settings = node::load_settings(make_setting_sources(file));
-  if (!settings) return usage_error(std::move(settings).error());
+  TRY(node::Settings settings, or_usage_error(node::load_settings(make_setting_sources(file))));
   std::signal(SIGPIPE, SIG_IGN);  // a server may close its connection
-  TRY(const std::vector<node::BackendCheckResult> servers, node::check_backends(*settings, SystemClock()));
+  TRY(const std::vector<node::BackendCheckResult> servers, node::check_backends(settings, SystemClock()));
   if (servers.empty())
     return usage_error(tr("no server is configured: set database.host, cache.host or cache.sentinels"));
   boost::json::array items;
@@ -98,14 +96,13 @@ Result<> connect_to_servers(Session& session, const std::string& file) {
 
 // JSON output is flat, and contains the source of each value. Other output has the format of a settings file.
 Result<> show_settings(Session& session, const std::string& file) {
-  auto settings = node::load_settings(make_setting_sources(file));
-  if (!settings) return usage_error(std::move(settings).error());
-  if (session.output_format != OutputFormat::json) return write_stdout(node::format_settings(*settings));
+  TRY(node::Settings settings, or_usage_error(node::load_settings(make_setting_sources(file))));
+  if (session.output_format != OutputFormat::json) return write_stdout(node::format_settings(settings));
   boost::json::object out;
   for (const node::SettingDescriptor& setting : node::all_settings()) {
-    const std::string name(setting.name), value = setting.get(*settings);
+    const std::string name(setting.name), value = setting.get(settings);
     out[name] = {{"value", setting.is_secret && !value.empty() ? "***" : value},
-                 {"origin", settings->origin_by_setting.at(name)}};
+                 {"origin", settings.origin_by_setting.at(name)}};
   }
   return session.print(out, {});
 }
