@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdlib>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -13,12 +12,19 @@
 #include "base/text/lower_case.h"
 #include "cli/i18n.h"
 #include "cli/structured_output.h"
+#include "cli/terminal.h"
 #include "contract/record.h"
 
 namespace cc::cli {
 namespace {
 
 namespace json = boost::json;
+
+Path home_directory() {
+  if (const std::string home = getenv_or_empty("HOME"); !home.empty()) return home;
+  const passwd* user = ::getpwuid(::getuid());
+  return user != nullptr && user->pw_dir != nullptr ? user->pw_dir : "/";
+}
 
 }  // namespace
 
@@ -45,16 +51,13 @@ contract::RecordDescriptor describe(contract::TypeTag<SavedCredentials> tag) {
                          member<&SavedCredentials::by_server>("servers").default_if_absent());
 }
 
-Path home_directory() {
-  if (const char* env_value = std::getenv("HOME"); env_value != nullptr && *env_value != '\0') return env_value;
-  const passwd* user = ::getpwuid(::getuid());
-  return user != nullptr && user->pw_dir != nullptr ? user->pw_dir : "/";
+Path user_directory(const char* xdg_variable, const Path& default_base) {
+  const Path base = getenv_or_empty(xdg_variable);
+  return (base.empty() ? home_directory() / default_base : base) / "config-center";
 }
 
 CredentialStore CredentialStore::for_current_user() {
-  const char* config = std::getenv("XDG_CONFIG_HOME");
-  const Path base = config != nullptr && *config != '\0' ? Path(config) : home_directory() / ".config";
-  return CredentialStore(base / "config-center" / "credentials.json");
+  return CredentialStore(user_directory("XDG_CONFIG_HOME", ".config") / "credentials.json");
 }
 
 Result<SavedCredentials> CredentialStore::load() const {

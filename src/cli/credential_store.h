@@ -10,8 +10,8 @@
 
 namespace cc::cli {
 
-// The user's home directory: $HOME, or the one in the system's user database.
-Path home_directory();
+// Returns the directory config-center in the one that `xdg_variable` names, or else in ~/`default_base`.
+Path user_directory(const char* xdg_variable, const Path& default_base);
 
 // PEM files for https. Saved with absolute paths. Unused ones are empty.
 struct TlsFiles {

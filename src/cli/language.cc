@@ -1,7 +1,6 @@
 #include "cli/language.h"
 
 #include <cstdint>
-#include <cstdlib>
 #include <locale>
 #include <string_view>
 #include <vector>
@@ -11,6 +10,7 @@
 
 #include "base/text/text.h"
 #include "cli/i18n.h"
+#include "cli/terminal.h"
 #include "embedded/translations.h"
 
 namespace cc::cli {
@@ -52,11 +52,6 @@ std::string_view catalog_content(const std::string& language) {
 int plural_number(std::uint64_t count) {
   constexpr std::uint64_t kModulus = 1'000'000;
   return static_cast<int>(count < kModulus ? count : kModulus + count % kModulus);
-}
-
-std::string getenv_or_empty(const char* name) {
-  const char* const value = std::getenv(name);
-  return value != nullptr ? value : "";
 }
 
 }  // namespace

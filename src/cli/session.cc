@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
-#include <cstdlib>
 #include <thread>
 
 #include <CLI/CLI.hpp>
@@ -89,9 +88,10 @@ Result<http::ClientResponse> add_connection_advice(Result<http::ClientResponse> 
   return response;
 }
 
-const char* getenv_non_empty(const char* name) {
-  const char* value = std::getenv(name);
-  return value != nullptr && *value != '\0' ? value : nullptr;
+// An option has priority over its environment variable.
+std::string option_or_env(const std::string& option, const char* variable, const std::string& fallback = {}) {
+  const std::string value = option.empty() ? getenv_or_empty(variable) : option;
+  return value.empty() ? fallback : value;
 }
 
 }  // namespace
@@ -110,8 +110,7 @@ bool is_usage_error(const Error& error) {
 }
 
 Result<std::vector<std::string>> Session::server_urls() {
-  const char* env_value = getenv_non_empty("CONFIG_CENTER_SERVER");
-  std::string urls = !server_option.empty() ? server_option : env_value != nullptr ? env_value : "";
+  std::string urls = option_or_env(server_option, "CONFIG_CENTER_SERVER");
   if (urls.empty()) {
     TRY(const SavedCredentials saved, credential_store_.load());
     urls = saved.current_server.empty() ? kDefaultServer : saved.current_server;
@@ -130,12 +129,12 @@ Result<std::string> Session::current_server_url() {
 
 Result<api_client::TokenSource> Session::token_source() {
   TRY(std::vector<std::string> urls, server_urls());
-  if (const char* env_token = getenv_non_empty("CONFIG_CENTER_TOKEN")) {
+  if (const std::string env_token = getenv_or_empty("CONFIG_CENTER_TOKEN"); !env_token.empty()) {
     if (env_token == kGitHubActionsToken) return api_client::make_github_actions_token_source(urls.front());
     TRYV(api_client::validate_token_audience(env_token, urls));
-    return [token = std::string(env_token)] { return token; };
+    return [token = env_token] { return token; };
   }
-  if (const char* file = getenv_non_empty("CONFIG_CENTER_TOKEN_FILE"))
+  if (const std::string file = getenv_or_empty("CONFIG_CENTER_TOKEN_FILE"); !file.empty())
     return api_client::make_file_token_source(file, std::move(urls));
   std::ranges::rotate(urls, urls.begin() + static_cast<std::ptrdiff_t>(failover_.current_server_index(urls.size())));
   return [credentials = credential_store_, urls = std::move(urls)]() -> Result<std::string> {
@@ -158,15 +157,10 @@ Result<TlsFiles> Session::tls_files() {
   TRY(const SavedCredentials saved, credential_store_.load());
   const auto found = saved.by_server.find(url);
   const TlsFiles saved_files = found == saved.by_server.end() ? TlsFiles{} : found->second.tls;
-  const auto first_non_empty = [](const std::string& option, const char* env_value, const std::string& fallback) {
-    return !option.empty() ? option : env_value != nullptr ? std::string(env_value) : fallback;
-  };
-  return TlsFiles{.ca_file = first_non_empty(tls_file_options.ca_file, getenv_non_empty("CONFIG_CENTER_CA_FILE"),
-                                             saved_files.ca_file),
-                  .cert_file = first_non_empty(tls_file_options.cert_file, getenv_non_empty("CONFIG_CENTER_CERT_FILE"),
-                                               saved_files.cert_file),
-                  .key_file = first_non_empty(tls_file_options.key_file,
-                                              getenv_non_empty("CONFIG_CENTER_CERT_KEY_FILE"), saved_files.key_file)};
+  return TlsFiles{
+      .ca_file = option_or_env(tls_file_options.ca_file, "CONFIG_CENTER_CA_FILE", saved_files.ca_file),
+      .cert_file = option_or_env(tls_file_options.cert_file, "CONFIG_CENTER_CERT_FILE", saved_files.cert_file),
+      .key_file = option_or_env(tls_file_options.key_file, "CONFIG_CENTER_CERT_KEY_FILE", saved_files.key_file)};
 }
 
 Result<http::Client> Session::make_client(const std::string& url, api_client::TokenSource bearer,
@@ -320,7 +314,7 @@ Error Session::to_error(const http::ClientResponse& response) {
     const std::string url = current_server_url().value_or(std::string(kDefaultServer));
     const std::string login_command = "config-center login" + (url == kDefaultServer ? "" : " --server " + url);
     error = std::move(error).with_advice(
-        getenv_non_empty("CONFIG_CENTER_TOKEN") != nullptr
+        !getenv_or_empty("CONFIG_CENTER_TOKEN").empty()
             ? tr(". The token is from CONFIG_CENTER_TOKEN; unset it to use the one from: {}", login_command)
             : tr(". To log in: {}", login_command));
   } else if (error.code == Code::permission_denied && !parse_error_details(error).contains("rule")) {
@@ -343,10 +337,10 @@ void Session::warn_if_login_overridden() {
   const auto warn = [&](const char* name) {
     add_notice(tr("warning: commands use {0} instead of this login; to change that: unset {0}", name));
   };
-  const char* const env_server = getenv_non_empty("CONFIG_CENTER_SERVER");
-  if (env_server != nullptr && !server_option.empty() && server_option != env_server) warn("CONFIG_CENTER_SERVER");
+  const std::string env_server = getenv_or_empty("CONFIG_CENTER_SERVER");
+  if (!env_server.empty() && !server_option.empty() && server_option != env_server) warn("CONFIG_CENTER_SERVER");
   for (const char* name : {"CONFIG_CENTER_TOKEN", "CONFIG_CENTER_TOKEN_FILE"})
-    if (getenv_non_empty(name) != nullptr) warn(name);
+    if (!getenv_or_empty(name).empty()) warn(name);
 }
 
 void Session::warn_about_gray_release(const std::string& address, ChangeNumber number) {

@@ -90,6 +90,11 @@ void ensure_standard_fds_open() {
   }
 }
 
+std::string getenv_or_empty(const char* name) {
+  const char* const value = std::getenv(name);
+  return value != nullptr ? value : "";
+}
+
 bool is_stdin_tty() {
   return ::isatty(STDIN_FILENO) == 1;
 }
@@ -103,8 +108,7 @@ bool is_stderr_tty() {
 }
 
 bool is_color_enabled() {
-  const char* no_color = std::getenv("NO_COLOR");
-  return is_stdout_tty() && (no_color == nullptr || *no_color == '\0');
+  return is_stdout_tty() && getenv_or_empty("NO_COLOR").empty();
 }
 
 Result<std::string> prompt_line(std::string_view prompt, bool hide_input) {

@@ -17,6 +17,8 @@ namespace cc::cli {
 // Must be called first. Otherwise the next opened file or connection could replace a closed standard stream.
 void ensure_standard_fds_open();
 
+std::string getenv_or_empty(const char* name);
+
 bool is_stdin_tty();
 bool is_stdout_tty();
 bool is_stderr_tty();

@@ -6,7 +6,6 @@
 #include <array>
 #include <chrono>
 #include <cstdio>
-#include <cstdlib>
 #include <memory>
 #include <optional>
 #include <string>
@@ -23,6 +22,7 @@
 #include "base/system/exec_arguments.h"
 #include "base/text/text.h"
 #include "cli/i18n.h"
+#include "cli/terminal.h"
 #include "net/http/server.h"
 #include "server/identity/login_code.h"
 
@@ -33,12 +33,8 @@ constexpr std::chrono::minutes kBrowserLoginTimeout{10};
 
 // Empty if this machine has no browser to show.
 std::string browser_program() {
-  const auto env = [](const char* name) {
-    const char* const value = std::getenv(name);
-    return std::string(value != nullptr ? value : "");
-  };
-  if (!env("BROWSER").empty()) return env("BROWSER");
-  return env("DISPLAY").empty() && env("WAYLAND_DISPLAY").empty() ? "" : "xdg-open";
+  if (std::string browser = getenv_or_empty("BROWSER"); !browser.empty()) return browser;
+  return getenv_or_empty("DISPLAY").empty() && getenv_or_empty("WAYLAND_DISPLAY").empty() ? "" : "xdg-open";
 }
 
 // Does not wait: the browser may run on after this process. If it fails, the user has the printed link.

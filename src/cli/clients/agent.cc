@@ -2,7 +2,6 @@
 
 #include <unistd.h>
 
-#include <cstdlib>
 #include <optional>
 #include <utility>
 
@@ -16,6 +15,7 @@
 #include "cli/deferred_signals.h"
 #include "cli/i18n.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 
 namespace cc::cli {
 namespace {
@@ -83,10 +83,7 @@ Result<PreparedAgent> prepare_agent(Session& session, const FileAgentOptions& op
   AgentOptions shared = options.agent;
   TRYV(apply_agent_options(shared, settings.start_timeout, settings.probe_urls));
   // Options and environment variables override the file, as in other commands. An empty variable is not set.
-  const auto is_set = [](const char* variable) {
-    const char* const value = std::getenv(variable);
-    return value != nullptr && *value != '\0';
-  };
+  const auto is_set = [](const char* variable) { return !getenv_or_empty(variable).empty(); };
   const auto apply_default = [&](std::string& option, const char* variable, const std::string& file_value) {
     if (option.empty() && !is_set(variable)) option = file_value;
   };

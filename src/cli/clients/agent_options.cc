@@ -1,7 +1,6 @@
 #include "cli/clients/agent_options.h"
 
 #include <algorithm>
-#include <cstdlib>
 
 #include <CLI/CLI.hpp>
 
@@ -11,18 +10,12 @@
 #include "base/system/local_addresses.h"
 #include "base/text/text.h"
 #include "cli/option_validators.h"
+#include "cli/terminal.h"
 
 namespace cc::cli {
 namespace {
 
 constexpr std::chrono::milliseconds kMinRequestTimeout{1'000}, kMaxRequestTimeout{5'000};  // for a single request
-
-// $XDG_CACHE_HOME/config-center, or ~/.cache/config-center.
-Path default_cache_dir() {
-  const char* cache = std::getenv("XDG_CACHE_HOME");
-  const Path base = cache != nullptr && *cache != '\0' ? Path(cache) : home_directory() / ".cache";
-  return base / "config-center";
-}
 
 // The host name says more than an address, and stays the same behind a proxy. Rules for addresses still match.
 std::vector<std::pair<std::string, std::string>> headers_with_host_name() {
@@ -35,8 +28,7 @@ std::vector<std::pair<std::string, std::string>> headers_with_host_name() {
 }
 
 Result<> override_probe_url(std::string& url, const std::string& option, const char* variable) {
-  const char* const value = std::getenv(variable);
-  if (value != nullptr && *value != '\0') url = value;
+  if (const std::string value = getenv_or_empty(variable); !value.empty()) url = value;
   if (!option.empty()) url = option;
   return or_usage_error(agent::validate_hook({.url = url}));
 }
@@ -97,10 +89,9 @@ Result<agent::ServerPoolOptions> make_server_pool_options(Session& session, cons
 
 agent::DiskCache make_config_cache(const AgentOptions& options, const agent::ServerPoolOptions& pool_options,
                                    const std::vector<std::string>& selectors) {
-  const char* const variable = std::getenv("CONFIG_CENTER_COPIES");
-  const std::string directory = options.cache_dir.empty() && variable != nullptr ? variable : options.cache_dir;
+  const std::string directory = options.cache_dir.empty() ? getenv_or_empty("CONFIG_CENTER_COPIES") : options.cache_dir;
   if (options.no_cache || (options.cache_dir.empty() && directory == "none")) return {};
-  return {directory.empty() ? default_cache_dir() : Path(directory), pool_options.urls,
+  return {directory.empty() ? user_directory("XDG_CACHE_HOME", ".cache") : Path(directory), pool_options.urls,
           pool_options.token_source().value_or(""), selectors};
 }
 

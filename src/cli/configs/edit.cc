@@ -1,4 +1,3 @@
-#include <cstdlib>
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
@@ -42,7 +41,7 @@ struct EditBase {
 
 std::string editor_command() {
   for (const char* name : {"VISUAL", "EDITOR"})
-    if (const char* value = std::getenv(name); value != nullptr && *value != '\0') return value;
+    if (std::string value = getenv_or_empty(name); !value.empty()) return value;
   return "vi";
 }
 

@@ -1,7 +1,6 @@
 #include "cli/configs/git_source.h"
 
 #include <chrono>
-#include <cstdlib>
 #include <initializer_list>
 #include <optional>
 #include <vector>
@@ -10,6 +9,7 @@
 #include "base/system/process.h"
 #include "base/text/text.h"
 #include "cli/i18n.h"
+#include "cli/terminal.h"
 
 namespace cc::cli {
 namespace {
@@ -17,7 +17,7 @@ namespace {
 // The first one that is set.
 std::string ci_variable(std::initializer_list<const char*> names) {
   for (const char* name : names) {
-    if (const char* value = std::getenv(name); value != nullptr && *value != '\0') return value;
+    if (std::string value = getenv_or_empty(name); !value.empty()) return value;
   }
   return "";
 }

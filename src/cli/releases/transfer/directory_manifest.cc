@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <cstdlib>
 #include <optional>
 #include <utility>
 
@@ -26,10 +25,7 @@ Path canonical_directory(const Path& directory) {
 
 // The directory with the revisions of exports.
 Path export_state_dir() {
-  const char* env_value = std::getenv("XDG_STATE_HOME");
-  const Path base =
-      env_value != nullptr && *env_value != '\0' ? Path(env_value) : home_directory() / ".local" / "state";
-  return base / "config-center" / "exports";
+  return user_directory("XDG_STATE_HOME", ".local/state") / "exports";
 }
 
 // The file for an exported directory. Its name is computed from canonical_directory().

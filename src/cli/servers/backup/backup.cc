@@ -1,7 +1,5 @@
 #include "server/backup/backup.h"
 
-#include <cstdlib>
-
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -233,12 +231,8 @@ Result<> list_remote_backups(Session& session) {
 
 // Whether the user has said where the settings or the data of a node are.
 bool has_node_location(const NodeSettingsOptions& options) {
-  const auto is_set = [](const char* name) {
-    const char* const value = std::getenv(name);
-    return value != nullptr && *value != '\0';
-  };
-  return !options.config_path.empty() || options.overrides.contains("data_dir") || is_set("CONFIG_PATH") ||
-         is_set("DATA_DIR");
+  return !options.config_path.empty() || options.overrides.contains("data_dir") ||
+         !getenv_or_empty("CONFIG_PATH").empty() || !getenv_or_empty("DATA_DIR").empty();
 }
 
 Result<> list_backups(Session& session, const BackupOptions& options) {

@@ -1,6 +1,5 @@
 #include "contract/cluster/health.h"
 
-#include <cstdlib>
 #include <optional>
 
 #include <CLI/CLI.hpp>
@@ -9,6 +8,7 @@
 #include "base/text/text.h"
 #include "cli/commands.h"
 #include "cli/session.h"
+#include "cli/terminal.h"
 #include "net/http/client/url.h"
 #include "server/node/control_socket.h"
 #include "server/node/settings/settings.h"
@@ -35,7 +35,7 @@ std::optional<Path> find_local_tls_data_dir(const Session& session) {
   if (!session.server_option.empty()) return std::nullopt;
   const auto settings = node::load_settings({});
   if (!settings || settings->server.tls_certificate_file.empty()) return std::nullopt;
-  if (const char* env_value = std::getenv("CONFIG_CENTER_SERVER"); env_value != nullptr && *env_value != '\0') {
+  if (const std::string env_value = getenv_or_empty("CONFIG_CENTER_SERVER"); !env_value.empty()) {
     const auto url = http::parse_server_url(env_value);
     const bool is_local = url && (url->host == "127.0.0.1" || url->host == "::1" || url->host == "localhost");
     if (!is_local || url->port != std::to_string(settings->server.port)) return std::nullopt;

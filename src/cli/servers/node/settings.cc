@@ -25,9 +25,8 @@ node::SettingSources make_setting_sources(const std::string& file) {
 }
 
 std::string settings_display_name(const std::string& file) {
-  if (!file.empty()) return file;
-  const char* path = std::getenv("CONFIG_PATH");
-  return path != nullptr && *path != '\0' ? path : tr("the settings (no file, only the environment)");
+  const std::string path = file.empty() ? getenv_or_empty("CONFIG_PATH") : file;
+  return !path.empty() ? path : tr("the settings (no file, only the environment)");
 }
 
 // The volume of an optional Secret that does not exist has only entries of Kubernetes itself, such as "..data".
