@@ -37,44 +37,31 @@ constexpr NameListOperation<PageRequest> kApplicationNames{{.path = contract::kL
 constexpr NameListOperation<PageRequest> kUserNames{{.path = contract::kListUsers.path}};
 constexpr NameListOperation<contract::ListConfigsRequest> kConfigNames{{.path = contract::kListConfigs.path}};
 
-// Sends requests to the server. Prints nothing if it does not respond.
-class CompletionClient {
- public:
-  explicit CompletionClient(Session& session) {
-    const auto url = session.current_server_url();
-    const auto token = session.token();
-    const auto files = session.tls_files();
-    if (!url || !token || !files) return;
-    auto client = http::Client::create({.url = *url,
-                                        .bearer_token = *token,
-                                        .ca_file = files->ca_file,
-                                        .certificate_file = files->cert_file,
-                                        .key_file = files->key_file,
-                                        .timeout = kCompletionTimeout});
-    if (client) client_ = *std::move(client);
-  }
+Result<http::Client> make_completion_client(Session& session) {
+  TRY(const std::string url, session.current_server_url());
+  TRY(http::ClientOptions options, session.client_options(url));
+  TRY(options.bearer_token, session.token());
+  options.timeout = kCompletionTimeout;
+  return http::Client::create(std::move(options));
+}
 
-  // The address or else the name of each item on the first page of a list.
-  template <class Request>
-  std::vector<std::string> list_names(const NameListOperation<Request>& list, const Request& request) {
-    std::vector<std::string> out;
-    if (!client_) return out;
-    const auto page = api_client::call(*client_, list, request);
-    if (!page) return out;
-    for (const NamedItem& item : page->items)
-      out.push_back(item.address.empty() ? item.name : item.address);
-    return out;
-  }
-
- private:
-  std::optional<http::Client> client_;
-};
+// The address or else the name of each item on the first page of a list. Empty if the server does not respond.
+template <class Request>
+std::vector<std::string> list_names(Session& session, const NameListOperation<Request>& list, const Request& request) {
+  auto client = make_completion_client(session);
+  if (!client) return {};
+  const auto page = api_client::call(*client, list, request);
+  if (!page) return {};
+  std::vector<std::string> names;
+  for (const NamedItem& item : page->items)
+    names.push_back(item.address.empty() ? item.name : item.address);
+  return names;
+}
 
 std::vector<CompletionCandidate> complete_config_address(Session& session, std::string_view prefix) {
-  CompletionClient server(session);
   const PageRequest max_page{.limit = PageRequest::kMaxLimit};
   if (prefix.find('/') == std::string_view::npos) {
-    std::vector<std::string> environments = server.list_names(kEnvironmentNames, max_page);
+    std::vector<std::string> environments = list_names(session, kEnvironmentNames, max_page);
     for (std::string& environment : environments)
       environment += '/';
     return complete_path_segment(prefix, environments);
@@ -82,7 +69,7 @@ std::vector<CompletionCandidate> complete_config_address(Session& session, std::
   // The server filters by complete segments. The incomplete last segment is compared here.
   const auto filter = parse_address_filter(prefix.substr(0, prefix.rfind('/') + 1));
   if (!filter) return {};
-  std::vector<std::string> addresses = server.list_names(kConfigNames, {.filter = *filter, .page = max_page});
+  std::vector<std::string> addresses = list_names(session, kConfigNames, {.filter = *filter, .page = max_page});
   for (std::size_t i = 0, count = addresses.size(); i < count; ++i) {
     const ConfigAddressParts parts = split_config_address(addresses[i]);
     std::string short_address = fmt::format("{}/{}/{}", parts.environment, parts.application, parts.name);
@@ -117,13 +104,13 @@ int print_completions(const CLI::App& root, Session& session, const std::vector<
       found = complete_config_address(session, prefix);
       break;
     case CompletionResult::CandidateSource::environments:
-      found = filter_by_prefix(prefix, CompletionClient(session).list_names(kEnvironmentNames, max_page));
+      found = filter_by_prefix(prefix, list_names(session, kEnvironmentNames, max_page));
       break;
     case CompletionResult::CandidateSource::applications:
-      found = filter_by_prefix(prefix, CompletionClient(session).list_names(kApplicationNames, max_page));
+      found = filter_by_prefix(prefix, list_names(session, kApplicationNames, max_page));
       break;
     case CompletionResult::CandidateSource::users:
-      found = filter_by_prefix(prefix, CompletionClient(session).list_names(kUserNames, max_page));
+      found = filter_by_prefix(prefix, list_names(session, kUserNames, max_page));
       break;
   }
   found.insert(found.begin(), completion.candidates.begin(), completion.candidates.end());

@@ -163,16 +163,19 @@ Result<TlsFiles> Session::tls_files() {
       .key_file = option_or_env(tls_file_options.key_file, "CONFIG_CENTER_CERT_KEY_FILE", saved_files.key_file)};
 }
 
+Result<http::ClientOptions> Session::client_options(const std::string& url) {
+  TRY(const TlsFiles files, tls_files());
+  return http::ClientOptions{
+      .url = url, .ca_file = files.ca_file, .certificate_file = files.cert_file, .key_file = files.key_file};
+}
+
 Result<http::Client> Session::make_client(const std::string& url, api_client::TokenSource bearer,
                                           http::ConnectionAuthenticator token_selector) {
-  TRY(const TlsFiles files, tls_files());
-  return or_usage_error(http::Client::create({.url = url,
-                                              .connection_authenticator = std::move(token_selector),
-                                              .token_provider = std::move(bearer),
-                                              .ca_file = files.ca_file,
-                                              .certificate_file = files.cert_file,
-                                              .key_file = files.key_file,
-                                              .headers = http::instance_headers_from_env()}));
+  TRY(http::ClientOptions options, client_options(url));
+  options.connection_authenticator = std::move(token_selector);
+  options.token_provider = std::move(bearer);
+  options.headers = http::instance_headers_from_env();
+  return or_usage_error(http::Client::create(std::move(options)));
 }
 
 Result<http::Client*> Session::current_client() {

@@ -93,6 +93,8 @@ class Session {
   // Takes each file from its option, else from its environment variable (such as CONFIG_CENTER_CA_FILE), else from what
   // `login` saved for the server.
   Result<TlsFiles> tls_files();
+  // Returns the options for a client of `url` with tls_files(), and without a token.
+  Result<http::ClientOptions> client_options(const std::string& url);
   CredentialStore& credential_store() { return credential_store_; }
 
   // Sends the request and returns the response, whatever its status. Fails over between server_urls(), and warns if all

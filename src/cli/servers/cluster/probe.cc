@@ -94,11 +94,9 @@ Result<> wait_for_projections(ProbeTarget& server, std::chrono::milliseconds tim
 
 Result<std::vector<ProbeTarget>> make_probe_targets(Session& session, const std::string& jwt_secret) {
   TRY(const std::vector<std::string> urls, session.server_urls());
-  TRY(const TlsFiles tls, session.tls_files());
   std::vector<ProbeTarget> servers;
   for (const std::string& url : urls) {
-    const http::ClientOptions options{
-        .url = url, .ca_file = tls.ca_file, .certificate_file = tls.cert_file, .key_file = tls.key_file};
+    TRY(const http::ClientOptions options, session.client_options(url));
     TRY(ProbeClient writer, ProbeClient::make(options, jwt_secret));
     TRY(ProbeClient reader, ProbeClient::make(options, jwt_secret));
     servers.push_back({.url = url, .writer = std::move(writer), .reader = std::move(reader)});

@@ -88,18 +88,13 @@ struct UserLogin {
 using Logins = std::map<std::string, UserLogin>;  // by user
 
 Result<> add_login(Logins& logins, const std::string& url, const std::string& name, const std::string& token) {
-  http::ClientOptions options;
-  options.url = url;
-  options.bearer_token = token;
-  TRY(http::Client connection, http::Client::create(options));
+  TRY(http::Client connection, http::Client::create({.url = url, .bearer_token = token}));
   logins.emplace(name, UserLogin{token, std::move(connection)});
   return {};
 }
 
 Result<> log_in_as(Logins& logins, const std::string& url, const std::string& user, const std::string& password) {
-  http::ClientOptions options;
-  options.url = url;
-  TRY(http::Client anonymous, http::Client::create(options));
+  TRY(http::Client anonymous, http::Client::create({.url = url}));
   TRY(const auto login, api_client::call(anonymous, contract::kLogIn, {user, password}));
   return add_login(logins, url, user, login.token);
 }

@@ -169,9 +169,7 @@ Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url
                                                           const EventCallback& on_event) {
   using std::chrono::seconds;
   std::vector<std::jthread> threads;
-  http::ClientOptions options;
-  options.url = url;
-  options.bearer_token = demo_data.reviewer_token;
+  http::ClientOptions options{.url = url, .bearer_token = demo_data.reviewer_token};
   TRY(http::Client reviewer_client, http::Client::create(options));
   threads.push_back(start_actor_loop(SimulatedReviewer{demo_data.reviewer_name, std::move(reviewer_client)},
                                      approve_demo_changes, seconds(2), on_event));

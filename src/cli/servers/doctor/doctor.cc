@@ -58,13 +58,9 @@ Result<int> run_doctor(Session& session, const std::string& url_argument) {
   TRY(const std::vector<std::string> urls, session.server_urls());
   if (urls.size() != 1) return usage_error(tr("doctor checks one URL at a time"));
   const std::string& url = urls.front();
-  TRY(const TlsFiles tls, session.tls_files());
   constexpr std::size_t kMaxResponse = 16u << 20;
-  const http::ClientOptions options{.url = url,
-                                    .ca_file = tls.ca_file,
-                                    .certificate_file = tls.cert_file,
-                                    .key_file = tls.key_file,
-                                    .max_body_bytes = kMaxResponse};
+  TRY(http::ClientOptions options, session.client_options(url));
+  options.max_body_bytes = kMaxResponse;
 
   const auto show = [&](const std::string& text) {
     if (session.output_format != OutputFormat::table) return;
