@@ -126,7 +126,7 @@ std::string client_url(const deploy::Topology& site) {
 Result<> print_client_options(const Session& session, const Installation& installation) {
   const deploy::Topology& topology = installation.topology;
   if (session.output_format != OutputFormat::table || !topology.security.tls.enabled) return {};
-  const std::string ca_file = (installation.topology_dir / topology.security.secrets_dir / "tls/ca.pem").string();
+  const std::string ca_file = (installation.secrets_dir() / "tls/ca.pem").string();
   std::string text = tr("options for clients: --server {} --ca-file {}\n", client_url(topology), ca_file);
   for (const deploy::Site& site : topology.sites)
     text += tr("  in the site {}: --server {}\n", site.name, client_url(deploy::site_topology(topology, site)));

@@ -65,7 +65,7 @@ Result<> run_deploy_unlock(Session& session, const DeploymentOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
   const auto connection =
       deploy::connect_to_host(installation.topology, deploy::select_lock_host(installation.topology));
-  const Deadline deadline(installation.clock, installation.clock.now() + 1min);
+  const Deadline deadline = installation.deadline_in(1min);
   TRY(const std::string holder, deploy::read_lock_holder(*connection, deadline));
   if (holder.empty()) return session.print({{"unlocked", false}}, [] { return tr("no operation holds the lock\n"); });
   TRYV(session.confirm(

@@ -35,7 +35,7 @@ Result<> move_database(Session& session, const FailoverOptions& options, const I
   TRYV(validate_host_names(before.topology, options.move_to));
   if (const std::string& primary = before.topology.database->primary; deploy::is_host_listed(primary, options.move_to))
     return usage_error(tr("{} is the primary now: move the database to other hosts", primary));
-  if (const auto last = before.history.last_successful(); !last) return fail(last.error());
+  TRYV(before.history.last_successful());
   TRY(const std::string text, deploy::set_database_hosts(before.topology_yaml, before.topology, options.move_to));
   TRY(const Installation after, copy_with_topology(before, options.file, text));
   TRY(const deploy::ProgramRelease release, resolve_program_release(before, ""));
@@ -45,18 +45,14 @@ Result<> move_database(Session& session, const FailoverOptions& options, const I
          format_list(deploy::database_hosts(*before.topology.database)), format_list(options.move_to))));
   const deploy::DesiredState copied = make_desired_state(after, release);
   TRYV(execute_deploy_operation(session, after,
-                                {.name = std::string(kMoveDatabaseOperationName),
-                                 .release_name = "",
-                                 .topology_yaml = text,
-                                 .is_full_deployment = false},
+                                {.name = std::string(kMoveDatabaseOperationName), .is_full_deployment = false},
                                 copied.run, deploy::make_database_migration_stages(copied, before.topology)));
   // From here on, the new primary has the archive, and `deploy` completes the move.
   TRYV(write_output_file(options.file, text));
   TRY(const Installation moved, open_installation_skipping_unreachable(session, options.file));
   const deploy::DesiredState used = make_desired_state(moved, release);
   const auto result = execute_deploy_operation(
-      session, moved,
-      {.name = "failover database", .release_name = release.name, .topology_yaml = text, .roll_back_on_failure = false},
+      session, moved, {.name = "failover database", .release_name = release.name, .roll_back_on_failure = false},
       used.run, deploy::make_database_cutover_stages(used));
   if (result) return verify_installation(session, moved);
   return fail(result.error().code,
@@ -84,13 +80,11 @@ Result<> failover_database(Session& session, const FailoverOptions& options) {
           ? tr("Really make {} the database primary and drop {}? Changes that it did not replicate are lost.",
                new_primary, old_primary)
           : tr("Really stop {} and make {} the database primary?", old_primary, new_primary)));
-  const auto last = before.history.last_successful();
-  if (!last) return fail(last.error());
-  const deploy::DesiredState desired = make_desired_state(after, deploy::make_installed_release(last->release_name));
+  TRY(const deploy::DeploymentRecord last, before.history.last_successful());
+  const deploy::DesiredState desired = make_desired_state(after, deploy::make_installed_release(last.release_name));
   TRYV(execute_deploy_operation(session, after,
                                 {.name = "failover database",
-                                 .release_name = last->release_name,
-                                 .topology_yaml = text,
+                                 .release_name = last.release_name,
                                  .roll_back_on_failure = false,
                                  .lost_host = options.primary_lost ? old_primary : ""},
                                 desired.run,
@@ -112,14 +106,9 @@ Result<> failover_cache(Session& session, const FailoverOptions& options) {
     return usage_error(tr("the topology has no Sentinels, which a cache failover requires"));
   TRYV(session.confirm(tr("Really let the Sentinels promote another Redis to primary?")));
   const deploy::DeploymentRun run{.number = installation.history.next_run_number()};
-  return execute_deploy_operation(session, installation,
-                                  {.name = "failover cache",
-                                   .release_name = "",
-                                   .topology_yaml = installation.topology_yaml,
-                                   .roll_back_on_failure = false,
-                                   .is_full_deployment = false},
-                                  run,
-                                  deploy::make_cache_failover_stages(installation.topology, installation.secrets, run));
+  return execute_deploy_operation(
+      session, installation, {.name = "failover cache", .roll_back_on_failure = false, .is_full_deployment = false},
+      run, deploy::make_cache_failover_stages(installation.topology, installation.secrets, run));
 }
 
 }  // namespace

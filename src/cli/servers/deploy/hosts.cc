@@ -46,8 +46,8 @@ Result<int> run_deploy_exec(Session& session, const HostsOptions& options) {
   int status = 0;
   for (const deploy::Host& host : hosts) {
     const auto connection = deploy::connect_to_host(installation.topology, host);
-    const auto finished = connection->run(options.root ? deploy::wrap_as_root(command) : command,
-                                          {installation.clock, installation.clock.now() + 10min});
+    const auto finished =
+        connection->run(options.root ? deploy::wrap_as_root(command) : command, installation.deadline_in(10min));
     if (!finished || !finished->succeeded()) status = 1;
     const std::string output = finished ? finished->stdout_text : "",
                       errors = finished ? finished->stderr_text : localize_error(finished.error()) + "\n";
@@ -89,11 +89,7 @@ Result<> run_deploy_destroy(Session& session, const HostsOptions& options) {
   deploy::Stages stages = deploy::make_stop_stages(deploy::list_services(installation.topology, installation.secrets));
   stages.push_back(deploy::make_uninstall_stage(installation.topology, options.keep_data));
   TRYV(execute_deploy_operation(session, installation,
-                                {.name = "destroy",
-                                 .release_name = "",
-                                 .topology_yaml = installation.topology_yaml,
-                                 .roll_back_on_failure = false,
-                                 .is_full_deployment = false},
+                                {.name = "destroy", .roll_back_on_failure = false, .is_full_deployment = false},
                                 {.number = installation.history.next_run_number()}, stages));
   if (options.keep_data) return {};
   if (session.output_format == OutputFormat::table && deploy::has_external_database(installation.topology))
@@ -147,16 +143,16 @@ Result<> run_deploy_diagnose(Session& session, const HostsOptions& options) {
                     deploy::redact_secrets(installation.topology_yaml, installation.topology), 0600));
     ProgressBar progress(tr("querying"), hosts.size());
     for (const deploy::Host& host : hosts) {
-      const auto found = deploy::connect_to_host(installation.topology, host)
-                             ->run(deploy::wrap_as_root(build_diagnostic_script(installation, host)),
-                                   {installation.clock, installation.clock.now() + 2min});
+      const auto found =
+          deploy::connect_to_host(installation.topology, host)
+              ->run(deploy::wrap_as_root(build_diagnostic_script(installation, host)), installation.deadline_in(2min));
       TRYV(write_file(work_dir / (host.name + ".txt"),
                       found ? found->stdout_text + found->stderr_text : localize_error(found.error()) + "\n", 0600));
       progress.advance();
     }
     TRY(const ProcessResult packed,
         run_process({"tar", "-czf", target.string(), "-C", work_dir.parent_path().string(), name}, "",
-                    {installation.clock, installation.clock.now() + 2min}));
+                    installation.deadline_in(2min)));
     if (!packed.succeeded())
       return fail(Code::internal, tr("cannot write {}: {}", target.string(), trim(packed.stderr_text)));
     return {};

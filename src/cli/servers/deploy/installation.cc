@@ -34,16 +34,13 @@ std::string operator_name() {
   return user != nullptr ? user : "somebody";
 }
 
-boost::json::object make_step_event(const deploy::StepResult& outcome) {
-  boost::json::object event = step_result_to_json(outcome);
-  event["took_ms"] = outcome.elapsed.count();
-  return event;
-}
-
 // Prints one line for each finished step; with -o json, one event on each line.
 Result<> print_step_outcome(const Session& session, const deploy::StepResult& outcome) {
-  if (session.output_format == OutputFormat::json)
-    return write_stdout(boost::json::serialize(make_step_event(outcome)) + "\n");
+  if (session.output_format == OutputFormat::json) {
+    boost::json::object event = step_result_to_json(outcome);
+    event["took_ms"] = outcome.elapsed.count();
+    return write_stdout(boost::json::serialize(event) + "\n");
+  }
   if (outcome.state == State::started) return {};
   std::string line =
       fmt::format("{:<10} {:<12} {}", translate_term("step", std::string(deploy::to_string(outcome.state))),
@@ -65,7 +62,7 @@ Path cached_package_path(const Installation& installation, const std::string& re
 deploy::ProgramRelease deployed_release(const Installation& installation, const std::string& name) {
   for (const std::string_view extension : deploy::kPackageSuffixes) {
     const auto cached = deploy::inspect_package(cached_package_path(installation, name, extension),
-                                                {installation.clock, installation.clock.now() + kPackageTimeout});
+                                                installation.deadline_in(kPackageTimeout));
     if (cached && cached->name == name) return *cached;
   }
   return deploy::make_installed_release(name);
@@ -73,8 +70,7 @@ deploy::ProgramRelease deployed_release(const Installation& installation, const 
 
 Result<deploy::ProgramRelease> find_release(const Installation& installation, const std::string& package,
                                             const std::string& release) {
-  if (!package.empty())
-    return deploy::inspect_package(package, {installation.clock, installation.clock.now() + kPackageTimeout});
+  if (!package.empty()) return deploy::inspect_package(package, installation.deadline_in(kPackageTimeout));
   if (!release.empty()) return deployed_release(installation, release);
   const auto last = installation.history.last_successful();
   if (last && !last->release_name.empty()) return deployed_release(installation, last->release_name);
@@ -172,8 +168,8 @@ Result<> skip_unreachable_sites(Session& session, Installation& installation,
   Mutex mutex;                               // guards `unreachable`
   std::map<std::string, Error> unreachable;  // by site
   deploy::parallel_for_each(candidates, candidates.size(), [&](const deploy::Host& host) {
-    const auto result = deploy::connect_to_host(topology, host)
-                            ->run(":", {installation.clock, installation.clock.now() + kReachabilityTimeout});
+    const auto result =
+        deploy::connect_to_host(topology, host)->run(":", installation.deadline_in(kReachabilityTimeout));
     const MutexLock lock(mutex);
     if (!result) unreachable.emplace(deploy::find_site_by_host(topology, host.name)->name, result.error());
   });
@@ -273,12 +269,12 @@ Result<> execute_deploy_operation(Session& session, const Installation& installa
       .user = operator_name(),
       .release_name = operation.release_name,
       .fingerprint =
-          operation.is_full_deployment ? sha256_hex(operation.release_name + "\n" + operation.topology_yaml) : "",
+          operation.is_full_deployment ? sha256_hex(operation.release_name + "\n" + installation.topology_yaml) : "",
       .started_at = installation.clock.wall_time(),
       .finished_at = installation.clock.wall_time(),
       .outcome = "begun",
       .tls_enabled = operation.is_full_deployment && installation.topology.security.tls.enabled};
-  TRYV(installation.history.save_topology(run.number, operation.topology_yaml));
+  TRYV(installation.history.save_topology(run.number, installation.topology_yaml));
   TRYV(installation.history.save(record));
   const auto result = deploy::execute_stages(
       installation.make_host_context(), deploy::remove_skipped_site_steps(installation.topology, stages),
@@ -293,17 +289,15 @@ Result<> execute_deploy_operation(Session& session, const Installation& installa
   record.outcome = result && result->succeeded ? "good" : "failed";
   TRYV(installation.history.save(record));
   if (!result) return fail(result.error());
-  if (result->succeeded && operation.is_full_deployment) TRYV(installation.node_ids.save(installation.node_ids_file));
   if (!result->succeeded)
     return fail(Code::conflict, describe_execution_failure(*result, operation.roll_back_on_failure));
-  if (session.output_format == OutputFormat::table) {
-    const double seconds = std::chrono::duration<double>(record.finished_at - record.started_at).count();
-    const std::size_t steps = result->step_results.size();
-    return write_stdout(
-        steps == 0 ? tr("nothing to do: everything is up to date ({:.1f} s)\n", seconds)
-                   : tr_plural(steps, "\n{} step done in {:.1f} s\n", "\n{} steps done in {:.1f} s\n", steps, seconds));
-  }
-  return {};
+  if (operation.is_full_deployment) TRYV(installation.node_ids.save(installation.node_ids_file));
+  if (session.output_format != OutputFormat::table) return {};
+  const double seconds = std::chrono::duration<double>(record.finished_at - record.started_at).count();
+  const std::size_t steps = result->step_results.size();
+  return write_stdout(
+      steps == 0 ? tr("nothing to do: everything is up to date ({:.1f} s)\n", seconds)
+                 : tr_plural(steps, "\n{} step done in {:.1f} s\n", "\n{} steps done in {:.1f} s\n", steps, seconds));
 }
 
 deploy::Stages build_deployment_stages(const Installation& installation, const deploy::ProgramRelease& release,
@@ -373,7 +367,6 @@ Result<> deploy_installation(Session& session, const Installation& installation,
   TRYV(execute_deploy_operation(session, installation,
                                 {.name = request.operation_name,
                                  .release_name = release.name,
-                                 .topology_yaml = installation.topology_yaml,
                                  .roll_back_on_failure = request.roll_back_on_failure},
                                 run, stages));
   if (!request.verify) return {};
@@ -415,6 +408,12 @@ Result<std::vector<deploy::StepResult>> dry_run_stages(const Installation& insta
                              deploy::remove_skipped_site_steps(installation.topology, stages));
 }
 
+std::vector<deploy::CheckResult> run_probes_with_progress(const Installation& installation,
+                                                          const std::vector<deploy::HostProbe>& probes) {
+  ProgressBar progress(tr("verifying"), probes.size());
+  return deploy::run_probes(installation.make_host_context(), probes, [&] { progress.advance(); });
+}
+
 Result<> verify_installation(Session& session, const Installation& installation,
                              const std::vector<deploy::HostProbe>& extra_probes) {
   std::vector<deploy::HostProbe> probes = deploy::make_verification_probes(installation.topology, installation.secrets);
@@ -425,12 +424,7 @@ Result<> verify_installation(Session& session, const Installation& installation,
   std::erase_if(probes, [&](const deploy::HostProbe& probe) {
     return deploy::is_host_skipped(installation.topology, probe.host);
   });
-  std::vector<deploy::CheckResult> findings;
-  {
-    ProgressBar progress(tr("verifying"), probes.size());
-    findings = deploy::run_probes(installation.make_host_context(), probes, [&] { progress.advance(); });
-  }
-  return print_check_results(session, findings, false);
+  return print_check_results(session, run_probes_with_progress(installation, probes), false);
 }
 
 }  // namespace cc::cli

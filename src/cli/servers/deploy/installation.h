@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/async/deadline.h"
 #include "base/clock.h"
 #include "base/text/table.h"
 #include "cli/session.h"
@@ -32,7 +33,9 @@ struct Installation {
   std::string latest_deployment_record;  // the latest deployment record when the topology was read
   SystemClock clock;
 
+  Path secrets_dir() const { return topology_dir / topology.security.secrets_dir; }
   deploy::HostContext make_host_context() const;
+  Deadline deadline_in(SteadyTime::duration timeout) const { return {clock, clock.now() + timeout}; }
 };
 // Opens an installation, and creates missing secrets.
 Result<Installation> open_installation(const std::string& topology_file);
@@ -62,12 +65,12 @@ Result<deploy::ProgramRelease> resolve_program_release(const Installation& insta
 
 struct DeployOperation {
   std::string name;  // "deploy"
-  std::string release_name, topology_yaml;
+  std::string release_name;
   bool roll_back_on_failure = true;
-  bool is_full_deployment = true;  // afterwards, the installation matches `topology_yaml` and the release
+  bool is_full_deployment = true;  // afterwards, the installation matches its topology and the release
   std::string lost_host = {};      // a permanently lost host, if any
 };
-// Executes `stages` under the lock, prints each step, and records the run with `operation.topology_yaml`. If a step
+// Executes `stages` under the lock, prints each step, and records the run with the installation's topology. If a step
 // fails, the error describes the resulting state.
 Result<> execute_deploy_operation(Session& session, const Installation& installation, const DeployOperation& operation,
                                   const deploy::DeploymentRun& run, const deploy::Stages& stages);
@@ -105,6 +108,8 @@ Result<> check_host_compatibility(Session& session, const deploy::Topology& topo
 // The changes that the stages would make on each host. Changes nothing.
 Result<std::vector<deploy::StepResult>> dry_run_stages(const Installation& installation, const deploy::Stages& stages);
 
+std::vector<deploy::CheckResult> run_probes_with_progress(const Installation& installation,
+                                                          const std::vector<deploy::HostProbe>& probes);
 // Verifies the installation, with additional probes, and prints the results. Returns conflict if a check failed.
 Result<> verify_installation(Session& session, const Installation& installation,
                              const std::vector<deploy::HostProbe>& extra_probes = {});

@@ -95,7 +95,6 @@ Result<> run_maintenance(Session& session, const MaintenanceOptions& options) {
   if (options.includes_task("updates")) stages.push_back(deploy::make_apt_update_stage(installation.topology));
   const DeployOperation operation{.name = std::string(kMaintenanceOperation),
                                   .release_name = last.release_name,
-                                  .topology_yaml = installation.topology_yaml,
                                   .roll_back_on_failure = false,
                                   .is_full_deployment = false};
   TRYV(execute_deploy_operation(session, installation, operation, run, stages));
@@ -131,8 +130,8 @@ Result<> show_maintenance_status(Session& session, const MaintenanceOptions& opt
   for (const deploy::DeploymentRecord& record : records) {
     if (record.operation != kMaintenanceOperation) continue;
     runs.push_back(deployment_to_json(record));
-    table.add_row({fmt::to_string(record.run_number), format_display_time(record.started_at), record.user,
-                   fmt::to_string(record.step_results.size()), translate_term("result", record.outcome)});
+    table.add_row(make_row(record.run_number, format_display_time(record.started_at), record.user,
+                           record.step_results.size(), translate_term("result", record.outcome)));
   }
   return session.print({{"runs", runs}, {"due", outcomes_to_json(outcomes)}}, [&] {
     return fmt::format("{}\n{}", table.row_count() == 0 ? tr("no maintenance yet\n") : table.render(),

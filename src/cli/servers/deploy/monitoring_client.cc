@@ -14,9 +14,10 @@ Result<MonitoringEndpoint> resolve_monitoring_endpoint(const std::string& topolo
                                                        deploy::Port port) {
   MonitoringEndpoint server{.url = deploy::monitoring_url(topology, host, port)};
   if (!topology.security.tls.enabled) return server;
-  TRY(const deploy::Secrets secrets, load_or_create_secrets(Path(topology_file).parent_path(), topology));
+  const Path directory = Path(topology_file).parent_path();
+  TRY(const deploy::Secrets secrets, load_or_create_secrets(directory, topology));
   server.password = secrets.monitoring_password;
-  server.ca_file = (secrets_directory(topology_file, topology) / "tls/ca.pem").string();
+  server.ca_file = (directory / topology.security.secrets_dir / "tls/ca.pem").string();
   return server;
 }
 

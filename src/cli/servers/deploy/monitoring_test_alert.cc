@@ -1,3 +1,4 @@
+#include <ranges>
 #include <thread>
 
 #include <CLI/CLI.hpp>
@@ -109,12 +110,8 @@ Result<> send_test_alert(Session& session, const TestAlertOptions& options) {
   TRYV(alertmanager.post("/api/v2/alerts", deploy::to_json(alert)));
   TRYV(check_alert_routing(alertmanager, alert));
   TRYV(wait_for_delivery(alertmanager, integrations, before, {clock, clock.now() + timeout}));
-  boost::json::array types;
-  std::vector<std::string> names;
-  for (const auto& [integration, count] : integrations) {
-    types.emplace_back(integration);
-    names.push_back(integration);
-  }
+  const auto names = std::views::keys(integrations);
+  const boost::json::array types(names.begin(), names.end());
   return session.print(
       {{"receiver", options.receiver}, {"alertmanager", target.server.url}, {"by", types}, {"test", alert.id}}, [&] {
         return tr(

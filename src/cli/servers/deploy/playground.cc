@@ -32,30 +32,25 @@ constexpr unsigned kMaxPlaygroundNodes = 9;
 
 // --- addresses ---
 
-boost::json::array component_urls(const pg::PlaygroundSpec& site, std::string_view name, unsigned count) {
+boost::json::array component_addresses(const pg::PlaygroundSpec& site, std::string_view name, unsigned count,
+                                       const std::string& scheme = "") {
   boost::json::array out;
   for (unsigned number = 1; number <= count; ++number)
-    out.emplace_back((site.layout.full_stack ? "https://" : "http://") + site.endpoint(pg::indexed_name(name, number)));
-  return out;
-}
-
-boost::json::array component_addresses(const pg::PlaygroundSpec& site, std::string_view name, unsigned count) {
-  boost::json::array out;
-  for (unsigned number = 1; number <= count; ++number)
-    out.emplace_back(site.endpoint(pg::indexed_name(name, number)));
+    out.emplace_back(scheme + site.endpoint(pg::indexed_name(name, number)));
   return out;
 }
 
 boost::json::object endpoints_to_json(const pg::PlaygroundSpec& site, const pg::Workspace& directory) {
   const auto secret = [&](const char* name) { return (directory.path() / "secrets" / name).string(); };
   boost::json::object out{
-      {"nodes", component_urls(site, "node", site.layout.node_count)},
+      {"nodes",
+       component_addresses(site, "node", site.layout.node_count, site.layout.full_stack ? "https://" : "http://")},
       {"administrator", {{"name", "admin"}, {"password_file", secret("admin")}}},
       {"directory", directory.path().string()},
       {"logs", directory.log_dir().string()},
   };
   if (!site.layout.full_stack) return out;
-  out["load_balancers"] = component_urls(site, "haproxy", pg::kBalancerCount);
+  out["load_balancers"] = component_addresses(site, "haproxy", pg::kBalancerCount, "https://");
   out["ca_file"] = site.ca_file().string();
   out["statistics"] = boost::json::array{"http://" + site.endpoint("haproxy1.statistics") + "/stats",
                                          "http://" + site.endpoint("haproxy2.statistics") + "/stats"};
@@ -186,17 +181,15 @@ Result<> run_playground(Session& session, const PlaygroundOptions& options) {
   TRY(const pg::PlaygroundSpec site, prepare_playground_site(options, directory));
   const pg::ComponentGroup group = pg::make_all_components(site);
   TRYV(pg::write_component_files(group, directory.log_dir()));
+  DeferredSignals signals;
   Result<> result;
   {
-    std::optional<DeferredSignals> signals(std::in_place);
-    {
-      pg::Supervisor supervisor(clock, directory.log_dir(), group.components);
-      result = run_until_signal(session, site, directory, supervisor, clock, *signals);
-    }
-    pg::remove_stale_shared_memory(directory.path());
-    // The command waits for this signal, so it is not an error.
-    signals->clear();
+    pg::Supervisor supervisor(clock, directory.log_dir(), group.components);
+    result = run_until_signal(session, site, directory, supervisor, clock, signals);
   }
+  pg::remove_stale_shared_memory(directory.path());
+  // The command waits for this signal, so it is not an error.
+  signals.clear();
   return result;
 }
 

@@ -15,10 +15,6 @@ namespace {
 
 using RotationPhase = deploy::SecretRotation::Phase;
 
-Path installation_secrets_dir(const Installation& installation) {
-  return installation.topology_dir / installation.topology.security.secrets_dir;
-}
-
 // The values that the topology gives to this setting, on any node.
 std::vector<std::string> configured_values(const deploy::Topology& topology, const std::string& setting) {
   std::vector<std::string> values;
@@ -76,7 +72,7 @@ Result<> start_secret_rotation(const Installation& installation, const SecretRot
   }
   for (const std::string& secret : options.secret_names)
     TRYV(require_generated_secret(installation.topology, secret));
-  const Path directory = installation_secrets_dir(installation);
+  const Path directory = installation.secrets_dir();
   if (const deploy::SecretRotation jwt(directory, "jwt");
       deploy::is_host_listed("jwt", options.secret_names) && jwt.phase() == RotationPhase::overlapping) {
     TRY(const auto lifetime, token_lifetime(installation.topology, options));
@@ -96,7 +92,7 @@ Result<> start_secret_rotation(const Installation& installation, const SecretRot
 
 Result<bool> advance_secret_rotation(Session& session, const Installation& installation,
                                      const SecretRotationOptions& options) {
-  const Path directory = installation_secrets_dir(installation);
+  const Path directory = installation.secrets_dir();
   const deploy::SecretRotation raft(directory, "raft"), jwt(directory, "jwt");
   const auto is_in_progress = [](const deploy::SecretRotation& rotation) {
     return rotation.phase() == RotationPhase::staged || rotation.phase() == RotationPhase::switched;

@@ -60,12 +60,7 @@ Result<> verify_services(Session& session, const ServicesOptions& options) {
       return service.host == probe.host && service.component == probe.component;
     });
   });
-  std::vector<deploy::CheckResult> findings;
-  {
-    ProgressBar progress(tr("verifying"), probes.size());
-    findings = deploy::run_probes(installation.make_host_context(), probes, [&] { progress.advance(); });
-  }
-  return print_check_results(session, findings, /*show_passed=*/true);
+  return print_check_results(session, run_probes_with_progress(installation, probes), /*show_passed=*/true);
 }
 
 enum class ServiceAction { start, stop, restart, reload };
@@ -96,13 +91,10 @@ Result<> control_services(Session& session, const ServicesOptions& options, Serv
   } else {
     stages = deploy::make_restart_stages(desired, services);
   }
-  return execute_deploy_operation(session, installation,
-                                  {.name = name,
-                                   .release_name = last.release_name,
-                                   .topology_yaml = installation.topology_yaml,
-                                   .roll_back_on_failure = false,
-                                   .is_full_deployment = false},
-                                  run, stages);
+  return execute_deploy_operation(
+      session, installation,
+      {.name = name, .release_name = last.release_name, .roll_back_on_failure = false, .is_full_deployment = false},
+      run, stages);
 }
 
 Result<> print_service_logs(const ServicesOptions& options) {
@@ -114,7 +106,7 @@ Result<> print_service_logs(const ServicesOptions& options) {
         connection->run(
             deploy::wrap_as_root(deploy::make_host_script(
                 "services", "show_log", {{"unit", service.unit_name}, {"lines", std::to_string(options.lines)}})),
-            {installation.clock, installation.clock.now() + 1min}));
+            installation.deadline_in(1min)));
     if (!finished.succeeded())
       return fail(Code::unavailable, fmt::format("{}: {}", service.host, trim(finished.stderr_text)));
     TRYV(write_stdout(

@@ -74,10 +74,6 @@ Result<deploy::Topology> read_topology_file(const std::string& file) {
   return topology;
 }
 
-Path secrets_directory(const std::string& topology_file, const deploy::Topology& topology) {
-  return Path(topology_file).parent_path() / topology.security.secrets_dir;
-}
-
 Result<deploy::LocalFileContents> load_local_files(const Path& directory, const deploy::Topology& topology) {
   deploy::LocalFileContents merged;
   for (const deploy::Topology& site : deploy::split_topology_by_site(topology)) {

@@ -21,9 +21,6 @@ void add_topology_option(CLI::App& command, std::string& file);
 // explains how to create one.
 Result<deploy::Topology> read_topology_file(const std::string& file);
 
-// The directory with generated secrets, next to the topology.
-Path secrets_directory(const std::string& topology_file, const deploy::Topology& topology);
-
 // Reads the local files that the settings of nodes name. Returns a usage error if one is missing.
 Result<deploy::LocalFileContents> load_local_files(const Path& directory, const deploy::Topology& topology);
 
