@@ -55,12 +55,14 @@ Result<ReleaseRange> parse_release_range(std::string_view text) {
   return range;
 }
 
-std::string format_etag(std::uint64_t revision) {
-  return fmt::format("\"{}\"", revision);
+std::string strip_trailing_slashes(std::string scope) {
+  while (scope.ends_with('/'))
+    scope.pop_back();
+  return scope;
 }
 
 std::string format_etag(const std::optional<std::uint64_t>& revision) {
-  return revision ? format_etag(*revision) : std::string();
+  return revision ? fmt::format("\"{}\"", *revision) : std::string();
 }
 
 Result<std::optional<ConfigFormat>> parse_format_option(std::string_view text) {

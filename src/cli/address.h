@@ -28,8 +28,9 @@ struct ReleaseRange {
 };
 Result<ReleaseRange> parse_release_range(std::string_view text);
 
+std::string strip_trailing_slashes(std::string scope);
+
 // Formats a revision as an ETag for If-Match: `"17"`. Returns an empty string for nullopt.
-std::string format_etag(std::uint64_t revision);
 std::string format_etag(const std::optional<std::uint64_t>& revision);
 
 // The value of --format, which may be empty.

@@ -8,6 +8,7 @@
 
 #include "cli/help_formatter.h"
 #include "cli/i18n.h"
+#include "cli/usage_errors.h"
 #include "model/formats.h"
 
 namespace cc::cli {
@@ -42,13 +43,6 @@ const CLI::Option* find_option(const CLI::App* command, const std::string& word)
 
 bool takes_value(const CLI::Option& option) {
   return option.get_items_expected_max() > 0;
-}
-
-std::vector<const CLI::App*> visible_subcommands(const CLI::App& command) {
-  std::vector<const CLI::App*> out;
-  for (const CLI::App* subcommand : command.get_subcommands([](const CLI::App*) { return true; }))
-    if (!subcommand->get_group().empty()) out.push_back(subcommand);
-  return out;
 }
 
 // Only the first part of the description is shown next to a candidate.
@@ -121,7 +115,7 @@ CompletionResult compute_completions(const CLI::App& root, const std::vector<std
       } else {
         record_option(*option, std::string_view(word).substr(equals + 1));
       }
-    } else if (const auto subcommands = visible_subcommands(*command); !subcommands.empty()) {
+    } else if (const auto subcommands = list_subcommands(*command); !subcommands.empty()) {
       const auto found =
           std::ranges::find_if(subcommands, [&](const CLI::App* subcommand) { return subcommand->check_name(word); });
       if (found == subcommands.end()) return completion;
@@ -143,7 +137,7 @@ CompletionResult compute_completions(const CLI::App& root, const std::vector<std
     if (option != nullptr && takes_value(*option)) complete_value(completion, *option, partial_word);
   } else if (partial_word.starts_with('-')) {
     complete_options(completion, *command, partial_word);
-  } else if (const auto subcommands = visible_subcommands(*command); !subcommands.empty()) {
+  } else if (const auto subcommands = list_subcommands(*command); !subcommands.empty()) {
     for (const CLI::App* subcommand : subcommands)
       add_if_prefix_matches(completion.candidates, subcommand->get_name(),
                             short_description(subcommand->get_description()), partial_word);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <thread>
 
 #include <CLI/CLI.hpp>
@@ -444,9 +443,7 @@ Result<> Session::confirm(std::string_view question) {
   if (!is_stdin_tty())
     return usage_error(tr("confirmation is needed; add --yes to answer this question: {}", question));
   TRY(const std::string reply, prompt_line(fmt::format("{} [y/N] ", question), false));
-  std::string lower(trim(reply));
-  std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  if (lower == "y" || lower == "yes") return {};
+  if (equals_ignore_case(trim(reply), "y") || equals_ignore_case(trim(reply), "yes")) return {};
   return fail(Code::conflict, tr("nothing was changed"));
 }
 

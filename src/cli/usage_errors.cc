@@ -62,10 +62,6 @@ constexpr Synonyms kNouns[] = {
     {"draft", "draft"},         {"change", "change"},       {"schema", "schema"}, {"app mapping", "mapping"},
     {"backup", "backup"}};
 
-std::vector<const CLI::App*> list_subcommands(const CLI::App& group) {
-  return group.get_subcommands([](const CLI::App* subcommand) { return !subcommand->get_group().empty(); });
-}
-
 std::vector<std::string> command_names(const CLI::App& group) {
   std::vector<std::string> names;
   for (const CLI::App* subcommand : list_subcommands(group))
@@ -223,6 +219,10 @@ std::string format_parse_error(const CLI::App& command, const CLI::ParseError& e
 std::string command_path(const CLI::App& command) {
   const CLI::App* parent = command.get_parent();
   return parent == nullptr ? command.get_name() : command_path(*parent) + " " + command.get_name();
+}
+
+std::vector<const CLI::App*> list_subcommands(const CLI::App& group) {
+  return group.get_subcommands([](const CLI::App* subcommand) { return !subcommand->get_group().empty(); });
 }
 
 const CLI::App& leaf_command(const CLI::App& root) {

@@ -14,6 +14,9 @@ namespace cc::cli {
 // Returns the full name of a command, such as "config-center draft save".
 std::string command_path(const CLI::App& command);
 
+// Returns the commands of `group` that are not hidden.
+std::vector<const CLI::App*> list_subcommands(const CLI::App& group);
+
 // Returns the innermost subcommand that the parser recognized.
 const CLI::App& leaf_command(const CLI::App& root);
 

@@ -44,12 +44,8 @@ std::string format_last_used(const contract::AccessKeyResponse& info) {
 
 // Empty if all nodes have responded.
 std::string format_incomplete_usage_warning(const contract::AccessKeyResponse& info) {
-  std::vector<std::string> nodes;
-  nodes.reserve(info.missing_nodes.size());
-  for (const NodeId& node : info.missing_nodes)
-    nodes.push_back(node.text());
-  return nodes.empty() ? std::string()
-                       : tr("these nodes did not respond and may have seen more recent use: {}", format_list(nodes));
+  if (info.missing_nodes.empty()) return "";
+  return tr("these nodes did not respond and may have seen more recent use: {}", format_list(info.missing_nodes));
 }
 
 std::string join_with_commas(const std::vector<std::string>& items) {

@@ -40,8 +40,7 @@ Result<http::ClientRequest> build_password_login_request(const std::string& url,
 
 // With single sign-on if the server has it, unless an option is about a password.
 Result<http::ClientRequest> build_login_request(Session& session, const std::string& url, const LoginOptions& options) {
-  if (!options.username.empty() || options.password.from_stdin || !options.password.file.empty())
-    return build_password_login_request(url, options);
+  if (!options.username.empty() || options.password.is_set()) return build_password_login_request(url, options);
   TRY(const http::ClientResponse response,
       session.send_with_token("", api_client::make_request(contract::kGetSession, {})));
   TRY(const auto session_info, api_client::parse_response(contract::kGetSession, response));

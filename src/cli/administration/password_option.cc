@@ -8,15 +8,6 @@
 #include "cli/terminal.h"
 
 namespace cc::cli {
-namespace {
-
-std::string strip_trailing_newline(std::string text) {
-  if (text.ends_with('\n')) text.pop_back();
-  if (text.ends_with('\r')) text.pop_back();
-  return text;
-}
-
-}  // namespace
 
 void add_password_options(CLI::App& command, PasswordSource& source) {
   CLI::Option* input = command.add_flag("--password-stdin", source.from_stdin, "Read the password from standard input");
@@ -26,13 +17,11 @@ void add_password_options(CLI::App& command, PasswordSource& source) {
 }
 
 Result<std::string> read_password(const PasswordSource& source, std::string_view prompt, bool require_confirmation) {
-  if (source.from_stdin) {
-    TRY(std::string text, read_stdin());
-    return strip_trailing_newline(std::move(text));
-  }
-  if (!source.file.empty()) {
-    TRY(std::string text, read_file(source.file));
-    return strip_trailing_newline(std::move(text));
+  if (source.is_set()) {
+    TRY(std::string text, source.from_stdin ? read_stdin() : read_file(source.file));
+    if (text.ends_with('\n')) text.pop_back();
+    if (text.ends_with('\r')) text.pop_back();
+    return text;
   }
   auto first = prompt_line(prompt, true);
   if (!first) {

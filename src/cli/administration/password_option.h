@@ -15,6 +15,8 @@ namespace cc::cli {
 struct PasswordSource {
   bool from_stdin = false;  // --password-stdin
   std::string file;         // --password-file
+
+  bool is_set() const { return from_stdin || !file.empty(); }
 };
 
 void add_password_options(CLI::App& command, PasswordSource& source);

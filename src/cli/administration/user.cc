@@ -67,8 +67,7 @@ Result<> create_user(Session& session, const UserOptions& options) {
   TRY(const auto existing, session.call_ignoring_not_found(contract::kReadUser, {options.name}));
   if (existing) return fail(Code::already_exists, tr("the user \"{}\" already exists", options.name));
   std::string password = random_password(kGeneratedPasswordLength);
-  const bool has_password = options.password.from_stdin || !options.password.file.empty();
-  if (!options.generate && (has_password || !session.dry_run)) {  // a dry run does not prompt
+  if (!options.generate && (options.password.is_set() || !session.dry_run)) {  // a dry run does not prompt
     TRY(password, read_password(options.password, tr("Password for {}: ", options.name), true));
   }
   const contract::PutUserRequest change{
@@ -128,7 +127,7 @@ Result<> set_password(Session& session, UserOptions options) {
 // Needs no login, only permission to read the node's data directory.
 Result<> reset_user_password(Session& session, const UserOptions& options, const NodeSettingsOptions& node) {
   TRY(const node::Settings settings, load_node_settings_without_vault(node));
-  const bool has_password = options.password.from_stdin || !options.password.file.empty();
+  const bool has_password = options.password.is_set();
   std::string password = random_password(kGeneratedPasswordLength);
   if (has_password) {
     TRY(password, read_password(options.password, "", true));

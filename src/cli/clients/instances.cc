@@ -27,43 +27,13 @@ struct InstancesOptions {
   bool only_behind = false;
 };
 
-}  // namespace
-
+// Returns an ?address= filter for a full address, and a ?prefix= filter for a partial or empty one.
 Result<contract::ListInstancesRequest> parse_instance_filter(const std::string& scope) {
   TRY(const AddressFilter parts, parse_address_filter(scope));
   if (!parts.name_prefix.empty()) return contract::ListInstancesRequest{.address = scope};
-  std::string prefix = scope;
-  while (prefix.ends_with('/'))
-    prefix.pop_back();
+  const std::string prefix = strip_trailing_slashes(scope);
   return prefix.empty() ? contract::ListInstancesRequest() : contract::ListInstancesRequest{.prefix = prefix + "/"};
 }
-
-std::string format_state_counts(const InstanceStateCounts& state_counts) {
-  std::vector<std::string> parts;
-  if (state_counts.applied != 0) parts.push_back(tr("{} applied", state_counts.applied));
-  if (state_counts.delivered != 0) parts.push_back(tr("{} delivered", state_counts.delivered));
-  if (state_counts.running != 0) parts.push_back(tr("{} running", state_counts.running));
-  if (state_counts.refused != 0) parts.push_back(tr("{} refused", state_counts.refused));
-  if (state_counts.lost != 0) parts.push_back(tr("{} lost", state_counts.lost));
-  if (state_counts.unknown != 0) parts.push_back(tr("{} unknown", state_counts.unknown));
-  return format_list(parts);
-}
-
-std::string format_unreachable_nodes(const std::set<NodeId>& nodes) {
-  std::vector<std::string> names;
-  names.reserve(nodes.size());
-  for (const NodeId& node : nodes)
-    names.push_back(node.text());
-  return tr_plural(names.size(), "incomplete: node {} did not respond, so its instances are missing or outdated",
-                   "incomplete: nodes {} did not respond, so their instances are missing or outdated",
-                   format_list(names));
-}
-
-void warn_about_unreachable_nodes(Session& session, const std::set<NodeId>& nodes) {
-  if (!nodes.empty()) session.add_notice(format_unreachable_nodes(nodes));
-}
-
-namespace {
 
 // "release 2: the pool is empty"
 std::string format_last_refusal(const std::optional<contract::InstanceConfigRefusal>& refusal) {
@@ -135,7 +105,11 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
         tr("a refusal is shown without a reason: the instance gave none, or you lack the reveal or read_draft "
            "permission"));
   }
-  warn_about_unreachable_nodes(session, missing);
+  if (!missing.empty()) {
+    session.add_notice(tr_plural(
+        missing.size(), "incomplete: node {} did not respond, so its instances are missing or outdated",
+        "incomplete: nodes {} did not respond, so their instances are missing or outdated", format_list(missing)));
+  }
   if (is_warming_up)
     session.add_notice(tr("incomplete: a node started within the last minute, so instances may be missing"));
   return session.print_list(
@@ -164,6 +138,17 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
 }
 
 }  // namespace
+
+std::string format_state_counts(const InstanceStateCounts& state_counts) {
+  std::vector<std::string> parts;
+  if (state_counts.applied != 0) parts.push_back(tr("{} applied", state_counts.applied));
+  if (state_counts.delivered != 0) parts.push_back(tr("{} delivered", state_counts.delivered));
+  if (state_counts.running != 0) parts.push_back(tr("{} running", state_counts.running));
+  if (state_counts.refused != 0) parts.push_back(tr("{} refused", state_counts.refused));
+  if (state_counts.lost != 0) parts.push_back(tr("{} lost", state_counts.lost));
+  if (state_counts.unknown != 0) parts.push_back(tr("{} unknown", state_counts.unknown));
+  return format_list(parts);
+}
 
 void add_instances_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<InstancesOptions>();

@@ -21,13 +21,6 @@
 namespace cc::cli {
 namespace {
 
-// Removes a trailing slash.
-std::string strip_trailing_slashes(std::string text) {
-  while (text.ends_with('/'))
-    text.pop_back();
-  return text;
-}
-
 std::string release_cell(std::optional<ReleaseNumber> release_number) {
   return release_number ? tr("release {}", *release_number) : "-";
 }

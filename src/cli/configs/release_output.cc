@@ -22,8 +22,9 @@ namespace {
 constexpr std::string_view kRed = "\033[31m", kGreen = "\033[32m", kCyan = "\033[36m", kBold = "\033[1m",
                            kResetColor = "\033[0m";
 
-std::string_view diff_line_color(std::string_view line) {
-  if (line.starts_with("--- ") || line.starts_with("+++ ")) return kBold;
+// In a hunk, "--- " is a removed line that starts with "-- ".
+std::string_view diff_line_color(std::string_view line, bool in_hunk) {
+  if (!in_hunk && (line.starts_with("--- ") || line.starts_with("+++ "))) return kBold;
   if (line.starts_with("@@")) return kCyan;
   if (line.starts_with('-')) return kRed;
   if (line.starts_with('+')) return kGreen;
@@ -146,14 +147,12 @@ std::string render_diff_for_terminal(std::string diff_text) {
   if (is_stdout_tty()) diff_text = escape_diff_for_terminal(diff_text);
   if (!is_color_enabled()) return diff_text;
   std::string out;
-  bool in_hunk = false;  // where "--- " is a removed line that starts with "-- "
+  bool in_hunk = false;
   for (std::string_view rest = diff_text; !rest.empty();) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));
     in_hunk = in_hunk || line.starts_with("@@");
-    const std::string_view start = in_hunk && line.starts_with("--- ")   ? kRed
-                                   : in_hunk && line.starts_with("+++ ") ? kGreen
-                                                                         : diff_line_color(line);
+    const std::string_view start = diff_line_color(line, in_hunk);
     out += start.empty() ? fmt::format("{}\n", line) : fmt::format("{}{}{}\n", start, line, kResetColor);
   }
   return out;

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "cli/address.h"
 #include "cli/changes/change_option.h"
 #include "cli/commands.h"
 #include "cli/configs/compare.h"
@@ -397,8 +398,7 @@ Result<> promote_for_review(Session& session, const PromoteOptions& options, con
 }
 
 Result<> run_promote(Session& session, PromoteOptions options) {
-  while (options.from.ends_with('/'))
-    options.from.pop_back();
+  options.from = strip_trailing_slashes(options.from);
   TRY(contract::PromotionRequest body, build_promotion_request(options));
   const bool proposes = options.review.is_set(), interactive = is_stdin_tty() && is_stderr_tty();
   api_client::ParsedResponse<PromotionResponse> planned{};

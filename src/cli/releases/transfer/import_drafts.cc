@@ -139,9 +139,8 @@ Result<> import_as_drafts(Session& session, const ImportOptions& options, const 
   if (!session.dry_run) {
     report_stale_import_drafts(session, options, tree, drafts);
     if (auto recorded = record_saved_drafts(options.source_path, options.target_scope, digests); !recorded) {
-      if (!session.notice_text.empty()) session.notice_text += '\n';
-      session.notice_text +=
-          tr("{}: export again before you import this directory again", localize_error(recorded.error()));
+      session.add_notice(
+          tr("{}: export again before you import this directory again", localize_error(recorded.error())));
     }
   }
   const std::size_t count = saved.size(), unchanged = tree.entries.size() - count;

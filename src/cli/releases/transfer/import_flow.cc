@@ -234,8 +234,7 @@ void add_import_options(CLI::App& command, Session& session, ImportOptions& opti
 }
 
 Result<AddressFilter> begin_import(Session& session, ImportOptions& options) {
-  while (options.target_scope.ends_with('/'))
-    options.target_scope.pop_back();
+  options.target_scope = strip_trailing_slashes(options.target_scope);
   session.dry_run = session.dry_run || options.show_diff;
   TRY(AddressFilter scope, parse_import_scope(options.target_scope));
   if (options.source_path.empty()) return usage_error(tr("specify the source: a directory, a .zip file, or -"));

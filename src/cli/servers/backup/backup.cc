@@ -77,10 +77,9 @@ Result<> create_backup(Session& session, const BackupOptions& options) {
   output["bytes"] = created->size_bytes;
   if (const Path key = node::generated_encryption_key_path(settings); !options.unencrypted && !key.empty()) {
     output["key_file"] = key.string();
-    if (!session.notice_text.empty()) session.notice_text += '\n';
-    session.notice_text += tr(
+    session.add_notice(tr(
         "warning: the encryption key of this backup is only in {} on this machine: keep a copy of that file elsewhere",
-        key.string());
+        key.string()));
   }
   return session.print(output, [&] { return format_created_backup(*created, !options.unencrypted); });
 }

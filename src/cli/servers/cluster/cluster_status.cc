@@ -109,13 +109,9 @@ std::string format_node_status(const contract::NodeStatus& node) {
 }
 
 Result<> print_cluster_status(Session& session, const ClusterStatus& node) {
-  std::vector<std::string> unknown;
-  unknown.reserve(node.missing_nodes.size());
-  for (const NodeId& id : node.missing_nodes)
-    unknown.push_back(id.text());
-  if (!unknown.empty())
-    session.add_notice(
-        tr("incomplete: no response from a leader, so the state of these nodes is unknown: {}", format_list(unknown)));
+  if (!node.missing_nodes.empty())
+    session.add_notice(tr("incomplete: no response from a leader, so the state of these nodes is unknown: {}",
+                          format_list(node.missing_nodes)));
   return session.print(node.json, [&] { return format_node_status(node); });
 }
 

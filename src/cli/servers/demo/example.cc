@@ -165,9 +165,8 @@ Result<DemoData> seed_demo_data(const std::string& url, const std::string& passw
                   .reviewer_name = reviewer,
                   .reviewer_token = logins.at(reviewer).token,
                   .instances = {}};
-  std::map<std::string, std::string> refusal_reason_by_substring;
-  for (const auto& member : example.at("refuses").as_object())
-    refusal_reason_by_substring.emplace(std::string(member.key()), std::string(member.value().as_string()));
+  const auto refusal_reason_by_substring =
+      boost::json::value_to<std::map<std::string, std::string>>(example.at("refuses"));
   const auto error_rates = boost::json::value_to<std::map<std::string, double>>(example.at("fails"));
   for (const boost::json::value& group : example.at("instances").as_array()) {
     const std::string application = get_string(group, "application"), environment = get_string(group, "environment");

@@ -91,8 +91,7 @@ ProxyType detect_proxy(const http::ClientResponse& response, const ProbeEcho& ec
 // On a connection of its own, so that a proxy for TCP also chooses a node again.
 Result<ProbeEcho> probe_once(const http::ClientOptions& options) {
   TRY(http::Client client, http::Client::create(options));
-  return parse_probe_echo(
-      client.send({.target = fmt::format("{}{}", kProbePath, random_id()), .headers = {}, .body = {}}));
+  return parse_probe_echo(client.send({.target = fmt::format("{}{}", kProbePath, random_id())}));
 }
 
 // Its name; empty if there is none.
@@ -178,7 +177,7 @@ class ProxyChecker {
     std::vector<std::string> blocked;
     for (const std::string_view target :
          {"/v1/session", "/apollo/doctor/services/config", "/nacos/v1/console/health/liveness", "/spring/doctor"}) {
-      const auto response = client_.send({.target = std::string(target), .headers = {}, .body = {}});
+      const auto response = client_.send({.target = std::string(target)});
       if (!response) return make_inconclusive(response.error());
       const bool is_from_node = response->status == 200
                                     ? response->header("X-Content-Type-Options") == "nosniff" &&
@@ -289,7 +288,7 @@ class ProxyChecker {
 
   Finding check_paths() {
     const std::string sent = std::string(kProbePath) + "a//b/../c%2Fd";
-    const auto echo = parse_probe_echo(client_.send({.target = sent, .headers = {}, .body = {}}));
+    const auto echo = parse_probe_echo(client_.send({.target = sent}));
     if (!echo) return make_inconclusive(echo.error());
     if (echo->path == sent) return make_passed(tr("paths reach the nodes unchanged"));
     return {.verdict = Verdict::failed,
@@ -343,7 +342,7 @@ class ProxyChecker {
   }
 
   Finding check_console() {
-    const auto page = client_.send({.target = "/console/", .headers = {}, .body = {}});
+    const auto page = client_.send({.target = "/console/"});
     if (!page) return make_inconclusive(page.error());
     constexpr std::string_view kLink = "src=\"./";
     const std::size_t link = page->body.find(kLink);
@@ -351,8 +350,7 @@ class ProxyChecker {
       return {.verdict = Verdict::unknown, .message = tr("the nodes were built without the console")};
     if (page->status == 200 && link != std::string::npos) {
       const std::string_view rest = std::string_view(page->body).substr(link + kLink.size());
-      const auto script = client_.send(
-          {.target = fmt::format("/console/{}", rest.substr(0, rest.find('"'))), .headers = {}, .body = {}});
+      const auto script = client_.send({.target = fmt::format("/console/{}", rest.substr(0, rest.find('"')))});
       if (script && script->status == 200 && script->header("Content-Type").contains("javascript"))
         return make_passed(tr("the console and its script are served"));
     }
@@ -365,7 +363,7 @@ class ProxyChecker {
   Finding check_body_size() {
     constexpr std::uint64_t kMaxProbeBytes = 64u << 20;
     const std::uint64_t size = std::min(node_.max_body, kMaxProbeBytes);
-    const auto response = send({.method = "POST", .headers = {}, .body = std::string(size, ' ')});
+    const auto response = send({.method = "POST", .body = std::string(size, ' ')});
     if (!response) return make_inconclusive(response.error());
     const bool has_arrived =
         response->status == 200 || http::parse_response_error(*response).code == Code::unauthenticated;
@@ -388,7 +386,7 @@ class ProxyChecker {
     const SteadyTime last_event_at = steady_now() + node_.stream_duration;
     std::string first_chunk;
     const auto response = client_.send_streaming(
-        {.target = std::string(kProbePath) + "events?stream", .headers = {{"Accept", "text/event-stream"}}, .body = {}},
+        {.target = std::string(kProbePath) + "events?stream", .headers = {{"Accept", "text/event-stream"}}},
         [&](std::string_view bytes) {
           first_chunk += bytes;
           return !first_chunk.contains("first");
@@ -469,8 +467,7 @@ class ProxyChecker {
   Finding check_long_poll() {
     const WaitIndicator waiting(tr("waiting as long as a long poll does"));
     const SteadyTime started_at = steady_now();
-    const auto response =
-        send({.method = "POST", .headers = {}, .body = {}, .long_poll_timeout = node_.max_wait}, "?wait");
+    const auto response = send({.method = "POST", .long_poll_timeout = node_.max_wait}, "?wait");
     const SteadyTime::duration elapsed = steady_now() - started_at;
     const auto echo = parse_probe_echo(response);
     if (echo) return make_passed(tr("a long poll of {} is answered", format_seconds(elapsed)));
