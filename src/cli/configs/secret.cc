@@ -13,11 +13,12 @@
 namespace cc::cli {
 namespace {
 
-struct EncryptOptions {
-  std::string scope, file;
+struct SecretOptions {
+  std::string scope, file, ciphertext;
+  ListOptions page;
 };
 
-Result<std::string> read_plaintext(const EncryptOptions& options) {
+Result<std::string> read_plaintext(const SecretOptions& options) {
   if (!options.file.empty()) return read_content(options.file, false);
   if (is_stdin_tty()) return prompt_line(tr("Value: "), true);
   TRY(std::string value, read_content("-", false));
@@ -25,7 +26,7 @@ Result<std::string> read_plaintext(const EncryptOptions& options) {
   return value;
 }
 
-Result<> run_encrypt(Session& session, const EncryptOptions& options) {
+Result<> run_encrypt(Session& session, const SecretOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.scope));
   if (scope.application.empty()) return usage_error(tr("specify the application: environment/application"));
   warn_if_unknown_application(session, scope.application);
@@ -34,11 +35,7 @@ Result<> run_encrypt(Session& session, const EncryptOptions& options) {
   return session.print(response.json, [&] { return response.ciphertext + "\n"; });
 }
 
-struct DecryptOptions {
-  std::string scope, ciphertext;
-};
-
-Result<> run_decrypt(Session& session, const DecryptOptions& options) {
+Result<> run_decrypt(Session& session, const SecretOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.scope));
   if (scope.application.empty()) return usage_error(tr("specify the application: environment/application"));
   TRY(const auto response,
@@ -46,12 +43,7 @@ Result<> run_decrypt(Session& session, const DecryptOptions& options) {
   return session.print(response.json, [&] { return escape_control_chars_if_tty(response.value + "\n"); });
 }
 
-struct FindSecretsOptions {
-  std::string scope;
-  ListOptions page;
-};
-
-Result<> find_secrets(Session& session, const FindSecretsOptions& options) {
+Result<> find_secrets(Session& session, const SecretOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.scope));
   TRY(const auto configs,
       session.list_all(contract::kListConfigs, {.filter = scope, .search_in = "passwords"}, options.page));
@@ -63,21 +55,16 @@ Result<> find_secrets(Session& session, const FindSecretsOptions& options) {
   return session.print_table(configs.json, table, tr("no passwords in clear text were found"));
 }
 
-void add_find_secrets_command(CLI::App& group, Session& session) {
-  auto options = std::make_shared<FindSecretsOptions>();
-  CLI::App* command =
-      add_command(group, "find", "List plaintext passwords in published configs, without showing their values");
-  command->add_option("prefix", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
-      ->type_name("PREFIX");
-  add_pagination_options(*command, options->page);
-  command->footer(format_examples({"config-center secret find prod"}));
-  set_handler(*command, session, [options, &session] { return find_secrets(session, *options); });
-}
+}  // namespace
 
-void add_encrypt_command(CLI::App& group, Session& session) {
-  auto options = std::make_shared<EncryptOptions>();
+void add_secret_command(CLI::App& root, Session& session) {
+  auto options = std::make_shared<SecretOptions>();
+  CLI::App* group = add_command(root, "secret", "Encrypt and decrypt individual values, and find plaintext passwords")
+                        ->require_subcommand(1);
+  group->footer(format_examples({"config-center secret encrypt dev/shop"}));
+
   CLI::App* command =
-      add_command(group, "encrypt",
+      add_command(*group, "encrypt",
                   "Encrypt one value, leaving the rest of the config readable; only its application can decrypt it");
   command->add_option("scope", options->scope, "environment/application, or a config")->required()->type_name("SCOPE");
   command
@@ -90,29 +77,21 @@ void add_encrypt_command(CLI::App& group, Session& session) {
       "config-center set dev/shop/application.yaml \"db.password=$(config-center secret encrypt dev/shop)\"",
   }));
   set_handler(*command, session, [options, &session] { return run_encrypt(session, *options); });
-}
 
-void add_decrypt_command(CLI::App& group, Session& session) {
-  auto options = std::make_shared<DecryptOptions>();
-  CLI::App* command =
-      add_command(group, "decrypt", "Decrypt a single value; requires the reveal permission, and is audited");
+  command = add_command(*group, "decrypt", "Decrypt a single value; requires the reveal permission, and is audited");
   command->add_option("scope", options->scope, "environment/application, or a config")->required()->type_name("SCOPE");
   command->add_option("text", options->ciphertext, "The entire SEALED(...) string")->required()->type_name("TEXT");
   command->footer(format_examples({
       "config-center secret decrypt dev/shop \"$(printf %s example | config-center secret encrypt dev/shop)\"",
   }));
   set_handler(*command, session, [options, &session] { return run_decrypt(session, *options); });
-}
 
-}  // namespace
-
-void add_secret_command(CLI::App& root, Session& session) {
-  CLI::App* group = add_command(root, "secret", "Encrypt and decrypt individual values, and find plaintext passwords")
-                        ->require_subcommand(1);
-  group->footer(format_examples({"config-center secret encrypt dev/shop"}));
-  add_encrypt_command(*group, session);
-  add_decrypt_command(*group, session);
-  add_find_secrets_command(*group, session);
+  command = add_command(*group, "find", "List plaintext passwords in published configs, without showing their values");
+  command->add_option("prefix", options->scope, "environment[/application[/cluster[/name prefix]]]; default: all")
+      ->type_name("PREFIX");
+  add_pagination_options(*command, options->page);
+  command->footer(format_examples({"config-center secret find prod"}));
+  set_handler(*command, session, [options, &session] { return find_secrets(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -394,7 +394,6 @@ void add_backup_command(CLI::App& root, Session& session) {
   }));
   set_handler(*command, session, [&session, options] { return create_backup(session, *options); });
 
-  options = std::make_shared<BackupOptions>();
   command =
       add_command(*group, "list", "List the backups in backup.storage; asks the server if this machine has no node");
   add_node_options(*command, options->node);
@@ -403,7 +402,6 @@ void add_backup_command(CLI::App& root, Session& session) {
                        "config-center backup list --data-dir ./data -o json"}));
   set_handler(*command, session, [&session, options] { return list_backups(session, *options); });
 
-  options = std::make_shared<BackupOptions>();
   command = add_command(*group, "download", "Copy a backup from backup.storage to a file");
   add_backup_argument(*command, options);
   command
@@ -416,7 +414,6 @@ void add_backup_command(CLI::App& root, Session& session) {
   }));
   set_handler(*command, session, [&session, options] { return run_backup_download(session, *options); });
 
-  options = std::make_shared<BackupOptions>();
   command = add_command(*group, "prune", "Delete the backups that backup.retention does not keep");
   add_node_options(*command, options->node);
   add_yes_flag(*command, session);
@@ -425,7 +422,6 @@ void add_backup_command(CLI::App& root, Session& session) {
                                    "config-center backup prune --data-dir ./data --yes"}));
   set_handler(*command, session, [&session, options] { return run_backup_prune(session, *options); });
 
-  options = std::make_shared<BackupOptions>();
   command = add_command(*group, "schedule", "Show when the next scheduled backups will run");
   add_node_options(*command, options->node);
   command->add_option("--count", options->count, "Number of runs to show")
@@ -436,13 +432,11 @@ void add_backup_command(CLI::App& root, Session& session) {
                                    "config-center backup schedule --count 10"}));
   set_handler(*command, session, [&session, options] { return show_backup_schedule(session, *options); });
 
-  options = std::make_shared<BackupOptions>();
   command = add_command(*group, "show", "Show the manifest of a backup");
   add_backup_argument(*command, options);
   command->footer(format_examples({"config-center backup show today.ccbackup --data-dir ./data"}));
   set_handler(*command, session, [&session, options] { return show_backup(session, *options); });
 
-  options = std::make_shared<BackupOptions>();
   command = add_command(*group, "verify", "Verify that a backup is complete and can be restored");
   add_backup_argument(*command, options);
   command
@@ -462,7 +456,6 @@ void add_backup_command(CLI::App& root, Session& session) {
                                    "config-center backup verify today.ccbackup --level restored --data-dir ./data"}));
   set_handler(*command, session, [&session, options] { return run_backup_verify(session, *options); });
 
-  options = std::make_shared<BackupOptions>();
   command = add_command(*group, "export", "Export configs from a backup, to publish them again with `apply`");
   add_backup_argument(*command, options);
   command->add_option("prefix", options->scope, "environment[/application[/cluster[/name]]]")
@@ -478,7 +471,6 @@ void add_backup_command(CLI::App& root, Session& session) {
                        "config-center backup export today.ccbackup dev/shop/application.yaml - --data-dir ./data"}));
   set_handler(*command, session, [&session, options] { return export_from_backup(session, *options); });
 
-  options = std::make_shared<BackupOptions>();
   command = add_command(*group, "compare", "Show the changes since a backup, which a restore would lose");
   add_backup_argument(*command, options);
   command->footer(

@@ -8,14 +8,13 @@
 
 namespace cc::cli {
 
-CLI::App& add_setting_option(CLI::App& command, const std::shared_ptr<NodeSettingsOptions>& options,
-                             const std::string& flag, const std::string& setting, const std::string& description,
-                             const std::string& value_name) {
-  command
+CLI::Option* add_setting_option(CLI::App& command, const std::shared_ptr<NodeSettingsOptions>& options,
+                                const std::string& flag, const std::string& setting, const std::string& description,
+                                const std::string& value_name) {
+  return command
       .add_option_function<std::string>(
           flag, [options, setting](const std::string& text) { options->overrides[setting] = text; }, description)
       ->type_name(value_name);
-  return command;
 }
 
 void add_node_options(CLI::App& command, const std::shared_ptr<NodeSettingsOptions>& options) {

@@ -10,7 +10,8 @@
 
 namespace CLI {
 class App;
-}
+class Option;
+}  // namespace CLI
 
 namespace cc::cli {
 
@@ -21,9 +22,9 @@ struct NodeSettingsOptions {
 // --config and --data-dir.
 void add_node_options(CLI::App& command, const std::shared_ptr<NodeSettingsOptions>& options);
 // An option for a setting of the node.
-CLI::App& add_setting_option(CLI::App& command, const std::shared_ptr<NodeSettingsOptions>& options,
-                             const std::string& flag, const std::string& setting, const std::string& description,
-                             const std::string& value_name);
+CLI::Option* add_setting_option(CLI::App& command, const std::shared_ptr<NodeSettingsOptions>& options,
+                                const std::string& flag, const std::string& setting, const std::string& description,
+                                const std::string& value_name);
 // Returns a usage error if a setting is invalid, and conflict if the data directory is from 1.x. Calls Vault to decrypt
 // the settings that it has encrypted.
 Result<node::Settings> load_node_settings(const NodeSettingsOptions& options);

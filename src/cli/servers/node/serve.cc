@@ -1,21 +1,16 @@
 #include <cstdlib>
-#include <map>
 #include <utility>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 #include "cli/commands.h"
+#include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
 #include "server/node/run_server.h"
 
 namespace cc::cli {
 namespace {
-
-struct ServeOptions {
-  std::string config_path;
-  std::map<std::string, std::string> overrides;  // setting → value from an option
-};
 
 // Returns "Settings of server" for "server.tls.key_file".
 std::string setting_help_group(std::string_view setting) {
@@ -26,17 +21,15 @@ std::string setting_help_group(std::string_view setting) {
 }  // namespace
 
 void add_serve_command(CLI::App& root, Session& session) {
-  auto options = std::make_shared<ServeOptions>();
+  auto options = std::make_shared<NodeSettingsOptions>();
   CLI::App* command = add_command(root, "serve", "Run a node until it receives a signal");
   command->add_option("--config", options->config_path, "Settings file (YAML; or CONFIG_PATH)")->type_name("FILE");
   for (const node::SettingDescriptor& setting : node::all_settings()) {
     const std::string_view default_label =
         setting.default_description.empty() ? setting.default_value : setting.default_description;
     const auto add = [&](const std::string& flag, const std::string& name, const std::string& description) {
-      command
-          ->add_option_function<std::string>(
-              flag, [options, name](const std::string& text) { options->overrides[name] = text; }, description)
-          ->type_name(default_label.empty() ? "TEXT" : fmt::format("[{}]", default_label))
+      add_setting_option(*command, options, flag, name, description,
+                         default_label.empty() ? "TEXT" : fmt::format("[{}]", default_label))
           ->group(setting_help_group(setting.name));
     };
     const std::string name(setting.name);

@@ -20,10 +20,6 @@
 namespace cc::cli {
 namespace {
 
-node::SettingSources make_setting_sources(const std::string& file) {
-  return {.config_path = file, .flags = {}};
-}
-
 std::string settings_display_name(const std::string& file) {
   const std::string path = file.empty() ? getenv_or_empty("CONFIG_PATH") : file;
   return !path.empty() ? path : tr("the settings (no file, only the environment)");
@@ -44,7 +40,7 @@ Result<> check_without_files(Session& session, const std::string& file, const st
     for (const std::string& variable : setting.environment_variables())
       secret_files.insert(variable + "_FILE");
   }
-  node::SettingSources sources = make_setting_sources(file);
+  node::SettingSources sources{.config_path = file};
   sources.get_env = [&](const char* name) { return secret_files.contains(name) ? nullptr : std::getenv(name); };
   TRYV(or_usage_error(node::load_settings(sources)));
   return session.print({{"file", file}, {"not_mounted", not_mounted}}, [&] {
@@ -55,7 +51,7 @@ Result<> check_without_files(Session& session, const std::string& file, const st
 Result<> check_settings(Session& session, const std::string& file, const std::vector<std::string>& mounts) {
   if (const auto missing = std::ranges::find_if_not(mounts, is_mounted); missing != mounts.end())
     return check_without_files(session, file, *missing);
-  TRY(node::Settings settings, or_usage_error(node::load_settings(make_setting_sources(file))));
+  TRY(node::Settings settings, or_usage_error(node::load_settings({.config_path = file})));
   TRYV(or_usage_error(node::validate_settings(settings)));
   boost::json::array warnings;
   std::string lines;
@@ -76,7 +72,7 @@ Result<> check_settings(Session& session, const std::string& file, const std::ve
 }
 
 Result<> connect_to_servers(Session& session, const std::string& file) {
-  TRY(node::Settings settings, or_usage_error(node::load_settings(make_setting_sources(file))));
+  TRY(node::Settings settings, or_usage_error(node::load_settings({.config_path = file})));
   std::signal(SIGPIPE, SIG_IGN);  // a server may close its connection
   TRY(const std::vector<node::BackendCheckResult> servers, node::check_backends(settings, SystemClock()));
   if (servers.empty())
@@ -95,7 +91,7 @@ Result<> connect_to_servers(Session& session, const std::string& file) {
 
 // JSON output is flat, and contains the source of each value. Other output has the format of a settings file.
 Result<> show_settings(Session& session, const std::string& file) {
-  TRY(node::Settings settings, or_usage_error(node::load_settings(make_setting_sources(file))));
+  TRY(node::Settings settings, or_usage_error(node::load_settings({.config_path = file})));
   if (session.output_format != OutputFormat::json) return write_stdout(node::format_settings(settings));
   boost::json::object out;
   for (const node::SettingDescriptor& setting : node::all_settings()) {
