@@ -438,6 +438,10 @@ Result<> Session::print(const json::value& value, const std::function<std::strin
   return write_stdout(format_text());
 }
 
+Result<> Session::print(const json::value& value, const std::string& text) {
+  return print(value, [&] { return text; });
+}
+
 Result<> Session::confirm(std::string_view question) {
   if (assume_yes || dry_run) return {};
   if (!is_stdin_tty())

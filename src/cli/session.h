@@ -119,8 +119,9 @@ class Session {
   // Returns the Retry-After delay of the last failure.
   std::chrono::milliseconds retry_after() const { return failover_.retry_after(); }
 
-  // Prints `value` as JSON or YAML, or the result of `format_text`.
+  // Prints `value` as JSON or YAML, and otherwise the text, which `format_text` computes only if it is needed.
   Result<> print(const boost::json::value& value, const std::function<std::string()>& format_text);
+  Result<> print(const boost::json::value& value, const std::string& text = {});
   // Prints the array `items` as JSON or YAML. In table format, prints `table`, or `empty_message` if there are no
   // items.
   Result<> print_table(const boost::json::value& items, const TextTable& table, std::string_view empty_message);
@@ -204,7 +205,7 @@ class Session {
                           const std::string& success_message) {
     if (dry_run) return validate_and_print_dry_run(operation, request, dry_run_message);
     TRY(const auto response, call(operation, request));
-    return print(response.json, [&] { return success_message; });
+    return print(response.json, success_message);
   }
 
   // Prints the result of list_all(). `to_row` converts an item to a table row, typically with make_row().

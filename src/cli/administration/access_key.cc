@@ -201,9 +201,8 @@ Result<> revoke_access_key(Session& session, const AccessKeyOptions& options) {
                                  : format_revocation_question(options.id, unknown)));
   }
   TRY(const auto revoked, session.call(contract::kRevokeAccessKey, {options.id}));
-  return session.print(revoked.json, [&] {
-    return tr("revoked the access key {}\n", options.id) + format_dependents(revoked.dependents);
-  });
+  return session.print(revoked.json,
+                       tr("revoked the access key {}\n", options.id) + format_dependents(revoked.dependents));
 }
 
 }  // namespace

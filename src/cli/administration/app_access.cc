@@ -72,7 +72,7 @@ Result<> export_access_report(Session& session, const AccessReportOptions& optio
   }
   TRYV(write_output_file(options.export_file, text, 0600));
   return session.print({{"to", options.export_file}, {"entries", entries.size()}},
-                       [&] { return tr("exported the report to {}\n", options.export_file); });
+                       tr("exported the report to {}\n", options.export_file));
 }
 
 Result<> run_access_report(Session& session, const AccessReportOptions& options) {

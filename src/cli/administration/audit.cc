@@ -92,10 +92,9 @@ Result<> export_records(Session& session, const AuditOptions& options, const Aud
   if (lines.count() == 0) TRYV(validate_audit_filter(session, filter));
   if (to_stdout) return {};
   TRYV(file->finish());
-  return session.print({{"to", options.export_file}, {"records", lines.count()}}, [&] {
-    return tr_plural(lines.count(), "exported {} audit record to {}\n", "exported {} audit records to {}\n",
-                     lines.count(), options.export_file);
-  });
+  return session.print({{"to", options.export_file}, {"records", lines.count()}},
+                       tr_plural(lines.count(), "exported {} audit record to {}\n", "exported {} audit records to {}\n",
+                                 lines.count(), options.export_file));
 }
 
 // Returns the error of a rejected request, or the details of a change beyond its action and target.

@@ -54,11 +54,10 @@ std::string format_dependents(const std::vector<contract::DependentResource>& de
 Result<> print_dry_run_with_dependents(Session& session, std::string_view dry_run_message,
                                        const std::vector<contract::DependentResource>& dependents) {
   if (dependents.empty()) return session.print_dry_run(dry_run_message);
-  return session.print(
-      {{"dry_run", true},
-       {"would", format_would_field(dry_run_message)},
-       {"dependents", contract::to_json(dependents)}},
-      [&] { return format_dry_run(dry_run_message) + format_dependents(dependents, ChangePhase::planned); });
+  return session.print({{"dry_run", true},
+                        {"would", format_would_field(dry_run_message)},
+                        {"dependents", contract::to_json(dependents)}},
+                       format_dry_run(dry_run_message) + format_dependents(dependents, ChangePhase::planned));
 }
 
 }  // namespace cc::cli

@@ -72,9 +72,8 @@ Result<> run_login(Session& session, const LoginOptions& options) {
       .username = username, .token = issued->token, .expires_at = expires, .tls = with_absolute_paths(files)};
   TRYV(session.credential_store().save(saved));
   session.warn_if_login_overridden();
-  return session.print({{"server", responding_url}, {"username", username}, {"expires_at", expires}}, [&] {
-    return tr("logged in to {} as {} until {}\n", responding_url, username, format_display_time(expires));
-  });
+  return session.print({{"server", responding_url}, {"username", username}, {"expires_at", expires}},
+                       tr("logged in to {} as {} until {}\n", responding_url, username, format_display_time(expires)));
 }
 
 }  // namespace

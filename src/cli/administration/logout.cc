@@ -27,7 +27,7 @@ Result<> run_logout(Session& session) {
 
   // 401: the token had expired, or was already revoked.
   if (response && (response->status < 400 || response->status == 401)) {
-    return session.print({{"server", url}, {"logged_out", true}}, [&] { return tr("logged out of {}\n", url); });
+    return session.print({{"server", url}, {"logged_out", true}}, tr("logged out of {}\n", url));
   }
   Error error = response ? http::parse_response_error(*response) : response.error();
   return fail(std::move(error).with_context(

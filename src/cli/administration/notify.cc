@@ -120,7 +120,7 @@ Result<> add_subscription(Session& session, const NotifyOptions& options) {
     return session.validate_and_print_dry_run(contract::kPutSubscription, change,
                                               tr("would add the subscription \"{}\"", options.name));
   TRY(const auto item, session.call(contract::kPutSubscription, change));
-  return session.print(item.json, [&] { return format_saved_subscription(item, true); });
+  return session.print(item.json, format_saved_subscription(item, true));
 }
 
 Result<> set_subscription(Session& session, const NotifyOptions& options) {
@@ -133,7 +133,7 @@ Result<> set_subscription(Session& session, const NotifyOptions& options) {
     return session.validate_and_print_dry_run(contract::kPutSubscription, change,
                                               tr("would change the subscription \"{}\"", options.name));
   TRY(const auto item, session.call(contract::kPutSubscription, change));
-  return session.print(item.json, [&] { return format_saved_subscription(item, false); });
+  return session.print(item.json, format_saved_subscription(item, false));
 }
 
 Result<> remove_subscription(Session& session, const NotifyOptions& options) {
@@ -146,12 +146,10 @@ Result<> remove_subscription(Session& session, const NotifyOptions& options) {
 // The exit status is 1 if the receiver did not accept the test.
 Result<int> test_subscription(Session& session, const NotifyOptions& options) {
   TRY(const auto result, session.call(contract::kTestSubscription, {options.name}));
-  TRYV(session.print(result.json, [&] {
-    return (result.accepted ? tr("accepted after {} ms", result.duration.count())
-                            : tr("not accepted after {} ms", result.duration.count())) +
-           (result.status == 0 ? "" : tr(", status {}", result.status)) +
-           (result.response.empty() ? "" : tr(": {}", result.response)) + "\n";
-  }));
+  TRYV(session.print(result.json, (result.accepted ? tr("accepted after {} ms", result.duration.count())
+                                                   : tr("not accepted after {} ms", result.duration.count())) +
+                                      (result.status == 0 ? "" : tr(", status {}", result.status)) +
+                                      (result.response.empty() ? "" : tr(": {}", result.response)) + "\n"));
   return result.accepted ? 0 : 1;
 }
 
@@ -182,10 +180,9 @@ Result<> retry_deliveries(Session& session, const NotifyOptions& options) {
                                            : tr("would resend messages {}", ids));
   }
   TRY(const auto outcome, session.call(contract::kRetryDeliveries, {{options.name}, options.deliveries}));
-  return session.print(outcome.json, [&] {
-    return (retry_all ? tr("all failed messages will be sent again") : tr("the messages {} will be sent again", ids)) +
-           tr("; for the results: config-center notify deliveries {}\n", options.name);
-  });
+  return session.print(outcome.json, (retry_all ? tr("all failed messages will be sent again")
+                                                : tr("the messages {} will be sent again", ids)) +
+                                         tr("; for the results: config-center notify deliveries {}\n", options.name));
 }
 
 void add_subscription_options(CLI::App& command, NotifyOptions& options) {

@@ -77,12 +77,11 @@ Result<> create_user(Session& session, const UserOptions& options) {
                                               tr("would add the user \"{}\"", options.name));
   TRY(auto user, session.call(contract::kPutUser, change));
   if (options.generate) user.json.as_object()["password"] = password;
-  return session.print(user.json, [&] {
-    return tr("added the user {}\n", options.name) +
-           (options.generate ? tr("password (shown once): {}\n", password) : "") +
-           tr("to grant a role: config-center user grant {} developer --environment dev --application APPLICATION\n",
-              options.name);
-  });
+  return session.print(
+      user.json,
+      tr("added the user {}\n", options.name) + (options.generate ? tr("password (shown once): {}\n", password) : "") +
+          tr("to grant a role: config-center user grant {} developer --environment dev --application APPLICATION\n",
+             options.name));
 }
 
 // `dry_run_message`, `success_message`: the messages for --dry-run and for the result.
@@ -92,7 +91,7 @@ Result<> change_user(Session& session, const contract::PutUserRequest& change, c
   if (session.dry_run) return preview_with_dependents(session, contract::kPutUser, change, dry_run_message);
   if (change.disabled.value_or(false)) TRYV(session.confirm(tr("Really disable the user \"{}\"?", change.name)));
   TRY(const auto user, session.call(contract::kPutUser, change));
-  return session.print(user.json, [&] { return success_message + format_dependents(user.dependents); });
+  return session.print(user.json, success_message + format_dependents(user.dependents));
 }
 
 Result<> unlock_user(Session& session, const UserOptions& options) {
@@ -116,12 +115,11 @@ Result<> set_password(Session& session, UserOptions options) {
   }
   TRY(change.password, read_password(options.password, tr("New password for {}: ", options.name), true));
   TRYV(session.call(contract::kSetPassword, change));
-  return session.print({{"name", options.name}, {"changed", true}}, [&] {
-    return is_self
-               ? tr("changed the password of {}; all your logins were revoked; to log in again: config-center login\n",
-                    options.name)
-               : tr("changed the password of {}; all their logins were revoked\n", options.name);
-  });
+  return session.print(
+      {{"name", options.name}, {"changed", true}},
+      is_self ? tr("changed the password of {}; all your logins were revoked; to log in again: config-center login\n",
+                   options.name)
+              : tr("changed the password of {}; all their logins were revoked\n", options.name));
 }
 
 // Needs no login, only permission to read the node's data directory.
@@ -135,11 +133,10 @@ Result<> reset_user_password(Session& session, const UserOptions& options, const
   TRYV(node::reset_password(settings.data_dir, {.user = options.name, .password = password}));
   boost::json::object output{{"name", options.name}, {"changed", true}};
   if (!has_password) output["password"] = password;
-  return session.print(output, [&] {
-    return tr("reset the password of {}; all their logins were revoked, and the user is unlocked\n", options.name) +
-           (has_password ? "" : tr("password (shown once): {}\n", password)) +
-           tr("to log in: config-center login --username {}\n", options.name);
-  });
+  return session.print(
+      output, tr("reset the password of {}; all their logins were revoked, and the user is unlocked\n", options.name) +
+                  (has_password ? "" : tr("password (shown once): {}\n", password)) +
+                  tr("to log in: config-center login --username {}\n", options.name));
 }
 
 Result<> remove_user(Session& session, const UserOptions& options) {
@@ -148,8 +145,7 @@ Result<> remove_user(Session& session, const UserOptions& options) {
                                    tr("would delete the user \"{}\"", options.name));
   TRYV(session.confirm(tr("Really delete the user \"{}\"?", options.name)));
   TRY(const auto deleted, session.call(contract::kDeleteUser, {options.name}));
-  return session.print(
-      deleted.json, [&] { return tr("deleted the user {}\n", options.name) + format_dependents(deleted.dependents); });
+  return session.print(deleted.json, tr("deleted the user {}\n", options.name) + format_dependents(deleted.dependents));
 }
 
 Result<> change_grants(Session& session, const UserOptions& options, bool revoke) {

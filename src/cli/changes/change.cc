@@ -84,17 +84,16 @@ Result<std::vector<contract::EditRequest>> collect_edits(Session& session, const
 Result<> print_gray_release(Session& session, const ParsedChange& change, bool is_new) {
   if (change.selects_no_instance)
     session.add_notice(tr("warning: change {} matches no instance known to this server", change.number));
-  if (!change.audience) return session.print(change.json, [&] { return summarize_change(change) + "\n"; });
+  if (!change.audience) return session.print(change.json, summarize_change(change) + "\n");
   if (is_new && !(change.steps && change.steps->then_publish))
     session.add_notice(tr("to publish it to all instances: config-center change publish {}", change.number));
   const bool is_choosing = change.audience->percent.share == 0 && change.audience->members.empty() && change.steps;
   const std::string audience = is_choosing ? tr("starting with {} of its instances", change.steps->instances)
                                            : format_audience(*change.audience);
-  return session.print(change.json, [&] {
-    return (is_new ? tr("started change {} as a gray release: {}", change.number, audience)
-                   : tr("updated the gray release of change {}: {}", change.number, audience)) +
-           format_next_step_suffix(change) + "\n";
-  });
+  return session.print(change.json,
+                       (is_new ? tr("started change {} as a gray release: {}", change.number, audience)
+                               : tr("updated the gray release of change {}: {}", change.number, audience)) +
+                           format_next_step_suffix(change) + "\n");
 }
 
 // Returns what new content would replace: that of the gray release with its name, or else the published one.
@@ -227,10 +226,9 @@ Result<> update_change(Session& session, const ChangeOptions& options) {
   }
   update.change = contract::make_change_ref(options.number, seen);
   TRY(const auto change, session.call(contract::kUpdateChange, update));
-  return session.print(change.json, [&] {
-    return tr("updated {}\n", summarize_change(change)) + format_removed_approvals(before, change) +
-           format_cancelled_schedule(before, change);
-  });
+  return session.print(change.json, tr("updated {}\n", summarize_change(change)) +
+                                        format_removed_approvals(before, change) +
+                                        format_cancelled_schedule(before, change));
 }
 
 // --- list, show ---
@@ -369,7 +367,7 @@ Result<> preview_action(Session& session, const ChangeResponse& change, std::str
     session.add_notice(tr("the environment requires steps: this change would be rolled out"));
   const std::string diff = name == "publish" ? format_edits(change) : "";
   return session.print({{"dry_run", true}, {"would", format_would_field(dry_run_message)}, {"diff", diff}},
-                       [&] { return format_dry_run(dry_run_message) + diff; });
+                       format_dry_run(dry_run_message) + diff);
 }
 
 Result<> preview_publishing(Session& session, const ChangeResponse& change,
@@ -437,9 +435,8 @@ Result<> publish_change(Session& session, const ChangeOptions& options) {
   if (request.targeting && is_in_progress(change.state))
     return print_gray_release(session, change, before.state == ChangeState::open);
   if (!change.publish_at || change.state != ChangeState::open) return wait_and_print_change(session, std::move(change));
-  return session.print(change.json, [&] {
-    return tr("to be published at {}: {}\n", to_cell(change.publish_at), summarize_change(change));
-  });
+  return session.print(change.json,
+                       tr("to be published at {}: {}\n", to_cell(change.publish_at), summarize_change(change)));
 }
 
 // A copy that needs approvals stays open, like any other change.
@@ -475,17 +472,15 @@ Result<> retry_change(Session& session, const ChangeOptions& options) {
 
 Result<> pause_change(Session& session, const ChangeOptions& options) {
   TRY(const auto change, session.call(contract::kPauseChange, {options.number, options.text}));
-  return session.print(change.json, [&] {
-    return change.state == ChangeState::open
-               ? tr("canceled the pending publish of change {}, which stays open\n", change.number)
-               : tr("paused change {}; the instances that have it keep it\n", change.number);
-  });
+  return session.print(change.json,
+                       change.state == ChangeState::open
+                           ? tr("canceled the pending publish of change {}, which stays open\n", change.number)
+                           : tr("paused change {}; the instances that have it keep it\n", change.number));
 }
 
 Result<> resume_change(Session& session, const ChangeOptions& options) {
   TRY(const auto change, session.call(contract::kResumeChange, {options.number, options.text}));
-  return session.print(change.json,
-                       [&] { return tr("resumed change {}", change.number) + format_next_step_suffix(change) + "\n"; });
+  return session.print(change.json, tr("resumed change {}", change.number) + format_next_step_suffix(change) + "\n");
 }
 
 Result<> stop_change(Session& session, const ChangeOptions& options) {
@@ -494,8 +489,7 @@ Result<> stop_change(Session& session, const ChangeOptions& options) {
     return preview_action(session, change, "stop", tr("would stop change {}", options.number));
   }
   TRY(const auto change, session.call(contract::kStopChange, {options.number, options.text}));
-  return session.print(
-      change.json, [&] { return tr("stopped change {}; its instances get what they had before\n", change.number); });
+  return session.print(change.json, tr("stopped change {}; its instances get what they had before\n", change.number));
 }
 
 // --- options ---

@@ -59,7 +59,7 @@ Result<> print_planned_changes(Session& session, const std::vector<ChangePlan>& 
   }
   const std::string dry_run_message = fmt::format("{}", fmt::join(sentences, translate("; ")));
   return session.print({{"dry_run", true}, {"would", format_would_field(dry_run_message)}, {"configs", addresses}},
-                       [&] { return list + format_dry_run(dry_run_message); });
+                       list + format_dry_run(dry_run_message));
 }
 
 }  // namespace
@@ -172,7 +172,7 @@ Result<ParsedChange> submit_change(Session& session, const ChangePlan& plan) {
 }
 
 Result<> submit_changes(Session& session, const std::vector<ChangePlan>& plans, const std::string& up_to_date_message) {
-  if (plans.empty()) return session.print({{"changes", boost::json::array()}}, [&] { return up_to_date_message; });
+  if (plans.empty()) return session.print({{"changes", boost::json::array()}}, up_to_date_message);
   std::vector<ParsedChange> changes;
   Result<> outcome;
   for (const ChangePlan& plan : plans) {
@@ -221,8 +221,7 @@ Result<> print_submitted_changes(Session& session, const std::vector<ParsedChang
                 ? tr("closed change {}, because nothing is left to change\n", change.number)
                 : report_submitted_change(session, change);
   }
-  return session.print(items.size() == 1 ? items.front() : boost::json::object{{"changes", items}},
-                       [&] { return text; });
+  return session.print(items.size() == 1 ? items.front() : boost::json::object{{"changes", items}}, text);
 }
 
 Result<EditableContent> EditableContentLoader::load(const ConfigAddress& address,

@@ -178,7 +178,7 @@ Result<PublishedEdits> wait_for_changes(Session& session, std::vector<contract::
       published.releases[edit.address.to_string()] = {edit.release_number, latest.published_revision};
   }
   if (failures.empty()) return published;
-  TRYV(session.print(boost::json::object{{"changes", outcomes}}, [] { return std::string(); }));
+  TRYV(session.print(boost::json::object{{"changes", outcomes}}));
   return fail(
       Error(Code::conflict, fmt::format("{}", fmt::join(failures, "\n")), is_stopped ? R"({"stopped":true})" : ""));
 }

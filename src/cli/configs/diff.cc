@@ -116,7 +116,7 @@ Result<bool> diff_releases(Session& session, const DiffOptions& options) {
       session.call_raw(contract::kReadReleaseDiff, query, options.read_consistency));
   if (structured) {
     TRY(const boost::json::value lines, session.parse_json_body(response));
-    TRYV(session.print(lines, [] { return std::string(); }));
+    TRYV(session.print(lines));
     return !lines.at("equal").as_bool();
   }
   return print_unified_diff(session, response.body, range.from, range.to);

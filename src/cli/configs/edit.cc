@@ -105,8 +105,7 @@ Result<> save_edited_draft(Session& session, const EditOptions& options, const C
                                           .precondition = contract::make_precondition(base.draft_revision)}));
   if (draft.problem)
     session.notice_text = tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error));
-  return session.print(draft.json,
-                       [&] { return tr("saved the draft of {}: revision {}\n", options.address, draft.revision); });
+  return session.print(draft.json, tr("saved the draft of {}: revision {}\n", options.address, draft.revision));
 }
 
 // Publishes the content, or saves it as a draft or in an open change, and prints the result.
@@ -148,8 +147,7 @@ Result<> run_edit(Session& session, const EditOptions& options) {
     }
     const std::string content = *std::move(edited);
     if (content == base.content) {
-      return session.print({{"address", options.address}, {"changed", false}},
-                           [] { return tr("nothing was changed\n"); });
+      return session.print({{"address", options.address}, {"changed", false}}, tr("nothing was changed\n"));
     }
     auto outcome = finish_edit(session, options, address, base, content);
     if (outcome) return {};

@@ -207,7 +207,7 @@ Result<> run_blame(Session& session, const ExplainOptions& options) {
   TRY(const auto result,
       session.call(contract::kBlameConfig, {.address = address, .release_number = options.release_number},
                    options.read_consistency));
-  if (session.output_format != OutputFormat::table) return session.print(result.json, {});
+  if (session.output_format != OutputFormat::table) return session.print(result.json);
   TRY(const http::ClientResponse release, fetch_release(session, address, result.release_number));
   return session.print(result.json, [&] { return format_blame(result, release.body); });
 }

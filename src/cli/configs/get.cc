@@ -109,7 +109,7 @@ Result<> run_get(Session& session, const GetOptions& options) {
   TRY(const http::ClientResponse response, session.call_raw(contract::kReadConfig, request, options.read_consistency));
   const bool human_readable = session.output_format == OutputFormat::table;
   if (response.status == 304) {
-    if (!human_readable) return session.print({{"address", options.address}, {"changed", false}}, {});
+    if (!human_readable) return session.print({{"address", options.address}, {"changed", false}});
     fmt::print(stderr, "{}", tr("{} has not changed since revision {}\n", options.address, *options.if_none_match));
     return {};
   }

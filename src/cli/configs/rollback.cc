@@ -188,7 +188,7 @@ Result<> print_rollback_dry_run(Session& session, const api_client::ParsedRespon
   for (const char* name : {"change", "configs", "stops", "not_undone", "old_passwords"}) {
     if (const auto* value = preview.json.as_object().if_contains(name)) output[name] = *value;
   }
-  return session.print(output, [&] { return format_dry_run(dry_run_message); });
+  return session.print(output, format_dry_run(dry_run_message));
 }
 
 Result<> open_rollback_changes(Session& session, const RollbackOptions& options, contract::RollbackRequest request,
@@ -202,8 +202,7 @@ Result<> open_rollback_changes(Session& session, const RollbackOptions& options,
                                             "would open a change for {} configs", preview.config_count));
   }
   TRY(const auto opened, session.call(contract::kRollBack, request));
-  if (opened.already_undone)
-    return session.print(opened.json, [&] { return localize_error(*opened.already_undone) + '\n'; });
+  if (opened.already_undone) return session.print(opened.json, localize_error(*opened.already_undone) + '\n');
   std::vector<ParsedChange> changes;
   for (const contract::ChangeStatus& status : opened.changes) {
     TRY(ParsedChange change, session.call(contract::kReadChange, {.number = status.number, .brief = true}));
@@ -229,7 +228,7 @@ Result<contract::RollbackTarget> build_rollback_target(const RollbackOptions& op
 
 // Says that there is nothing to undo. This is no error: two people may react to one incident.
 Result<> print_already_undone(Session& session, const contract::RollbackResponse& response) {
-  return session.print(contract::to_json(response), [&] { return localize_error(*response.already_undone) + '\n'; });
+  return session.print(contract::to_json(response), localize_error(*response.already_undone) + '\n');
 }
 
 // Rolls back exactly what the preview shows.
@@ -269,7 +268,7 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
   }
   if (preview.config_count == 0) {
     return session.print({{"revision", preview.revision}, {"published", boost::json::array()}},
-                         [] { return tr("nothing to roll back: the configs are already as they were\n"); });
+                         tr("nothing to roll back: the configs are already as they were\n"));
   }
   if (session.output_format != OutputFormat::table)
     fmt::print(stderr, "{}", format_warning_lines(preview.unreverted_change_warnings));

@@ -67,7 +67,7 @@ Result<> get_schema(Session& session, const SchemaOptions& options) {
   TRY(const http::ClientResponse response, session.call_raw(contract::kReadSchema, {address, options.effective}));
   if (session.output_format == OutputFormat::table) return write_stdout(escape_control_chars_if_tty(response.body));
   TRY(const boost::json::value schema, session.parse_json_body(response));
-  return session.print(schema, {});
+  return session.print(schema);
 }
 
 Result<> list_schemas(Session& session, const SchemaOptions& options) {
@@ -88,7 +88,7 @@ Result<> delete_schema(Session& session, const SchemaOptions& options) {
   }
   TRYV(session.confirm(tr("Really delete the schema for {}?", options.pattern)));
   TRY(const auto removed, session.call(contract::kDeleteSchema, {pattern, format_etag(options.if_match)}));
-  return session.print(removed.json, [&] { return tr("deleted the schema for {}\n", options.pattern); });
+  return session.print(removed.json, tr("deleted the schema for {}\n", options.pattern));
 }
 
 Result<> generate_schema(Session& session, const SchemaOptions& options) {

@@ -32,7 +32,7 @@ Result<> run_encrypt(Session& session, const SecretOptions& options) {
   warn_if_unknown_application(session, scope.application);
   TRY(const std::string value, read_plaintext(options));
   TRY(const auto response, session.call(contract::kEncryptValue, {scope.environment, scope.application, value}));
-  return session.print(response.json, [&] { return response.ciphertext + "\n"; });
+  return session.print(response.json, response.ciphertext + "\n");
 }
 
 Result<> run_decrypt(Session& session, const SecretOptions& options) {

@@ -227,8 +227,7 @@ Result<> set_values(Session& session, const SetOptions& options) {
   edits.erase(repeated.begin(), repeated.end());
 
   if (edits.empty()) {
-    return session.print({{"revision", nullptr}, {"published", boost::json::array()}},
-                         [] { return tr("nothing was changed\n"); });
+    return session.print({{"revision", nullptr}, {"published", boost::json::array()}}, tr("nothing was changed\n"));
   }
   if (options.review.is_set()) return propose_assignments(session, options, edits);
   // Otherwise it does not act as a pipeline: its contents are not files, which would have all earlier changes.

@@ -114,7 +114,7 @@ Result<> run_draft_discard(Session& session, const DraftOptions& options) {
       add_force_advice(
           session.call(contract::kDiscardDraft,
                        {.address = address, .force = options.force, .if_match = format_etag(options.if_match)})));
-  return session.print(discarded.json, [&] { return tr("discarded the draft of {}\n", options.address); });
+  return session.print(discarded.json, tr("discarded the draft of {}\n", options.address));
 }
 
 Result<> list_drafts(Session& session, const DraftOptions& options) {
@@ -158,10 +158,9 @@ Result<> publish_drafts(Session& session, const DraftOptions& options) {
   }
   if (session.dry_run) {
     TRYV(session.send_dry_run(contract::kWriteConfigs, writes));
-    return session.print({{"dry_run", true}, {"configs", contract::to_json(writes.configs)}}, [&] {
-      return list +
-             format_dry_run(tr_plural(edits.size(), "would publish {} draft", "would publish {} drafts", edits.size()));
-    });
+    return session.print({{"dry_run", true}, {"configs", contract::to_json(writes.configs)}},
+                         list + format_dry_run(tr_plural(edits.size(), "would publish {} draft",
+                                                         "would publish {} drafts", edits.size())));
   }
   if (std::ranges::any_of(options.addresses, is_glob)) {
     fmt::print(stderr, "{}", list);

@@ -135,11 +135,9 @@ Result<> export_configs(Session& session, const ExportOptions& options) {
   }
   if (options.destination == "-") return {};
   const std::size_t count = tree.entries.size();
-  return session.print({{"to", options.destination}, {"configs", count}, {"masked", boost::json::value_from(masked)}},
-                       [&] {
-                         return tr_plural(count, "exported {} config to {}\n", "exported {} configs to {}\n", count,
-                                          options.destination);
-                       });
+  return session.print(
+      {{"to", options.destination}, {"configs", count}, {"masked", boost::json::value_from(masked)}},
+      tr_plural(count, "exported {} config to {}\n", "exported {} configs to {}\n", count, options.destination));
 }
 
 }  // namespace

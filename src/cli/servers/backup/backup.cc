@@ -182,10 +182,9 @@ Result<> run_backup_download(Session& session, const BackupOptions& options) {
   if (destination == node::kLatestBackup) destination = "." / destination;  // The hint below must name this file.
   BackupProgressBar progress(tr("downloading"));
   TRY(const std::uint64_t bytes, backup::download_backup(ref.file, destination, progress.make_callback()));
-  return session.print({{"file", destination.string()}, {"bytes", bytes}}, [&] {
-    return tr("downloaded {} to {} ({}); to verify it: config-center backup verify {}\n", ref.file.location(),
-              destination.string(), format_byte_size(bytes), destination.string());
-  });
+  return session.print({{"file", destination.string()}, {"bytes", bytes}},
+                       tr("downloaded {} to {} ({}); to verify it: config-center backup verify {}\n",
+                          ref.file.location(), destination.string(), format_byte_size(bytes), destination.string()));
 }
 
 Result<> run_backup_compare(Session& session, const BackupOptions& options) {
@@ -278,21 +277,20 @@ Result<> run_backup_prune(Session& session, const BackupOptions& options) {
     text += fmt::format("  {}\n", entry.file.location());
   }
   if (session.dry_run || expired.empty()) {
-    return session.print({{"dry_run", session.dry_run}, {"removed", names}}, [&] {
-      return expired.empty()
-                 ? tr("nothing to delete: backup.retention keeps all backups\n")
-                 : tr_plural(expired.size(), "would remove {} backup out of {}:\n{}",
-                             "would remove {} backups out of {}:\n{}", expired.size(), backups.size(), text);
-    });
+    return session.print(
+        {{"dry_run", session.dry_run}, {"removed", names}},
+        expired.empty() ? tr("nothing to delete: backup.retention keeps all backups\n")
+                        : tr_plural(expired.size(), "would remove {} backup out of {}:\n{}",
+                                    "would remove {} backups out of {}:\n{}", expired.size(), backups.size(), text));
   }
   if (!session.assume_yes) fmt::print(stderr, "{}", text);
   TRYV(session.confirm(tr_plural(expired.size(), "Really remove {} backup out of {}?",
                                  "Really remove {} backups out of {}?", expired.size(), backups.size())));
   for (const backup::StoredBackup& entry : expired)
     TRYV(backup::remove_backup(entry));
-  return session.print({{"dry_run", false}, {"removed", names}}, [&] {
-    return tr_plural(expired.size(), "removed {} backup:\n{}", "removed {} backups:\n{}", expired.size(), text);
-  });
+  return session.print(
+      {{"dry_run", false}, {"removed", names}},
+      tr_plural(expired.size(), "removed {} backup:\n{}", "removed {} backups:\n{}", expired.size(), text));
 }
 
 Result<> show_backup_schedule(Session& session, const BackupOptions& options) {
@@ -306,11 +304,12 @@ Result<> show_backup_schedule(Session& session, const BackupOptions& options) {
     runs.emplace_back(format_timestamp(next_at));
     text += fmt::format("  {}\n", format_display_time(next_at));
   }
-  return session.print({{"cron", settings.backup.cron}, {"enabled", settings.backup.enabled}, {"next", runs}}, [&] {
-    return fmt::format(
-        "{}{}\n{}", settings.backup.cron,
-        settings.backup.enabled ? "" : tr(" (scheduled backups are disabled: backup.schedule.enabled is false)"), text);
-  });
+  return session.print(
+      {{"cron", settings.backup.cron}, {"enabled", settings.backup.enabled}, {"next", runs}},
+      fmt::format(
+          "{}{}\n{}", settings.backup.cron,
+          settings.backup.enabled ? "" : tr(" (scheduled backups are disabled: backup.schedule.enabled is false)"),
+          text));
 }
 
 // In the format of `export`, so that `apply` can read it. Without revisions, so that the import replaces newer
@@ -352,10 +351,10 @@ Result<> export_from_backup(Session& session, const BackupOptions& options) {
     TRYV(write_tree_to_destination(options.destination, build_config_tree(configs, prefix.size())));
   }
   if (options.destination == "-") return {};
-  return session.print({{"to", options.destination}, {"configs", configs.size()}}, [&] {
-    return tr_plural(configs.size(), "exported {} config from {} to {}\n", "exported {} configs from {} to {}\n",
-                     configs.size(), options.file, options.destination);
-  });
+  return session.print(
+      {{"to", options.destination}, {"configs", configs.size()}},
+      tr_plural(configs.size(), "exported {} config from {} to {}\n", "exported {} configs from {} to {}\n",
+                configs.size(), options.file, options.destination));
 }
 
 void add_backup_argument(CLI::App& command, const std::shared_ptr<BackupOptions>& options) {

@@ -188,7 +188,7 @@ Result<> restore_archive(Session& session, const RestoreOptions& options, const 
   boost::json::object output = backup_to_json(manifest);
   HistoryOutput history = describe_restored_history(result);
   output["history"] = std::move(history.json);
-  return session.print(output, [&] { return history.text; });
+  return session.print(output, history.text);
 }
 
 Result<> restore_node(Session& session, const RestoreOptions& options) {

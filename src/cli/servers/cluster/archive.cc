@@ -59,11 +59,10 @@ Result<> run_archive_rebuild(Session& session) {
   if (session.dry_run) return session.print_dry_run(tr("would rewrite the nodes' data to the archive"));
   TRYV(session.confirm(tr("Really rewrite the nodes' data to the archive?")));
   TRYV(session.call(contract::kRebuildArchive));
-  return session.print({{"rebuilding", true}}, [] {
-    return tr(
-        "the leader is rewriting the data; older data in the archive stays unchanged. To follow its progress: "
-        "config-center cluster archive status\n");
-  });
+  return session.print(
+      {{"rebuilding", true}},
+      tr("the leader is rewriting the data; older data in the archive stays unchanged. To follow its progress: "
+         "config-center cluster archive status\n"));
 }
 
 }  // namespace

@@ -98,8 +98,7 @@ Result<> check_major_version(const std::string& server_version) {
 }
 
 Result<> print_no_cluster_notice(Session& session) {
-  return session.print({{"exists", false}},
-                       [] { return tr("the server's hostname does not resolve; nothing to do\n"); });
+  return session.print({{"exists", false}}, tr("the server's hostname does not resolve; nothing to do\n"));
 }
 
 }  // namespace cc::cli

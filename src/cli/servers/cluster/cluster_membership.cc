@@ -110,9 +110,9 @@ Result<> add_member(Session& session, const MembershipOptions& options) {
     TRYV(wait_until_caught_up(session, node, timeout));
     if (human_readable) return write_stdout(tr("node {} has caught up\n", node));
     TRY(const auto after, session.call(contract::kReadNodeStatus));
-    return session.print(after.json, {});
+    return session.print(after.json);
   }
-  return human_readable ? Result<>() : session.print(cluster.json, {});
+  return human_readable ? Result<>() : session.print(cluster.json);
 }
 
 // --- the others ---
@@ -137,10 +137,9 @@ Result<> remove_member(Session& session, const MembershipOptions& options) {
     TRY(const auto status, session.call(contract::kReadNodeStatus));
     cluster = status.json;
   }
-  return session.print(cluster, [&] {
-    return tr("removed node {0}; stop it now, and delete its data directory before you start a node there again\n",
-              options.node);
-  });
+  return session.print(
+      cluster, tr("removed node {0}; stop it now, and delete its data directory before you start a node there again\n",
+                  options.node));
 }
 
 Result<> set_membership(Session& session, const MembershipOptions& options, std::string_view membership) {
@@ -172,8 +171,7 @@ Result<> transfer_leadership(Session& session, const MembershipOptions& options)
     TRY(request.target, NodeId::parse(options.node, "the node"));
   }
   TRY(const auto cluster, session.call(contract::kTransferLeadership, request));
-  return session.print(cluster.json,
-                       [&] { return tr("node {} is the leader, term {}\n", cluster.leader_id.text(), cluster.term); });
+  return session.print(cluster.json, tr("node {} is the leader, term {}\n", cluster.leader_id.text(), cluster.term));
 }
 
 }  // namespace

@@ -39,11 +39,10 @@ Result<> preview_recovery(Session& session, const node::Settings& settings, cons
   out["recovery_code"] = code;
   out["dry_run"] = true;
   out["would"] = format_would_field(dry_run_message);
-  return session.print(out, [&] {
-    return tr("the log of node {} ends with entry {} of term {}\n", settings.raft.node_id, last_entry.index,
-              last_entry.term) +
-           format_dry_run(dry_run_message) + tr("to do it at the next start instead, set raft.recover to {}\n", code);
-  });
+  return session.print(out, tr("the log of node {} ends with entry {} of term {}\n", settings.raft.node_id,
+                               last_entry.index, last_entry.term) +
+                                format_dry_run(dry_run_message) +
+                                tr("to do it at the next start instead, set raft.recover to {}\n", code));
 }
 
 Result<> run_recover(Session& session, const NodeSettingsOptions& options) {
@@ -56,13 +55,12 @@ Result<> run_recover(Session& session, const NodeSettingsOptions& options) {
   TRYV(session.confirm(tr("Really make node {} a new cluster, with the data in {}?", settings.raft.node_id,
                           settings.data_dir.string())));
   TRY(const auto last_entry, node::force_new_cluster(settings));
-  return session.print(last_entry_to_json(settings, last_entry), [&] {
-    return tr(
-        "node {} is a new cluster, with the address {}; its log ended with entry {} of term {}. Start it with "
-        "this raft.address and without raft.peers, delete the data of the other nodes, and add them: config-center "
-        "cluster add NODE@HOST:PORT\n",
-        settings.raft.node_id, settings.raft.address, last_entry.index, last_entry.term);
-  });
+  return session.print(
+      last_entry_to_json(settings, last_entry),
+      tr("node {} is a new cluster, with the address {}; its log ended with entry {} of term {}. Start it with "
+         "this raft.address and without raft.peers, delete the data of the other nodes, and add them: config-center "
+         "cluster add NODE@HOST:PORT\n",
+         settings.raft.node_id, settings.raft.address, last_entry.index, last_entry.term));
 }
 
 }  // namespace

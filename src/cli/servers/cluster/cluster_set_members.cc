@@ -117,7 +117,7 @@ Result<> print_plan(Session& session, ClusterClient& cluster, const DesiredMembe
   }
   if (!step.wait_reason.empty()) text += tr("would wait: {}\n", step.wait_reason);
   return session.print({{"dry_run", true}, {"steps", steps}, {"waits_for", step.wait_reason}},
-                       [&] { return text + tr("nothing was changed") + "\n"; });
+                       text + tr("nothing was changed") + "\n");
 }
 
 Result<> set_members(Session& session, const SetMembersOptions& options) {
@@ -139,10 +139,9 @@ Result<> set_members(Session& session, const SetMembersOptions& options) {
     if (steps.size() > before && session.output_format == OutputFormat::table)
       TRYV(write_stdout(tr("done: {}\n", steps.back())));
   }
-  return session.print({{"steps", boost::json::value_from(steps)}}, [&] {
-    return desired.is_before_scaling ? tr("the nodes can be started and stopped now\n")
-                                     : tr("the members are as listed\n");
-  });
+  return session.print(
+      {{"steps", boost::json::value_from(steps)}},
+      desired.is_before_scaling ? tr("the nodes can be started and stopped now\n") : tr("the members are as listed\n"));
 }
 
 }  // namespace

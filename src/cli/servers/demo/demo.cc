@@ -87,7 +87,7 @@ Result<> run_until_signal(Session& session, std::optional<std::uint16_t> port, c
                       {"password", password},
                       {"env_file", env_file.string()},
                       {"directory", env_file.parent_path().string()}},
-                     [&] { return welcome_text(console, env_file); }));
+                     welcome_text(console, env_file)));
   return wait_for_signal(signals, *running);
 }
 

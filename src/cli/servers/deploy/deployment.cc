@@ -67,7 +67,7 @@ Result<> run_deploy_unlock(Session& session, const DeploymentOptions& options) {
       deploy::connect_to_host(installation.topology, deploy::select_lock_host(installation.topology));
   const Deadline deadline = installation.deadline_in(1min);
   TRY(const std::string holder, deploy::read_lock_holder(*connection, deadline));
-  if (holder.empty()) return session.print({{"unlocked", false}}, [] { return tr("no operation holds the lock\n"); });
+  if (holder.empty()) return session.print({{"unlocked", false}}, tr("no operation holds the lock\n"));
   TRYV(session.confirm(
       tr("Really remove the lock held by: {}?", localize_message(deploy::describe_lock_holder(holder)))));
   TRYV(deploy::force_unlock(*connection, deadline));
@@ -146,10 +146,8 @@ Result<> run_deploy_backup(Session& session, const DeploymentOptions& options) {
                         {"host", fetched->backup.host},
                         {"revision", fetched->backup.revision},
                         {"bytes", bytes}},
-                       [&] {
-                         return tr("{}: {}, revision {}, created and verified on {}\n", fetched->local_path.string(),
-                                   format_byte_size(bytes), fetched->backup.revision, fetched->backup.host);
-                       });
+                       tr("{}: {}, revision {}, created and verified on {}\n", fetched->local_path.string(),
+                          format_byte_size(bytes), fetched->backup.revision, fetched->backup.host));
 }
 
 Result<> restore_deployment(Session& session, const DeploymentOptions& options) {

@@ -59,7 +59,7 @@ Result<int> run_deploy_exec(Session& session, const HostsOptions& options) {
     TRYV(write_stdout(escape_control_chars_if_tty(fmt::format(
         "== {}{}\n{}{}", host.name, finished && finished->succeeded() ? "" : tr(" (failed)"), output, errors))));
   }
-  if (session.output_format != OutputFormat::table) TRYV(session.print(results, [] { return std::string(); }));
+  if (session.output_format != OutputFormat::table) TRYV(session.print(results));
   return status;
 }
 
@@ -158,11 +158,11 @@ Result<> run_deploy_diagnose(Session& session, const HostsOptions& options) {
     return {};
   };
   TRYV(collect());
-  return session.print({{"file", target.string()}, {"hosts", hosts.size()}}, [&] {
-    return tr_plural(hosts.size(), "wrote {}: logs, settings without secrets, versions and metrics of {} host\n",
-                     "wrote {}: logs, settings without secrets, versions and metrics of {} hosts\n", target.string(),
-                     hosts.size());
-  });
+  return session.print(
+      {{"file", target.string()}, {"hosts", hosts.size()}},
+      tr_plural(hosts.size(), "wrote {}: logs, settings without secrets, versions and metrics of {} host\n",
+                "wrote {}: logs, settings without secrets, versions and metrics of {} hosts\n", target.string(),
+                hosts.size()));
 }
 
 void add_hosts_option(CLI::App& command, HostsOptions& options) {

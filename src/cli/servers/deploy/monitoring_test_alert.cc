@@ -113,12 +113,10 @@ Result<> send_test_alert(Session& session, const TestAlertOptions& options) {
   const auto names = std::views::keys(integrations);
   const boost::json::array types(names.begin(), names.end());
   return session.print(
-      {{"receiver", options.receiver}, {"alertmanager", target.server.url}, {"by", types}, {"test", alert.id}}, [&] {
-        return tr(
-            "sent to {} via {}. The alert resolves in a minute; receivers with send_resolved get another notification "
-            "then\n",
-            options.receiver, format_list(names));
-      });
+      {{"receiver", options.receiver}, {"alertmanager", target.server.url}, {"by", types}, {"test", alert.id}},
+      tr("sent to {} via {}. The alert resolves in a minute; receivers with send_resolved get another notification "
+         "then\n",
+         options.receiver, format_list(names)));
 }
 
 }  // namespace

@@ -154,7 +154,7 @@ Result<> run_until_signal(Session& session, const pg::PlaygroundSpec& site, cons
       endpoints["components"] = processes_to_json(supervisor);
       std::string text = tr("ready after {:.1f} s; Ctrl-C stops it\n{}", seconds, format_endpoints(endpoints));
       if (structured || !is_stdout_tty()) {
-        TRYV(session.print(endpoints, [&] { return text; }));
+        TRYV(session.print(endpoints, text));
         std::fflush(stdout);
       } else {
         screen.set_footer(text);

@@ -82,9 +82,9 @@ Result<> init_topology(Session& session, const TopologyOptions& options) {
                 tr("{} already exists: specify another file with -t, or - to print", options.file));
   }
   TRYV(write_file(options.file, text));
-  return session.print({{"file", options.file}, {"template", options.template_name}}, [&] {
-    return tr("wrote {0}; add your hosts, then run: config-center deploy topology check -t {0}\n", options.file);
-  });
+  return session.print(
+      {{"file", options.file}, {"template", options.template_name}},
+      tr("wrote {0}; add your hosts, then run: config-center deploy topology check -t {0}\n", options.file));
 }
 
 Result<> check_topology(Session& session, const TopologyOptions& options) {

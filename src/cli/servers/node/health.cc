@@ -46,7 +46,7 @@ std::optional<Path> find_local_tls_data_dir(const Session& session) {
 }
 
 Result<int> report_health(Session& session, bool healthy, const std::string& message) {
-  TRYV(session.print({{"healthy", healthy}, {"message", message}}, [&] { return message + "\n"; }));
+  TRYV(session.print({{"healthy", healthy}, {"message", message}}, message + "\n"));
   return healthy ? 0 : 1;
 }
 

@@ -38,7 +38,7 @@ Result<> run_node_maintenance(Session& session, const NodeSettingsOptions& optio
                         {"state_bytes", result.usage_after.total_bytes},
                         {"unused_bytes", result.usage_after.free_bytes},
                         {"removed", removed}},
-                       [&] { return text; });
+                       text);
 }
 
 }  // namespace

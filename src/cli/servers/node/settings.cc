@@ -43,9 +43,9 @@ Result<> check_without_files(Session& session, const std::string& file, const st
   node::SettingSources sources{.config_path = file};
   sources.get_env = [&](const char* name) { return secret_files.contains(name) ? nullptr : std::getenv(name); };
   TRYV(or_usage_error(node::load_settings(sources)));
-  return session.print({{"file", file}, {"not_mounted", not_mounted}}, [&] {
-    return tr("{} is not mounted yet, so only the names and values of the settings were checked\n", not_mounted);
-  });
+  return session.print(
+      {{"file", file}, {"not_mounted", not_mounted}},
+      tr("{} is not mounted yet, so only the names and values of the settings were checked\n", not_mounted));
 }
 
 Result<> check_settings(Session& session, const std::string& file, const std::vector<std::string>& mounts) {
@@ -68,7 +68,7 @@ Result<> check_settings(Session& session, const std::string& file, const std::ve
   for (const MessageArg& exposure : node::collect_security_warnings(settings))
     add(exposure);
   return session.print({{"file", file}, {"valid", true}, {"warnings", warnings}},
-                       [&] { return lines + tr("{}: valid\n", settings_display_name(file)); });
+                       lines + tr("{}: valid\n", settings_display_name(file)));
 }
 
 Result<> connect_to_servers(Session& session, const std::string& file) {
@@ -86,7 +86,7 @@ Result<> connect_to_servers(Session& session, const std::string& file) {
     lines += tr("ok: a node can write to {} at {}\n", server.backend_name, server.primary_endpoint);
     if (server.warning) lines += tr("warning: {}\n", localize_message(*server.warning));
   }
-  return session.print({{"servers", items}}, [&] { return lines; });
+  return session.print({{"servers", items}}, lines);
 }
 
 // JSON output is flat, and contains the source of each value. Other output has the format of a settings file.
@@ -99,7 +99,7 @@ Result<> show_settings(Session& session, const std::string& file) {
     out[name] = {{"value", setting.is_secret && !value.empty() ? "***" : value},
                  {"origin", settings.origin_by_setting.at(name)}};
   }
-  return session.print(out, {});
+  return session.print(out);
 }
 
 Result<> print_settings_reference(Session& session) {
