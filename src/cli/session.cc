@@ -546,6 +546,10 @@ CLI::App* add_command(CLI::App& parent, const std::string& name, const std::stri
   return parent.add_subcommand(name, description);
 }
 
+CLI::App* add_command_group(CLI::App& parent, const std::string& name, const std::string& description) {
+  return add_command(parent, name, description)->require_subcommand(1);
+}
+
 void set_handler(CLI::App& command, Session& session, std::function<Result<int>()> handler) {
   command.callback([&session, handler = std::move(handler)] { session.command_handler = handler; });
 }

@@ -249,6 +249,8 @@ class Session {
 
 // Adds a command to `parent`. A function, so that this part of CLI11 is compiled only once.
 CLI::App* add_command(CLI::App& parent, const std::string& name, const std::string& description);
+// Adds a command that only has subcommands.
+CLI::App* add_command_group(CLI::App& parent, const std::string& name, const std::string& description);
 
 // Adds --server, -o, --ca-file and so on to the root command.
 void add_global_options(CLI::App& root, Session& session);

@@ -209,8 +209,8 @@ Result<> revoke_access_key(Session& session, const AccessKeyOptions& options) {
 
 void add_access_key_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<AccessKeyOptions>();
-  CLI::App* group = add_command(root, "key", "Manage the access keys that applications use to read and watch configs")
-                        ->require_subcommand(1);
+  CLI::App* group =
+      add_command_group(root, "key", "Manage the access keys that applications use to read and watch configs");
   group->footer(format_examples(
       {"config-center key add shop --environment prod", "config-center key list", "config-center key delete ck_..."}));
 

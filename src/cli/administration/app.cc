@@ -175,8 +175,7 @@ void add_application_options(CLI::App& command, AppOptions& options) {
 
 void add_app_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<AppOptions>();
-  CLI::App* group =
-      add_command(root, "app", "Manage applications, their clusters, and mappings")->require_subcommand(1);
+  CLI::App* group = add_command_group(root, "app", "Manage applications, their clusters, and mappings");
   group->footer(format_examples(
       {"config-center app list", "config-center app add shop", "config-center app cluster add dev shop beijing"}));
   const auto add_named_command = [&](const std::string& name, const std::string& description) {

@@ -86,8 +86,7 @@ Result<> remove_cluster(Session& session, const AppClusterOptions& options) {
 void add_app_cluster_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<AppClusterOptions>();
   CLI::App* group =
-      add_command(parent, "cluster", "Manage application clusters (config variants, such as one per site)")
-          ->require_subcommand(1);
+      add_command_group(parent, "cluster", "Manage application clusters (config variants, such as one per site)");
   group->footer(
       format_examples({"config-center app cluster list dev/shop", "config-center app cluster add dev shop beijing"}));
   const auto add_named_command = [&](const std::string& name, const std::string& description) {

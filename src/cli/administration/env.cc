@@ -172,7 +172,7 @@ void add_environment_options(CLI::App& command, EnvOptions& options) {
 
 void add_env_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<EnvOptions>();
-  CLI::App* group = add_command(root, "env", "Manage environments and their rules")->require_subcommand(1);
+  CLI::App* group = add_command_group(root, "env", "Manage environments and their rules");
   group->footer(
       format_examples({"config-center env list", "config-center env add qa --description \"quality assurance\""}));
   const auto add_named_command = [&](const std::string& name, const std::string& description) {

@@ -88,8 +88,8 @@ Result<> remove_patterns(Session& session, const EnvKeysOptions& options) {
 
 void add_env_keys_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<EnvKeysOptions>();
-  CLI::App* group = add_command(parent, "keys", "Manage environment-specific keys, which promote does not change")
-                        ->require_subcommand(1);
+  CLI::App* group =
+      add_command_group(parent, "keys", "Manage environment-specific keys, which promote does not change");
   group->footer(format_examples({"config-center env keys list", "config-center env keys add '*.region' --app shop"}));
   const auto add_write_command = [&](const std::string& name, const std::string& description, bool has_patterns) {
     CLI::App* command = add_command(*group, name, description);

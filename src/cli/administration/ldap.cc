@@ -53,7 +53,7 @@ Result<> check_ldap_login(Session& session, const std::string& name) {
 }  // namespace
 
 void add_ldap_command(CLI::App& root, Session& session) {
-  CLI::App* group = add_command(root, "ldap", "Troubleshoot LDAP login")->require_subcommand(1);
+  CLI::App* group = add_command_group(root, "ldap", "Troubleshoot LDAP login");
   group->footer(format_examples({"config-center ldap check lilei"}));
   auto name = std::make_shared<std::string>();
   CLI::App* command = add_command(*group, "check", "Trace a user's LDAP login step by step; no password required");

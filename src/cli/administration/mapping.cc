@@ -94,8 +94,7 @@ Result<> delete_mapping(Session& session, const MappingOptions& options) {
 
 void add_mapping_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<MappingOptions>();
-  CLI::App* group =
-      add_command(parent, "mapping", "Map the names that Nacos, Spring and Consul clients send")->require_subcommand(1);
+  CLI::App* group = add_command_group(parent, "mapping", "Map the names that Nacos, Spring and Consul clients send");
   group->footer(format_examples(
       {"config-center app mapping list", "config-center app mapping set nacos-group DEFAULT_GROUP shop"}));
   const auto add_write_command = [&](const std::string& name, const std::string& description) {

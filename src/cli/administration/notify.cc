@@ -217,11 +217,9 @@ void add_subscription_options(CLI::App& command, NotifyOptions& options) {
 
 void add_notify_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<NotifyOptions>();
-  CLI::App* group =
-      add_command(
-          root, "notify",
-          "Send change notifications: Slack, Teams, DingTalk, WeCom, Feishu, email, webhooks, Spring applications")
-          ->require_subcommand(1);
+  CLI::App* group = add_command_group(
+      root, "notify",
+      "Send change notifications: Slack, Teams, DingTalk, WeCom, Feishu, email, webhooks, Spring applications");
   group->footer(
       format_examples({"config-center notify add shop-team --application shop --form slack --address-file slack-url",
                        "config-center notify test shop-team", "config-center notify deliveries shop-team"}));
@@ -281,8 +279,7 @@ void add_notify_command(CLI::App& root, Session& session) {
 
   command = add_named_command("test", "Send a test message, and show the receiver's response");
   command->footer(format_examples({"config-center notify test shop-team"}));
-  set_handler(*command, session,
-              std::function<Result<int>()>([&session, options] { return test_subscription(session, *options); }));
+  set_handler(*command, session, [&session, options] { return test_subscription(session, *options); });
 
   command = add_named_command("delete", "Delete a subscription");
   add_yes_flag(*command, session);

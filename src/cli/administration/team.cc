@@ -172,7 +172,7 @@ CLI::App* add_team_subcommand(CLI::App& parent, const std::string& name, const s
 }
 
 void add_team_member_commands(CLI::App& team, Session& session, const std::shared_ptr<TeamOptions>& options) {
-  CLI::App* group = add_command(team, "member", "Manage a team's users and groups")->require_subcommand(1);
+  CLI::App* group = add_command_group(team, "member", "Manage a team's users and groups");
   group->footer(format_examples({"config-center team member add sales lilei hanmeimei"}));
   const auto add_member_command = [&](const std::string& name, const std::string& description) {
     CLI::App* subcommand = add_team_subcommand(*group, name, description, *options);
@@ -211,7 +211,7 @@ void add_team_grant_options(CLI::App& command, Session& session, TeamOptions& op
 
 void add_team_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<TeamOptions>();
-  CLI::App* group = add_command(root, "team", "Manage teams: their members, roles and rules")->require_subcommand(1);
+  CLI::App* group = add_command_group(root, "team", "Manage teams: their members, roles and rules");
   group->footer(
       format_examples({"config-center team add sales", "config-center team member add sales lilei --admin",
                        "config-center team grant sales developer", "config-center app add shop --team sales"}));

@@ -169,7 +169,7 @@ Result<> change_grants(Session& session, const UserOptions& options, bool revoke
 
 void add_user_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<UserOptions>();
-  CLI::App* group = add_command(root, "user", "Manage users and their permissions")->require_subcommand(1);
+  CLI::App* group = add_command_group(root, "user", "Manage users and their permissions");
   group->footer(format_examples({"config-center user add lilei --generate",
                                  "config-center user grant lilei developer --environment dev --application shop",
                                  "config-center user grant lilei publisher --environment prod --application shop",

@@ -631,7 +631,7 @@ void add_progress_commands(CLI::App& group, Session& session, const std::shared_
 
 void add_change_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<ChangeOptions>();
-  CLI::App* group = add_command(root, "change", "Review, roll out and stop changes")->require_subcommand(1);
+  CLI::App* group = add_command_group(root, "change", "Review, roll out and stop changes");
   group->footer(format_examples({
       "config-center change open prod/shop/application.yaml --file new.yaml --title \"Raise pool size\"",
       "config-center change approve 12",

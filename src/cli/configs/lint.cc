@@ -175,8 +175,7 @@ void add_lint_command(CLI::App& root, Session& session) {
       "config-center lint --schema schema.json application.yaml",
       "config-center lint -o json application.properties",
   }));
-  set_handler(*command, session,
-              std::function<Result<int>()>([options, &session] { return run_lint(session, *options); }));
+  set_handler(*command, session, [options, &session] { return run_lint(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -103,7 +103,7 @@ Result<> generate_schema(Session& session, const SchemaOptions& options) {
 
 void add_schema_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<SchemaOptions>();
-  CLI::App* group = add_command(root, "schema", "Manage JSON Schemas for configs")->require_subcommand(1);
+  CLI::App* group = add_command_group(root, "schema", "Manage JSON Schemas for configs");
   group->footer(format_examples({
       "config-center schema propose '*/shop/application.yaml' > schema.json",
       "config-center schema set '*/shop/*/application.yaml' --file schema.json --dry-run",

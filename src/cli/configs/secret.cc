@@ -59,8 +59,8 @@ Result<> find_secrets(Session& session, const SecretOptions& options) {
 
 void add_secret_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<SecretOptions>();
-  CLI::App* group = add_command(root, "secret", "Encrypt and decrypt individual values, and find plaintext passwords")
-                        ->require_subcommand(1);
+  CLI::App* group =
+      add_command_group(root, "secret", "Encrypt and decrypt individual values, and find plaintext passwords");
   group->footer(format_examples({"config-center secret encrypt dev/shop"}));
 
   CLI::App* command =

@@ -205,8 +205,7 @@ CLI::App* add_draft_subcommand(CLI::App& group, const std::string& name, const s
 
 void add_draft_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<DraftOptions>();
-  CLI::App* group =
-      add_command(root, "draft", "Edit content that clients do not see until it is published")->require_subcommand(1);
+  CLI::App* group = add_command_group(root, "draft", "Edit content that clients do not see until it is published");
   group->footer(format_examples({
       "config-center draft save dev/shop/application.yaml --file application.yaml",
       "config-center diff dev/shop/application.yaml",

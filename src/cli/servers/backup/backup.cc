@@ -366,8 +366,7 @@ void add_backup_argument(CLI::App& command, const std::shared_ptr<BackupOptions>
 
 void add_backup_command(CLI::App& root, Session& session) {
   CLI::App* group =
-      add_command(root, "backup", "Create, verify and restore backups of a node's state and of the archive")
-          ->require_subcommand(1);
+      add_command_group(root, "backup", "Create, verify and restore backups of a node's state and of the archive");
   group->footer(format_examples({
       "config-center backup create /backups --config /etc/config-center/config.yaml",
       "config-center backup verify /backups/20261128T031500Z-r1042.ccbackup --config /etc/config-center/config.yaml",

@@ -68,8 +68,7 @@ Result<> run_archive_rebuild(Session& session) {
 }  // namespace
 
 void add_archive_command(CLI::App& parent, Session& session) {
-  CLI::App* group = add_command(parent, "archive", "Show, verify and rebuild the archive in PostgreSQL");
-  group->require_subcommand(1);
+  CLI::App* group = add_command_group(parent, "archive", "Show, verify and rebuild the archive in PostgreSQL");
   group->footer(format_examples({"config-center cluster archive status", "config-center cluster archive verify"}));
 
   CLI::App* show = add_command(*group, "status", "Show the archive's progress and servers");

@@ -6,10 +6,8 @@
 namespace cc::cli {
 
 void add_cluster_command(CLI::App& root, Session& session) {
-  CLI::App* group =
-      add_command(root, "cluster",
-                  "Inspect and manage the node cluster (for application clusters, see config-center app cluster)")
-          ->require_subcommand(1);
+  CLI::App* group = add_command_group(
+      root, "cluster", "Inspect and manage the node cluster (for application clusters, see config-center app cluster)");
   group->footer(format_examples({"config-center cluster status", "config-center cluster add 4@10.0.0.4:7848",
                                  "config-center cluster transfer 2"}));
   add_cluster_status_command(*group, session);

@@ -7,8 +7,7 @@
 
 namespace cc::cli {
 void add_edge_command(CLI::App& parent, Session& session) {
-  CLI::App* group =
-      add_command(parent, "edge", "Show the status of the copy of published configs in Redis")->require_subcommand(1);
+  CLI::App* group = add_command_group(parent, "edge", "Show the status of the copy of published configs in Redis");
   group->footer(format_examples({"config-center cluster edge status"}));
   CLI::App* status = add_command(*group, "status", "Show the Redis copy's progress, servers and errors");
   status->footer(format_examples({"config-center cluster edge status", "config-center cluster edge status -o json",

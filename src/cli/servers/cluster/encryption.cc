@@ -50,8 +50,7 @@ std::string format_encryption_status(const contract::EncryptionStatus& status) {
 }  // namespace
 
 void add_encryption_command(CLI::App& parent, Session& session) {
-  CLI::App* group =
-      add_command(parent, "encryption", "Show encryption status and rotate the encryption key")->require_subcommand(1);
+  CLI::App* group = add_command_group(parent, "encryption", "Show encryption status and rotate the encryption key");
   CLI::App* status =
       add_command(*group, "status", "Count what each encryption key encrypts, and show what observers can decrypt");
   status->footer(format_examples({"config-center cluster encryption status"}));

@@ -140,8 +140,7 @@ void add_probe_command(CLI::App& parent, Session& session) {
   command->footer(format_examples(
       {"config-center cluster probe --config /etc/config-center/config.yaml",
        "config-center cluster probe --config node1.yaml --server https://10.0.0.10,https://10.0.0.21:8848"}));
-  set_handler(*command, session,
-              std::function<Result<int>()>([&session, options] { return run_probes(session, *options); }));
+  set_handler(*command, session, [&session, options] { return run_probes(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -79,8 +79,7 @@ Result<> run_container_write(Session& session, const std::string& topology_file,
 }  // namespace
 
 void add_deploy_container_command(CLI::App& parent, Session& session) {
-  CLI::App* group = add_command(parent, "container", "Run the installation in containers: image, compose file")
-                        ->require_subcommand(1);
+  CLI::App* group = add_command_group(parent, "container", "Run the installation in containers: image, compose file");
   group->footer(
       format_examples({"config-center deploy container write shop", "config-center deploy container dockerfile"}));
   auto topology_file = std::make_shared<std::string>();

@@ -6,8 +6,7 @@
 namespace cc::cli {
 
 void add_deploy_command(CLI::App& root, Session& session) {
-  CLI::App* group = add_command(root, "deploy", "Install and operate config-center on the hosts of a topology")
-                        ->require_subcommand(1);
+  CLI::App* group = add_command_group(root, "deploy", "Install and operate config-center on the hosts of a topology");
   group->footer(format_examples({"config-center deploy topology init --template three", "config-center deploy check",
                                  "config-center deploy apply --package config-center_" CC_VERSION "_amd64.deb",
                                  "config-center deploy verify"}));

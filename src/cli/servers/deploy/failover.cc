@@ -115,8 +115,7 @@ Result<> failover_cache(Session& session, const FailoverOptions& options) {
 
 void add_failover_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<FailoverOptions>();
-  CLI::App* group =
-      add_command(parent, "failover", "Promote another host to database or cache primary")->require_subcommand(1);
+  CLI::App* group = add_command_group(parent, "failover", "Promote another host to database or cache primary");
   group->footer(
       format_examples({"config-center deploy failover database", "config-center deploy failover cache --yes"}));
 

@@ -183,8 +183,7 @@ void add_deploy_host_commands(CLI::App& parent, Session& session) {
   add_hosts_option(*command, *options);
   command->footer(format_examples(
       {"config-center deploy exec -- uptime", "config-center deploy exec --host db1 --root -- 'journalctl -n 5'"}));
-  set_handler(*command, session,
-              std::function<Result<int>()>([&session, options] { return run_deploy_exec(session, *options); }));
+  set_handler(*command, session, [&session, options] { return run_deploy_exec(session, *options); });
 
   command =
       add_command(parent, "diagnose", "Collect logs, settings without secrets, versions and metrics in one archive");

@@ -44,7 +44,7 @@ Result<> make_random_secret(Session& session, const RandomSecretOptions& options
 }  // namespace
 
 void add_kubernetes_command(CLI::App& parent, Session& session) {
-  CLI::App* group = add_command(parent, "kubernetes", "Commands for a Job in Kubernetes")->require_subcommand(1);
+  CLI::App* group = add_command_group(parent, "kubernetes", "Commands for a Job in Kubernetes");
   auto options = std::make_shared<RandomSecretOptions>();
   CLI::App* secret =
       add_command(*group, "secret", "Create a Secret with random values, or add missing keys; never change a value");

@@ -175,7 +175,7 @@ Result<> write_maintenance_timer(Session& session, const MaintenanceOptions& opt
 
 void add_deploy_maintenance_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<MaintenanceOptions>();
-  CLI::App* group = add_command(parent, "maintenance", "Maintain an installation")->require_subcommand(1);
+  CLI::App* group = add_command_group(parent, "maintenance", "Maintain an installation");
   group->footer(
       format_examples({"config-center deploy maintenance status", "config-center deploy maintenance run --dry-run"}));
   const auto add_tasks = [&](CLI::App& command) {

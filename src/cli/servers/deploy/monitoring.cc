@@ -6,7 +6,7 @@
 namespace cc::cli {
 
 void add_monitoring_command(CLI::App& parent, Session& session) {
-  CLI::App* group = add_command(parent, "monitoring", "Query Prometheus, and send test alerts")->require_subcommand(1);
+  CLI::App* group = add_command_group(parent, "monitoring", "Query Prometheus, and send test alerts");
   group->footer(format_examples(
       {"config-center deploy monitoring query ALERTS", "config-center deploy monitoring test-alert operators"}));
 

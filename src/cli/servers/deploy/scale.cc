@@ -38,8 +38,7 @@ Result<> run_scale(Session& session, const ScaleOptions& options, bool scale_out
 
 void add_scale_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<ScaleOptions>();
-  CLI::App* group =
-      add_command(parent, "scale", "Add nodes or replicas to an installation, or remove them")->require_subcommand(1);
+  CLI::App* group = add_command_group(parent, "scale", "Add nodes or replicas to an installation, or remove them");
   group->footer(format_examples({"config-center deploy scale out --host app4,app5",
                                  "config-center deploy scale in --component database --host db3"}));
   for (const bool scale_out : {true, false}) {

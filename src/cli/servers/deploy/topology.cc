@@ -164,8 +164,7 @@ CLI::App* add_topology_subcommand(CLI::App& group, const std::string& name, cons
 
 void add_topology_command(CLI::App& parent, Session& session) {
   auto options = std::make_shared<TopologyOptions>();
-  CLI::App* group = add_command(parent, "topology", "Create and check the file that describes an installation")
-                        ->require_subcommand(1);
+  CLI::App* group = add_command_group(parent, "topology", "Create and check the file that describes an installation");
   group->footer(
       format_examples({"config-center deploy topology init --template three", "config-center deploy topology check"}));
 

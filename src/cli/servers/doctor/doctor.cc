@@ -110,7 +110,7 @@ void add_doctor_command(CLI::App& root, Session& session) {
   command->add_option("URL", *url, "The URL that clients use; default: the current server")->type_name("URL");
   command->footer(format_examples(
       {"config-center doctor https://config.example.com", "config-center doctor https://example.com/config -o json"}));
-  set_handler(*command, session, std::function<Result<int>()>([&session, url] { return run_doctor(session, *url); }));
+  set_handler(*command, session, [&session, url] { return run_doctor(session, *url); });
 }
 
 }  // namespace cc::cli

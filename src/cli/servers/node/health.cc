@@ -71,8 +71,7 @@ void add_health_command(CLI::App& parent, Session& session) {
   command->footer(
       format_examples({"config-center node health", "config-center node health --ready --server http://10.0.0.2:8848",
                        "config-center node health --for-writes -o json"}));
-  set_handler(*command, session,
-              std::function<Result<int>()>([&session, options] { return run_health(session, *options); }));
+  set_handler(*command, session, [&session, options] { return run_health(session, *options); });
 }
 
 }  // namespace cc::cli

@@ -6,7 +6,7 @@
 namespace cc::cli {
 
 void add_node_command(CLI::App& root, Session& session) {
-  CLI::App* group = add_command(root, "node", "Check and maintain one node")->require_subcommand(1);
+  CLI::App* group = add_command_group(root, "node", "Check and maintain one node");
   group->footer(format_examples(
       {"config-center node health --ready", "config-center node settings check /etc/config-center/config.yaml"}));
   add_health_command(*group, session);

@@ -120,7 +120,7 @@ Result<> print_settings_reference(Session& session) {
 }  // namespace
 
 void add_settings_command(CLI::App& parent, Session& session) {
-  CLI::App* group = add_command(parent, "settings", "Check and show a node's settings")->require_subcommand(1);
+  CLI::App* group = add_command_group(parent, "settings", "Check and show a node's settings");
   group->footer(format_examples(
       {"config-center node settings check /etc/config-center/config.yaml", "config-center node settings show"}));
   auto file = std::make_shared<std::string>();
