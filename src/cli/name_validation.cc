@@ -33,11 +33,7 @@ using KnownNames = std::optional<std::vector<std::string>>;
 template <class Items, class GetName>
 KnownNames extract_names(const Result<Items>& items, GetName get_name) {
   if (!items) return std::nullopt;
-  std::vector<std::string> names;
-  names.reserve(items->size());
-  for (const auto& item : *items)
-    names.emplace_back(std::invoke(get_name, item));
-  return names;
+  return collect_names(*items, get_name);
 }
 
 constexpr auto kGetItemName = [](const auto& item) { return item.name; };

@@ -63,10 +63,7 @@ constexpr Synonyms kNouns[] = {
     {"backup", "backup"}};
 
 std::vector<std::string> command_names(const CLI::App& group) {
-  std::vector<std::string> names;
-  for (const CLI::App* subcommand : list_subcommands(group))
-    names.push_back(subcommand->get_name());
-  return names;
+  return collect_names(list_subcommands(group), &CLI::App::get_name);
 }
 
 // Also those of the commands above it.

@@ -51,11 +51,7 @@ Result<std::vector<AuditRecord>> fetch_latest_records(Session& session, const Au
 Result<std::vector<std::string>> fetch_recent_values(Session& session, const AuditFilter& filter,
                                                      std::string AuditRecord::* member) {
   TRY(const auto records, fetch_latest_records(session, filter, PageRequest::kMaxLimit));
-  std::vector<std::string> values;
-  values.reserve(records.size());
-  for (const AuditRecord& record : records)
-    values.push_back(record.*member);
-  return values;
+  return collect_names(records, member);
 }
 
 Result<> validate_audit_target(Session& session, const std::string& target) {

@@ -19,15 +19,6 @@ struct NewScopePrompt {
   std::string suggestion;        // an existing name, or ""
 };
 
-template <class Item>
-std::string suggest_item_name(const std::vector<Item>& items, const std::string& name) {
-  std::vector<std::string> names;
-  names.reserve(items.size());
-  for (const Item& item : items)
-    names.push_back(item.name);
-  return suggest_name(name, names);
-}
-
 // nullopt if everything exists, or if the application is only new in this environment.
 Result<std::optional<NewScopePrompt>> detect_new_scope(Session& session, const ConfigAddress& address) {
   TRY(const auto known, session.call_ignoring_not_found(contract::kReadApplication, {address.application}));
@@ -42,7 +33,7 @@ Result<std::optional<NewScopePrompt>> detect_new_scope(Session& session, const C
     }
     return NewScopePrompt{tr("this creates the application \"{}\"", address.application),
                           tr("Really create the application \"{}\"?", address.application),
-                          suggest_item_name(applications, address.application)};
+                          suggest_name(address.application, collect_names(applications, &Application::name))};
   }
   if (address.cluster.empty()) return std::nullopt;
   TRY(const auto clusters, session.list_all(contract::kListConfigClusters, {address.environment, address.application}));
@@ -50,7 +41,7 @@ Result<std::optional<NewScopePrompt>> detect_new_scope(Session& session, const C
     return std::nullopt;
   return NewScopePrompt{tr("the cluster \"{}\" of {} is new", address.cluster, address.application),
                         tr("Really use the new cluster \"{}\" of {}?", address.cluster, address.application),
-                        suggest_item_name(clusters, address.cluster)};
+                        suggest_name(address.cluster, collect_names(clusters, &ConfigCluster::name))};
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "cli/configs/key_summary_output.h"
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
+#include "cli/suggestion.h"
 #include "contract/scopes/environments.h"
 
 namespace cc::cli {
@@ -178,11 +179,7 @@ Result<> validate_change_author(Session& session, const std::string& author) {
   TRY(const bool author_exists, has_any_change(session, {.author = author}));
   if (author_exists) return {};
   TRY(const auto latest, session.call(contract::kListChanges));
-  std::vector<std::string> authors;
-  authors.reserve(latest.items.size());
-  for (const contract::ChangeResponse& change : latest.items)
-    authors.push_back(change.author);
-  return validate_actor_name(session, author, std::move(authors));
+  return validate_actor_name(session, author, collect_names(latest.items, &contract::ChangeResponse::author));
 }
 
 std::string format_config_diff_summary(const contract::ConfigDiffSummary& diff_summary) {

@@ -11,6 +11,7 @@
 #include "base/text/unicode.h"
 #include "cli/i18n.h"
 #include "cli/releases/transfer/directory_manifest.h"
+#include "cli/suggestion.h"
 #include "cli/terminal.h"
 
 namespace cc::cli {
@@ -226,11 +227,7 @@ void remove_obsolete_files(const Path& directory, const ExportManifest& before, 
 }
 
 Result<> write_directory_tree(const Path& directory, const ConfigTree& tree) {
-  std::vector<std::string> names;
-  names.reserve(tree.entries.size());
-  for (const ZipEntry& entry : tree.entries)
-    names.push_back(entry.name);
-  TRYV(check_path_conflicts(std::move(names)));
+  TRYV(check_path_conflicts(collect_names(tree.entries, &ZipEntry::name)));
   TRYV(make_directories(directory, 0777));
   ExportManifest manifest = tree.manifest;
   remove_obsolete_files(directory, read_directory_manifest(directory).value_or(ExportManifest{}), tree, manifest);

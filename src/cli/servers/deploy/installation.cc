@@ -193,8 +193,7 @@ Result<Installation> open_installation_skipping_unreachable(Session& session, co
 }
 
 Result<> validate_site_names(const deploy::Topology& topology, const std::vector<std::string>& names) {
-  std::vector<std::string> known(topology.sites.size());
-  std::ranges::transform(topology.sites, known.begin(), &deploy::Site::name);
+  const std::vector<std::string> known = collect_names(topology.sites, &deploy::Site::name);
   for (const std::string& name : names) {
     if (!deploy::is_host_listed(name, known))
       return usage_error(tr("the topology has no site \"{}\"", name) + format_suggestion(suggest_name(name, known)));
@@ -203,8 +202,7 @@ Result<> validate_site_names(const deploy::Topology& topology, const std::vector
 }
 
 Result<> validate_host_names(const deploy::Topology& topology, const std::vector<std::string>& names) {
-  std::vector<std::string> known(topology.hosts.size());
-  std::ranges::transform(topology.hosts, known.begin(), &deploy::Host::name);
+  const std::vector<std::string> known = collect_names(topology.hosts, &deploy::Host::name);
   for (const std::string& name : names) {
     if (topology.find_host(name) == nullptr)
       return usage_error(tr("the topology has no host \"{}\"", name) + format_suggestion(suggest_name(name, known)));
