@@ -12,6 +12,7 @@
 #include "api_client/errors.h"
 #include "base/clock.h"
 #include "base/crypto/crypto.h"
+#include "base/error_json.h"
 #include "base/mutex.h"
 #include "base/text/text.h"
 #include "net/http/client/client.h"
@@ -20,17 +21,9 @@
 namespace cc::api_client {
 namespace {
 
-// Returns null unless `text` is a JSON object with this member.
-boost::json::value parse_json_member(std::string_view text, std::string_view name) {
-  boost::system::error_code parse_error;
-  const boost::json::value parsed = boost::json::parse(text, parse_error);
-  const boost::json::value* const member = parsed.is_object() ? parsed.get_object().if_contains(name) : nullptr;
-  return member != nullptr ? *member : boost::json::value();
-}
-
 boost::json::value token_claim(std::string_view token, std::string_view name) {
   const std::vector<std::string_view> parts = split(token, '.');
-  return parse_json_member(parts.size() == 3 ? from_base64url(parts[1]).value_or("") : "", name);
+  return parse_json_object_or_empty(parts.size() == 3 ? from_base64url(parts[1]).value_or("") : "")[name];
 }
 
 bool is_same_server(std::string_view left, std::string_view right) {
@@ -70,7 +63,7 @@ class GitHubTokenCache {
   Result<std::string> fetch() REQUIRES(mutex_) {
     TRY(const http::ClientResponse response,
         runner_.send({.target = target_, .headers = {{"User-Agent", "config-center"}}}));
-    const boost::json::value token = parse_json_member(response.body, "value");
+    const boost::json::value token = parse_json_object_or_empty(response.body)["value"];
     if (response.status == 200 && token.is_string()) return std::string(token.get_string());
     const bool is_transient = response.status == 429 || response.status >= 500;
     return fail(is_transient ? Code::unavailable : Code::invalid_argument,

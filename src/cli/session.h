@@ -17,6 +17,7 @@
 #include "base/result.h"
 #include "base/text/table.h"
 #include "cli/credential_store.h"
+#include "cli/structured_output.h"
 #include "cli/table_output.h"
 #include "contract/common.h"
 #include "model/page.h"
@@ -206,6 +207,13 @@ class Session {
     if (dry_run) return validate_and_print_dry_run(operation, request, dry_run_message);
     TRY(const auto response, call(operation, request));
     return print(response.json, success_message);
+  }
+
+  // Prints a resource with all its members, as YAML unless JSON is requested.
+  template <class Request, class Response>
+  Result<> show(const contract::Operation<Request, Response>& operation, const std::type_identity_t<Request>& request) {
+    TRY(const auto response, call(operation, request));
+    return print(response.json, [&] { return to_yaml(response.json); });
   }
 
   // Prints the result of list_all(). `to_row` converts an item to a table row, typically with make_row().

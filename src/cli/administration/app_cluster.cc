@@ -48,13 +48,6 @@ Result<bool> app_cluster_exists(Session& session, const AppClusterOptions& optio
   return std::ranges::find(clusters, options.name, &ConfigCluster::name) != clusters.end();
 }
 
-Result<> require_app_cluster(Session& session, const AppClusterOptions& options) {
-  TRY(const bool exists, app_cluster_exists(session, options));
-  if (exists) return {};
-  return fail(Code::not_found, tr("cluster {} not found; to list the clusters: config-center app cluster list {}/{}",
-                                  app_cluster_path(options), options.environment, options.application));
-}
-
 Result<> create_app_cluster(Session& session, const AppClusterOptions& options) {
   TRY(const bool exists, app_cluster_exists(session, options));
   if (exists) {
@@ -68,7 +61,11 @@ Result<> create_app_cluster(Session& session, const AppClusterOptions& options) 
 }
 
 Result<> set_cluster(Session& session, const AppClusterOptions& options) {
-  TRYV(require_app_cluster(session, options));
+  TRY(const bool exists, app_cluster_exists(session, options));
+  if (!exists) {
+    return fail(Code::not_found, tr("cluster {} not found; to list the clusters: config-center app cluster list {}/{}",
+                                    app_cluster_path(options), options.environment, options.application));
+  }
   return put_app_cluster(session, options, tr("would change the cluster {}", app_cluster_path(options)),
                          tr("changed the cluster {}\n", app_cluster_path(options)));
 }

@@ -71,11 +71,6 @@ Result<> list_environments(Session& session) {
       tr("no environments; to add one: config-center env add NAME"));
 }
 
-Result<> show_environment(Session& session, const std::string& name) {
-  TRY(const auto item, session.call(contract::kReadEnvironment, {name}));
-  return session.print(item.json, [&] { return to_yaml(item.json); });
-}
-
 std::string format_environment_copy(const contract::CopyEnvironmentResponse& copy, const std::string& from) {
   std::string text;
   for (const std::string& address : copy.configs)
@@ -187,7 +182,8 @@ void add_env_command(CLI::App& root, Session& session) {
 
   command = add_named_command("show", "Show one environment");
   command->footer(format_examples({"config-center env show prod"}));
-  set_handler(*command, session, [&session, options] { return show_environment(session, options->change.name); });
+  set_handler(*command, session,
+              [&session, options] { return session.show(contract::kReadEnvironment, {options->change.name}); });
 
   command = add_named_command("add", "Add an environment");
   command->add_option("--from", options->copy_from, "Copy all published configs of this environment")->type_name("ENV");

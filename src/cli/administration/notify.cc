@@ -89,11 +89,6 @@ Result<> list_subscriptions(Session& session, const NotifyOptions& options) {
   });
 }
 
-Result<> show_subscription(Session& session, const NotifyOptions& options) {
-  TRY(const auto item, session.call(contract::kReadSubscription, {options.name}));
-  return session.print(item.json, [&] { return to_yaml(item.json); });
-}
-
 std::string format_saved_subscription(const contract::PutSubscriptionResponse& item, bool is_new) {
   const std::string name = item.name, scope = format_subscription_scope(item), events = format_events(item);
   std::string out = is_new ? tr("added the subscription {}: {}, {}\n", name, scope, events)
@@ -236,7 +231,8 @@ void add_notify_command(CLI::App& root, Session& session) {
 
   command = add_named_command("show", "Show one subscription");
   command->footer(format_examples({"config-center notify show shop-team"}));
-  set_handler(*command, session, [&session, options] { return show_subscription(session, *options); });
+  set_handler(*command, session,
+              [&session, options] { return session.show(contract::kReadSubscription, {options->name}); });
 
   command = add_named_command("add", "Add a subscription");
   command->add_option("--environment", options->environment, "Only in this environment")->type_name("ENV");

@@ -54,11 +54,6 @@ Result<> list_teams(Session& session, const TeamOptions& options) {
       tr("no teams; to add one: config-center team add NAME"));
 }
 
-Result<> show_team(Session& session, const TeamOptions& options) {
-  TRY(const auto team, session.call(contract::kReadTeam, {options.name}));
-  return session.print(team.json, [&] { return to_yaml(team.json); });
-}
-
 Result<> create_team(Session& session, const TeamOptions& options) {
   const std::string& name = options.name;
   TRY(const auto existing, session.call_ignoring_not_found(contract::kReadTeam, {name}));
@@ -226,7 +221,7 @@ void add_team_command(CLI::App& root, Session& session) {
 
   command = add_named_command("show", "Show one team");
   command->footer(format_examples({"config-center team show sales"}));
-  set_handler(*command, session, [&session, options] { return show_team(session, *options); });
+  set_handler(*command, session, [&session, options] { return session.show(contract::kReadTeam, {options->name}); });
 
   command = add_named_command("add", "Add a team");
   command->add_option("--description", options->description, "Description of the team")->type_name("TEXT");

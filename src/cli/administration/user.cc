@@ -58,11 +58,6 @@ Result<> list_users(Session& session, const UserOptions& options) {
   });
 }
 
-Result<> show_user(Session& session, const UserOptions& options) {
-  TRY(const auto user, session.call(contract::kReadUser, {options.name}));
-  return session.print(user.json, [&] { return to_yaml(user.json); });
-}
-
 Result<> create_user(Session& session, const UserOptions& options) {
   TRY(const auto existing, session.call_ignoring_not_found(contract::kReadUser, {options.name}));
   if (existing) return fail(Code::already_exists, tr("the user \"{}\" already exists", options.name));
@@ -187,7 +182,7 @@ void add_user_command(CLI::App& root, Session& session) {
 
   command = add_named_command("show", "Show one user");
   command->footer(format_examples({"config-center user show lilei"}));
-  set_handler(*command, session, [&session, options] { return show_user(session, *options); });
+  set_handler(*command, session, [&session, options] { return session.show(contract::kReadUser, {options->name}); });
 
   command = add_named_command("add", "Add a user, who has no permissions until you grant a role");
   command->add_option("--display-name", options->display_name, "Display name")->type_name("TEXT");
