@@ -3,7 +3,6 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/completion_engine.h"

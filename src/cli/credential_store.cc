@@ -3,8 +3,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <algorithm>
-
 #include <boost/json.hpp>
 #include <fmt/format.h>
 #include <pwd.h>

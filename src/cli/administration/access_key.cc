@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/administration/application_name_formatter.h"
 #include "cli/administration/dependents_output.h"

@@ -1,6 +1,4 @@
-#include <cstdint>
 #include <cstdio>
-#include <optional>
 #include <utility>
 
 #include <CLI/CLI.hpp>
@@ -15,7 +13,6 @@
 #include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/session.h"
-#include "cli/structured_output.h"
 #include "contract/scopes/environments.h"
 #include "model/environment_colors.h"
 

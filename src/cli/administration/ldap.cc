@@ -12,7 +12,6 @@
 #include "cli/commands.h"
 #include "cli/i18n.h"
 #include "cli/session.h"
-#include "cli/table_output.h"
 
 namespace cc::cli {
 namespace {

@@ -1,6 +1,5 @@
 #include <algorithm>
 #include <string>
-#include <utility>
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>

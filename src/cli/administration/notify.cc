@@ -13,7 +13,6 @@
 #include "cli/name_validation.h"
 #include "cli/option_validators.h"
 #include "cli/session.h"
-#include "cli/structured_output.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "contract/subscriptions/subscriptions.h"

@@ -16,7 +16,6 @@
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
 #include "cli/session.h"
-#include "cli/structured_output.h"
 #include "cli/table_output.h"
 #include "contract/identity/teams.h"
 

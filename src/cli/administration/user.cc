@@ -12,7 +12,6 @@
 #include "cli/name_validation.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
-#include "cli/structured_output.h"
 #include "cli/table_output.h"
 #include "contract/identity/login.h"
 #include "contract/identity/users.h"

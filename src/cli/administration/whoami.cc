@@ -1,6 +1,5 @@
 #include <CLI/CLI.hpp>
 
-#include "base/text/text.h"
 #include "cli/administration/application_name_formatter.h"
 #include "cli/administration/grants_output.h"
 #include "cli/commands.h"

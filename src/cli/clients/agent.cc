@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include "base/log.h"
-#include "base/text/text.h"
 #include "cli/clients/agent_options.h"
 #include "cli/commands.h"
 #include "cli/deferred_signals.h"

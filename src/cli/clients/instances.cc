@@ -8,10 +8,8 @@
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
 #include "base/text/table.h"
-#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/i18n.h"

@@ -12,7 +12,6 @@
 #include "cli/configs/time_option.h"
 #include "cli/i18n.h"
 #include "cli/session.h"
-#include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "contract/configs/compare.h"
 #include "documents/diff/abbreviate_values.h"

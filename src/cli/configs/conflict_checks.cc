@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/text/text.h"
 #include "cli/changes/change_format.h"
 #include "cli/i18n.h"
 #include "cli/table_output.h"

@@ -4,7 +4,6 @@
 
 #include "base/errors.h"
 #include "cli/i18n.h"
-#include "cli/terminal.h"
 #include "contract/changes/changes.h"
 #include "contract/configs/check.h"
 #include "documents/formats/errors.h"

@@ -9,7 +9,6 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/changes/change_option.h"
 #include "cli/commands.h"

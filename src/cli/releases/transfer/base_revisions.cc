@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/releases/transfer/directory_manifest.h"
 #include "cli/releases/transfer/import_request.h"

@@ -11,7 +11,6 @@
 #include "base/crypto/crypto.h"
 #include "cli/credential_store.h"
 #include "cli/i18n.h"
-#include "cli/terminal.h"
 
 namespace cc::cli {
 namespace {

@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include "base/text/table.h"
-#include "base/text/text.h"
 #include "base/zip.h"
 #include "cli/address.h"
 #include "cli/commands.h"

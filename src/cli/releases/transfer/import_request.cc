@@ -18,7 +18,6 @@
 #include "cli/configs/git_source.h"
 #include "cli/i18n.h"
 #include "cli/releases/transfer/base_revisions.h"
-#include "cli/releases/transfer/directory_manifest.h"
 #include "cli/terminal.h"
 
 namespace cc::cli {

@@ -4,7 +4,6 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/text/text.h"
 #include "cli/commands.h"
 #include "cli/i18n.h"
 #include "cli/servers/backup/backup_argument.h"

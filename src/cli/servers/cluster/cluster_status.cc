@@ -1,13 +1,11 @@
 #include <algorithm>
 #include <chrono>
-#include <cstdint>
 #include <optional>
 #include <thread>
 #include <tuple>
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
 #include "base/text/text.h"
 #include "cli/commands.h"

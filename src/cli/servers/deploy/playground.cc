@@ -3,13 +3,11 @@
 
 #include <chrono>
 #include <cstdio>
-#include <optional>
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/text/text.h"
 #include "cli/commands.h"
 #include "cli/deferred_signals.h"
 #include "cli/i18n.h"
