@@ -304,12 +304,10 @@ Result<> show_backup_schedule(Session& session, const BackupOptions& options) {
     runs.emplace_back(format_timestamp(next_at));
     text += fmt::format("  {}\n", format_display_time(next_at));
   }
-  return session.print(
-      {{"cron", settings.backup.cron}, {"enabled", settings.backup.enabled}, {"next", runs}},
-      fmt::format(
-          "{}{}\n{}", settings.backup.cron,
-          settings.backup.enabled ? "" : tr(" (scheduled backups are disabled: backup.schedule.enabled is false)"),
-          text));
+  const std::string note =
+      settings.backup.enabled ? "" : tr(" (scheduled backups are disabled: backup.schedule.enabled is false)");
+  return session.print({{"cron", settings.backup.cron}, {"enabled", settings.backup.enabled}, {"next", runs}},
+                       settings.backup.cron + note + "\n" + text);
 }
 
 // In the format of `export`, so that `apply` can read it. Without revisions, so that the import replaces newer
