@@ -23,73 +23,37 @@ namespace {
 // One user can act as several owners: with a login, with the keys of an application, and without a login.
 constexpr std::size_t kReservedReadThreads = 4;
 
-std::size_t pool_size(WorkKind kind) {
-  // Half of the cores stay free for the I/O threads while one owner is busy.
-  static const std::size_t kReadThreads = std::max(default_thread_count() / 2, 2u) - 1 + kReservedReadThreads;
-  switch (kind) {
-    case WorkKind::sql_query:
-      return WorkerPools::kQueryThreads;
-    case WorkKind::scan:
-      return WorkerPools::kScanThreads;
-    case WorkKind::password_hash:
-      return WorkerPools::kPasswordHashThreads;
-    case WorkKind::archive_query:
-      return WorkerPools::kArchiveQueryThreads;
-    case WorkKind::ldap:
-      return WorkerPools::kLdapThreads;
-    case WorkKind::fan_out:
-      return 4;
-    case WorkKind::config_read:
-      return kReadThreads;
-    case WorkKind::urgent:
-      return 6;
-    case WorkKind::urgent_preview:
-      return 3;
-    case WorkKind::parse:
-    case WorkKind::sso:
-    case WorkKind::outbound_request:
-    case WorkKind::validate:
-      break;
-  }
-  return 2;
-}
+struct PoolSpec {
+  std::string_view thread_name;
+  std::size_t thread_count;
+};
 
-std::string_view pool_thread_name(WorkKind kind) {
-  switch (kind) {
-    case WorkKind::sql_query:
-      return "cc-sql-query";
-    case WorkKind::scan:
-      return "cc-scan";
-    case WorkKind::parse:
-      return "cc-parse";
-    case WorkKind::password_hash:
-      return "cc-password";
-    case WorkKind::archive_query:
-      return "cc-archive-sql";
-    case WorkKind::sso:
-      return "cc-sso";
-    case WorkKind::outbound_request:
-      return "cc-outbound";
-    case WorkKind::fan_out:
-      return "cc-fan-out";
-    case WorkKind::validate:
-      return "cc-validate";
-    case WorkKind::config_read:
-      return "cc-config-read";
-    case WorkKind::ldap:
-      return "cc-ldap";
-    case WorkKind::urgent:
-      return "cc-urgent";
-    case WorkKind::urgent_preview:
-      return "cc-urgent-dry";
-  }
-  std::unreachable();
+const PoolSpec& pool_spec(WorkKind kind) {
+  // In the order of WorkKind.
+  static const PoolSpec kPools[] = {
+      {"cc-sql-query", WorkerPools::kQueryThreads},
+      {"cc-scan", WorkerPools::kScanThreads},
+      {"cc-parse", 2},
+      {"cc-password", WorkerPools::kPasswordHashThreads},
+      {"cc-archive-sql", WorkerPools::kArchiveQueryThreads},
+      {"cc-sso", 2},
+      {"cc-outbound", 2},
+      {"cc-fan-out", 4},
+      {"cc-validate", 2},
+      // Half of the cores stay free for the I/O threads while one owner is busy.
+      {"cc-config-read", std::max(default_thread_count() / 2, 2u) - 1 + kReservedReadThreads},
+      {"cc-ldap", WorkerPools::kLdapThreads},
+      {"cc-urgent", 6},
+      {"cc-urgent-dry", 3},
+  };
+  static_assert(std::size(kPools) == kWorkKindCount);
+  return kPools[static_cast<std::size_t>(kind)];
 }
 
 std::size_t max_threads_per_owner(WorkKind kind) {
   // A team has several owners, so two must not be enough to occupy these pools.
-  if (kind == WorkKind::urgent || kind == WorkKind::urgent_preview) return pool_size(kind) / 3;
-  return pool_size(kind) - (kind == WorkKind::config_read ? kReservedReadThreads : 1);
+  if (kind == WorkKind::urgent || kind == WorkKind::urgent_preview) return pool_spec(kind).thread_count / 3;
+  return pool_spec(kind).thread_count - (kind == WorkKind::config_read ? kReservedReadThreads : 1);
 }
 
 bool is_cpu_bound(WorkKind kind) {
@@ -126,15 +90,15 @@ struct WorkerPools::Job {
 std::size_t WorkerPools::thread_count() {
   std::size_t count = 0;
   for (std::size_t i = 0; i < kWorkKindCount; ++i)
-    count += pool_size(static_cast<WorkKind>(i));
+    count += pool_spec(static_cast<WorkKind>(i)).thread_count;
   return count;
 }
 
 WorkerPools::WorkerPools() {
   for (std::size_t i = 0; i < kWorkKindCount; ++i) {
-    const auto kind = static_cast<WorkKind>(i);
-    pools_[i] = std::make_unique<asio::thread_pool>(pool_size(kind));
-    set_pool_thread_names(*pools_[i], pool_size(kind), pool_thread_name(kind));
+    const PoolSpec& spec = pool_spec(static_cast<WorkKind>(i));
+    pools_[i] = std::make_unique<asio::thread_pool>(spec.thread_count);
+    set_pool_thread_names(*pools_[i], spec.thread_count, spec.thread_name);
   }
 }
 
