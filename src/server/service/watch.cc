@@ -50,16 +50,9 @@ Watch::Watch(ServiceContext& services, SessionPtr session, InstanceIdentity inst
       session_(std::move(session)),
       instance_(std::move(instance)),
       watch_keys_(std::move(watch_keys)),
-      timer_(services.io.get_executor()),
-      wake_([this] { timer_.cancel(); }),
       wait_guard_(std::move(wait_guard)) {
   if (const auto& caller = session_->resolve_caller(services_.user_directory, services_.clock.wall_time()); caller)
     caller_ = *caller;
-  session_->add_change_listener(wake_);
-}
-
-Watch::~Watch() {
-  session_->remove_change_listener(wake_);
 }
 
 bool Watch::reserve_memory() {
@@ -137,7 +130,7 @@ bool Watch::register_wait(SteadyTime deadline) {
   const SteadyTime now = services_.clock.now();
   if (now >= deadline || !reserve_memory()) return false;
   timer_.expires_after(clamp_to_credential_expiry(*caller_, services_.clock.wall_time(), deadline - now));
-  services_.view.add_change_waiter(waiter_, watch_keys_, wake_, instance_);
+  services_.view.add_change_waiter(waiter_, watch_keys_, listener_.wake(), instance_);
   return true;
 }
 
@@ -160,17 +153,7 @@ void Watch::advance_to(Revision revision) {
 }
 
 RevisionWatch::RevisionWatch(ServiceContext& services, SessionPtr session, Revision after_revision)
-    : services_(services),
-      session_(std::move(session)),
-      after_revision_(after_revision),
-      timer_(services.io.get_executor()),
-      wake_([this] { timer_.cancel(); }) {
-  session_->add_change_listener(wake_);
-}
-
-RevisionWatch::~RevisionWatch() {
-  session_->remove_change_listener(wake_);
-}
+    : services_(services), session_(std::move(session)), after_revision_(after_revision) {}
 
 bool RevisionWatch::arm_if_unchanged(SteadyTime deadline) {
   const Timestamp wall = services_.clock.wall_time();
@@ -180,7 +163,7 @@ bool RevisionWatch::arm_if_unchanged(SteadyTime deadline) {
   timer_.expires_after(clamp_to_credential_expiry(**caller, wall, deadline - now));
   // Avoids an overflow.
   if (!waiter_.is_waiting())
-    services_.view.add_revision_waiter(waiter_, std::max(after_revision_ + 1, after_revision_), wake_);
+    services_.view.add_revision_waiter(waiter_, std::max(after_revision_ + 1, after_revision_), listener_.wake());
   return true;
 }
 

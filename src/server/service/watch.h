@@ -46,9 +46,6 @@ class Watch {
   // wait records that the client aborted `wait_guard`.
   Watch(ServiceContext& services, SessionPtr session, InstanceIdentity instance, std::vector<view::WatchKey> watch_keys,
         InstanceWaitGuard wait_guard);
-  ~Watch();
-  Watch(const Watch&) = delete;
-  Watch& operator=(const Watch&) = delete;
 
   // Returns when a wait that starts now must end with "no change": at `requested`, or earlier if
   // InstanceWaitGuard::max_wait_duration() requires it.
@@ -93,8 +90,8 @@ class Watch {
   std::vector<view::WatchKey> watch_keys_;
   WatchMemoryBudget::Reservation memory_reservation_{services_.watch_memory};  // held while waiting
   view::Waiter waiter_;
-  WatchTimer timer_;
-  std::function<void()> wake_;
+  WatchTimer timer_{services_.io.get_executor()};
+  SessionListener listener_{*session_, [this] { timer_.cancel(); }};
   std::optional<Error> error_;
   InstanceWaitGuard wait_guard_;
 };
@@ -103,9 +100,6 @@ class Watch {
 class RevisionWatch {
  public:
   RevisionWatch(ServiceContext& services, SessionPtr session, Revision after_revision);
-  ~RevisionWatch();
-  RevisionWatch(const RevisionWatch&) = delete;
-  RevisionWatch& operator=(const RevisionWatch&) = delete;
 
   // Like Watch::arm_if_unchanged(). Returns false if this I/O thread has a revision newer than `after_revision`, the
   // deadline has passed, the node is stopping, or the session has ended.
@@ -120,8 +114,8 @@ class RevisionWatch {
   SessionPtr session_;
   const Revision after_revision_;
   view::Waiter waiter_;
-  WatchTimer timer_;
-  std::function<void()> wake_;
+  WatchTimer timer_{services_.io.get_executor()};
+  SessionListener listener_{*session_, [this] { timer_.cancel(); }};
 };
 
 }  // namespace cc::service

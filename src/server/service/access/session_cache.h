@@ -43,15 +43,11 @@ class Session {
     return {};
   }
 
-  // Registers a callback that runs when the session ends, its permissions change, or the node stops. `listener` must
-  // stay alive until remove_change_listener(). It runs during an iteration over the waiters, so it must post any work
-  // that adds or destroys one.
-  void add_change_listener(const std::function<void()>& listener) { change_listeners_.insert(&listener); }
-  void remove_change_listener(const std::function<void()>& listener) { change_listeners_.erase(&listener); }
   std::size_t change_listener_count() const { return change_listeners_.size(); }
 
  private:
   friend class SessionCache;
+  friend class SessionListener;
   void set_rate_limiters(RateLimiterRegistry& limiters);
   Result<identity::CallerPtr> find_caller(const identity::UserDirectory& directory, Timestamp now);
   void wake_waiters() const;
@@ -69,6 +65,24 @@ class Session {
   Timestamp next_record_at_{};                  // when to record the next use of the access keys
 };
 using SessionPtr = std::shared_ptr<Session>;
+
+// While it exists, calls `wake` when the session ends, its permissions change, or the node stops. That happens during
+// an iteration over the listeners, so `wake` must post any work that adds or destroys one. `session` must outlive it.
+class SessionListener {
+ public:
+  SessionListener(Session& session, std::function<void()> wake) : session_(session), wake_(std::move(wake)) {
+    session_.change_listeners_.insert(&wake_);
+  }
+  SessionListener(const SessionListener&) = delete;
+  SessionListener& operator=(const SessionListener&) = delete;
+  ~SessionListener() { session_.change_listeners_.erase(&wake_); }
+
+  const std::function<void()>& wake() const { return wake_; }
+
+ private:
+  Session& session_;
+  const std::function<void()> wake_;
+};
 
 // Returns `timeout`, or the time until the caller's credential expires if that is shorter.
 SteadyTime::duration clamp_to_credential_expiry(const identity::Caller& caller, Timestamp now,

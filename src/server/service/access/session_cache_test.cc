@@ -107,13 +107,12 @@ TEST(Sessions, KeepOnlyUsedOnesBeyondTheLimit) {
 // A waiting task in a session; counts how often it was woken.
 class SessionWaiter {
  public:
-  explicit SessionWaiter(SessionPtr session) : session_(std::move(session)) { session_->add_change_listener(wake_); }
-  ~SessionWaiter() { session_->remove_change_listener(wake_); }
+  explicit SessionWaiter(SessionPtr session) : session_(std::move(session)) {}
   int woken = 0;
 
  private:
   SessionPtr session_;
-  std::function<void()> wake_ = [this] { ++woken; };
+  SessionListener listener_{*session_, [this] { ++woken; }};
 };
 
 TEST(Sessions, WakeWaitingRequestsOnlyForChangesOfTheirOwnPermissions) {

@@ -23,28 +23,11 @@ constexpr std::chrono::milliseconds kClientRevisionTimeout{500}, kStaleClientRev
 // if the log thread hangs.
 constexpr long kMaxBarriers = 16'384;
 
-// Registers a wait with the session, which wakes it when the node stops.
-class ScopedSessionWaiter {
- public:
-  ScopedSessionWaiter(SessionPtr session, std::function<void()> wake)
-      : session_(std::move(session)), wake_(std::move(wake)) {
-    session_->add_change_listener(wake_);
-  }
-  ScopedSessionWaiter(const ScopedSessionWaiter&) = delete;
-  ScopedSessionWaiter& operator=(const ScopedSessionWaiter&) = delete;
-  ~ScopedSessionWaiter() { session_->remove_change_listener(wake_); }
-  const std::function<void()>& wake() const { return wake_; }
-
- private:
-  SessionPtr session_;
-  std::function<void()> wake_;
-};
-
 Task<Result<>> await_revision(ServiceContext& services, SessionPtr session, SteadyTime deadline, Revision target) {
   const SteadyTime start = services.clock.now();
   const SteadyTime wait_deadline = std::min<SteadyTime>(deadline, start + kCatchUpTimeout);
   asio::steady_timer timer(services.io);
-  const ScopedSessionWaiter session_waiter(std::move(session), [&timer] { timer.cancel(); });
+  const SessionListener listener(*session, [&timer] { timer.cancel(); });
   view::Waiter waiter;
   while (services.view.revision() < target) {
     if (services.stopping) co_return fail(errors::NodeStoppingUseAnother{});
@@ -58,7 +41,7 @@ Task<Result<>> await_revision(ServiceContext& services, SessionPtr session, Stea
                      boost::json::serialize(boost::json::object{{"revision", current}, {"retry_after_seconds", 1}}));
     }
     timer.expires_after(wait_deadline - now);
-    if (!waiter.is_waiting()) services.view.add_revision_waiter(waiter, target, session_waiter.wake());
+    if (!waiter.is_waiting()) services.view.add_revision_waiter(waiter, target, listener.wake());
     co_await timer.async_wait(asio::as_tuple(asio::deferred));
   }
   co_return Result<>{};
