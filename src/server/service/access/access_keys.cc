@@ -90,9 +90,9 @@ Result<> validate_key_request(const contract::CreateAccessKeyRequest& request, R
     return fail(errors::AccessKeyTooManyApplications{.limit = kMaxKeyApplications});
   }
   for (const std::string& application : request.applications)
-    TRYV(validate_new_name(application, "application", limits.max_name_bytes));
-  if (!request.environment.empty()) TRYV(validate_new_name(request.environment, "environment", limits.max_name_bytes));
-  if (!request.team.empty()) TRYV(validate_name(request.team, "team", limits.max_name_bytes));
+    TRYV(validate_new_name(application, "application"));
+  if (!request.environment.empty()) TRYV(validate_new_name(request.environment, "environment"));
+  if (!request.team.empty()) TRYV(validate_name(request.team, "team"));
   if (!request.name.empty()) TRYV(validate_new_name(request.name, "name of the access key", kMaxAccessKeyName));
   TRYV(validate_text_field(limits, request.description, "description"));
   if (request.allowed_ips.size() > kMaxAddresses)

@@ -38,7 +38,7 @@ Result<const User*> admit_ldap_user(const ServiceContext& services, const ldap::
   }
   if (services.user_directory->find_user(person.name) != nullptr)
     return fail(errors::LdapUserNameTaken{.name = person.name});
-  TRYV(validate_new_user_name(person.name, services.user_directory->users(), services.limits));
+  TRYV(validate_new_user_name(person.name, services.user_directory->users()));
   return nullptr;
 }
 

@@ -42,7 +42,7 @@ Task<Result<>> create_sso_user(ServiceContext& services, const RequestContext& c
   if (services.user_directory->find_user(identity.username) != nullptr) {
     co_return fail(errors::SsoUserNameTaken{.name = identity.username});
   }
-  CO_TRYV(validate_new_user_name(identity.username, services.user_directory->users(), services.limits));
+  CO_TRYV(validate_new_user_name(identity.username, services.user_directory->users()));
   log::Command command;
   log::PutUser& payload = *command.mutable_put_user();
   payload.set_name(identity.username);

@@ -134,7 +134,7 @@ bool extends_own_team(const identity::UserDirectory& directory, const identity::
 
 Result<> validate_team_member(const SizeLimits& limits, const contract::TeamMemberRequest& change) {
   if (change.user.empty() == change.group.empty()) return fail(errors::TeamMemberUserOrGroup{});
-  if (change.group.empty()) return validate_user_name(change.user, limits);
+  if (change.group.empty()) return validate_user_name(change.user);
   // Group names come from other systems, and can contain slashes and spaces.
   TRYV(validate_text_field(limits, change.group, "group"));
   return validate_display_text(change.group, "group");
@@ -195,7 +195,7 @@ Task<Result<CommitResult>> put_team(ServiceContext& services, const RequestConte
   const std::string& name = request.team.name;
   // Roles for the applications of a team end with it. So only an administrator of all users passes for a new one.
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_users, AuditAction::team_put, name, name));
-  CO_TRYV(validate_new_name(name, "team", services.limits.max_name_bytes));
+  CO_TRYV(validate_new_name(name, "team"));
   if (request.description) CO_TRYV(validate_text_field(services.limits, *request.description, "description"));
   log::Command command;
   log::PutTeam& payload = *command.mutable_put_team();
@@ -206,7 +206,7 @@ Task<Result<CommitResult>> put_team(ServiceContext& services, const RequestConte
 
 Task<Result<CommitResult>> delete_team(ServiceContext& services, const RequestContext& ctx, std::string name) {
   CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::team_delete, name));
-  CO_TRYV(validate_name(name, "team", services.limits.max_name_bytes));
+  CO_TRYV(validate_name(name, "team"));
   log::Command command;
   command.mutable_delete_team()->set_name(name);
   co_return co_await commit_command(services, ctx, std::move(command));
@@ -217,7 +217,7 @@ Task<Result<CommitResult>> add_or_remove_team_member(ServiceContext& services, c
   const std::string& name = request.team.name;
   const AuditAction action = remove ? AuditAction::team_remove_member : AuditAction::team_add_member;
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_users, action, name, name));
-  CO_TRYV(validate_name(name, "team", services.limits.max_name_bytes));
+  CO_TRYV(validate_name(name, "team"));
   CO_TRYV(validate_team_member(services.limits, request));
   if (!remove && promotes_user(*services.user_directory, request))
     CO_TRYV(authorize_grantee(services, ctx, action, name, request.user));
@@ -253,8 +253,8 @@ Task<Result<CommitResult>> add_or_revoke_team_grant(ServiceContext& services, co
   if (!revoke) CO_TRYV(authorize_grant(services, ctx, action, name, request.grant));
   if (!revoke && extends_own_team(*services.user_directory, *ctx.caller, name, scope))
     CO_TRYV(authorize_grantee(services, ctx, action, name, ctx.caller->name));
-  CO_TRYV(validate_name(name, "team", services.limits.max_name_bytes));
-  CO_TRYV(validate_grant(services, request.grant, revoke));
+  CO_TRYV(validate_name(name, "team"));
+  CO_TRYV(validate_grant(request.grant, revoke));
   log::Command command;
   log::ChangeTeamGrant& payload = *command.mutable_change_team_grant();
   payload.set_team(name);
@@ -269,8 +269,8 @@ Task<Result<CommitResult>> put_team_rules(ServiceContext& services, const Reques
   const std::string& name = request.team.name;
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_environments, AuditAction::team_rules, name, name,
                              request.environment));
-  CO_TRYV(validate_name(name, "team", services.limits.max_name_bytes));
-  CO_TRYV(validate_name(request.environment, "environment", services.limits.max_name_bytes));
+  CO_TRYV(validate_name(name, "team"));
+  CO_TRYV(validate_name(request.environment, "environment"));
   EnvironmentUpdate rules{.name = request.environment,
                           .approvals = request.approvals,
                           .freezes = std::move(request.freezes),

@@ -27,16 +27,16 @@ bool looks_reserved(std::string_view name) {
 
 }  // namespace
 
-Result<> validate_user_name(const std::string& name, const SizeLimits& limits) {
-  TRYV(validate_name(name, "user name", limits.max_name_bytes));
+Result<> validate_user_name(const std::string& name) {
+  TRYV(validate_name(name, "user name"));
   const bool is_reserved = name.starts_with(kReservedUserPrefix) ||
                            std::ranges::find(kReservedUserNames, std::string_view(name)) != kReservedUserNames.end();
   if (!is_reserved) return {};
   return fail(errors::UserNameReserved{.name = name});
 }
 
-Result<> validate_new_user_name(const std::string& name, const identity::Users& users, const SizeLimits& limits) {
-  TRYV(validate_user_name(name, limits));
+Result<> validate_new_user_name(const std::string& name, const identity::Users& users) {
+  TRYV(validate_user_name(name));
   TRYV(validate_nfc(name, "user name"));
   if (looks_reserved(name)) {
     return fail(errors::UserNameResemblesReserved{.name = name});

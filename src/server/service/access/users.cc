@@ -77,9 +77,8 @@ Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestConte
   const User* existing = services.user_directory->find_user(request.name);
   const AuditAction action = existing != nullptr ? AuditAction::user_update : AuditAction::user_create;
   CO_TRYV(authorize(services, ctx, Permission::manage_users, action, request.name));
-  CO_TRYV(validate_user_name(request.name, services.limits));
-  if (existing == nullptr)
-    CO_TRYV(validate_new_user_name(request.name, services.user_directory->users(), services.limits));
+  CO_TRYV(validate_user_name(request.name));
+  if (existing == nullptr) CO_TRYV(validate_new_user_name(request.name, services.user_directory->users()));
   if (request.display_name) CO_TRYV(validate_text_field(services.limits, *request.display_name, "display name"));
   if (request.display_name) CO_TRYV(validate_display_text(*request.display_name, "display name"));
   if (request.password && !services.allow_local_passwords) co_return fail(errors::LocalPasswordsOff{});
@@ -111,7 +110,7 @@ Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestConte
 
 Task<Result<CommitResult>> unlock_user(ServiceContext& services, const RequestContext& ctx, std::string name) {
   CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::user_unlock, name));
-  CO_TRYV(validate_user_name(name, services.limits));
+  CO_TRYV(validate_user_name(name));
   log::Command command;
   command.mutable_record_audit()->set_unlocked_user(name);
   co_return co_await commit_command(services, ctx, std::move(command));
@@ -119,7 +118,7 @@ Task<Result<CommitResult>> unlock_user(ServiceContext& services, const RequestCo
 
 Task<Result<CommitResult>> delete_user(ServiceContext& services, const RequestContext& ctx, std::string name) {
   CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::user_delete, name));
-  CO_TRYV(validate_user_name(name, services.limits));
+  CO_TRYV(validate_user_name(name));
   log::Command command;
   command.mutable_delete_user()->set_name(name);
   co_return co_await commit_command(services, ctx, std::move(command));
@@ -140,13 +139,12 @@ Result<> authorize_grantee(ServiceContext& services, const RequestContext& ctx, 
   return deny(services, ctx, action, audit_target, errors::GrantToSelf{});
 }
 
-Result<> validate_grant(const ServiceContext& services, const Grant& grant, bool is_revocation) {
+Result<> validate_grant(const Grant& grant, bool is_revocation) {
   const AccessScope& scope = grant.scope;
   for (const auto& [name, label] : {std::pair(&scope.environment, "environment"),
                                     std::pair(&scope.application, "application"), std::pair(&scope.team, "team")}) {
     if (name->empty()) continue;
-    TRYV(is_revocation ? validate_name(*name, label, services.limits.max_name_bytes)
-                       : validate_new_name(*name, label, services.limits.max_name_bytes));
+    TRYV(is_revocation ? validate_name(*name, label) : validate_new_name(*name, label));
   }
   if (!scope.team.empty() && !scope.application.empty()) return fail(errors::GrantApplicationAndTeam{});
   return {};
@@ -160,8 +158,8 @@ Task<Result<CommitResult>> add_or_revoke_grant(ServiceContext& services, const R
     CO_TRYV(authorize_grant(services, ctx, AuditAction::grant_add, user, grant));
     CO_TRYV(authorize_grantee(services, ctx, AuditAction::grant_add, user, user));
   }
-  CO_TRYV(validate_user_name(user, services.limits));
-  CO_TRYV(validate_grant(services, grant, revoke));
+  CO_TRYV(validate_user_name(user));
+  CO_TRYV(validate_grant(grant, revoke));
   log::Command command;
   auto& payload = *command.mutable_change_grant();
   payload.set_user(user);

@@ -39,7 +39,7 @@ Result<> authorize_grant(ServiceContext& services, const RequestContext& ctx, Au
 Result<> authorize_grantee(ServiceContext& services, const RequestContext& ctx, AuditAction action,
                            std::string_view audit_target, std::string_view user);
 // Checks that the names in the grant's scope are valid and can be combined.
-Result<> validate_grant(const ServiceContext& services, const Grant& grant, bool is_revocation);
+Result<> validate_grant(const Grant& grant, bool is_revocation);
 Task<Result<CommitResult>> add_or_revoke_grant(ServiceContext& services, const RequestContext& ctx, std::string user,
                                                Grant grant, bool revoke);
 

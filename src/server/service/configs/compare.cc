@@ -271,7 +271,7 @@ Result<> check_scope_exists(const state::Queries& queries, const std::string& sc
 
 }  // namespace
 
-Result<> validate_scope_path(const std::string& scope, const SizeLimits& limits) {
+Result<> validate_scope_path(const std::string& scope) {
   if (is_config_path(scope)) {
     TRYV(ConfigAddress::parse(scope));
     return {};
@@ -279,7 +279,7 @@ Result<> validate_scope_path(const std::string& scope, const SizeLimits& limits)
   std::string_view rest = scope;
   for (const std::string_view label : {"environment", "application", "cluster"}) {
     const std::size_t slash = rest.find('/');
-    TRYV(validate_name(rest.substr(0, slash), label, limits.max_name_bytes));
+    TRYV(validate_name(rest.substr(0, slash), label));
     if (slash == std::string_view::npos) return {};
     rest.remove_prefix(slash + 1);
   }
@@ -311,7 +311,7 @@ Task<Result<CompareResponse>> compare_scopes(ServiceContext& services, const Req
                                              contract::CompareRequest request) {
   const CompareSide &left = request.left, &right = request.right;
   for (const CompareSide* scope : {&left, &right}) {
-    CO_TRYV(validate_scope_path(scope->scope, services.limits));
+    CO_TRYV(validate_scope_path(scope->scope));
     const std::string text = scope->scope + (is_config_path(scope->scope) ? "" : "/");
     const ConfigAddressParts parts = split_config_address(text);
     if (!ctx.caller->has_permission_anywhere(Permission::read, parts.environment, parts.application))

@@ -20,7 +20,7 @@ using contract::ConfigDiff;
 using contract::KeyDiff;
 
 // Fails with invalid_argument unless `scope` has the form environment[/application[/cluster[/name]]].
-Result<> validate_scope_path(const std::string& scope, const SizeLimits& limits);
+Result<> validate_scope_path(const std::string& scope);
 
 // Returns the rows of diff_keys(), with the values replaced by kSecretMask if `is_secret`. Returns nullopt for secret
 // XML or text, or if `deadline` passes.

@@ -347,9 +347,9 @@ Task<Result<ClientPropertySources>> select_merged_property_sources(ServiceContex
 Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services, RequestContext ctx,
                                                        const contract::ExplainKeyRequest& query,
                                                        PropertySourceSelector selector) {
-  CO_TRYV(validate_name(query.environment, "environment", services.limits.max_name_bytes));
-  CO_TRYV(validate_name(query.application, "application", services.limits.max_name_bytes));
-  CO_TRYV(validate_name(query.cluster, "cluster", services.limits.max_name_bytes));
+  CO_TRYV(validate_name(query.environment, "environment"));
+  CO_TRYV(validate_name(query.application, "application"));
+  CO_TRYV(validate_name(query.cluster, "cluster"));
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_read,
                     query.environment + "/" + query.application, query.environment, query.application));
   CO_TRY(IdentifiedInstance instance, co_await identify_instance(services, ctx, query));

@@ -676,7 +676,7 @@ Task<Result<RollbackPlan>> plan_rollback(ServiceContext& services, const Request
   if (target.scope.empty()) {
     CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::config_rollback));
   } else {
-    CO_TRYV(validate_scope_path(target.scope, services.limits));
+    CO_TRYV(validate_scope_path(target.scope));
     const std::string prefix = rollback_prefix(target);
     const ConfigAddressParts scope = split_config_address(prefix);
     CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_rollback, target.scope, scope.environment,

@@ -55,7 +55,7 @@ Task<Result<PutResult<EnvironmentKeyPatternsResponse>>> put_environment_key_patt
   CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::environment_keys_update,
                     application.empty() ? "*" : application, "", application));
   if (patterns) CO_TRYV(validate_key_patterns(*patterns));
-  if (!application.empty()) CO_TRYV(validate_name(application, "application", services.limits.max_name_bytes));
+  if (!application.empty()) CO_TRYV(validate_name(application, "application"));
   log::Command command;
   auto& payload = *command.mutable_put_environment_keys();
   payload.set_application(std::move(application));

@@ -223,8 +223,8 @@ Task<Result<>> open_promotion_changes(ServiceContext& services, RequestContext c
 
 Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const RequestContext& ctx,
                                              const PromotionRequest& request) {
-  CO_TRY(const PromotionScope from, parse_promotion_scope(request.from, services.limits));
-  CO_TRYV(validate_name(request.to, "environment", services.limits.max_name_bytes));
+  CO_TRY(const PromotionScope from, parse_promotion_scope(request.from));
+  CO_TRYV(validate_name(request.to, "environment"));
   const std::string target = replace_environment(request.to, from.prefix);
   const std::string& application = from.partial_address.application;
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_promote, from.prefix,

@@ -45,7 +45,7 @@ std::vector<view::PackedReleasePtr> list_published_configs(const ServiceContext&
   }
 }
 
-Result<PromotionScope> parse_promotion_scope(const std::string& scope, const SizeLimits& limits) {
+Result<PromotionScope> parse_promotion_scope(const std::string& scope) {
   PromotionScope parsed;
   const std::vector<std::string_view> parts = split(scope, '/');
   if (parts.size() >= 4) {
@@ -54,14 +54,14 @@ Result<PromotionScope> parse_promotion_scope(const std::string& scope, const Siz
     return parsed;
   }
   parsed.partial_address.environment = scope.substr(0, scope.find('/'));
-  TRYV(validate_name(parsed.partial_address.environment, "environment", limits.max_name_bytes));
+  TRYV(validate_name(parsed.partial_address.environment, "environment"));
   if (parts.size() >= 2) {
     parsed.partial_address.application = parts[1];
-    TRYV(validate_name(parts[1], "application", limits.max_name_bytes));
+    TRYV(validate_name(parts[1], "application"));
   }
   if (parts.size() == 3) {
     parsed.partial_address.cluster = parts[2];
-    TRYV(validate_name(parts[2], "cluster", limits.max_name_bytes));
+    TRYV(validate_name(parts[2], "cluster"));
   }
   parsed.prefix = scope + "/";
   return parsed;

@@ -37,7 +37,7 @@ struct PromotionScope {
   ConfigAddress partial_address;  // an empty application, cluster or name matches all
   std::string prefix;             // the common prefix of the addresses
 };
-Result<PromotionScope> parse_promotion_scope(const std::string& scope, const SizeLimits& limits);
+Result<PromotionScope> parse_promotion_scope(const std::string& scope);
 std::string replace_environment(const std::string& environment, std::string_view address);
 
 // Returns the published configs under `prefix`, sorted by address. Checks no permissions.

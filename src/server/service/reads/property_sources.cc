@@ -457,9 +457,9 @@ Result<> authorize_property_sources(ServiceContext& services, const RequestConte
   if (combinations > kMaxCombinations) {
     return fail(errors::MergeTooManyCombinations{.count = combinations, .limit = kMaxCombinations});
   }
-  TRYV(validate_name(request.environment, "environment", services.limits.max_name_bytes));
+  TRYV(validate_name(request.environment, "environment"));
   for (const std::string& application : request.applications) {
-    TRYV(validate_name(application, "application", services.limits.max_name_bytes));
+    TRYV(validate_name(application, "application"));
     if (ctx.caller->has_permission(Permission::read, request.environment, application)) continue;
     TRYV(authorize(services, ctx, Permission::read, AuditAction::config_read, request.environment + "/" + application,
                    request.environment, application));

@@ -145,7 +145,7 @@ PropertySourcesRequest make_property_sources_request(ServiceContext& services, c
 Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, const RequestContext& ctx,
                                                   const contract::ConfigSnapshotRequest& request) {
   constexpr std::size_t kMaxConfigs = 100;
-  CO_TRYV(validate_name(request.cluster, "cluster", services.limits.max_name_bytes));
+  CO_TRYV(validate_name(request.cluster, "cluster"));
   ConfigNameList inventory;
   CO_TRY(const PropertySourcesRequest sources_request, build_sources_request(request, services, ctx, inventory));
   CO_TRYV(authorize_property_sources(services, ctx, sources_request));

@@ -78,7 +78,7 @@ Result<> prepare_freeze(ServiceContext& services, FreezeWindow& freeze) {
 Result<> prepare_required_steps(const ServiceContext& services, const std::optional<Steps>& before,
                                 EnvironmentUpdate& change) {
   for (const std::string& application : change.exempt_applications.value_or(std::vector<std::string>()))
-    TRYV(validate_name(application, "application", services.limits.max_name_bytes));
+    TRYV(validate_name(application, "application"));
   if (!change.steps || !change.steps->value) return {};
   return prepare_steps(services, before, *change.steps->value);
 }
@@ -126,10 +126,10 @@ Task<Result<std::optional<ConfigCluster>>> find_cluster(ServiceContext& services
   co_return it == items.end() ? std::nullopt : std::optional(*it);
 }
 
-Result<> validate_cluster_name(const ConfigClusterRef& cluster, const SizeLimits& limits) {
-  TRYV(validate_name(cluster.environment, "environment", limits.max_name_bytes));
-  TRYV(validate_name(cluster.application, "application", limits.max_name_bytes));
-  return validate_name(cluster.name, "cluster", limits.max_name_bytes);
+Result<> validate_cluster_name(const ConfigClusterRef& cluster) {
+  TRYV(validate_name(cluster.environment, "environment"));
+  TRYV(validate_name(cluster.application, "application"));
+  return validate_name(cluster.name, "cluster");
 }
 
 // Whether the audit records of a deleted application with this name can still be read. Its deletion is the latest of
@@ -151,7 +151,7 @@ Task<Result<>> authorize_new_application(ServiceContext& services, const Request
   if (ctx.caller->has_permission_in_entire_scope(
           Permission::manage_applications,
           {.environment = {}, .application = payload.name(), .team = payload.team()})) {
-    CO_TRYV(validate_new_name(payload.name(), "application", services.limits.max_name_bytes));
+    CO_TRYV(validate_new_name(payload.name(), "application"));
     CO_TRY(const auto existing, co_await find_application(services, ctx, payload.name()));
     if (!existing) {
       CO_TRY(was_deleted, co_await has_audit_history(services, ctx, payload.name()));
@@ -236,7 +236,7 @@ Result<> set_config_teams(ServiceContext& services, const RequestContext& ctx, c
     TRYV(validate_config_name(config));
     if (!team.empty()) {
       if (!is_shared) return fail(errors::ConfigTeamOutsideSharedApplication{.name = application});
-      TRYV(validate_name(team, "team", services.limits.max_name_bytes));
+      TRYV(validate_name(team, "team"));
     }
     if (const std::string_view before = owners ? find_governing_team(*owners, config) : ""; before != team)
       TRYV(authorize_leaving_team_rules(services, ctx, AuditAction::application_put, application, before));
@@ -260,7 +260,7 @@ Result<> set_anonymous_read(ServiceContext& services, const RequestContext& ctx,
     } else if (!out.create_only()) {
       TRYV(authorize(services, ctx, Permission::manage_users, kAction, out.name(), environment, out.name()));
     }
-    TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
+    TRYV(validate_name(environment, "environment"));
     *(open ? out.add_allow_anonymous_read() : out.add_deny_anonymous_read()) = environment;
   }
   return {};
@@ -275,7 +275,7 @@ Result<> set_shared_secrets(ServiceContext& services, const RequestContext& ctx,
       TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::application_put, out.name(), environment,
                      shared));
     }
-    TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
+    TRYV(validate_name(environment, "environment"));
     *(allow ? out.add_allow_shared_secrets() : out.add_deny_shared_secrets()) = environment;
   }
   return {};
@@ -300,7 +300,7 @@ Task<Result<>> check_environment_change(ServiceContext& services, const RequestC
                                         EnvironmentUpdate& change) {
   CO_TRYV(authorize(services, ctx, Permission::manage_environments, AuditAction::environment_put, change.name,
                     change.name));
-  CO_TRYV(validate_new_name(change.name, "environment", services.limits.max_name_bytes));
+  CO_TRYV(validate_new_name(change.name, "environment"));
   if (change.description) CO_TRYV(validate_text_field(services.limits, *change.description, "description"));
   CO_TRYV(validate_appearance(change));
   if (change.refuse_warnings) CO_TRYV(validate_warning_codes(*change.refuse_warnings));
@@ -515,7 +515,7 @@ Task<Result<CopyEnvironmentResult>> copy_environment(ServiceContext& services, c
 
 Task<Result<CommitResult>> delete_environment(ServiceContext& services, const RequestContext& ctx, std::string name) {
   CO_TRYV(authorize(services, ctx, Permission::manage_environments, AuditAction::environment_delete, name, name));
-  CO_TRYV(validate_name(name, "environment", services.limits.max_name_bytes));
+  CO_TRYV(validate_name(name, "environment"));
   log::Command command;
   command.mutable_delete_environment()->set_name(name);
   co_return co_await commit_command(services, ctx, std::move(command));
@@ -559,8 +559,8 @@ Task<Result<PutResult<Application>>> put_application(ServiceContext& services, c
     payload.set_create_only(true);  // the state decides whether the name is free
   }
   CO_TRYV(authorize_team_change(services, ctx, request, payload.create_only()));
-  CO_TRYV(validate_new_name(request.name, "application", services.limits.max_name_bytes));
-  if (!payload.team().empty()) CO_TRYV(validate_new_name(payload.team(), "team", services.limits.max_name_bytes));
+  CO_TRYV(validate_new_name(request.name, "application"));
+  if (!payload.team().empty()) CO_TRYV(validate_new_name(payload.team(), "team"));
   CO_TRYV(validate_text_field(services.limits, payload.description(), "description"));
   if (request.parsers) {
     for (const std::string& parser : *request.parsers)
@@ -590,7 +590,7 @@ Task<Result<DeleteApplicationResult>> delete_application(ServiceContext& service
   // The next publish would create it again, without a team.
   CO_TRYV(authorize_leaving_team_rules(services, ctx, AuditAction::application_delete, name,
                                        ctx.caller->application_team(name)));
-  CO_TRYV(validate_name(name, "application", services.limits.max_name_bytes));
+  CO_TRYV(validate_name(name, "application"));
   DeleteApplicationResult result{{.name = name, .revision = services.view.revision()}};
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
@@ -631,7 +631,7 @@ Task<Result<PutResult<ConfigCluster>>> put_cluster(ServiceContext& services, con
                                                    ConfigClusterRef cluster, std::optional<std::string> description) {
   CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::cluster_put, cluster_path(cluster),
                     cluster.environment, cluster.application));
-  CO_TRYV(validate_cluster_name(cluster, services.limits));
+  CO_TRYV(validate_cluster_name(cluster));
   CO_TRYV(validate_nfc(cluster_path(cluster), "cluster"));
   if (description) CO_TRYV(validate_text_field(services.limits, *description, "description"));
   log::Command command;
@@ -655,7 +655,7 @@ Task<Result<CommitResult>> delete_cluster(ServiceContext& services, const Reques
                                           ConfigClusterRef cluster) {
   CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::cluster_delete, cluster_path(cluster),
                     cluster.environment, cluster.application));
-  CO_TRYV(validate_cluster_name(cluster, services.limits));
+  CO_TRYV(validate_cluster_name(cluster));
   log::Command command;
   auto& payload = *command.mutable_delete_cluster();
   payload.set_environment(cluster.environment);

@@ -22,8 +22,8 @@ constexpr std::size_t kMaxValueBytes = 16u << 10;
 Result<std::string> encrypt_value(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
                                   const std::string& application, std::string_view value) {
   const std::string target = environment + "/" + application;
-  TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
-  TRYV(validate_name(application, "application", services.limits.max_name_bytes));
+  TRYV(validate_name(environment, "environment"));
+  TRYV(validate_name(application, "application"));
   if (!ctx.caller->has_permission_anywhere(Permission::edit_draft, environment,
                                            application))  // also for one shared config
     TRYV(
@@ -46,8 +46,8 @@ Result<std::string> encrypt_value(ServiceContext& services, const RequestContext
 Result<std::string> decrypt_value(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
                                   const std::string& application, std::string_view ciphertext) {
   const std::string target = environment + "/" + application;
-  TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
-  TRYV(validate_name(application, "application", services.limits.max_name_bytes));
+  TRYV(validate_name(environment, "environment"));
+  TRYV(validate_name(application, "application"));
   TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, target, environment, application));
   if (!services.keyring) return fail(encryption_not_ready_error());
   if (!services.keyring->has_data_key(environment)) return fail(encryption::missing_data_key_error(target));

@@ -79,13 +79,11 @@ const notifications::Options& notification_options(const ServiceContext& service
   return services.notification_options == nullptr ? kDefaults : *services.notification_options;
 }
 
-Result<> validate_subscription(const ServiceContext& services, const Subscription& subscription) {
-  TRYV(validate_new_name(subscription.name, "subscription", services.limits.max_name_bytes));
-  if (!subscription.environment.empty())
-    TRYV(validate_name(subscription.environment, "environment", services.limits.max_name_bytes));
-  if (!subscription.application.empty())
-    TRYV(validate_name(subscription.application, "application", services.limits.max_name_bytes));
-  if (!subscription.team.empty()) TRYV(validate_name(subscription.team, "team", services.limits.max_name_bytes));
+Result<> validate_subscription(const Subscription& subscription) {
+  TRYV(validate_new_name(subscription.name, "subscription"));
+  if (!subscription.environment.empty()) TRYV(validate_name(subscription.environment, "environment"));
+  if (!subscription.application.empty()) TRYV(validate_name(subscription.application, "application"));
+  if (!subscription.team.empty()) TRYV(validate_name(subscription.team, "team"));
   if (!subscription.team.empty() && !subscription.application.empty())
     return fail(errors::SubscriptionHasTeamAndApplication{});
   return notifications::validate_event_types(subscription.events);
@@ -112,7 +110,7 @@ Result<SubscriptionPlan> plan_subscription(const ServiceContext& services,
   subscription.receiver_type = change.receiver_type.value_or(subscription.receiver_type);
   subscription.language = change.language.value_or(subscription.language);
   subscription.include_values = change.include_values.value_or(subscription.include_values);
-  TRYV(validate_subscription(services, subscription));
+  TRYV(validate_subscription(subscription));
   if (before) {
     TRY(plan.receiver, notifications::decrypt_receiver(services.keyring.get(), *before));
   }
