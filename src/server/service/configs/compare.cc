@@ -1,10 +1,12 @@
 #include "server/service/configs/compare.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <span>
 #include <utility>
 
+#include "base/text/text.h"
 #include "documents/diff/equal_sections.h"
 #include "documents/diff/key_diff.h"
 #include "documents/diff/key_matching.h"
@@ -44,10 +46,6 @@ constexpr char kByComparedName = 'd';
 // In bytes of contents. A slice takes about a second at most, and other long work has its turn in between.
 constexpr std::uint64_t kSliceBudget = 1u << 20, kPairCost = 1000, kParseToReadCostRatio = 32;
 constexpr int kSlicesPerPage = 4;
-
-bool is_config_path(std::string_view scope) {
-  return std::ranges::count(scope, '/') >= 3;
-}
 
 // Includes tombstones, sorted by address. `after` is a name relative to the scope, or "".
 std::vector<view::PackedReleasePtr> list_compared_releases(const ServiceContext& services, const RequestContext& ctx,
@@ -252,8 +250,7 @@ Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySourc
 // missing on one side, since the comparison shows that.
 Result<> check_scope_exists(const state::Queries& queries, const std::string& scope, bool has_configs,
                             bool other_has_configs) {
-  const ConfigAddress parts =
-      ConfigAddress::from_parts(split_config_address(is_config_path(scope) ? scope : scope + '/'));
+  const ConfigAddress parts = ConfigAddress::from_parts(split_config_address(scope_prefix(scope)));
   TRY(const auto environments, queries.list_environments());
   if (std::ranges::find(environments, parts.environment, &Environment::name) == environments.end())
     return fail(errors::UnknownEnvironment{.name = parts.environment});
@@ -271,18 +268,19 @@ Result<> check_scope_exists(const state::Queries& queries, const std::string& sc
 
 }  // namespace
 
+bool is_config_path(std::string_view scope) {
+  return std::ranges::count(scope, '/') >= 3;
+}
+
+std::string scope_prefix(const std::string& scope) {
+  return scope.empty() || is_config_path(scope) ? scope : scope + '/';
+}
+
 Result<> validate_scope_path(const std::string& scope) {
-  if (is_config_path(scope)) {
-    TRYV(ConfigAddress::parse(scope));
-    return {};
-  }
-  std::string_view rest = scope;
-  for (const std::string_view label : {"environment", "application", "cluster"}) {
-    const std::size_t slash = rest.find('/');
-    TRYV(validate_name(rest.substr(0, slash), label));
-    if (slash == std::string_view::npos) return {};
-    rest.remove_prefix(slash + 1);
-  }
+  if (is_config_path(scope)) return validate(ConfigAddress::from_parts(split_config_address(scope)));
+  constexpr std::array kLabels{"environment", "application", "cluster"};
+  for (std::size_t i = 0; const std::string_view name : split(scope, '/'))
+    TRYV(validate_name(name, kLabels.at(i++)));
   return {};
 }
 
@@ -312,7 +310,7 @@ Task<Result<CompareResponse>> compare_scopes(ServiceContext& services, const Req
   const CompareSide &left = request.left, &right = request.right;
   for (const CompareSide* scope : {&left, &right}) {
     CO_TRYV(validate_scope_path(scope->scope));
-    const std::string text = scope->scope + (is_config_path(scope->scope) ? "" : "/");
+    const std::string text = scope_prefix(scope->scope);
     const ConfigAddressParts parts = split_config_address(text);
     if (!ctx.caller->has_permission_anywhere(Permission::read, parts.environment, parts.application))
       CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_compare, scope->scope, parts.environment,

@@ -19,6 +19,10 @@ using contract::CompareSide;
 using contract::ConfigDiff;
 using contract::KeyDiff;
 
+// Returns true if `scope` is the address of one config.
+bool is_config_path(std::string_view scope);
+// Returns the prefix of the addresses in `scope`, or the full address of a single config.
+std::string scope_prefix(const std::string& scope);
 // Fails with invalid_argument unless `scope` has the form environment[/application[/cluster[/name]]].
 Result<> validate_scope_path(const std::string& scope);
 

@@ -82,24 +82,8 @@ struct RollbackPlan {
   std::vector<Error> warnings{};
 };
 
-bool targets_single_config(const RollbackTarget& target) {
-  return std::ranges::count(target.scope, '/') >= 3;
-}
-
-// Returns the address prefix of the scope, or the full address of a single config.
-std::string rollback_prefix(const RollbackTarget& target) {
-  return target.scope.empty() || targets_single_config(target) ? target.scope : target.scope + '/';
-}
-
 bool is_in_rollback_scope(const RollbackTarget& target, std::string_view address) {
-  return targets_single_config(target) ? address == target.scope : address.starts_with(rollback_prefix(target));
-}
-
-// Returns the config's release or tombstone, as a list of at most one.
-std::vector<view::PackedReleasePtr> find_latest_release(const ServiceContext& services, const std::string& address) {
-  auto found = services.view.list_by_prefix(address, "", 1, view::TombstonePolicy::include);
-  std::erase_if(found, [&](const view::PackedReleasePtr& entry) { return entry->address() != address; });
-  return found;
+  return is_config_path(target.scope) ? address == target.scope : address.starts_with(scope_prefix(target.scope));
 }
 
 // Removes the edits that the caller may not see.
@@ -264,7 +248,7 @@ Result<bool> follow_earlier_rollbacks(const HistorySource& source, const Release
 
 Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, const RequestContext& ctx,
                                                   const RollbackTarget& target) {
-  const std::string prefix = rollback_prefix(target);
+  const std::string prefix = scope_prefix(target.scope);
   std::vector<state::ConfigChange> changes;
   bool is_complete = false;
   CO_TRYV(co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) -> Result<> {
@@ -297,9 +281,9 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
   plan.revision = services.view.revision();
   std::vector<view::PackedReleasePtr> latest;
   for (const state::ConfigChange& change : changes) {
-    const auto found = find_latest_release(services, change.release.address_text);
-    if (found.empty()) co_return fail(errors::ConfigNotFound{.key = change.release.address_text});
-    latest.push_back(found.front());
+    const view::PackedRelease* const found = services.view.find_packed(change.release.address_text);
+    if (found == nullptr) co_return fail(errors::ConfigNotFound{.key = change.release.address_text});
+    latest.emplace_back(found);
   }
   CO_TRYV(co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) -> Result<> {
     std::uint64_t bytes = 0;
@@ -334,11 +318,11 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
 Result<std::vector<state::ListedChange>> list_latest_changes(const state::Queries& queries, const RequestContext& ctx,
                                                              const RollbackTarget& target, Timestamp now) {
   using enum ChangeState;
-  const std::string prefix = rollback_prefix(target);
+  const std::string prefix = scope_prefix(target.scope);
   const ConfigAddressParts scope = split_config_address(prefix);
   const state::ChangeFilter filter{.scopes = {{std::string(scope.environment), std::string(scope.application)}},
                                    .states = {rolling_out, paused, published, stopped, rolled_back},
-                                   .config = targets_single_config(target) ? target.scope : "",
+                                   .config = is_config_path(target.scope) ? target.scope : "",
                                    .exclude_secrets = !can_list_secret_configs(*ctx.caller),
                                    .now = now};
   TRY(auto found, queries.list_changes(filter, {.limit = 50, .cursor = {}}));
@@ -358,7 +342,7 @@ Result<Error> describe_undone_change(const HistorySource& source, const RequestC
                        : change.state == ChangeState::published && change.kind == ChangeKind::rollback
                            ? Error(errors::RollbackOfRollback{.author = change.author, .number = change.number})
                            : Error(errors::RollbackAlreadyDone{.number = change.number});
-  if (targets_single_config(target)) {
+  if (is_config_path(target.scope)) {
     const auto origin = find_origin_release(source, ConfigAddress::from_parts(split_config_address(target.scope)));
     if (origin.value_or(0) > 1)
       return Error(reason).with_advice(errors::RollbackFurtherToRelease{.key = target.scope, .release = *origin - 1});
@@ -404,7 +388,7 @@ Task<Result<RollbackPlan>> plan_change_rollback(ServiceContext& services, const 
 
   RollbackTarget part = target;
   // A migration brings the history of the other product, and the latest change of a config is the last one in there.
-  if (target.change == 0 && targets_single_config(target) && change.state == ChangeState::published) {
+  if (target.change == 0 && is_config_path(target.scope) && change.state == ChangeState::published) {
     const Edit* const edit = change.find_edit(ConfigAddress::from_parts(split_config_address(target.scope)));
     if (edit != nullptr && is_imported_author(edit->author) && !edit->remove) {
       // After a rollback there, the next one goes further back, and not to the release that was rolled back.
@@ -418,7 +402,7 @@ Task<Result<RollbackPlan>> plan_change_rollback(ServiceContext& services, const 
       }
     }
   }
-  if (target.change == 0 && !targets_single_config(target) && change.state == ChangeState::published &&
+  if (target.change == 0 && !is_config_path(target.scope) && change.state == ChangeState::published &&
       std::ranges::any_of(change.edits, [](const Edit& edit) { return is_imported_author(edit.author); }))
     co_return fail(errors::RollbackOfMigration{.scope = target.scope, .number = change.number});
   part.change = change.number;
@@ -447,10 +431,10 @@ Task<Result<RollbackPlan>> plan_change_rollback(ServiceContext& services, const 
 // Includes tombstones.
 std::vector<view::PackedReleasePtr> list_latest_releases(const ServiceContext& services, const identity::Caller& caller,
                                                          const RollbackTarget& target) {
-  auto latest = targets_single_config(target)
-                    ? find_latest_release(services, target.scope)
-                    : services.view.list_by_prefix(rollback_prefix(target), "", std::numeric_limits<std::size_t>::max(),
-                                                   view::TombstonePolicy::include);
+  const bool is_single = is_config_path(target.scope);
+  auto latest = services.view.list_by_prefix(scope_prefix(target.scope), "", is_single ? 1 : SIZE_MAX,
+                                             view::TombstonePolicy::include);
+  if (is_single && !latest.empty() && latest.front()->address() != target.scope) return {};
   if (!can_list_secret_configs(caller))
     std::erase_if(latest, [](const view::PackedReleasePtr& release) { return release->is_secret(); });
   return latest;
@@ -513,7 +497,7 @@ void add_same_name_configs(const ServiceContext& services, const identity::Calle
 // single config, only those with its name.
 std::vector<std::string> inherited_scopes(const ServiceContext& services, const identity::Caller& caller,
                                           const RollbackTarget& target) {
-  const std::string prefix = rollback_prefix(target);
+  const std::string prefix = scope_prefix(target.scope);
   const ConfigAddressParts scope = split_config_address(prefix);
   if (scope.application.empty()) return {};
   const std::string environment = std::string(scope.environment) + '/';
@@ -522,7 +506,7 @@ std::vector<std::string> inherited_scopes(const ServiceContext& services, const 
   const bool has_own_cluster = !scope.cluster.empty() && scope.cluster != "default";
   const bool reads_shared = !shared.empty() && scope.application != shared;
   if (has_own_cluster) scopes.push_back(environment + std::string(scope.application) + "/default");
-  if (!targets_single_config(target)) {
+  if (!is_config_path(target.scope)) {
     if (reads_shared) scopes.push_back(environment + shared);
     return scopes;
   }
@@ -625,7 +609,7 @@ Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const R
   const auto mappings = services.mappings;
   const WorkKind work = target.scope.contains('/') ? WorkKind::sql_query : WorkKind::scan;
   CO_TRYV(co_await query_history(services, ctx, work, [&](const HistorySource& source) -> Result<> {
-    if (!targets_single_config(target)) TRYV(check_tombstones_retained(source.local_queries(), target.scope, moment));
+    if (!is_config_path(target.scope)) TRYV(check_tombstones_retained(source.local_queries(), target.scope, moment));
     const identity::Caller& caller = *ctx.caller;
     if (target.release_number == 0) TRYV(plan_later_changes(source.local_queries(), target, moment, plan));
     TRYV(plan_configs(ctx, services.limits, source, latest, moment, target.release_number, plan));
@@ -639,7 +623,7 @@ Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const R
     }
     // The name of a mapping could be that of a secret config.
     if (!should_warn || !can_list_secret_configs(caller)) return {};
-    return warn_changed_mappings(caller, source, *mappings, rollback_prefix(target), latest, moment, plan);
+    return warn_changed_mappings(caller, source, *mappings, scope_prefix(target.scope), latest, moment, plan);
   }));
   co_return plan;
 }
@@ -671,13 +655,13 @@ Task<Result<RollbackPlan>> plan_rollback(ServiceContext& services, const Request
   const auto depth = std::ranges::count(target.scope, '/');
   if (selector_count > 1 || (selector_count == 0 && (depth == 0 || depth == 2)) ||
       (goes_back && (target.scope.empty() || target.force)) ||
-      (target.release_number != 0 && !targets_single_config(target)))
+      (target.release_number != 0 && !is_config_path(target.scope)))
     co_return fail(errors::RollbackTargetInvalid{});
   if (target.scope.empty()) {
     CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::config_rollback));
   } else {
     CO_TRYV(validate_scope_path(target.scope));
-    const std::string prefix = rollback_prefix(target);
+    const std::string prefix = scope_prefix(target.scope);
     const ConfigAddressParts scope = split_config_address(prefix);
     CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_rollback, target.scope, scope.environment,
                       scope.application));
@@ -747,7 +731,7 @@ Task<Result<log::Outcome>> propose_rollback(ServiceContext& services, const Requ
   };
   publishing.mutable_supersedes()->Assign(plan.stops.begin(), plan.stops.end());
   const bool restores_scope = target.revision == 0 && !plan.change;
-  if (restores_scope) require_unchanged(rollback_prefix(target), !targets_single_config(target));
+  if (restores_scope) require_unchanged(scope_prefix(target.scope), !is_config_path(target.scope));
   std::vector<ContentPolicy> policies;  // copies, since the view may only be used on this thread
   for (const RollbackItem& item : plan.configs) {
     const ConfigAddress& address = item.current->address;
@@ -1021,7 +1005,7 @@ Task<Result<RollbackResult>> roll_back_configs(ServiceContext& services, const R
                                                contract::RollbackRequest request) {
   const UrgentScope urgent(ctx);
   RollbackTarget& target = request.target;
-  const std::string prefix = rollback_prefix(target);
+  const std::string prefix = scope_prefix(target.scope);
   const ConfigAddressParts scope = split_config_address(prefix);
   const bool opens_change = !request.title.empty();
   CO_TRYV(authorize_in_any_scope(services, ctx, opens_change ? Permission::edit_draft : Permission::publish,

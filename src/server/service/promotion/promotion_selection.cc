@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
+#include "server/service/configs/compare.h"
 #include "server/service/configs/errors.h"
 #include "server/service/secrets/secret_visibility.h"
 
@@ -46,25 +47,9 @@ std::vector<view::PackedReleasePtr> list_published_configs(const ServiceContext&
 }
 
 Result<PromotionScope> parse_promotion_scope(const std::string& scope) {
-  PromotionScope parsed;
-  const std::vector<std::string_view> parts = split(scope, '/');
-  if (parts.size() >= 4) {
-    TRY(parsed.partial_address, ConfigAddress::parse(scope));
-    parsed.prefix = scope;
-    return parsed;
-  }
-  parsed.partial_address.environment = scope.substr(0, scope.find('/'));
-  TRYV(validate_name(parsed.partial_address.environment, "environment"));
-  if (parts.size() >= 2) {
-    parsed.partial_address.application = parts[1];
-    TRYV(validate_name(parts[1], "application"));
-  }
-  if (parts.size() == 3) {
-    parsed.partial_address.cluster = parts[2];
-    TRYV(validate_name(parts[2], "cluster"));
-  }
-  parsed.prefix = scope + "/";
-  return parsed;
+  TRYV(validate_scope_path(scope));
+  const std::string prefix = scope_prefix(scope);
+  return PromotionScope{.partial_address = ConfigAddress::from_parts(split_config_address(prefix)), .prefix = prefix};
 }
 
 std::string replace_environment(const std::string& environment, std::string_view address) {
