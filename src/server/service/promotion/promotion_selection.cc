@@ -26,7 +26,7 @@ constexpr std::size_t kPromotionPageSize = 1000;
 
 std::vector<view::PackedReleasePtr> list_selected(const ServiceContext& services, const PromotionScope& scope,
                                                   const std::string& prefix, const std::vector<std::string>& names) {
-  std::vector<view::PackedReleasePtr> found = list_published_configs(services, prefix);
+  std::vector<view::PackedReleasePtr> found = services.view.list_by_prefix(prefix, "", SIZE_MAX);
   std::erase_if(found, [&](const view::PackedReleasePtr& release) {
     return (!scope.partial_address.name.empty() && release->address() != prefix) ||
            (!names.empty() && std::ranges::find(names, split_config_address(release->address()).name) == names.end());
@@ -35,16 +35,6 @@ std::vector<view::PackedReleasePtr> list_selected(const ServiceContext& services
 }
 
 }  // namespace
-
-std::vector<view::PackedReleasePtr> list_published_configs(const ServiceContext& services, const std::string& prefix) {
-  std::vector<view::PackedReleasePtr> found;
-  for (;;) {
-    const auto page =
-        services.view.list_by_prefix(prefix, found.empty() ? "" : found.back()->address(), kPromotionPageSize);
-    if (page.empty()) return found;
-    found.insert(found.end(), page.begin(), page.end());
-  }
-}
 
 Result<PromotionScope> parse_promotion_scope(const std::string& scope) {
   TRYV(validate_scope_path(scope));

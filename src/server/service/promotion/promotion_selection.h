@@ -40,9 +40,6 @@ struct PromotionScope {
 Result<PromotionScope> parse_promotion_scope(const std::string& scope);
 std::string replace_environment(const std::string& environment, std::string_view address);
 
-// Returns the published configs under `prefix`, sorted by address. Checks no permissions.
-std::vector<view::PackedReleasePtr> list_published_configs(const ServiceContext& services, const std::string& prefix);
-
 // The inputs of a promotion that are not in the view.
 struct PromotionTargetState {
   std::vector<EnvironmentSpecificKeyPatterns> environment_key_patterns;

@@ -320,7 +320,7 @@ Result<std::vector<CopyItem>> list_copy_items(const ServiceContext& services, co
                                               const std::string& to) {
   std::vector<CopyItem> items;
   std::uint64_t size = 0;
-  for (view::PackedReleasePtr& release : list_published_configs(services, from + "/")) {
+  for (view::PackedReleasePtr& release : services.view.list_by_prefix(from + "/", "", SIZE_MAX)) {
     size += release->content_size();
     ConfigAddress address = ConfigAddress::from_parts(split_config_address(release->address()));
     const bool secret = is_secret(services, address);
@@ -400,7 +400,7 @@ Task<Result<>> add_removals(ServiceContext& services, const RequestContext& ctx,
   CO_TRY(const auto environments, co_await load_environments(services, ctx));
   for (const Environment& environment : environments) {
     for (const view::PackedReleasePtr& release :
-         list_published_configs(services, fmt::format("{}/{}/", environment.name, application))) {
+         services.view.list_by_prefix(fmt::format("{}/{}/", environment.name, application), "", SIZE_MAX)) {
       const ConfigAddress address = ConfigAddress::from_parts(split_config_address(release->address()));
       CO_TRYV(authorize(services, ctx, Permission::remove, AuditAction::application_delete, address));
       log::PublishConfigs::Item& item = *out.add_configs();
