@@ -15,17 +15,6 @@
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::service {
-namespace {
-
-Result<ConfigFormat> load_draft_format(const state::Queries& queries, const ConfigAddress& address,
-                                       ConfigFormat fallback) {
-  auto draft = queries.get_draft(address);
-  if (draft) return draft->format;
-  if (draft.error().code != Code::not_found) return fail(std::move(draft).error());
-  return fallback;
-}
-
-}  // namespace
 
 Task<Result<Draft>> read_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address) {
   CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::draft_read, address));
@@ -52,14 +41,13 @@ Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const Reques
   if (const auto offset = find_invalid_utf8(request.content); offset != std::string::npos) {
     co_return fail(errors::DraftNotUtf8{.name = address.name, .byte = offset});
   }
-  const bool has_format = request.format.has_value();
   const ReleasePtr published = services.view.find(address.to_string());
   const ReleaseNumber latest = published && !published->deleted ? published->number : 0;
-  if (!has_format) {
-    const ConfigFormat fallback = latest != 0 ? published->format : format_from_extension(address.name);
-    CO_TRY(request.format, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-             return load_draft_format(queries, address, fallback);
-           }));
+  if (!request.format) {
+    const auto draft = co_await query_state(services, ctx, WorkKind::sql_query,
+                                            [&](const state::Queries& queries) { return queries.get_draft(address); });
+    if (!draft && draft.error().code != Code::not_found) co_return fail(draft.error());
+    request.format = draft ? draft->format : latest != 0 ? published->format : format_from_extension(address.name);
   }
   auto check_result =
       co_await check_content_async(services, ctx, make_content_policy(services, address, is_secret(services, address)),
@@ -138,7 +126,8 @@ Task<Result<Page<Draft>>> list_drafts(ServiceContext& services, const RequestCon
          }));
   for (Draft& draft : found.items) {
     const ConfigAddress address = ConfigAddress::from_parts(split_config_address(draft.address));
-    const bool secret = is_secret(services, address, draft), is_author = ctx.caller->matches_actor(draft.author);
+    const bool secret = draft.secret || is_secret(services, address),
+               is_author = ctx.caller->matches_actor(draft.author);
     if (secret && is_author) mark_response_private(ctx);
     if (!can_decrypt(services.keyring.get(), draft.address) ||
         (secret && !is_author && !authorize_metadata_reveal(ctx, address)))

@@ -12,11 +12,6 @@
 namespace cc::service {
 namespace {
 
-Result<> authorize_write(ServiceContext& services, const RequestContext& ctx, const WriteOperation& write) {
-  return write.is_deletion ? authorize(services, ctx, Permission::remove, AuditAction::config_delete, write.address)
-                           : authorize(services, ctx, Permission::publish, AuditAction::config_publish, write.address);
-}
-
 Task<Result<log::Command>> make_transaction_command(ServiceContext& services, const RequestContext& ctx,
                                                     const Transaction& transaction, WarningCollector& warnings) {
   log::Command command;
@@ -72,7 +67,8 @@ Task<Result<log::Command>> make_transaction_command(ServiceContext& services, co
 Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const RequestContext& ctx,
                                                Transaction transaction) {
   for (WriteOperation& write : transaction.writes) {
-    CO_TRYV(authorize_write(services, ctx, write));
+    CO_TRYV(authorize(services, ctx, write.is_deletion ? Permission::remove : Permission::publish,
+                      write.is_deletion ? AuditAction::config_delete : AuditAction::config_publish, write.address));
     CO_TRYV(resolve_expected_revision(services, ctx, write.address, write.expected_revision));
   }
   CO_TRYV(validate_text_field(services.limits, transaction.comment, "comment"));

@@ -44,15 +44,6 @@ Result<VisibleContent> load_diff_side(const RequestContext& ctx, const HistorySo
   return VisibleContent{.content = reveal_content(ctx, *release)};
 }
 
-// Checks a release that will be published again.
-Task<Result<>> check_rollback_schemas_async(ServiceContext& services, const RequestContext& ctx, ContentPolicy policy,
-                                            const Release& release) {
-  if (policy.schemas.empty()) co_return Result<>();
-  co_return co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) {
-    return check_rollback_schemas(ctx, policy, release, deadline);
-  });
-}
-
 // If one side is masked, the two are not compared: otherwise a caller could verify a guess of the secret.
 void mask_diff_contents(DiffContents& sides, bool before, bool after, bool same) {
   const std::string hidden = std::string(kSecretMask) + "\n";
@@ -191,7 +182,11 @@ Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const Req
     // now.
     if (old && (encrypts || !policy.schemas.empty() || old->source != archive::ResultSource::local_node)) {
       const Release& release = *old->value;
-      CO_TRYV(co_await check_rollback_schemas_async(services, ctx, policy, release));
+      if (!policy.schemas.empty()) {
+        CO_TRYV(co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) {
+          return check_rollback_schemas(ctx, policy, release, deadline);
+        }));
+      }
       log::PublishConfigs::Item& archived = *payload.mutable_archived();
       copy_format_metadata(release, archived);
       set_command_content(services.keyring.get(), address, release.is_secret || is_secret(services, address),

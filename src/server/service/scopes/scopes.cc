@@ -35,10 +35,8 @@
 namespace cc::service {
 namespace {
 
-std::string cluster_path(const ConfigCluster& cluster) {
-  return fmt::format("{}/{}/{}", cluster.environment, cluster.application, cluster.name);
-}
-std::string cluster_path(const ConfigClusterRef& cluster) {
+// `cluster` is a ConfigCluster or a ConfigClusterRef.
+std::string cluster_path(const auto& cluster) {
   return fmt::format("{}/{}/{}", cluster.environment, cluster.application, cluster.name);
 }
 
@@ -72,27 +70,6 @@ Result<> prepare_freeze(ServiceContext& services, FreezeWindow& freeze) {
   } else if (freeze.ends_at <= now) {
     return fail(errors::FreezeTimeInPast{.until = format_timestamp(freeze.ends_at)});
   }
-  return {};
-}
-
-Result<> prepare_required_steps(const ServiceContext& services, const std::optional<Steps>& before,
-                                EnvironmentUpdate& change) {
-  for (const std::string& application : change.exempt_applications.value_or(std::vector<std::string>()))
-    TRYV(validate_name(application, "application"));
-  if (!change.steps || !change.steps->value) return {};
-  return prepare_steps(services, before, *change.steps->value);
-}
-
-Result<> check_approvals_and_freezes(ServiceContext& services, EnvironmentUpdate& change) {
-  constexpr std::uint64_t kMaxApprovals = 10;
-  if (change.approvals > kMaxApprovals)
-    return fail(errors::InvalidApprovalCount{.approvals = *change.approvals, .limit = kMaxApprovals});
-  if (change.freezes) {
-    for (FreezeWindow& freeze : *change.freezes)
-      TRYV(prepare_freeze(services, freeze));
-  }
-  for (FreezeWindow& freeze : change.added_freezes)
-    TRYV(prepare_freeze(services, freeze));
   return {};
 }
 
@@ -432,8 +409,19 @@ Task<Result<>> add_configs_in_use(ServiceContext& services, const RequestContext
 
 Result<> validate_and_resolve_environment_rules(ServiceContext& services, const std::optional<Steps>& steps_before,
                                                 EnvironmentUpdate& update) {
-  TRYV(check_approvals_and_freezes(services, update));
-  return prepare_required_steps(services, steps_before, update);
+  constexpr std::uint64_t kMaxApprovals = 10;
+  if (update.approvals > kMaxApprovals)
+    return fail(errors::InvalidApprovalCount{.approvals = *update.approvals, .limit = kMaxApprovals});
+  if (update.freezes) {
+    for (FreezeWindow& freeze : *update.freezes)
+      TRYV(prepare_freeze(services, freeze));
+  }
+  for (FreezeWindow& freeze : update.added_freezes)
+    TRYV(prepare_freeze(services, freeze));
+  for (const std::string& application : update.exempt_applications.value_or(std::vector<std::string>()))
+    TRYV(validate_name(application, "application"));
+  if (!update.steps || !update.steps->value) return {};
+  return prepare_steps(services, steps_before, *update.steps->value);
 }
 
 void redact_required_guards(const identity::Caller& caller, const AccessScope& scope, std::optional<Steps>& steps) {

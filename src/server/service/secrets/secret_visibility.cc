@@ -137,13 +137,9 @@ bool can_skip_unchanged_publish(const ServiceContext& services, const RequestCon
   return !is_secret(services, address) || can_reveal_secret(*ctx.caller, address);
 }
 
-bool is_secret(const ServiceContext& services, const ConfigAddress& address, const Draft& draft) {
-  return draft.secret || is_secret(services, address);
-}
-
 bool is_draft_hidden(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
                      const Draft& draft) {
-  return !ctx.caller->matches_actor(draft.author) && is_secret(services, address, draft) &&
+  return !ctx.caller->matches_actor(draft.author) && (draft.secret || is_secret(services, address)) &&
          !can_reveal_secret(*ctx.caller, address);
 }
 

@@ -76,8 +76,6 @@ Result<> authorize_secret_flag_change(ServiceContext& services, const RequestCon
 // because the result would confirm a guess.
 bool can_skip_unchanged_publish(const ServiceContext& services, const RequestContext& ctx,
                                 const ConfigAddress& address);
-// Returns true if the draft belongs to a secret config, or makes its config secret.
-bool is_secret(const ServiceContext& services, const ConfigAddress& address, const Draft& draft);
 // A draft is never hidden from its author.
 bool is_draft_hidden(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
                      const Draft& draft);
