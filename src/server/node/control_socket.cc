@@ -24,6 +24,7 @@
 #include "server/node/logger.h"
 #include "server/node/raft_future.h"
 #include "server/node/state_machine.h"
+#include "server/service/secrets/errors.h"
 #include "server/service/secrets/key_rotation.h"
 #include "store/proto/command.pb.h"
 
@@ -86,7 +87,7 @@ Result<> handle_password_reset(const ControlContext& context, std::string_view u
   set_password.set_reset(true);
   TRY(const std::string hash, identity::hash_password(std::string(password)));
   const encryption::KeyringPtr keyring = context.state_machine.keyring();
-  if (!keyring) return fail(service::encryption_not_ready_error());
+  if (!keyring) return fail(errors::EncryptionNotReady{});
   command.set_encryption_key_id(keyring->latest_key_id());
   set_password.set_password_hash(keyring->encrypt(password_encryption_context(user), hash));
   TRYV(propose_and_wait(context.log, command.SerializeAsString(), kControlCommitTimeout, stop));

@@ -29,10 +29,6 @@
 namespace cc::service {
 namespace {
 
-std::string format_address(const log::ConfigAddress& address) {
-  return fmt::format("{}/{}/{}/{}", address.environment(), address.application(), address.cluster(), address.name());
-}
-
 // Adds whether the change may have been made.
 Error add_outcome_advice(Error error, std::string_view idempotency_key) {
   if (consensus::is_definitely_not_applied(error)) return std::move(error).with_advice(errors::NothingWasChanged{});
@@ -78,7 +74,7 @@ void record_overlay_secret_access(const ServiceContext& services, const RequestC
                                   const log::Command& command) {
   if (ctx.caller->kind != identity::Caller::Kind::user) return;
   const auto record_access = [&](const log::ConfigAddress& key) {
-    const std::string config = format_address(key);
+    const std::string config = from_proto(key).to_string();
     const view::PackedRelease* const published = services.view.find_packed(config);
     if (published == nullptr || published->overlay() == nullptr) return;
     const auto is_hidden = [&](const ReleasePtr& edit) {
@@ -96,7 +92,7 @@ void record_overlay_secret_access(const ServiceContext& services, const RequestC
 // Fills in log::Command::unloadable_configs.
 void add_unloadable_configs(const view::ConfigView& view, log::Command& command) {
   const auto add = [&](const log::ConfigAddress& address) {
-    const view::PackedRelease* const release = view.find_packed(format_address(address));
+    const view::PackedRelease* const release = view.find_packed(from_proto(address).to_string());
     if (release == nullptr || !release->is_unloadable()) return;
     log::Command::UnloadableConfig& config = *command.add_unloadable_configs();
     config.set_address(std::string(release->address()));
@@ -118,7 +114,7 @@ log::Outcome make_dry_run_outcome(const ServiceContext& services, const log::Com
   *outcome.mutable_changes() = checked.changes();
   *outcome.mutable_superseded() = checked.superseded();
   outcome.set_revision(services.view.revision());
-  const auto add = [&](const log::ConfigAddress& key) { outcome.add_would_publish(format_address(key)); };
+  const auto add = [&](const log::ConfigAddress& key) { outcome.add_would_publish(from_proto(key).to_string()); };
   for (const log::PublishConfigs::Item& item : command.publish_configs().configs()) {
     if (!item.remove()) add(item.address());
   }

@@ -55,7 +55,7 @@ Task<Result<>> ResponseQueueTicket::await_turn_and_run(std::function<void()> job
     try {
       job();
     } catch (const std::bad_alloc&) {
-      result = fail(out_of_memory_error());
+      result = fail(errors::RequestOutOfMemory{});
     }
   };
   co_await services_.workers.run(WorkKind::config_read, queue_->first, work, {}, has_waited_);

@@ -46,10 +46,6 @@ UrgentScope::UrgentScope(const RequestContext& ctx) : ctx_(ctx), was_urgent_(ctx
                   ctx.caller->has_permission_anywhere(Permission::edit_draft);
 }
 
-Error out_of_memory_error() {
-  return errors::RequestOutOfMemory{};
-}
-
 Task<Result<>> run_worker_job(ServiceContext& services, const RequestContext& ctx, WorkKind kind,
                               std::function<void(const Deadline&)> job) {
   if (ctx.is_urgent) kind = ctx.dry_run ? WorkKind::urgent_preview : WorkKind::urgent;
@@ -71,7 +67,7 @@ Task<Result<>> run_worker_job(ServiceContext& services, const RequestContext& ct
       job(deadline);
       result.emplace();
     } catch (const std::bad_alloc&) {
-      result.emplace(fail(out_of_memory_error()));
+      result.emplace(fail(errors::RequestOutOfMemory{}));
     }
   };
   co_await services.workers.run(kind, owner, work, stop.get_token());

@@ -55,8 +55,6 @@ class UrgentScope {
   bool was_urgent_;
 };
 
-Error out_of_memory_error();
-
 // The non-template part of run_on_worker(), compiled only once. Succeeds only if `job` ran to completion.
 Task<Result<>> run_worker_job(ServiceContext& services, const RequestContext& ctx, WorkKind kind,
                               std::function<void(const Deadline&)> job);

@@ -19,6 +19,7 @@
 #include "server/api/consul/routes.h"
 #include "server/api/untrusted_content.h"
 #include "server/service/authorization.h"
+#include "server/service/errors.h"
 #include "server/service/reads/listing.h"
 #include "server/service/response_queue.h"
 #include "server/service/run_on_worker.h"
@@ -96,7 +97,7 @@ Task<Result<http::Chunk>> next_pairs(service::ServiceContext& services, identity
     try {
       chunk = pairs->next();
     } catch (const std::bad_alloc&) {
-      chunk = fail(service::out_of_memory_error());
+      chunk = fail(errors::RequestOutOfMemory{});
     }
   });
   co_return chunk;

@@ -85,7 +85,7 @@ Task<Result<ConfigFormat>> find_format(service::ServiceContext& services, const 
                                        FormatChoice formats, std::string_view content) {
   if (formats.preferred == formats.fallback) co_return formats.preferred;
   const auto find = [&] { return validate_syntax(formats.preferred, content) ? formats.preferred : formats.fallback; };
-  if (!service::should_parse_on_worker(content)) co_return find();
+  if (is_cheap_to_parse(content)) co_return find();
   co_return co_await service::run_on_worker(services, ctx, service::select_parse_work_kind(content),
                                             [&](const Deadline&) -> Result<ConfigFormat> { return find(); });
 }

@@ -13,6 +13,7 @@
 #include "server/service/audit/audit_writer.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
+#include "server/service/errors.h"
 #include "server/service/run_on_worker.h"
 
 namespace cc::service {
@@ -102,7 +103,7 @@ Task<Result<ldap::AuthResult>> verify_ldap_password(ServiceContext& services, co
       }
       found = services.ldap->authenticate(name, password, deadline, pre_bind_check);
     } catch (const std::bad_alloc&) {
-      found = fail(out_of_memory_error());
+      found = fail(errors::RequestOutOfMemory{});
     }
     // Even without a response, the directory may have counted the attempt.
     if (!found && (bind_attempted || found.error().code == Code::unauthenticated))

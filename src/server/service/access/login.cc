@@ -18,6 +18,7 @@
 #include "server/service/admin_helpers.h"
 #include "server/service/audit/audit_writer.h"
 #include "server/service/authorization.h"
+#include "server/service/errors.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/key_rotation.h"
 #include "store/proto/command.pb.h"
@@ -46,7 +47,7 @@ Task<Result<bool>> verify_login_password(ServiceContext& services, const Request
     try {
       outcome = services.password_checker.check(user, client, hash, password);
     } catch (const std::bad_alloc&) {
-      outcome = fail(out_of_memory_error());
+      outcome = fail(errors::RequestOutOfMemory{});
     }
     return outcome && *outcome != Outcome::correct_cached;
   };

@@ -10,6 +10,7 @@
 #include "server/notifications/options.h"
 #include "server/notifications/outbound_client.h"
 #include "server/service/changes/errors.h"
+#include "server/service/secrets/errors.h"
 #include "server/service/secrets/key_rotation.h"
 
 namespace cc::service {
@@ -48,7 +49,7 @@ Result<> encrypt_guard(const ServiceContext& services, const std::optional<Steps
     return fail(errors::InvalidGuardAddress{});
   if (services.notification_options != nullptr)
     TRYV(check_guard_host(services.notification_options->allowed_guard_hosts, address));
-  if (!services.keyring) return fail(encryption_not_ready_error());
+  if (!services.keyring) return fail(errors::EncryptionNotReady{});
   guard.encrypted_credentials =
       to_base64url(services.keyring->encrypt(kGuardEncryptionContext, address + '\n' + token));
   const std::string server = notifications::url_origin(address);

@@ -73,10 +73,6 @@ Result<> check_content_not_cleared(const ServiceContext& services, const ConfigA
   return fail(errors::EmptyContentReplacesVersion{.version = published->number, .key = published->address_text});
 }
 
-bool should_parse_on_worker(std::string_view content) {
-  return !is_cheap_to_parse(content);
-}
-
 WorkKind select_parse_work_kind(std::string_view content) {
   return content.size() < kLargeContentBytes && !might_have_yaml_aliases(content) ? WorkKind::validate
                                                                                   : WorkKind::parse;

@@ -39,8 +39,6 @@ struct ContentCheckResult {
   Revision schema_revision = 0;  // revision of the latest schema at the time of the check
 };
 
-// Returns true if the content is too expensive to parse on an I/O thread.
-bool should_parse_on_worker(std::string_view content);
 // Selects the pool for parsing `content`, so that short jobs do not wait behind imports.
 WorkKind select_parse_work_kind(std::string_view content);
 // Selects the pool for checking `content`. With a schema, even small content can be slow.

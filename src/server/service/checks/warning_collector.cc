@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "documents/diff/changed_excerpt.h"
+#include "documents/formats/format.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/content_policy.h"
 #include "server/service/checks/edit_effects.h"
@@ -203,14 +204,14 @@ class EditComparison {
         config.before.format == config.after.format && std::ranges::count_if(sources_, &Source::is_changed) == 1) {
       const ReleasePtr published = sources_[index].published->unpack();
       const std::string& published_text = content_unless_secret(*published);
-      const bool is_small = !should_parse_on_worker(text) && !should_parse_on_worker(published_text);
+      const bool is_small = is_cheap_to_parse(text) && is_cheap_to_parse(published_text);
       CO_TRYV(co_await run_job(is_small, select_parse_work_kind(text),
                                [&] { compare_excerpts(index, published_text, text); }));
       if (has_used_excerpts_) co_return Result<>{};
     }
     CO_TRYV(co_await load_published(replaced));
     const FlatConfigPtr& before = sources_[replaced].parsed_before;
-    const bool is_cheap = !should_parse_on_worker(text) && (!before || before->memory_bytes <= 16u << 10);
+    const bool is_cheap = is_cheap_to_parse(text) && (!before || before->memory_bytes <= 16u << 10);
     has_costly_content_ = has_costly_content_ || !is_cheap;
     loaded_bytes_ += text.size();
     co_return co_await run_job(is_cheap, select_parse_work_kind(text), [&] {

@@ -130,21 +130,6 @@ KeyDiff to_compared_key(ChangedKey row, bool is_masked) {
           .moved = row.kind == ChangedKey::Kind::moved};
 }
 
-// compare_keys(), with the `mask` and `naming` of diff_keys().
-std::optional<std::vector<KeyDiff>> diff_keys_masked(ConfigFormat left_format, std::string_view left,
-                                                     ConfigFormat right_format, std::string_view right, bool is_secret,
-                                                     const Deadline& deadline, std::string_view mask,
-                                                     const KeyMatching::NameNormalizer& naming = {}) {
-  // The key of a line is a part of its text.
-  if (is_secret && !(can_flatten(left_format) && can_flatten(right_format))) return std::nullopt;
-  auto changed = diff_keys(left_format, left, right_format, right, deadline, mask, naming);
-  if (!changed) return std::nullopt;
-  std::vector<KeyDiff> compared;
-  for (ChangedKey& entry : *changed)
-    compared.push_back(to_compared_key(std::move(entry), is_secret));
-  return compared;
-}
-
 // nullopt if both are equal, or neither exists.
 std::optional<ConfigDiff> compare_configs(const RequestContext& ctx, const ReleasePtr& left, const ReleasePtr& right,
                                           bool is_secret, bool is_hidden, const Deadline& deadline,
@@ -160,8 +145,8 @@ std::optional<ConfigDiff> compare_configs(const RequestContext& ctx, const Relea
   } else if (left == right ||
              (reveal_content(ctx, *left) == reveal_content(ctx, *right) && left->format == right->format)) {
     return std::nullopt;
-  } else if (auto keys = diff_keys_masked(left->format, reveal_content(ctx, *left), right->format,
-                                          reveal_content(ctx, *right), is_secret, deadline, mask)) {
+  } else if (auto keys = compare_keys(left->format, reveal_content(ctx, *left), right->format,
+                                      reveal_content(ctx, *right), is_secret, deadline, mask)) {
     compared.kind = keys->empty() ? ConfigDiffKind::text_changed : ConfigDiffKind::keys_changed;
     compared.keys = *std::move(keys);
   }
@@ -174,8 +159,8 @@ std::vector<KeyDiff> diff_environment_keys(const Release& left, std::string_view
                                            const PromotionRules& rules, const Deadline& deadline) {
   if (!can_flatten(left.format) && (rules.is_secret || is_credential_file(left.address.name, content)))
     return {to_compared_key({.key = left.address.name, .before = "", .after = ""}, true)};
-  return diff_keys_masked(left.format, content, left.format, promoted, rules.is_secret, deadline, kSecretMask,
-                          rules.name_normalizer())
+  return compare_keys(left.format, content, left.format, promoted, rules.is_secret, deadline, kSecretMask,
+                      rules.name_normalizer())
       .value_or(std::vector<KeyDiff>());
 }
 
@@ -286,8 +271,16 @@ Result<> validate_scope_path(const std::string& scope) {
 
 std::optional<std::vector<KeyDiff>> compare_keys(ConfigFormat left_format, std::string_view left,
                                                  ConfigFormat right_format, std::string_view right, bool is_secret,
-                                                 const Deadline& deadline) {
-  return diff_keys_masked(left_format, left, right_format, right, is_secret, deadline, "");
+                                                 const Deadline& deadline, std::string_view mask,
+                                                 const KeyMatching::NameNormalizer& naming) {
+  // The key of a line is a part of its text.
+  if (is_secret && !(can_flatten(left_format) && can_flatten(right_format))) return std::nullopt;
+  auto changed = diff_keys(left_format, left, right_format, right, deadline, mask, naming);
+  if (!changed) return std::nullopt;
+  std::vector<KeyDiff> compared;
+  for (ChangedKey& entry : *changed)
+    compared.push_back(to_compared_key(std::move(entry), is_secret));
+  return compared;
 }
 
 void strip_common_sections(const RequestContext& ctx, ReleasePtr& left, ReleasePtr& right) {

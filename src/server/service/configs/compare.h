@@ -9,6 +9,7 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "contract/configs/compare.h"
+#include "documents/diff/key_matching.h"
 #include "model/types.h"
 #include "server/service/context.h"
 
@@ -27,10 +28,11 @@ std::string scope_prefix(const std::string& scope);
 Result<> validate_scope_path(const std::string& scope);
 
 // Returns the rows of diff_keys(), with the values replaced by kSecretMask if `is_secret`. Returns nullopt for secret
-// XML or text, or if `deadline` passes.
+// XML or text, or if `deadline` passes. `mask` and `naming` are those of diff_keys().
 std::optional<std::vector<KeyDiff>> compare_keys(ConfigFormat left_format, std::string_view left,
                                                  ConfigFormat right_format, std::string_view right, bool is_secret,
-                                                 const Deadline& deadline = {});
+                                                 const Deadline& deadline = {}, std::string_view mask = "",
+                                                 const KeyMatching::NameNormalizer& naming = {});
 
 // Replaces both releases with shorter copies that have the same diff, if possible. Counts as revealing them. Either may
 // be null.

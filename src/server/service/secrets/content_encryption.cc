@@ -1,7 +1,9 @@
 #include "server/service/secrets/content_encryption.h"
 
 #include "base/crypto/crypto.h"
+#include "documents/formats/format.h"
 #include "model/encrypted_content.h"
+#include "server/service/configs/command_conversion.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 
@@ -33,8 +35,7 @@ void set_command_content(const encryption::Keyring* keyring, const ConfigAddress
 
 void enable_skip_unchanged(const ServiceContext& services, const RequestContext& ctx, log::PublishConfigs& command) {
   for (log::PublishConfigs::Item& item : *command.mutable_configs()) {
-    const log::ConfigAddress& key = item.address();
-    const ConfigAddress config{key.environment(), key.application(), key.cluster(), key.name()};
+    const ConfigAddress config = from_proto(item.address());
     if (!can_skip_unchanged_publish(services, ctx, config)) {
       item.set_force_release(true);
     } else if (item.same_content_revision() != 0 && is_secret(services, config)) {  // the response confirms a guess
@@ -113,7 +114,7 @@ Task<Result<ContentCheckResult>> check_and_encrypt_content(ServiceContext& servi
   };
   // Both contents are parsed, and several times.
   const bool is_slow =
-      should_parse_on_worker(content) || (published && should_parse_on_worker(published->content.unchecked_bytes()));
+      !is_cheap_to_parse(content) || (published && !is_cheap_to_parse(published->content.unchecked_bytes()));
   Result<std::string> encrypted =
       co_await run_on_worker(services, ctx, is_slow ? WorkKind::parse : WorkKind::validate, encrypt);
   if (!encrypted) co_return fail(std::move(encrypted).error().with_context(display_name));

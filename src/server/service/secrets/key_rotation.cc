@@ -103,10 +103,6 @@ std::vector<std::string> nodes_with_other_key(const ServiceContext& services, co
 
 }  // namespace
 
-Error encryption_not_ready_error() {
-  return errors::EncryptionNotReady{};
-}
-
 Task<Result<contract::EncryptionStatus>> read_encryption_status(ServiceContext& services, const RequestContext& ctx) {
   CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::encryption_status, ""));
   co_return co_await compute_encryption_status(services, ctx);
@@ -119,7 +115,7 @@ Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(Servic
          co_await query_state(services, ctx, WorkKind::sql_query,
                               [](const state::Queries& queries) { return queries.get_keyring(); }));
   const encryption::KeyringPtr keyring = services.keyring;
-  if (!keyring) co_return fail(encryption_not_ready_error());
+  if (!keyring) co_return fail(errors::EncryptionNotReady{});
   if (!keyring->has_root_keys()) co_return fail(errors::EncryptionStatusAtObserver{});
   // A keyring older than the stored one would lose a key. With a newer one, the state rejects the command.
   if (!extract_packed_key_ids(stored.wrapped_keyring).ends_with(keyring->latest_key_id()))

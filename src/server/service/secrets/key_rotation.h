@@ -12,10 +12,6 @@
 
 namespace cc::service {
 
-// Returns the unavailable error for a missing keyring. After a restore with another encryption key, there is none until
-// the leader creates one.
-Error encryption_not_ready_error();
-
 // Both require the permission `operate`.
 Task<Result<contract::EncryptionStatus>> read_encryption_status(ServiceContext& services, const RequestContext& ctx);
 // Adds a new key for encryption. Afterwards only this node's security.encryption_key decrypts the keyring. The leader

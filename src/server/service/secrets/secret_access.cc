@@ -157,11 +157,6 @@ bool authorize_secret_reveal(const RequestContext& ctx, std::string_view address
   return try_reveal_in_scope(ctx, split_config_address(address), address, release_number);
 }
 
-bool authorize_value_reveal(const RequestContext& ctx, std::string_view environment, std::string_view application) {
-  return try_reveal_in_scope(ctx, {.environment = environment, .application = application, .cluster = {}, .name = {}},
-                             fmt::format("{}/{}", environment, application), 0);
-}
-
 bool authorize_quote_reveal(const RequestContext& ctx, std::string_view environment, std::string_view application,
                             std::string_view address, ReleaseNumber release_number) {
   return try_reveal_in_scope(ctx, {.environment = environment, .application = application, .cluster = {}, .name = {}},

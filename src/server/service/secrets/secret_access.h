@@ -57,10 +57,8 @@ const std::string& read_content_for_validation(const RequestContext& ctx, const 
 // Returns true, and records the access, if the caller may see the secrets of `address`. Use it for secrets other than a
 // Release's content, such as a checksum, comment or cached response. `release_number` is 0 if no release is involved.
 bool authorize_secret_reveal(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number);
-// Like authorize_secret_reveal(), for an application's encrypted values outside of any config.
-bool authorize_value_reveal(const RequestContext& ctx, std::string_view environment, std::string_view application);
-// Like authorize_secret_reveal(), for a text about the config at `address` that can quote any secret of the
-// application.
+// Like authorize_secret_reveal(), for a text that can quote any secret of the application. It is recorded under
+// `address`: the config that it is about, or else the application.
 bool authorize_quote_reveal(const RequestContext& ctx, std::string_view environment, std::string_view application,
                             std::string_view address, ReleaseNumber release_number);
 // Like authorize_secret_reveal(), but for work that continues without the permission. See

@@ -38,7 +38,7 @@ Result<std::string> encrypt_value(ServiceContext& services, const RequestContext
   };
   if (find_invalid_utf8(value) != std::string_view::npos || std::ranges::any_of(value, is_control))
     return fail(errors::EncryptValueForbiddenCharacters{});
-  if (!services.keyring) return fail(encryption_not_ready_error());
+  if (!services.keyring) return fail(errors::EncryptionNotReady{});
   if (!services.keyring->has_data_key(environment)) return fail(encryption::missing_data_key_error(target));
   return encryption::encrypt_value(*services.keyring, {.environment = environment, .application = application}, value);
 }
@@ -49,7 +49,7 @@ Result<std::string> decrypt_value(ServiceContext& services, const RequestContext
   TRYV(validate_name(environment, "environment"));
   TRYV(validate_name(application, "application"));
   TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, target, environment, application));
-  if (!services.keyring) return fail(encryption_not_ready_error());
+  if (!services.keyring) return fail(errors::EncryptionNotReady{});
   if (!services.keyring->has_data_key(environment)) return fail(encryption::missing_data_key_error(target));
   const ConfigAddress scope{.environment = environment, .application = application, .cluster = {}, .name = {}};
   const bool is_too_long = ciphertext.size() > 2 * kMaxValueBytes;
@@ -57,7 +57,8 @@ Result<std::string> decrypt_value(ServiceContext& services, const RequestContext
       is_too_long ? "" : encryption::decrypt_values(*services.keyring, scope, ConfigFormat::text, ciphertext);
   if (value.empty() || value == ciphertext || find_invalid_utf8(value) != std::string_view::npos)
     return fail(errors::DecryptValueForeign{.scope = target});
-  if (!authorize_value_reveal(ctx, environment, application)) return fail(errors::SecretNotOpened{.key = target});
+  if (!authorize_quote_reveal(ctx, environment, application, target, 0))
+    return fail(errors::SecretNotOpened{.key = target});
   // No application reads its configs in this way, so access keys get a record, too.
   if (ctx.caller->kind != identity::Caller::Kind::user)
     record_audit(services, ctx, ctx.caller->name, AuditAction::config_reveal, target);

@@ -13,6 +13,7 @@
 #include "server/service/authorization.h"
 #include "server/service/propose.h"
 #include "server/service/run_on_worker.h"
+#include "server/service/secrets/errors.h"
 #include "server/service/secrets/key_rotation.h"
 #include "server/service/subscriptions/errors.h"
 #include "store/proto/command.pb.h"
@@ -193,7 +194,7 @@ Task<Result<PutResult<contract::PutSubscriptionResponse>>> put_subscription(Serv
                                                                             const RequestContext& ctx,
                                                                             contract::PutSubscriptionRequest request) {
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::manage_applications, AuditAction::subscription_put));
-  if (!services.keyring) co_return fail(encryption_not_ready_error());
+  if (!services.keyring) co_return fail(errors::EncryptionNotReady{});
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
   do {

@@ -9,6 +9,7 @@
 #include "base/text/text.h"
 #include "server/service/authorization.h"
 #include "server/service/configs/errors.h"
+#include "server/service/errors.h"
 #include "server/service/reads/readable_configs.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
@@ -109,7 +110,7 @@ Task<Result<std::string>> read_export_chunk(ServiceContext& services, identity::
     try {
       chunk = stream.next_chunk(min_bytes);
     } catch (const std::bad_alloc&) {
-      chunk = fail(out_of_memory_error());
+      chunk = fail(errors::RequestOutOfMemory{});
     }
   });
   co_return chunk;
