@@ -19,17 +19,13 @@
 namespace cc::service {
 namespace {
 
-// One side of a comparison, as the caller may see it.
-struct VisibleContent {
-  std::string content;
-  bool masked = false;
-};
-
-Result<VisibleContent> load_diff_side(const RequestContext& ctx, const HistorySource& source,
-                                      const ConfigAddress& address, const ReleasePtr& published, DiffSide side) {
+// Returns one side of a comparison, or nullopt if it is hidden from the caller.
+Result<std::optional<std::string>> load_diff_side(const RequestContext& ctx, const HistorySource& source,
+                                                  const ConfigAddress& address, const ReleasePtr& published,
+                                                  DiffSide side) {
   if (side.kind == DiffSide::Kind::draft) {
     TRY(Draft draft, source.load_draft(ctx, address, published && published->is_secret));
-    return VisibleContent{.content = std::move(draft.content), .masked = draft.md5.empty()};
+    return draft.md5.empty() ? std::nullopt : std::optional(std::move(draft.content));
   }
   ReleasePtr release = published;
   if (side.kind == DiffSide::Kind::release) {
@@ -39,16 +35,9 @@ Result<VisibleContent> load_diff_side(const RequestContext& ctx, const HistorySo
   if (side.kind == DiffSide::Kind::edit) {
     TRY(release, source.load_edit_content(address, side.change));
   }
-  if (!release || release->deleted) return VisibleContent{};
-  if (is_hidden_from_caller(ctx, *release)) return VisibleContent{.content = {}, .masked = true};
-  return VisibleContent{.content = reveal_content(ctx, *release)};
-}
-
-// If one side is masked, the two are not compared: otherwise a caller could verify a guess of the secret.
-void mask_diff_contents(DiffContents& sides, bool before, bool after, bool same) {
-  const std::string hidden = std::string(kSecretMask) + "\n";
-  if (before) sides.before = hidden;
-  if (after) sides.after = before && !same ? std::string(kSecretMask) + " (not compared)\n" : hidden;
+  if (!release || release->deleted) return std::string();
+  if (is_hidden_from_caller(ctx, *release)) return std::nullopt;
+  return reveal_content(ctx, *release);
 }
 
 }  // namespace
@@ -131,11 +120,12 @@ Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const Re
     CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_diff, address));
   co_return co_await query_history(
       services, ctx, WorkKind::sql_query, [&](const HistorySource& source) -> Result<DiffContents> {
-        TRY(VisibleContent first, load_diff_side(ctx, source, address, published, before));
-        TRY(VisibleContent second, load_diff_side(ctx, source, address, published, after));
-        DiffContents found{.before = std::move(first.content), .after = std::move(second.content)};
-        mask_diff_contents(found, first.masked, second.masked, before == after);
-        return found;
+        TRY(auto first, load_diff_side(ctx, source, address, published, before));
+        TRY(auto second, load_diff_side(ctx, source, address, published, after));
+        // If one side is masked, the two are not compared: otherwise a caller could verify a guess of the secret.
+        const std::string mask(kSecretMask);
+        if (!second) second = mask + (!first && before != after ? " (not compared)\n" : "\n");
+        return DiffContents{.before = std::move(first).value_or(mask + "\n"), .after = *std::move(second)};
       });
 }
 

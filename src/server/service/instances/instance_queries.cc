@@ -362,27 +362,19 @@ bool has_edit(const MergedInstance& instance, const Change& change, const Edit& 
          instance.release_number >= edit.release_number;
 }
 
-struct RawInstanceCounts {
-  // Keyed by address, release number, change and ClientInstance::content_id.
-  std::map<std::tuple<std::string, ReleaseNumber, ChangeNumber, Revision>, InstanceStateCounts, std::less<>>
-      by_content{};
-  std::map<std::string, InstanceStateCounts> by_application{};
-  InstanceQueryCoverage coverage{};
-};
+// Keyed by address, release number, change and ClientInstance::content_id.
+using CountsByContent = std::map<std::tuple<std::string, ReleaseNumber, ChangeNumber, Revision>, InstanceStateCounts>;
 
-CountInstancesResult aggregate_counts(const ServiceContext& services, RawInstanceCounts raw) {
+std::vector<ReleaseInstanceCounts> aggregate_counts(const ServiceContext& services, const CountsByContent& by_content) {
   std::map<std::tuple<std::string, ReleaseNumber, ChangeNumber>, ReleaseInstanceCounts> totals;
-  for (const auto& [held, states] : raw.by_content) {
+  for (const auto& [held, states] : by_content) {
     const auto& [address, version, change, content] = held;
     ReleaseInstanceCounts count{.address = address, .release_number = version, .change = change};
     follow_publish(services, address, content, count);
     totals.try_emplace({address, count.release_number, count.change}, count).first->second.state_counts += states;
   }
-  CountInstancesResult out{std::move(raw.coverage)};
-  out.by_application = std::move(raw.by_application);
-  for (auto& [held, sum] : totals)
-    out.items.push_back(std::move(sum));
-  return out;
+  const auto sums = totals | std::views::values;
+  return {sums.begin(), sums.end()};
 }
 
 FanOut make_job_fan_out(const FanOutDependencies& dependencies) {
@@ -547,24 +539,24 @@ Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, con
       prefixes.insert(address + '\n');
   }
   if (prefixes.empty()) co_return CountInstancesResult{};
-  const auto query_nodes = [&](const Deadline& deadline) -> Result<RawInstanceCounts> {
-    RawInstanceCounts counts;
+  CountsByContent by_content;
+  const auto query_nodes = [&](const Deadline& deadline) -> Result<CountInstancesResult> {
+    CountInstancesResult counts;
     FanOut fan_out(services, deadline);
     InstanceScanner instances(fan_out, services.clock);
     instances.run({.prefixes = prefixes, .is_brief = true}, [&](MergedInstance& instance) {
       if (instance.was_replaced) return true;
-      counts
-          .by_content[{std::move(instance.config_address), instance.release_number, std::move(instance.change),
-                       instance.content_id}]
+      by_content[{std::move(instance.config_address), instance.release_number, instance.change, instance.content_id}]
           .add(instance.state);
       counts.by_application[instance.identity.application].add(instance.state);
       return true;
     });
-    counts.coverage = instances.coverage();
+    static_cast<InstanceQueryCoverage&>(counts) = instances.coverage();
     return counts;
   };
-  CO_TRY(RawInstanceCounts raw, co_await run_on_worker(services, ctx, WorkKind::fan_out, query_nodes));
-  co_return aggregate_counts(services, std::move(raw));
+  CO_TRY(CountInstancesResult result, co_await run_on_worker(services, ctx, WorkKind::fan_out, query_nodes));
+  result.items = aggregate_counts(services, by_content);
+  co_return result;
 }
 
 Task<std::set<std::string>> find_configs_without_instances(ServiceContext& services, const RequestContext& ctx,
