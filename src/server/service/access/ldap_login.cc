@@ -114,8 +114,7 @@ Task<Result<ldap::AuthResult>> verify_ldap_password(ServiceContext& services, co
                             .is_known_login = services.lockout.has_previous_login(lockout_name, client),
                             .memory_bytes = estimate_login_memory_bytes(password),
                             .deadline = deadline,
-                            .verify_password = check,
-                            .on_done = {}};
+                            .verify_password = check};
   CO_TRYV(co_await enqueue_and_wait(*services.ldap_login_queue, std::move(login)));
   co_return found;
 }

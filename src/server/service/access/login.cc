@@ -55,8 +55,7 @@ Task<Result<bool>> verify_login_password(ServiceContext& services, const Request
                             .is_known_login = services.lockout.has_previous_login(user, client),
                             .memory_bytes = estimate_login_memory_bytes(password),
                             .deadline = Deadline(services.clock, ctx.deadline, stop.get_token()),
-                            .verify_password = check,
-                            .on_done = {}};
+                            .verify_password = check};
   CO_TRYV(co_await enqueue_and_wait(services.login_queue, std::move(login)));
   if (!outcome) co_return fail(std::move(outcome).error());
   co_return *outcome != Outcome::incorrect;
@@ -101,10 +100,7 @@ contract::LoginResponse make_token(const ServiceContext& services, const std::st
                                      .issued_at = now,
                                      .expires_at = std::min<Timestamp>(now + services.token_lifetime, renewable_until),
                                      .renewable_until = renewable_until};
-  return {.token = identity::issue_token(claims, services.jwt_secret),
-          .expires_at = claims.expires_at,
-          .user = user,
-          .device_token = {}};
+  return {.token = identity::issue_token(claims, services.jwt_secret), .expires_at = claims.expires_at, .user = user};
 }
 
 }  // namespace

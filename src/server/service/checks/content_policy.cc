@@ -215,11 +215,8 @@ lint::ParserSpecs configured_parsers(const identity::ConfigPublishRules& rules, 
 
 ContentPolicy make_content_policy(const ServiceContext& services, const ConfigAddress& address, bool is_secret) {
   const identity::ConfigPublishRules& rules = services.user_directory->publish_rules();
-  ContentPolicy policy{.address = address,
-                       .is_secret = is_secret,
-                       .parsers = configured_parsers(rules, address.application),
-                       .detected_parsers = {},
-                       .refused_warnings = {}};
+  ContentPolicy policy{
+      .address = address, .is_secret = is_secret, .parsers = configured_parsers(rules, address.application)};
   if (policy.parsers.empty() && services.instances != nullptr)
     policy.detected_parsers = resolve_parsers(services.instances->detect_client_parsers(
         address.environment, address.application, services.clock.wall_time()));

@@ -39,8 +39,7 @@ void record_pending_propagation(ServiceContext& services) {
   propagated_revision(services);  // drops the entries that have propagated
   const consensus::Index index = services.log.delivered_index();
   if (index > services.log.site_propagated_index())
-    services.pending_propagations.push_back(
-        {.previous_revision = services.view.revision(), .log_index = index, .pending_request = nullptr});
+    services.pending_propagations.push_back({.previous_revision = services.view.revision(), .log_index = index});
 }
 
 Revision propagated_revision(ServiceContext& services) {

@@ -206,8 +206,7 @@ Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySourc
   const std::uint64_t size = is_hidden ? 0 : size_or_zero(before.release) + size_or_zero(after.release);
   const std::uint64_t read_cost = kPairCost + size / kParseToReadCostRatio;
   if (!is_hidden) strip_common_sections(ctx, before.release, after.release);
-  ConfigDiff specific{
-      .name = std::string(pair.name), .kind = ConfigDiffKind::keys_changed, .left_release = {}, .right_release = {}};
+  ConfigDiff specific{.name = std::string(pair.name), .kind = ConfigDiffKind::keys_changed};
   if (keys && !is_hidden)
     before.release = apply_target_values(ctx, before.release, after.release, *keys, source.deadline(), specific.keys);
   if (!specific.keys.empty()) out.environment_specific.push_back(std::move(specific));

@@ -59,9 +59,7 @@ Result<PromotionTargetState> load_target_state(const state::Queries& queries, co
   TRY(result.environment_key_patterns, queries.list_environment_key_patterns());
   const state::ConfigFilter filter{.environment = target_environment,
                                    .application = source_scope.partial_address.application,
-                                   .cluster = source_scope.partial_address.cluster,
-                                   .name_prefix = {},
-                                   .search_text = {}};
+                                   .cluster = source_scope.partial_address.cluster};
   PageRequest page{.limit = kPromotionPageSize, .cursor = {}};
   do {
     TRY(auto found, queries.list_drafts(filter, page, {}));

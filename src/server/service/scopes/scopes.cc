@@ -324,8 +324,6 @@ Result<> encode_copy(const RequestContext& ctx, const encryption::Keyring* keyri
   if (has_values)
     content = encryption::reencrypt_values_for_target(*keyring, source->address, content, policy.address, "");
   TRY(ContentCheckResult check_result, check_content(policy, source->format, content, source->address_text, deadline));
-  check_result.md5 = md5_hex(content);
-  check_result.sha256 = sha256_hex(content);
   to_proto(policy.address, *out.mutable_address());
   copy_format_metadata(*source, out);
   out.set_secret(policy.is_secret);

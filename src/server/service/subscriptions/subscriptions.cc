@@ -94,13 +94,11 @@ Result<> validate_subscription(const Subscription& subscription) {
 struct SubscriptionPlan {
   Subscription subscription;
   notifications::Receiver receiver;
-  std::string new_secret;
 };
 Result<SubscriptionPlan> plan_subscription(const ServiceContext& services,
                                            const contract::PutSubscriptionRequest& change,
                                            const std::optional<Subscription>& before) {
-  SubscriptionPlan plan{
-      .subscription = before.value_or(Subscription{.name = change.name}), .receiver = {}, .new_secret = {}};
+  SubscriptionPlan plan{.subscription = before.value_or(Subscription{.name = change.name})};
   Subscription& subscription = plan.subscription;
   subscription.environment = change.environment.value_or(subscription.environment);
   // A team replaces an application, and the other way around.
@@ -122,10 +120,8 @@ Result<SubscriptionPlan> plan_subscription(const ServiceContext& services,
   plan.receiver.language = subscription.language;
   plan.receiver.endpoint = change.address.value_or(plan.receiver.endpoint);
   plan.receiver.secret = change.secret.value_or(plan.receiver.secret);
-  if (subscription.receiver_type == ReceiverType::webhook && plan.receiver.secret.empty()) {
+  if (subscription.receiver_type == ReceiverType::webhook && plan.receiver.secret.empty())
     plan.receiver.secret = notifications::generate_webhook_secret();
-    plan.new_secret = plan.receiver.secret;
-  }
   TRYV(notifications::validate_receiver(notification_options(services), plan.receiver));
   return plan;
 }
@@ -248,14 +244,10 @@ Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContex
   CO_TRY(const auto receiver, notifications::decrypt_receiver(services.keyring.get(), found));
   const notifications::AuditEvent change{.record = {.time = services.clock.wall_time(),
                                                     .actor = ctx.caller->name,
-                                                    .client_ip = {},
                                                     .request_id = ctx.request_id,
                                                     .action = std::string(to_string(AuditAction::subscription_test)),
                                                     .target = name,
-                                                    .outcome = "done",
-                                                    .message = {},
-                                                    .before_json = {},
-                                                    .after_json = {}}};
+                                                    .outcome = "done"}};
   const auto send_test = [&](const Deadline&) -> Result<contract::TestSubscriptionResponse> {
     notifications::MessageSender sender(notification_options(services), services.cluster_id, services.clock);
     const auto attempt = sender.send(receiver, {&change, 1}, "test-" + ctx.request_id, {});

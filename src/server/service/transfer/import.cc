@@ -174,8 +174,6 @@ std::vector<PublishedConfig> take_masked(std::vector<ImportFile>& files) {
     masked.push_back({.address = file.address.to_string(),
                       .release_number = file.published->number,
                       .revision = file.published->revision,
-                      .md5 = {},
-                      .sha256 = {},
                       .unchanged = true,
                       .format = std::string(to_string(file.published->format))});
     return true;
