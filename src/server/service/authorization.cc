@@ -85,9 +85,10 @@ Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permissi
 }
 
 Result<> authorize_in_any_scope(ServiceContext& services, const RequestContext& ctx, Permission permission,
-                                AuditAction action, std::string_view environment, std::string_view application) {
+                                AuditAction action, std::string_view environment, std::string_view application,
+                                std::optional<std::string_view> audit_target) {
   if (ctx.caller->has_permission_anywhere(permission, environment, application)) return {};
-  return authorize(services, ctx, permission, action, environment, environment, application);
+  return authorize(services, ctx, permission, action, audit_target.value_or(environment), environment, application);
 }
 
 Result<> deny(ServiceContext& services, const RequestContext& ctx, AuditAction action, std::string_view audit_target,

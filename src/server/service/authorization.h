@@ -1,6 +1,7 @@
 // Permission checks. Call them before looking anything up, so that a denial does not reveal whether an object exists.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -17,10 +18,10 @@ Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permissi
 Result<> authorize(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
                    const ConfigAddress& address);
 // Like authorize(), but succeeds if the caller has `permission` in any part of the scope. Used for lists, which must
-// then filter their items.
+// then filter their items. `audit_target` defaults to the environment.
 Result<> authorize_in_any_scope(ServiceContext& services, const RequestContext& ctx, Permission permission,
                                 AuditAction action, std::string_view environment = {},
-                                std::string_view application = {});
+                                std::string_view application = {}, std::optional<std::string_view> audit_target = {});
 // Audits a denial for another reason than a missing permission, and returns it.
 Result<> deny(ServiceContext& services, const RequestContext& ctx, AuditAction action, std::string_view audit_target,
               Error denial);

@@ -150,10 +150,8 @@ class AccessReport {
 
 Task<Result<Page<contract::AccessReportEntry>>> build_access_report(ServiceContext& services, const RequestContext& ctx,
                                                                     contract::AccessReportQuery query) {
-  if (!ctx.caller->has_permission_anywhere(Permission::inspect, query.environment, query.application)) {
-    CO_TRYV(authorize(services, ctx, Permission::inspect, AuditAction::access_report, query.application,
-                      query.environment, query.application));
-  }
+  CO_TRYV(authorize_in_any_scope(services, ctx, Permission::inspect, AuditAction::access_report, query.environment,
+                                 query.application, query.application));
   CO_TRYV(co_await read_application(services, ctx, query.application));
   if (!query.environment.empty()) CO_TRYV(co_await read_environment(services, ctx, query.environment));
   const identity::UserDirectoryPtr directory = services.user_directory;

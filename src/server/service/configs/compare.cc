@@ -304,9 +304,8 @@ Task<Result<CompareResponse>> compare_scopes(ServiceContext& services, const Req
     CO_TRYV(validate_scope_path(scope->scope));
     const std::string text = scope_prefix(scope->scope);
     const ConfigAddressParts parts = split_config_address(text);
-    if (!ctx.caller->has_permission_anywhere(Permission::read, parts.environment, parts.application))
-      CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_compare, scope->scope, parts.environment,
-                        parts.application));
+    CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::config_compare, parts.environment,
+                                   parts.application, scope->scope));
   }
   const auto depth = [](const CompareSide& scope) { return std::min<long>(std::ranges::count(scope.scope, '/'), 3); };
   if (depth(left) != depth(right)) {

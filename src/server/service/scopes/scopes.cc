@@ -268,9 +268,8 @@ bool changes_only_access(const PutApplicationRequest& change) {
 // Every logged-in user may list them: the result contains only items that the caller may read. Anonymous callers need
 // the permission to read.
 Result<> authorize_list(ServiceContext& services, const RequestContext& ctx, AuditAction action) {
-  if (ctx.caller->kind != identity::Caller::Kind::anonymous || ctx.caller->has_permission_anywhere(Permission::read))
-    return {};
-  return authorize(services, ctx, Permission::read, action, "");
+  if (ctx.caller->kind != identity::Caller::Kind::anonymous) return {};
+  return authorize_in_any_scope(services, ctx, Permission::read, action);
 }
 
 Task<Result<>> check_environment_change(ServiceContext& services, const RequestContext& ctx,

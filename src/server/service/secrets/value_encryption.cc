@@ -24,10 +24,9 @@ Result<std::string> encrypt_value(ServiceContext& services, const RequestContext
   const std::string target = environment + "/" + application;
   TRYV(validate_name(environment, "environment"));
   TRYV(validate_name(application, "application"));
-  if (!ctx.caller->has_permission_anywhere(Permission::edit_draft, environment,
-                                           application))  // also for one shared config
-    TRYV(
-        authorize(services, ctx, Permission::edit_draft, AuditAction::value_encrypt, target, environment, application));
+  // The permission for one shared config is enough.
+  TRYV(authorize_in_any_scope(services, ctx, Permission::edit_draft, AuditAction::value_encrypt, environment,
+                              application, target));
   if (value.empty()) return fail(errors::EncryptValueEmpty{});
   if (value.size() > kMaxValueBytes) {
     return fail(errors::EncryptValueTooLarge{.limit = format_byte_size(kMaxValueBytes)},

@@ -854,9 +854,8 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
   if (!params.application.empty()) CO_TRYV(validate_name(params.application, "application"));
   // Checked before unpacking: without the permission, nothing in the zip is read.
   const Permission needed = import_permission(ctx, params, Permission::publish);
-  if (!ctx.caller->has_permission_anywhere(needed, params.environment, params.application))
-    CO_TRYV(
-        authorize(services, ctx, needed, AuditAction::config_import, prefix, params.environment, params.application));
+  CO_TRYV(authorize_in_any_scope(services, ctx, needed, AuditAction::config_import, params.environment,
+                                 params.application, prefix));
   CO_TRYV(validate_text_field(services.limits, params.comment, "comment"));
 
   CO_TRY(const WorkerSlot slot,
