@@ -182,8 +182,7 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
   CO_TRYV(validate_command(bytes));
   if (ctx.dry_run) {
     CO_TRY(const std::string checked,
-           co_await query_state(services, ctx, WorkKind::sql_query,
-                                [&](const state::Queries& queries) { return queries.dry_run_command(bytes); }));
+           co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::dry_run_command, bytes));
     CO_TRY(const log::Outcome partial, parse_outcome(checked, key));
     co_return make_dry_run_outcome(services, command, partial);
   }

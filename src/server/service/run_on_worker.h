@@ -1,8 +1,6 @@
 // Runs the blocking work of a request on a worker thread.
 //
-//   CO_TRY(const Draft draft, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
-//     return queries.get_draft(address);
-//   }));
+//   CO_TRY(auto draft, co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::get_draft, address));
 //
 // The queues are bounded: if one is full, the request fails immediately with exhausted. A job that is still queued at
 // the request's deadline never runs, and the request fails with timeout. A running job receives the deadline, at which
@@ -70,14 +68,17 @@ Task<std::invoke_result_t<Job&, const Deadline&>> run_on_worker(ServiceContext& 
   co_return std::move(*result);
 }
 
-// Runs `query` against the SQLite state on a worker, with the request's deadline.
-template <class Query>
-Task<std::invoke_result_t<Query&, const state::Queries&>> query_state(ServiceContext& services,
-                                                                      const RequestContext& ctx, WorkKind kind,
-                                                                      Query query) {
-  return run_on_worker(services, ctx, kind, [&services, query = std::move(query)](const Deadline& deadline) mutable {
-    return query(services.queries.with_deadline(deadline));
-  });
+// Runs `query` against the SQLite state on a worker, with the request's deadline. It is a function that takes the
+// state::Queries, or one of their methods followed by its arguments, which must outlive the task.
+template <class Query, class... Args>
+Task<std::invoke_result_t<Query&, const state::Queries&, const Args&...>> query_state(ServiceContext& services,
+                                                                                      const RequestContext& ctx,
+                                                                                      WorkKind kind, Query query,
+                                                                                      const Args&... args) {
+  return run_on_worker(services, ctx, kind,
+                       [&services, query = std::move(query), &args...](const Deadline& deadline) mutable {
+                         return std::invoke(query, services.queries.with_deadline(deadline), args...);
+                       });
 }
 
 }  // namespace cc::service

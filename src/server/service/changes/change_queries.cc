@@ -337,9 +337,8 @@ void summarize_listed_edit(const RequestContext& ctx, const encryption::Keyring*
 
 Task<Result<Page<ChangeResponse>>> list_matching_changes(ServiceContext& services, const RequestContext& ctx,
                                                          const state::ChangeFilter& filter, const PageRequest& page) {
-  CO_TRY(auto found, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-           return queries.list_changes(filter, page);
-         }));
+  CO_TRY(auto found,
+         co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_changes, filter, page));
   Page<ChangeResponse> responses{.items = {}, .next_cursor = std::move(found.next_cursor)};
   if (found.items.empty()) co_return responses;
   std::vector<Change> changes;

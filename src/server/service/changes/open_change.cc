@@ -68,9 +68,8 @@ Result<> check_total_size(const SizeLimits& limits, std::uint64_t bytes) {
 
 // Moves the content of the draft into the edit. Returns its author if the caller may not see it, and "" otherwise.
 Task<Result<std::string>> load_draft_content(ServiceContext& services, const RequestContext& ctx, EditRequest& edit) {
-  CO_TRY(Draft draft, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-           return queries.get_draft(edit.address);
-         }));
+  CO_TRY(Draft draft,
+         co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::get_draft, edit.address));
   if (draft.revision != *edit.draft_revision) {
     co_return fail(errors::DraftSavedAgain{.author = draft.author, .key = draft.address, .revision = draft.revision});
   }

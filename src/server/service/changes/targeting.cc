@@ -23,9 +23,8 @@ constexpr std::size_t kMaxSampledInstances = 10'000;
 
 Task<Result<std::vector<Change>>> load_changes_in_progress(ServiceContext& services, const RequestContext& ctx,
                                                            const Change& change) {
-  CO_TRY(auto changes, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-           return queries.list_active_changes(change.environment, change.application);
-         }));
+  CO_TRY(auto changes, co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_active_changes,
+                                            change.environment, change.application));
   std::erase_if(changes, [](const Change& other) { return !is_in_progress(other.state); });
   co_return changes;
 }

@@ -37,8 +37,7 @@ Task<Result<bool>> environment_exists(ServiceContext& services, const RequestCon
                                       const ConfigAddress& address) {
   if (services.view.find_packed(address.to_string()) != nullptr) co_return true;
   CO_TRY(const auto environments,
-         co_await query_state(services, ctx, WorkKind::sql_query,
-                              [](const state::Queries& queries) { return queries.list_environments(); }));
+         co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_environments));
   co_return std::ranges::find(environments, address.environment, &Environment::name) != environments.end();
 }
 

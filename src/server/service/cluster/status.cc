@@ -138,8 +138,7 @@ Task<Result<contract::NodeStatus>> read_node_status(ServiceContext& services, co
                               .version = services.node_version};
   // The status is needed most when the log thread hangs, and then the workers may all wait for that.
   if (!raft_status.stalled && !raft_status.left_behind) {
-    CO_TRY(const auto counts, co_await query_state(services, ctx, WorkKind::sql_query,
-                                                   [](const state::Queries& queries) { return queries.count_rows(); }));
+    CO_TRY(const auto counts, co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::count_rows));
     status.counts = {.environments = counts.environments,
                      .applications = counts.applications,
                      .configs = services.view.config_count(),
@@ -159,8 +158,7 @@ Task<Result<contract::NodeStatus>> read_node_status(ServiceContext& services, co
   CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::cluster_checksum, "state"));
   // Not WorkKind::scan: at its low priority, a busy node would never finish in time. Only operators get here.
   CO_TRY(const auto checksum,
-         co_await query_state(services, ctx, WorkKind::sql_query,
-                              [](const state::Queries& queries) { return queries.compute_checksum(); }));
+         co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::compute_checksum));
   status.checksum = contract::StateChecksum{
       .revision = checksum.revision, .applied_index = checksum.applied_index, .sha256 = checksum.sha256};
   co_return status;

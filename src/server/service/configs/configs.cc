@@ -109,8 +109,7 @@ Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestConte
                                     WarningCollector& warnings) {
   // When a request is repeated, the draft is already gone. The log then returns the first outcome, so nothing unchecked
   // is published.
-  auto draft = co_await query_state(services, ctx, WorkKind::sql_query,
-                                    [&](const state::Queries& queries) { return queries.get_draft(address); });
+  auto draft = co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::get_draft, address);
   const bool makes_secret = draft && draft->secret;
   if (makes_secret && out.has_secret() && !out.secret())
     CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_publish, address));

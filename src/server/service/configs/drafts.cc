@@ -18,8 +18,7 @@ namespace cc::service {
 
 Task<Result<Draft>> read_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address) {
   CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::draft_read, address));
-  CO_TRY(Draft draft, co_await query_state(services, ctx, WorkKind::sql_query,
-                                           [&](const state::Queries& queries) { return queries.get_draft(address); }));
+  CO_TRY(Draft draft, co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::get_draft, address));
   co_return reveal_draft(services.keyring.get(), ctx, std::move(draft), is_secret(services, address));
 }
 
@@ -32,8 +31,7 @@ Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const Reques
   if (is_secret(services, address)) CO_TRYV(check_not_masked(request.content, address.name));
   if (!request.allow_empty && is_blank_text(request.content)) {
     CO_TRYV(check_content_not_cleared(services, address, request.content));
-    auto before = co_await query_state(services, ctx, WorkKind::sql_query,
-                                       [&](const state::Queries& queries) { return queries.get_draft(address); });
+    auto before = co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::get_draft, address);
     if (before) before = reveal_draft(services.keyring.get(), ctx, *std::move(before), is_secret(services, address));
     if (before && !is_blank_text(before->content))
       co_return fail(errors::EmptyContentReplacesDraft{.key = address.to_string()});
@@ -44,8 +42,7 @@ Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const Reques
   const ReleasePtr published = services.view.find(address.to_string());
   const ReleaseNumber latest = published && !published->deleted ? published->number : 0;
   if (!request.format) {
-    const auto draft = co_await query_state(services, ctx, WorkKind::sql_query,
-                                            [&](const state::Queries& queries) { return queries.get_draft(address); });
+    const auto draft = co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::get_draft, address);
     if (!draft && draft.error().code != Code::not_found) co_return fail(draft.error());
     request.format = draft ? draft->format : latest != 0 ? published->format : format_from_extension(address.name);
   }

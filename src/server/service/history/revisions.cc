@@ -15,9 +15,8 @@ namespace cc::service {
 Task<Result<std::vector<state::ConfigChange>>> list_revision_changes(ServiceContext& services,
                                                                      const RequestContext& ctx, Revision revision) {
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::revision_read));
-  CO_TRY(auto changes, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-           return queries.list_changes_in_revision(revision);
-         }));
+  CO_TRY(auto changes,
+         co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_changes_in_revision, revision));
   const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read);
   std::erase_if(changes, [&](const auto& change) {
     const ConfigAddress address = ConfigAddress::from_parts(split_config_address(change.release.address_text));

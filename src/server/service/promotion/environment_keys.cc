@@ -21,8 +21,7 @@ std::vector<std::string> global_key_patterns(const std::vector<EnvironmentSpecif
 Task<Result<EnvironmentKeyPatternsResponse>> find_environment_keys(ServiceContext& services,
                                                                    const RequestContext& ctx) {
   CO_TRY(std::vector<EnvironmentSpecificKeyPatterns> entries,
-         co_await query_state(services, ctx, WorkKind::sql_query,
-                              [](const state::Queries& queries) { return queries.list_environment_key_patterns(); }));
+         co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_environment_key_patterns));
   EnvironmentKeyPatternsResponse found{.patterns = global_key_patterns(entries),
                                        .is_default = entries.empty() || !entries.front().application.empty()};
   for (EnvironmentSpecificKeyPatterns& entry : entries) {

@@ -74,8 +74,7 @@ Result<> prepare_freeze(ServiceContext& services, FreezeWindow& freeze) {
 }
 
 Task<Result<std::vector<Environment>>> load_environments(ServiceContext& services, const RequestContext& ctx) {
-  return query_state(services, ctx, WorkKind::sql_query,
-                     [](const state::Queries& queries) { return queries.list_environments(); });
+  return query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_environments);
 }
 
 Task<Result<std::optional<Environment>>> find_environment(ServiceContext& services, const RequestContext& ctx,
@@ -87,8 +86,7 @@ Task<Result<std::optional<Environment>>> find_environment(ServiceContext& servic
 
 Task<Result<std::optional<Application>>> find_application(ServiceContext& services, const RequestContext& ctx,
                                                           const std::string& name) {
-  auto found = co_await query_state(services, ctx, WorkKind::sql_query,
-                                    [&](const state::Queries& queries) { return queries.get_application(name); });
+  auto found = co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::get_application, name);
   if (found) co_return *std::move(found);
   if (found.error().code == Code::not_found) co_return std::nullopt;
   co_return fail(std::move(found).error());
@@ -96,9 +94,8 @@ Task<Result<std::optional<Application>>> find_application(ServiceContext& servic
 
 Task<Result<std::optional<ConfigCluster>>> find_cluster(ServiceContext& services, const RequestContext& ctx,
                                                         const ConfigClusterRef& cluster) {
-  CO_TRY(const auto items, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-           return queries.list_clusters(cluster.environment, cluster.application);
-         }));
+  CO_TRY(const auto items, co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_clusters,
+                                                cluster.environment, cluster.application));
   const auto it = std::ranges::find(items, cluster.name, &ConfigCluster::name);
   co_return it == items.end() ? std::nullopt : std::optional(*it);
 }
@@ -441,9 +438,8 @@ Task<Result<std::vector<state::TeamRulesInfo>>> list_team_rules(ServiceContext& 
   const state::VisibilityFilter readable = [caller = ctx.caller](const ConfigAddress& address) {
     return caller->has_permission_anywhere(Permission::read, address.environment, address.application);
   };
-  CO_TRY(auto teams, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-           return queries.list_team_rules(readable);
-         }));
+  CO_TRY(auto teams,
+         co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_team_rules, readable));
   for (state::TeamRulesInfo& team : teams)
     redact_required_guards(*ctx.caller, {.environment = team.rules.name, .team = team.rules.team}, team.rules.steps);
   co_return teams;
@@ -602,9 +598,8 @@ Task<Result<DeleteApplicationResult>> delete_application(ServiceContext& service
 Task<Result<Page<ConfigCluster>>> list_clusters(ServiceContext& services, const RequestContext& ctx,
                                                 std::string environment, std::string application, PageRequest page) {
   CO_TRYV(authorize_list(services, ctx, AuditAction::cluster_list));
-  CO_TRY(auto items, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-           return queries.list_clusters(environment, application);
-         }));
+  CO_TRY(auto items, co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_clusters,
+                                          environment, application));
   const auto get_name = [](const ConfigCluster& item) { return cluster_path(item); };
   std::ranges::sort(items, {}, get_name);
   co_return paginate_by_name(items, page, get_name, [&](const ConfigCluster& item) {

@@ -112,8 +112,7 @@ Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(Servic
                                                                           const RequestContext& ctx) {
   CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::encryption_rotate, ""));
   CO_TRY(const state::StoredKeyring stored,
-         co_await query_state(services, ctx, WorkKind::sql_query,
-                              [](const state::Queries& queries) { return queries.get_keyring(); }));
+         co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::get_keyring));
   const encryption::KeyringPtr keyring = services.keyring;
   if (!keyring) co_return fail(errors::EncryptionNotReady{});
   if (!keyring->has_root_keys()) co_return fail(errors::EncryptionStatusAtObserver{});

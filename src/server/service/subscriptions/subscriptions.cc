@@ -57,8 +57,7 @@ contract::SubscriptionResponse describe_subscription(const encryption::Keyring* 
 Task<Result<std::optional<Subscription>>> find_subscription(ServiceContext& services, const RequestContext& ctx,
                                                             const std::string& name) {
   CO_TRY(auto subscriptions,
-         co_await query_state(services, ctx, WorkKind::sql_query,
-                              [](const state::Queries& queries) { return queries.list_subscriptions(); }));
+         co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_subscriptions));
   const auto found = std::ranges::find(subscriptions, name, &Subscription::name);
   if (found == subscriptions.end()) co_return std::nullopt;
   co_return std::move(*found);
@@ -167,8 +166,7 @@ Task<Result<Page<contract::SubscriptionResponse>>> list_subscriptions(ServiceCon
                                                                       const RequestContext& ctx, PageRequest page) {
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::manage_applications, AuditAction::subscription_list));
   CO_TRY(const auto subscriptions,
-         co_await query_state(services, ctx, WorkKind::sql_query,
-                              [](const state::Queries& queries) { return queries.list_subscriptions(); }));
+         co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_subscriptions));
   CO_TRY(
       auto found,
       paginate_by_name(
@@ -267,9 +265,8 @@ Task<Result<Page<NotificationDelivery>>> list_deliveries(ServiceContext& service
                                                          std::optional<NotificationDelivery::State> state,
                                                          PageRequest page) {
   CO_TRYV(co_await require_subscription(services, ctx, subscription_name, AuditAction::subscription_read));
-  co_return co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-    return queries.list_deliveries(subscription_name, state, page);
-  });
+  co_return co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_deliveries,
+                                 subscription_name, state, page);
 }
 
 Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx,

@@ -887,9 +887,8 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
   CO_TRYV(validate_migration(params, manifest));
   if (params.migration && params.source.empty()) params.source = kUnknownMigrationSource;
   CO_TRY(const std::vector<Change> active,
-         co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-           return queries.list_active_changes(params.environment, params.application);
-         }));
+         co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_active_changes,
+                              params.environment, params.application));
   add_removed(services, ctx, prefix, manifest, active, files, result);
   if (files.empty()) co_return fail(errors::ImportWithoutFiles{});
   const ExportOrigin local_origin{.cluster_id = services.cluster_id, .scope = prefix.substr(0, prefix.size() - 1)};
@@ -931,9 +930,8 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
   }
   std::vector<state::ImportedRelease> earlier;
   if (params.migration && !params.force) {
-    CO_TRY(earlier, co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-             return queries.list_imported_releases(prefix);
-           }));
+    CO_TRY(earlier,
+           co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_imported_releases, prefix));
   }
   Result<> losses, overwrites;
   CO_TRYV(co_await run_on_worker(

@@ -124,9 +124,8 @@ Task<Result<Page<MigratedConfig>>> list_migrated_configs(ServiceContext& service
 Task<Result<Page<ImportCheckpoint>>> list_import_marks(ServiceContext& services, const RequestContext& ctx,
                                                        contract::ListImportMarksRequest request) {
   CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::import_mark, ""));
-  co_return co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {
-    return queries.list_import_marks(request.prefix, request.page);
-  });
+  co_return co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_import_marks, request.prefix,
+                                 request.page);
 }
 
 Task<Result<CommitResult>> put_import_marks(ServiceContext& services, const RequestContext& ctx,
