@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/crypto/crypto.h"
 #include "model/changes/overlay.h"
 #include "model/errors.h"

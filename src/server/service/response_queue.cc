@@ -10,7 +10,6 @@
 
 #include "server/service/context.h"
 #include "server/service/errors.h"
-#include "server/service/run_on_worker.h"
 
 namespace cc::service {
 

@@ -11,7 +11,6 @@
 #include "server/notifications/outbound_client.h"
 #include "server/service/changes/errors.h"
 #include "server/service/secrets/errors.h"
-#include "server/service/secrets/key_rotation.h"
 
 namespace cc::service {
 namespace {

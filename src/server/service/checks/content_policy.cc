@@ -8,7 +8,6 @@
 #include "documents/formats/format.h"
 #include "documents/lint/warning_codes.h"
 #include "documents/schema/schema.h"
-#include "documents/search/address_pattern.h"
 #include "model/formats.h"
 #include "server/service/checks/errors.h"
 

@@ -6,7 +6,6 @@
 #include "documents/keys/key_patterns.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
-#include "server/service/propose.h"
 #include "server/service/run_on_worker.h"
 #include "store/proto/command.pb.h"
 

@@ -17,7 +17,6 @@
 #include "server/service/authorization.h"
 #include "server/service/checks/content_policy.h"
 #include "server/service/configs/command_conversion.h"
-#include "server/service/propose.h"
 #include "server/service/reads/readable_configs.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/schemas/errors.h"

@@ -22,7 +22,6 @@
 #include "server/service/configs/errors.h"
 #include "server/service/history/history_source.h"
 #include "server/service/instances/instance_queries.h"
-#include "server/service/promotion/promotion_selection.h"
 #include "server/service/propose.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"

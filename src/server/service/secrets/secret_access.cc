@@ -5,8 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "documents/formats/format.h"
 #include "model/encrypted_content.h"
 #include "server/service/audit/record_reveals.h"

@@ -8,7 +8,6 @@
 #include "server/service/audit/audit_writer.h"
 #include "server/service/authorization.h"
 #include "server/service/secrets/errors.h"
-#include "server/service/secrets/key_rotation.h"
 #include "server/service/secrets/secret_access.h"
 #include "store/encryption/inline_values.h"
 

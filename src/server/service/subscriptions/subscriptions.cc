@@ -14,7 +14,6 @@
 #include "server/service/propose.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/errors.h"
-#include "server/service/secrets/key_rotation.h"
 #include "server/service/subscriptions/errors.h"
 #include "store/proto/command.pb.h"
 
