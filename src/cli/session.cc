@@ -414,7 +414,7 @@ Result<json::array> Session::read_pages(const contract::OperationInfo& operation
     if (remaining != nullptr && remaining->is_int64())
       progress.set_remaining(static_cast<std::uint64_t>(remaining->get_int64()));
     if (options.limit != 0 && items.size() >= options.limit) {
-      notice_text = tr("more results available; to continue: --cursor {}", page.cursor);
+      add_notice(tr("more results available; to continue: --cursor {}", page.cursor));
       return items;
     }
   }

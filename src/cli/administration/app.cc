@@ -116,8 +116,8 @@ Result<> set_application(Session& session, const AppOptions& options) {
       !found && !(change.shared_secrets && found.error().code == Code::permission_denied))
     return fail(found.error());
   if (!options.allow_anonymous_environments.empty() && !ApplicationNameFormatter(session).is_shared(change.name))
-    session.notice_text =
-        tr("Clients without a credential get shared configs only if the shared application has --anonymous-read too.");
+    session.add_notice(
+        tr("Clients without a credential get shared configs only if the shared application has --anonymous-read too."));
   for (const std::string& name : options.deny_anonymous_environments) {
     if (const auto environment = session.call(contract::kReadEnvironment, {name});
         environment && environment->anonymous_read)

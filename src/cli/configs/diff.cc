@@ -105,8 +105,8 @@ Result<bool> diff_releases(Session& session, const DiffOptions& options) {
     TRY(const DraftComparison sides, fetch_draft_comparison(session, address, options.read_consistency));
     if (sides.is_outdated()) return diff_three_way(session, options, sides);
     if (session.output_format == OutputFormat::table && !sides.revision.empty())
-      session.notice_text =
-          tr("to publish it: config-center draft publish {} --draft-revision {}", options.left, sides.revision);
+      session.add_notice(
+          tr("to publish it: config-center draft publish {} --draft-revision {}", options.left, sides.revision));
   }
   TRY(const ReleaseRange range, parse_release_range(options.right));
   const bool structured = session.output_format != OutputFormat::table;

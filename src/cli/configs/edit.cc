@@ -104,7 +104,7 @@ Result<> save_edited_draft(Session& session, const EditOptions& options, const C
                                           .allow_empty = options.allow_empty,
                                           .precondition = contract::make_precondition(base.draft_revision)}));
   if (draft.problem)
-    session.notice_text = tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error));
+    session.add_notice(tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error)));
   return session.print(draft.json, tr("saved the draft of {}: revision {}\n", options.address, draft.revision));
 }
 

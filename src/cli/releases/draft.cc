@@ -76,7 +76,7 @@ Result<> run_draft_save(Session& session, const DraftOptions& options) {
                                                            .force = options.force,
                                                            .precondition = {format_etag(options.if_match), {}}})));
   if (draft.problem)
-    session.notice_text = tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error));
+    session.add_notice(tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error)));
   report_warnings(session, draft.address, draft.warnings);
   return session.print(draft.json, [&] {
     const std::string saved = draft.base_release == 0

@@ -159,8 +159,8 @@ Result<> apply_tree(Session& session, ImportOptions options) {
   if (!session.dry_run) {
     if (const auto recorded = record_imported_revisions(options.source_path, options.target_scope, outcome.result);
         !recorded)
-      session.notice_text =
-          tr("{}: export again before you import this directory again", localize_error(recorded.error()));
+      session.add_notice(
+          tr("{}: export again before you import this directory again", localize_error(recorded.error())));
   }
   return finish_import(session, options, std::move(outcome), is_dry_run);
 }

@@ -71,7 +71,7 @@ Result<> create_backup(Session& session, const BackupOptions& options) {
   if (!created) return fail(std::move(created).error());
   const auto& history = created->manifest.archive;
   if (history && !history->position_read_error.empty())
-    session.notice_text = tr("warning: cannot get the position of the archive: {}", history->position_read_error);
+    session.add_notice(tr("warning: cannot get the position of the archive: {}", history->position_read_error));
   boost::json::object output = backup_to_json(created->manifest);
   output["file"] = created->file.location();
   output["bytes"] = created->size_bytes;
@@ -153,7 +153,7 @@ Result<> run_backup_verify(Session& session, const BackupOptions& options) {
                                  : backup::mark_restore_tested(ref.file, SystemClock().wall_time()));
   }
   if (has_history && !with_history)
-    session.notice_text = tr("warning: the history was not restored, so the backup does not count as verified");
+    session.add_notice(tr("warning: the history was not restored, so the backup does not count as verified"));
   boost::json::object output = backup_to_json(manifest);
   output["verified"] = options.level;
   if (has_history) output["history_restored"] = with_history;
