@@ -99,7 +99,7 @@ CompletionResult compute_completions(const CLI::App& root, const std::vector<std
     if (option.check_lname("server")) completion.server = value;
     if (option.check_lname("ca-file")) completion.tls.ca_file = value;
     if (option.check_lname("cert-file")) completion.tls.cert_file = value;
-    if (option.check_lname("key-file")) completion.tls.key_file = value;
+    if (option.check_lname("cert-key-file")) completion.tls.key_file = value;
   };
   for (std::size_t i = 0; i + 1 < words.size(); ++i) {
     const std::string& word = words[i];

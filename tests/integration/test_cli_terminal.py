@@ -399,6 +399,9 @@ def test_sends_a_client_certificate(make_node, certificates, tmp_path):
         input=ADMIN_PASSWORD,
     )
     assert node_cli.json("user", "whoami")["name"] == "admin"
+    other_key = ["--cert-key-file", certificates / "server.key"]
+    assert node_cli("__complete", "user", "show", "adm").stdout.split() == ["admin"]
+    assert node_cli("__complete", *other_key, "user", "show", "adm").stdout == "", "the typed key is used"
     assert node_cli(
         "get",
         "dev/a/b/c",
