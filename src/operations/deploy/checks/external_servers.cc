@@ -168,8 +168,7 @@ Stage make_external_server_check_stage(const Topology& topology, const LocalFile
       stage.steps.push_back({.host = host,
                              .name = std::move(name),
                              .check_script = make_host_script("external", check, variables),
-                             .apply_script = make_host_script("external", action, variables),
-                             .undo_script = ""});
+                             .apply_script = make_host_script("external", action, variables)});
     };
     for (const auto& [setting, file] : filter_absolute_path_settings(configured_node_settings(host_view.app, host))) {
       add(errors::StepFile{.path = file}, "check_node_file_current", "adopt_node_file",

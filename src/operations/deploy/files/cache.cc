@@ -168,8 +168,7 @@ Stage make_cache_initial_roles_stage(const Topology& topology, const Secrets& se
     stage.steps.push_back({.host = host,
                            .name = errors::StepCurrentPrimary{.file = file},
                            .check_script = make_host_script("cache_roles", "check_initial_role", variables),
-                           .apply_script = make_host_script("cache_roles", "set_initial_role", variables),
-                           .undo_script = ""});
+                           .apply_script = make_host_script("cache_roles", "set_initial_role", variables)});
   };
   for (const std::string& host : cache_hosts(*topology.cache))
     add(host, kCacheUnitName, kRedisConfigPath);
@@ -188,8 +187,7 @@ Stage make_cache_replica_priority_stage(const Topology& topology, const Secrets&
     stage.steps.push_back({.host = host,
                            .name = errors::StepCachePriority{},
                            .check_script = make_host_script("cache_roles", "check_priority", variables),
-                           .apply_script = make_host_script("cache_roles", "set_priority", variables),
-                           .undo_script = ""});
+                           .apply_script = make_host_script("cache_roles", "set_priority", variables)});
   }
   return stage;
 }

@@ -101,7 +101,6 @@ Stage make_backup_stage(const Topology& topology, const DeploymentRun& run,
                            .name = errors::StepMakeBackup{},
                            .check_script = make_host_script("backups", "check_backup_before_run", variables),
                            .apply_script = make_host_script("backups", "back_up_before_run", variables),
-                           .undo_script = "",
                            .timeout = kBackupTimeout});
   }
   return stage;
@@ -122,7 +121,6 @@ Stage make_downgrade_check_stage(const Topology& topology, const ProgramRelease&
                            .name = errors::StepDataCompatibility{.version = target_release.version},
                            .check_script = make_host_script("backups", "check_downgrade", variables),
                            .apply_script = make_host_script("backups", "try_downgrade", variables),
-                           .undo_script = "",
                            .timeout = kBackupTimeout});
   }
   return stage;
@@ -233,7 +231,6 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
                   .name = errors::StepCopyBackup{.backup = backup.name},
                   .check_script = make_host_script("common", "check_marker", download),
                   .apply_script = make_host_script("common", "set_marker", download),
-                  .undo_script = "",
                   .download = FileDownload{.remote_path = backup.remote_path, .local_path = fetched},
                   .timeout = kBackupTimeout}}});
   Stage upload{.name = "upload the backup to all nodes"}, stop{.name = "stop"},

@@ -62,11 +62,11 @@ Step make_database_roles_step(const Topology& topology, const Secrets& secrets) 
   const std::string sql = database_setup_sql(topology, secrets);
   const ShellVariables variables = database_shell_variables(*topology.database) +
                                    ShellVariables{{"checksum", sha256_hex(sql)}, {"host", topology.database->primary}};
-  return {.host = topology.database->primary,
-          .name = errors::StepDatabaseRoles{},
-          .check_script = make_host_script("database", "check_roles", variables),
-          .apply_script = make_host_script("database", "create_roles", variables + ShellVariables{{"statements", sql}}),
-          .undo_script = ""};
+  return {
+      .host = topology.database->primary,
+      .name = errors::StepDatabaseRoles{},
+      .check_script = make_host_script("database", "check_roles", variables),
+      .apply_script = make_host_script("database", "create_roles", variables + ShellVariables{{"statements", sql}})};
 }
 
 Step make_replica_clone_step(const Topology& topology, const Host& replica) {
@@ -78,7 +78,6 @@ Step make_replica_clone_step(const Topology& topology, const Host& replica) {
           .name = errors::StepDatabaseCopy{},
           .check_script = make_host_script("database", "check_replica", variables),
           .apply_script = make_host_script("database", "clone_primary", variables),
-          .undo_script = "",
           .timeout = std::chrono::hours(6)};
 }
 

@@ -56,7 +56,6 @@ Stage removed_services_stage(const DesiredState& desired, bool nodes) {
          .check_script = make_host_script("removed_services", "check_removed_services", variables),
          .apply_script = nodes ? make_host_script("removed_services", "stop_removed_node", variables)
                                : make_host_script("removed_services", "stop_removed_services", variables),
-         .undo_script = "",
          // Not for a node: it has already left the cluster.
          .post_undo_script = nodes ? "" : make_host_script("removed_services", "start_removed_services", variables)});
   }

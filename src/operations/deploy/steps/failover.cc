@@ -22,8 +22,7 @@ Step fence_step(const Topology& target, const std::string& old_primary) {
   return {.host = old_primary,
           .name = errors::StepStopOldPrimary{},
           .check_script = make_host_script("database", "check_fenced", variables),
-          .apply_script = make_host_script("database", "fence", variables),
-          .undo_script = ""};
+          .apply_script = make_host_script("database", "fence", variables)};
 }
 
 Step promote_step(const Topology& target) {
@@ -31,8 +30,7 @@ Step promote_step(const Topology& target) {
   return {.host = target.database->primary,
           .name = errors::StepPromoteDatabase{},
           .check_script = make_host_script("database", "check_promoted", variables),
-          .apply_script = make_host_script("database", "promote", variables),
-          .undo_script = ""};
+          .apply_script = make_host_script("database", "promote", variables)};
 }
 
 Stage no_replicas_stage(const DatabaseSpec& database) {
@@ -42,8 +40,7 @@ Stage no_replicas_stage(const DatabaseSpec& database) {
         {.host = host,
          .name = errors::StepNoReplica{},
          .check_script = make_host_script("database_migration", "check_no_replica", database_shell_variables(database)),
-         .apply_script = make_host_script("database_migration", "reject_replica", database_shell_variables(database)),
-         .undo_script = ""});
+         .apply_script = make_host_script("database_migration", "reject_replica", database_shell_variables(database))});
   }
   return stage;
 }
@@ -73,7 +70,6 @@ Step dump_step(const DesiredState& target, const Topology& current, const Host& 
           .check_script = make_host_script("common", "check_marker", variables),
           .apply_script = make_host_script("database_migration", "copy_database", variables) +
                           make_host_script("common", "set_marker", variables),
-          .undo_script = "",
           .timeout = 6h};
 }
 
@@ -159,8 +155,7 @@ Stages make_cache_failover_stages(const Topology& topology, const Secrets& secre
             .name = errors::StepPromoteCache{},
             .check_script = make_host_script("common", "check_marker", variables),
             .apply_script = make_host_script("cache_roles", "fail_over", variables) +
-                            make_host_script("common", "set_marker", variables),
-            .undo_script = ""};
+                            make_host_script("common", "set_marker", variables)};
   return {{.name = "failover", .steps = {std::move(step)}}};
 }
 

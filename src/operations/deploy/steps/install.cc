@@ -23,7 +23,6 @@ Step install_packages_step(const Topology& topology, const Host& host) {
           .name = errors::StepPackages{},
           .check_script = make_host_script("install", "check_packages", variables),
           .apply_script = make_host_script("install", "install_packages", variables),
-          .undo_script = "",
           .timeout = std::chrono::minutes(15)};
 }
 
@@ -32,8 +31,7 @@ Step create_user_step(const Topology& topology, const Host& host) {
   return {.host = host.name,
           .name = errors::StepUser{},
           .check_script = make_host_script("install", "check_user", variables),
-          .apply_script = make_host_script("install", "create_user", variables),
-          .undo_script = ""};
+          .apply_script = make_host_script("install", "create_user", variables)};
 }
 
 }  // namespace

@@ -44,7 +44,6 @@ Step make_grafana_install_step(const Topology& topology) {
             .name = errors::StepGrafanaPackage{},
             .check_script = make_host_script("grafana", "check_grafana"),
             .apply_script = make_host_script("grafana", install, grafana_variables(topology)),
-            .undo_script = "",
             .timeout = std::chrono::minutes(15)};
   if (!grafana.package.empty())
     step.upload = FileUpload{.local_path = grafana.package, .remote_path = std::string(kUploadedGrafana)};

@@ -40,7 +40,6 @@ Step make_local_apt_repository_step(const Topology& topology, const Host& host) 
           .name = errors::StepPackageFiles{},
           .check_script = make_host_script("install", "check_package_files", variables),
           .apply_script = make_host_script("install", "install_package_files", variables),
-          .undo_script = "",
           .upload = FileUpload{.local_path = topology.packages_dir, .remote_path = std::string(kPackagesUploadPath)},
           .timeout = std::chrono::minutes(15)};
 }

@@ -14,8 +14,7 @@ Stage make_cleanup_stage(const Topology& topology) {
     stage.steps.push_back({.host = host.name,
                            .name = errors::StepLeftovers{},
                            .check_script = make_host_script("cleanup", "check_leftovers", variables),
-                           .apply_script = make_host_script("cleanup", "delete_leftovers", variables),
-                           .undo_script = ""});
+                           .apply_script = make_host_script("cleanup", "delete_leftovers", variables)});
   }
   return stage;
 }
@@ -29,8 +28,7 @@ Stage make_maintenance_metrics_stage(const Topology& topology, const DeploymentR
     stage.steps.push_back({.host = host.name,
                            .name = errors::StepMaintenanceMetrics{},
                            .check_script = make_host_script("cleanup", "check_reported", variables),
-                           .apply_script = make_host_script("cleanup", "report_maintenance", variables),
-                           .undo_script = ""});
+                           .apply_script = make_host_script("cleanup", "report_maintenance", variables)});
   }
   return stage;
 }

@@ -23,7 +23,6 @@ Step archive_maintenance_step(const DatabaseSpec& database) {
           .name = errors::StepArchive{},
           .check_script = make_host_script("maintenance_databases", "check_archive", variables),
           .apply_script = make_host_script("maintenance_databases", "maintain_archive", variables),
-          .undo_script = "",
           .timeout = kVacuumTimeout};
 }
 
@@ -49,7 +48,6 @@ Stage make_database_maintenance_stage(const Topology& topology, const Deployment
                            .name = errors::StepNodeState{},
                            .check_script = make_host_script("maintenance_databases", "check_node_state", variables),
                            .apply_script = make_host_script("maintenance_databases", "maintain_node_state", variables),
-                           .undo_script = "",
                            .timeout = kVacuumTimeout});
   }
   if (topology.database) stage.steps.push_back(archive_maintenance_step(*topology.database));

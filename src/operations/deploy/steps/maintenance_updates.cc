@@ -32,7 +32,6 @@ Step update_step(const Topology& topology, const Secrets& secrets, const Host& h
           .name = errors::StepSecurityUpdates{},
           .check_script = make_host_script("updates", "check_updates", variables),
           .apply_script = std::move(action),
-          .undo_script = "",
           .timeout = 20min};
 }
 
@@ -43,8 +42,7 @@ Stage health_gate_stage(const Topology& topology, const Secrets& secrets, const 
     stage.steps.push_back({.host = probe.host,
                            .name = probe.name,
                            .check_script = make_host_script("updates", "check_gate", {{"probe", probe.script}}),
-                           .apply_script = make_host_script("updates", "pass_gate", {{"probe", probe.script}}),
-                           .undo_script = ""});
+                           .apply_script = make_host_script("updates", "pass_gate", {{"probe", probe.script}})});
   }
   return stage;
 }
@@ -77,7 +75,6 @@ Stage make_apt_update_stage(const Topology& topology) {
          .name = errors::StepPackageLists{},
          .check_script = make_host_script("updates", "check_package_lists"),
          .apply_script = make_host_script("updates", "update_package_lists", apt_shell_variables(topology)),
-         .undo_script = "",
          .timeout = 10min});
   }
   return stage;

@@ -67,8 +67,7 @@ Stage make_cluster_leave_stage(const Topology& topology) {
         {.host = contact_node(app),
          .name = errors::StepRemoveNode{.node = id, .host = host},
          .check_script = make_host_script("membership", "check_removed", member_variables(topology, id)),
-         .apply_script = make_host_script("membership", "remove_node", member_variables(topology, id)),
-         .undo_script = ""});
+         .apply_script = make_host_script("membership", "remove_node", member_variables(topology, id))});
   }
   return stage;
 }

@@ -42,7 +42,7 @@ struct Step {
   std::string apply_script;
   // If any step of the run fails, the undo scripts of the executed steps run in reverse order. Leave it empty for a
   // change that is harmless to keep, such as a package or a user.
-  std::string undo_script;
+  std::string undo_script = {};
   // Runs after all undo scripts, also in reverse order. Used to restart services with their restored files, and to stop
   // added nodes once they have left the cluster.
   std::string post_undo_script = {};

@@ -197,7 +197,6 @@ std::optional<Step> make_reload_step(const SystemdService& service, const Deploy
               .name = errors::StepService{.unit = service.unit_name},
               .check_script = make_host_script("services", "check_reloaded", variables),
               .apply_script = make_host_script("services", "reload_service", variables),
-              .undo_script = "",
               .needs_systemd = true};
 }
 

@@ -47,8 +47,7 @@ Stage make_uninstall_stage(const Topology& topology, bool keep_data) {
                            .name = keep_data ? LocalizedMessage(errors::StepRemoveFiles{})
                                              : LocalizedMessage(errors::StepRemoveFilesAndData{}),
                            .check_script = make_host_script("removal", "check_installation_removed", variables),
-                           .apply_script = std::move(action),
-                           .undo_script = ""});
+                           .apply_script = std::move(action)});
   }
   return stage;
 }
