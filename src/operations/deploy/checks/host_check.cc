@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "operations/deploy/files/cache.h"
 #include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/step.h"
@@ -31,8 +30,7 @@ struct KernelSetting {
 std::vector<KernelSetting> required_kernel_settings(const Topology& topology, const Host& host) {
   std::vector<KernelSetting> settings{{"net.core.somaxconn", 4096, errors::KernelBacklogReason{}},
                                       {"fs.file-max", 500'000, errors::KernelFilesReason{}}};
-  if (topology.cache && is_host_listed(host.name, cache_hosts(*topology.cache)))
-    settings.push_back({"vm.overcommit_memory", 1, errors::KernelOvercommitReason{}});
+  if (topology.runs_cache(host.name)) settings.push_back({"vm.overcommit_memory", 1, errors::KernelOvercommitReason{}});
   return settings;
 }
 

@@ -10,8 +10,6 @@
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
 #include "base/text/text.h"
-#include "operations/deploy/files/cache.h"
-#include "operations/deploy/files/database.h"
 #include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/hosts/parallel_for_each.h"
 #include "operations/deploy/steps/shell_script.h"

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <set>
 
-#include "operations/deploy/files/cache.h"
-#include "operations/deploy/files/database.h"
 #include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/steps/install.h"
 #include "operations/deploy/topology/debian_releases.h"
@@ -43,8 +41,8 @@ class SystemChecker {
     report(errors::CheckSystem{}, Verdict::pass, errors::FoundDebian{.version = facts_.os_version});
     if (is_host_listed(host_.name, all_node_hosts(topology_)) && !release.architecture.empty()) check_binary(release);
     if (topology_.packages_dir.empty()) check_package_sources();
-    if (topology_.database && is_host_listed(host_.name, database_hosts(*topology_.database))) check_database();
-    if (topology_.cache && is_host_listed(host_.name, cache_hosts(*topology_.cache))) check_cache();
+    if (topology_.runs_database(host_.name)) check_database();
+    if (topology_.runs_cache(host_.name)) check_cache();
     return std::move(results_);
   }
 

@@ -10,7 +10,6 @@
 #include "base/mutex.h"
 #include "base/system/host_port.h"
 #include "operations/deploy/files/cache.h"
-#include "operations/deploy/files/database.h"
 #include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/load_balancer.h"
 #include "operations/deploy/files/monitoring.h"
@@ -145,7 +144,7 @@ HostProbe entry_points_probe(const Topology& topology) {
     urls.push_back(balancer_url(topology, address));
   for (const std::string& node : topology.app.hosts)
     urls.push_back(node_url(topology, topology.host(node)));
-  if (topology.load_balancer && is_host_listed(host, topology.load_balancer->hosts)) balancers.clear();
+  if (topology.runs_balancer(host)) balancers.clear();
   return {.host = host,
           .name = errors::CheckEntryPoints{},
           .script = make_host_script("verify", "verify_entry_points",

@@ -3,9 +3,8 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "operations/deploy/files/cache.h"
-#include "operations/deploy/files/database.h"
 #include "operations/deploy/files/listen_address.h"
+#include "operations/deploy/files/node_files.h"
 
 namespace cc::deploy {
 namespace {

@@ -237,7 +237,7 @@ std::string render_alertmanager_config(const MonitoringSpec& monitoring) {
 }
 
 RenderedFiles render_alertmanager_files(const Topology& topology, const Host& host) {
-  if (!topology.alertmanager || topology.alertmanager->host != host.name) return {};
+  if (!topology.runs_alertmanager(host.name)) return {};
   return {{.path = std::string(kAlertmanagerConfigPath),
            .content = render_alertmanager_config(topology.monitoring),
            .create_only = topology.monitoring.receivers.empty(),

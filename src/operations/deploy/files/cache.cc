@@ -218,12 +218,6 @@ Stage make_cache_limits_stage(const Topology& topology, const Secrets& secrets, 
   return stage;
 }
 
-std::vector<std::string> cache_hosts(const CacheSpec& cache) {
-  std::vector<std::string> hosts{cache.primary};
-  hosts.insert(hosts.end(), cache.replicas.begin(), cache.replicas.end());
-  return hosts;
-}
-
 RenderedFiles render_cache_files(const Topology& topology, const Secrets& secrets, const Host& host) {
   if (!topology.cache) return {};
   const CacheSpec& cache = *topology.cache;
@@ -234,7 +228,7 @@ RenderedFiles render_cache_files(const Topology& topology, const Secrets& secret
       files.push_back(std::move(file));
   };
   // Redis writes these files itself, so it must own them and their directory.
-  if (is_host_listed(host.name, cache_hosts(cache))) {
+  if (topology.runs_cache(host.name)) {
     add_certificate(kServerCertificate);
     files.push_back({.path = std::string(kRedisConfigPath),
                      .content = render_redis_config(topology, secrets, host),
@@ -244,7 +238,7 @@ RenderedFiles render_cache_files(const Topology& topology, const Secrets& secret
                      .create_only = !cache.sentinels.empty()});
     files.push_back(render_network_online_drop_in("redis-server"));
   }
-  if (is_host_listed(host.name, cache.sentinels)) {
+  if (topology.runs_sentinel(host.name)) {
     add_certificate(kSentinelCertificate);
     files.push_back({.path = std::string(kSentinelConfigPath),
                      .content = render_sentinel_config(topology, secrets, host),

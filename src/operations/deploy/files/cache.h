@@ -15,8 +15,6 @@ namespace cc::deploy {
 inline constexpr std::string_view kCacheUnitName = "redis-server.service";
 inline constexpr std::string_view kSentinelUnitName = "redis-sentinel.service";
 
-std::vector<std::string> cache_hosts(const CacheSpec& cache);  // the primary first; without the hosts of Sentinels
-
 // Whether Redis and the Sentinels accept only TLS.
 bool uses_tls(const Topology& topology, const CacheSpec& cache);
 

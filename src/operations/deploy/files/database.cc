@@ -174,12 +174,6 @@ std::string quote_postgres_setting(std::string_view value) {
   return text + "'";
 }
 
-std::vector<std::string> database_hosts(const DatabaseSpec& database) {
-  std::vector<std::string> hosts{database.primary};
-  hosts.insert(hosts.end(), database.replicas.begin(), database.replicas.end());
-  return hosts;
-}
-
 ShellVariables database_shell_variables(const DatabaseSpec& database) {
   return {{"state_dir", std::string(kDeployStateDir)},
           {"database_port", fmt::to_string(database.port)},
@@ -199,8 +193,7 @@ std::string replication_slot_name(std::string_view host_name) {
 }
 
 RenderedFiles render_database_files(const Topology& topology, const Secrets& secrets, const Host& host) {
-  if (!topology.database) return {};
-  if (!is_host_listed(host.name, database_hosts(*topology.database))) return {};
+  if (!topology.runs_database(host.name)) return {};
   RenderedFiles files;
   if (uses_managed_certificate(topology))
     files = render_certificate_files(secrets, host, kDatabaseCertificate, "postgres");

@@ -42,7 +42,7 @@ RenderedFiles render_exporter_files(const Topology& topology, const Secrets& sec
                                                    listen_address(host, exporters.node_port),
                                                    prometheus_web_config_flag(topology, kExporterWebConfigPath))});
   // Without a password: PostgreSQL identifies local users by the socket (peer authentication).
-  if (topology.database && is_host_listed(host.name, database_hosts(*topology.database))) {
+  if (topology.runs_database(host.name)) {
     add("prometheus-postgres-exporter",
         {.content =
              exporters_header() +
@@ -53,7 +53,7 @@ RenderedFiles render_exporter_files(const Topology& topology, const Secrets& sec
          .mode = 0640,
          .owner = "prometheus"});  // as in Debian's package
   }
-  if (topology.cache && is_host_listed(host.name, cache_hosts(*topology.cache))) {
+  if (topology.runs_cache(host.name)) {
     add("prometheus-redis-exporter",
         {.content = exporters_header() + fmt::format("REDIS_ADDR={}://{}\n"
                                                      "REDIS_PASSWORD={}\n"

@@ -142,7 +142,7 @@ std::vector<TextFile> render_dashboards(const MonitoringSpec& monitoring) {
 }
 
 RenderedFiles render_grafana_files(const Topology& topology, const Secrets& secrets, const Host& host) {
-  if (!topology.grafana || topology.grafana->host != host.name) return {};
+  if (!topology.runs_grafana(host.name)) return {};
   RenderedFiles files{{.path = "/etc/grafana/provisioning/dashboards/config-center.yml",
                        .content = render_grafana_dashboard_provider(kGrafanaDashboardsDir)},
                       {.path = std::string(kGrafanaPasswordPath),

@@ -256,8 +256,8 @@ std::string node_url(const Topology& topology, const Host& host) {
 }
 
 RenderedFiles render_load_balancer_files(const Topology& topology, const Secrets& secrets, const Host& host) {
+  if (!topology.runs_balancer(host.name)) return {};
   const auto& balancer = topology.load_balancer;
-  if (!balancer || !is_host_listed(host.name, balancer->hosts)) return {};
   RenderedFiles files{
       {.path = "/etc/systemd/system/haproxy.service.d/config-center.conf", .content = render_haproxy_drop_in()}};
   if (topology.security.tls.enabled) {

@@ -23,8 +23,8 @@ std::string render_web_config(std::string_view hint, std::string_view extra_line
 
 RenderedFiles render_monitoring_tls_files(const Topology& topology, const Secrets& secrets, const Host& host) {
   if (!topology.security.tls.enabled) return {};
-  const bool prometheus = topology.prometheus && topology.prometheus->host == host.name;
-  const bool alertmanager = topology.alertmanager && topology.alertmanager->host == host.name;
+  const bool prometheus = topology.runs_prometheus(host.name);
+  const bool alertmanager = topology.runs_alertmanager(host.name);
   if (!topology.exporters && !prometheus && !alertmanager) return {};
   RenderedFiles files = render_certificate_files(secrets, host, kMonitoringCertificatePathPrefix, "prometheus");
   if (topology.exporters) {

@@ -74,7 +74,7 @@ void add_database_settings(NodeSettings& settings, const Topology& topology, con
   // In the order of the topology. Nodes find the primary among them, so a failover does not change the settings.
   std::vector<std::string> hosts;
   for (const Host& host : topology.hosts)
-    if (is_host_listed(host.name, database_hosts(database))) hosts.push_back(host.name);
+    if (topology.runs_database(host.name)) hosts.push_back(host.name);
   settings["database.host"] = join_endpoints(topology, hosts, database.port);
   settings["database.username"] = database.username;
   settings["database.database"] = database.database;

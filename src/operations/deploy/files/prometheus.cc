@@ -9,7 +9,6 @@
 #include "embedded/monitoring_rules.h"
 #include "monitoring/runbooks.h"
 #include "operations/deploy/files/cache.h"
-#include "operations/deploy/files/database.h"
 #include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/load_balancer.h"
 #include "operations/deploy/files/monitoring.h"
@@ -270,7 +269,7 @@ std::vector<TextFile> render_alert_rules(const MonitoringSpec& monitoring, const
 }
 
 RenderedFiles render_prometheus_files(const Topology& topology, const Host& host) {
-  if (!topology.prometheus || topology.prometheus->host != host.name) return {};
+  if (!topology.runs_prometheus(host.name)) return {};
   RenderedFiles files;
   // Before prometheus.yml, because its validator reads these files.
   for (TextFile& rules : render_alert_rules(topology.monitoring, make_rule_settings(topology, host))) {

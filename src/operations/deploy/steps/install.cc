@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "operations/deploy/files/cache.h"
-#include "operations/deploy/files/database.h"
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/install_grafana.h"
@@ -43,24 +41,15 @@ std::vector<std::string> required_packages(const Topology& topology, const Host&
   const auto add_if = [&](bool is_needed, std::string_view package) {
     if (is_needed) packages.emplace_back(package);
   };
-  if (const auto& database = topology.database) {
-    const bool is_needed = is_host_listed(host.name, database_hosts(*database));
-    add_if(is_needed, "postgresql");
-    add_if(is_needed && topology.exporters, "prometheus-postgres-exporter");
-  }
-  if (const auto& cache = topology.cache) {
-    const bool is_needed = is_host_listed(host.name, cache_hosts(*cache));
-    add_if(is_needed, "redis-server");
-    add_if(is_needed && topology.exporters, "prometheus-redis-exporter");
-    add_if(is_host_listed(host.name, cache->sentinels), "redis-sentinel");
-  }
-  if (const auto& balancer = topology.load_balancer) {
-    const bool is_needed = is_host_listed(host.name, balancer->hosts);
-    add_if(is_needed, "haproxy");
-    add_if(is_needed && !balancer->virtual_address.empty(), "keepalived");
-  }
-  add_if(topology.prometheus && topology.prometheus->host == host.name, "prometheus");
-  add_if(topology.alertmanager && topology.alertmanager->host == host.name, "prometheus-alertmanager");
+  add_if(topology.runs_database(host.name), "postgresql");
+  add_if(topology.runs_database(host.name) && topology.exporters, "prometheus-postgres-exporter");
+  add_if(topology.runs_cache(host.name), "redis-server");
+  add_if(topology.runs_cache(host.name) && topology.exporters, "prometheus-redis-exporter");
+  add_if(topology.runs_sentinel(host.name), "redis-sentinel");
+  add_if(topology.runs_balancer(host.name), "haproxy");
+  add_if(topology.runs_balancer(host.name) && !topology.load_balancer->virtual_address.empty(), "keepalived");
+  add_if(topology.runs_prometheus(host.name), "prometheus");
+  add_if(topology.runs_alertmanager(host.name), "prometheus-alertmanager");
   add_if(topology.exporters.has_value(), "prometheus-node-exporter");
   add_if(topology.security.tls.enabled, "openssl");
   return packages;

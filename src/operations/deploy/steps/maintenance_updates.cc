@@ -1,8 +1,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "operations/deploy/files/cache.h"
-#include "operations/deploy/files/database.h"
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/install.h"
@@ -54,10 +52,8 @@ UpdatePhase update_phase(const Topology& topology, const std::string& host) {
   const auto& cache = topology.cache;
   if ((database && database->primary == host) || (cache && cache->primary == host)) return UpdatePhase::primary;
   if (is_host_listed(host, topology.app.hosts)) return UpdatePhase::node;
-  if ((database && is_host_listed(host, database_hosts(*database))) ||
-      (cache && is_host_listed(host, cache_hosts(*cache))))
-    return UpdatePhase::replica;
-  if (topology.load_balancer && is_host_listed(host, topology.load_balancer->hosts)) return UpdatePhase::balancer;
+  if (topology.runs_database(host) || topology.runs_cache(host)) return UpdatePhase::replica;
+  if (topology.runs_balancer(host)) return UpdatePhase::balancer;
   return UpdatePhase::other;
 }
 

@@ -148,10 +148,10 @@ std::vector<SystemdService> list_services(const Topology& topology, const Secret
     for (const Host& host : topology.hosts) {
       add("exporters", host.name, kNodeExporterUnitName,
           endpoint_ready_script(topology, host, exporters->node_port, kDefaultMetricsPath));
-      if (topology.database && is_host_listed(host.name, database_hosts(*topology.database)))
+      if (topology.runs_database(host.name))
         add("exporters", host.name, kPostgresExporterUnitName,
             endpoint_ready_script(topology, host, exporters->postgres_port, kDefaultMetricsPath));
-      if (topology.cache && is_host_listed(host.name, cache_hosts(*topology.cache)))
+      if (topology.runs_cache(host.name))
         add("exporters", host.name, kRedisExporterUnitName,
             endpoint_ready_script(topology, host, exporters->redis_port, kDefaultMetricsPath));
     }

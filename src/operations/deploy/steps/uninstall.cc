@@ -1,7 +1,5 @@
 #include "operations/deploy/steps/uninstall.h"
 
-#include "operations/deploy/files/cache.h"
-#include "operations/deploy/files/database.h"
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/local_repository.h"
@@ -18,12 +16,11 @@ std::string delete_data_script(const Topology& topology, const Host& host) {
   };
   if (is_host_listed(host.name, all_node_hosts(topology)))
     script += make_host_script("removal", "remove_directory", {{"directory", topology.app.data_dir}});
-  if (topology.database && is_host_listed(host.name, database_hosts(*topology.database)))
+  if (topology.runs_database(host.name))
     script += make_host_script("removal", "reset_database", {{"settings", "/etc/postgresql/VERSION"}});
-  if (topology.cache && is_host_listed(host.name, cache_hosts(*topology.cache))) clear_directory("/var/lib/redis");
-  if (topology.prometheus && topology.prometheus->host == host.name) clear_directory("/var/lib/prometheus/metrics2");
-  if (topology.alertmanager && topology.alertmanager->host == host.name)
-    clear_directory("/var/lib/prometheus/alertmanager");
+  if (topology.runs_cache(host.name)) clear_directory("/var/lib/redis");
+  if (topology.runs_prometheus(host.name)) clear_directory("/var/lib/prometheus/metrics2");
+  if (topology.runs_alertmanager(host.name)) clear_directory("/var/lib/prometheus/alertmanager");
   return script;
 }
 

@@ -5,8 +5,6 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "operations/deploy/files/cache.h"
-#include "operations/deploy/files/database.h"
 #include "operations/deploy/topology/errors.h"
 #include "operations/deploy/topology/sites.h"
 
@@ -90,7 +88,7 @@ std::vector<PortAssignment> host_ports(const Topology& topology, std::string_vie
     add(app.raft_port, errors::PortOfRaft{}, "app.raft_port");
     add(app.metrics_port, errors::PortOfMetrics{}, "app.metrics_port");
   }
-  if (const auto& balancer = topology.load_balancer; balancer && is_host_listed(host, balancer->hosts)) {
+  if (const auto& balancer = topology.load_balancer; topology.runs_balancer(host)) {
     if (topology.security.tls.enabled)
       add(balancer->tls_port, errors::PortOfBalancerTls{}, "load_balancer.tls_port", true);
     add(balancer->port, errors::PortOfBalancer{}, "load_balancer.port", true);
@@ -98,19 +96,13 @@ std::vector<PortAssignment> host_ports(const Topology& topology, std::string_vie
       add(entry.port, errors::PortOfBalancerProtocol{.product = entry.backend.display_name}, entry.yaml_path, true);
     add(balancer->stats_port, errors::PortOfBalancerStatistics{}, "load_balancer.stats_port");
   }
-  const auto& database = topology.database;
-  const bool has_database = database && is_host_listed(host, database_hosts(*database));
-  if (has_database) add(database->port, "PostgreSQL", "database.port");
-  const auto& cache = topology.cache;
-  const bool has_cache = cache && is_host_listed(host, cache_hosts(*cache));
-  if (has_cache) add(cache->port, "Redis", "cache.port");
-  if (cache && is_host_listed(host, cache->sentinels)) add(cache->sentinel_port, "Sentinel", "cache.sentinel_port");
-  if (const auto& prometheus = topology.prometheus; prometheus && host == prometheus->host)
-    add(prometheus->port, "Prometheus", "prometheus.port");
-  if (const auto& alertmanager = topology.alertmanager; alertmanager && host == alertmanager->host)
-    add(alertmanager->port, "Alertmanager", "alertmanager.port");
-  if (const auto& grafana = topology.grafana; grafana && host == grafana->host)
-    add(grafana->port, "Grafana", "grafana.port");
+  const bool has_database = topology.runs_database(host), has_cache = topology.runs_cache(host);
+  if (has_database) add(topology.database->port, "PostgreSQL", "database.port");
+  if (has_cache) add(topology.cache->port, "Redis", "cache.port");
+  if (topology.runs_sentinel(host)) add(topology.cache->sentinel_port, "Sentinel", "cache.sentinel_port");
+  if (topology.runs_prometheus(host)) add(topology.prometheus->port, "Prometheus", "prometheus.port");
+  if (topology.runs_alertmanager(host)) add(topology.alertmanager->port, "Alertmanager", "alertmanager.port");
+  if (topology.runs_grafana(host)) add(topology.grafana->port, "Grafana", "grafana.port");
   if (const auto& exporters = topology.exporters) {
     add(exporters->node_port, errors::PortOfHostExporter{}, "exporters.node_port");
     if (has_database) add(exporters->postgres_port, errors::PortOfPostgresqlExporter{}, "exporters.postgres_port");

@@ -259,6 +259,10 @@ struct ContainerSpec {
 
 // --- the whole topology ---
 
+bool is_host_listed(std::string_view host, const std::vector<std::string>& hosts);
+std::vector<std::string> database_hosts(const DatabaseSpec& database);  // the primary first
+std::vector<std::string> cache_hosts(const CacheSpec& cache);  // the primary first; without the hosts of Sentinels
+
 struct Topology {
   std::string name;  // name of the installation
   std::vector<Host> hosts;
@@ -285,9 +289,16 @@ struct Topology {
 
   const Host* find_host(std::string_view host_name) const;
   const Host& host(std::string_view host_name) const;  // The host must exist; see validate_topology().
-};
 
-bool is_host_listed(std::string_view host, const std::vector<std::string>& hosts);
+  // Whether the host runs this component. False if the topology does not have the component.
+  bool runs_database(std::string_view on) const { return database && is_host_listed(on, database_hosts(*database)); }
+  bool runs_cache(std::string_view on) const { return cache && is_host_listed(on, cache_hosts(*cache)); }
+  bool runs_sentinel(std::string_view on) const { return cache && is_host_listed(on, cache->sentinels); }
+  bool runs_balancer(std::string_view on) const { return load_balancer && is_host_listed(on, load_balancer->hosts); }
+  bool runs_prometheus(std::string_view on) const { return prometheus && prometheus->host == on; }
+  bool runs_alertmanager(std::string_view on) const { return alertmanager && alertmanager->host == on; }
+  bool runs_grafana(std::string_view on) const { return grafana && grafana->host == on; }
+};
 
 // The settings that the topology gives to the node on a host: those for all nodes, overridden by those for the host.
 std::map<std::string, std::string> configured_node_settings(const AppSpec& app, std::string_view host);

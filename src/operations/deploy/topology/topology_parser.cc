@@ -301,6 +301,18 @@ bool is_host_listed(std::string_view host, const std::vector<std::string>& hosts
   return std::ranges::find(hosts, host) != hosts.end();
 }
 
+std::vector<std::string> database_hosts(const DatabaseSpec& database) {
+  std::vector<std::string> hosts{database.primary};
+  hosts.insert(hosts.end(), database.replicas.begin(), database.replicas.end());
+  return hosts;
+}
+
+std::vector<std::string> cache_hosts(const CacheSpec& cache) {
+  std::vector<std::string> hosts{cache.primary};
+  hosts.insert(hosts.end(), cache.replicas.begin(), cache.replicas.end());
+  return hosts;
+}
+
 std::map<std::string, std::string> configured_node_settings(const AppSpec& app, std::string_view host) {
   std::map<std::string, std::string> settings = app.settings;
   const auto overrides = app.host_settings.find(std::string(host));

@@ -7,7 +7,6 @@
 
 #include "base/text/text.h"
 #include "documents/settings/errors.h"
-#include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/files/node_files.h"
 #include "operations/deploy/topology/debian_releases.h"
@@ -285,15 +284,9 @@ class TopologyValidator {
   }
 
   bool has_component(const std::string& host) const {
-    const Topology& topology = topology_;
-    return is_host_listed(host, topology.app.hosts) ||
-           (topology.load_balancer && is_host_listed(host, topology.load_balancer->hosts)) ||
-           (topology.database && is_host_listed(host, database_hosts(*topology.database))) ||
-           (topology.cache &&
-            (is_host_listed(host, cache_hosts(*topology.cache)) || is_host_listed(host, topology.cache->sentinels))) ||
-           (topology.prometheus && topology.prometheus->host == host) ||
-           (topology.alertmanager && topology.alertmanager->host == host) ||
-           (topology.grafana && topology.grafana->host == host);
+    return is_host_listed(host, topology_.app.hosts) || topology_.runs_balancer(host) ||
+           topology_.runs_database(host) || topology_.runs_cache(host) || topology_.runs_sentinel(host) ||
+           topology_.runs_prometheus(host) || topology_.runs_alertmanager(host) || topology_.runs_grafana(host);
   }
 
   void check_site(const Site& site) {
