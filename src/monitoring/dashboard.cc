@@ -4,6 +4,8 @@
 
 #include <boost/json.hpp>
 
+#include "base/text/replace_all.h"
+
 namespace cc::monitoring {
 namespace {
 
@@ -37,20 +39,12 @@ int panel_width(const Panel& panel) {
   return panel.type == PanelType::gauge ? kColumns / 4 : kColumns / 2;
 }
 
-std::string expand_matchers(std::string query) {
-  constexpr std::string_view kPlaceholder = "$on", kMatchers = R"(job=~"$job", instance=~"$instance")";
-  for (std::size_t pos = query.find(kPlaceholder); pos != std::string::npos;
-       pos = query.find(kPlaceholder, pos + kMatchers.size()))
-    query.replace(pos, kPlaceholder.size(), kMatchers);
-  return query;
-}
-
 json::array build_targets(const Panel& panel) {
   json::array targets;
   for (const PanelQuery& query : panel.queries) {
     json::object target{{"refId", std::string(1, static_cast<char>('A' + targets.size()))},
                         {"datasource", data_source()},
-                        {"expr", expand_matchers(query.expression)},
+                        {"expr", replace_all(query.expression, "$on", R"(job=~"$job", instance=~"$instance")")},
                         {"editorMode", "code"}};
     target["legendFormat"] = query.legend.empty() ? "__auto" : query.legend;
     switch (panel.type) {

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "base/text/lower_case.h"
+#include "base/text/replace_all.h"
 #include "base/text/text.h"
 #include "embedded/runbooks.h"
 
@@ -12,9 +14,7 @@ namespace {
 
 // "HostDown.md" → "hostdown"
 std::string runbook_anchor(std::string_view file) {
-  std::string anchor(file.substr(0, file.find('.')));
-  std::ranges::transform(anchor, anchor.begin(), to_ascii_lower);
-  return anchor;
+  return to_ascii_lower(file.substr(0, file.find('.')));
 }
 
 bool is_runbook(std::string_view file) {
@@ -22,10 +22,7 @@ bool is_runbook(std::string_view file) {
 }
 
 std::string escape_html(std::string_view text) {
-  std::string out;
-  for (const char c : text)
-    out += c == '<' ? "&lt;" : c == '&' ? "&amp;" : std::string(1, c);
-  return out;
+  return replace_all(replace_all(text, "&", "&amp;"), "<", "&lt;");
 }
 
 // Links to other runbooks are kept. Other links become text, because their pages are on the nodes.

@@ -4,6 +4,7 @@
 
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/files/datastore_settings.h"
+#include "operations/deploy/files/render_util.h"
 #include "operations/playground/component_group.h"
 
 namespace cc::playground {
@@ -37,12 +38,7 @@ constexpr std::string_view kHbaRules =
 
 // A quoted value for a connection string.
 std::string quote_conninfo_value(std::string_view text) {
-  std::string out = "'";
-  for (const char c : text) {
-    if (c == '\'' || c == '\\') out += '\\';
-    out += c;
-  }
-  return out + "'";
+  return "'" + deploy::escape_with_backslash(text, "'\\") + "'";
 }
 
 std::string primary_conninfo(const PlaygroundSpec& spec, const std::string& name) {

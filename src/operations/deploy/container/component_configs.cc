@@ -2,6 +2,7 @@
 // default ports. Each service reads its secrets from files when it starts.
 #include <fmt/format.h>
 
+#include "base/text/replace_all.h"
 #include "operations/deploy/container/container.h"
 #include "operations/deploy/container/container_services.h"
 #include "operations/deploy/files/cache.h"
@@ -13,15 +14,6 @@
 
 namespace cc::deploy {
 namespace {
-
-// Replaces a placeholder. Not with fmt::format, because scripts contain braces.
-std::string replace_placeholder(std::string_view text, std::string_view placeholder, std::string_view replacement) {
-  std::string out(text);
-  for (auto pos = out.find(placeholder); pos != std::string::npos;
-       pos = out.find(placeholder, pos + replacement.size()))
-    out.replace(pos, placeholder.size(), replacement);
-  return out;
-}
 
 // --- HAProxy ---
 
@@ -154,7 +146,7 @@ std::string render_database_entrypoint(std::string_view script, const Topology& 
   const bool tls = topology.security.tls.enabled;
   const std::string sslmode =
       tls ? fmt::format(" sslmode=verify-full sslrootcert={}", kContainerCertificatePath) : std::string();
-  return replace_placeholder(replace_placeholder(script, "{key}", tls ? kCopyTlsKeyScript : ""), "{sslmode}", sslmode);
+  return replace_all(replace_all(script, "{key}", tls ? kCopyTlsKeyScript : ""), "{sslmode}", sslmode);
 }
 
 // --- Redis ---
@@ -196,9 +188,8 @@ std::string render_redis_entrypoint(const CacheSpec& cache) {
   std::string names;
   for (const DatastoreSetting& setting : redis_data_settings(cache))
     names += fmt::format("|{} ", setting.name);
-  return replace_placeholder(
-      replace_placeholder(kRedisEntrypoint, "{passwords}", render_redis_password_settings("$password")), "{names}",
-      names);
+  return replace_all(replace_all(kRedisEntrypoint, "{passwords}", render_redis_password_settings("$password")),
+                     "{names}", names);
 }
 
 constexpr std::string_view kSentinelEntrypoint = R"~(#!/bin/sh
@@ -219,10 +210,9 @@ exec redis-sentinel /data/sentinel.conf
 )~";
 
 std::string render_sentinel_entrypoint(const CacheSpec& cache) {
-  return replace_placeholder(
-      kSentinelEntrypoint, "{settings}",
-      render_sentinel_settings(cache,
-                               {.address = "$(hostname)", .primary_address = "$PRIMARY", .password = "$password"}));
+  return replace_all(kSentinelEntrypoint, "{settings}",
+                     render_sentinel_settings(
+                         cache, {.address = "$(hostname)", .primary_address = "$PRIMARY", .password = "$password"}));
 }
 
 // --- monitoring ---

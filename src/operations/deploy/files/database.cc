@@ -107,21 +107,12 @@ std::string render_hba_file(const Topology& topology) {
   return text;
 }
 
-// Escapes colons and backslashes in a field of the password file.
-std::string escape_pgpass_field(std::string_view field) {
-  std::string text;
-  for (const char c : field) {
-    if (c == ':' || c == '\\') text += '\\';
-    text += c;
-  }
-  return text;
-}
-
 std::string render_pgpass_file(const Topology& topology, const Secrets& secrets) {
   const DatabaseSpec& database = *topology.database;
   std::string text = generated_file_header("This file has no settings.");
   for (const std::string& name : database_hosts(database)) {
-    const std::string server = fmt::format("{}:{}", escape_pgpass_field(topology.host(name).address), database.port);
+    const std::string server =
+        fmt::format("{}:{}", escape_with_backslash(topology.host(name).address, ":\\"), database.port);
     text += fmt::format("{}:replication:{}:{}\n", server, kReplicationRole, secrets.replication_password);
     text += fmt::format("{}:postgres:{}:{}\n", server, kPgRewindRole, secrets.rewind_password);
   }
@@ -159,19 +150,6 @@ std::string database_conninfo(const Topology& topology, const Host& client_host)
 std::string database_hba_line(const DatabaseSpec& database, const Host& client_host) {
   return fmt::format(R"({} "{}" "{}" {} scram-sha-256)", uses_tls(database) ? "hostssl" : "host", database.database,
                      database.username, hba_address(client_host));
-}
-
-std::string quote_postgres_setting(std::string_view value) {
-  std::string text = "'";
-  for (const char c : value) {
-    if (c == '\n') {
-      text += "\\n";
-      continue;
-    }
-    if (c == '\'' || c == '\\') text += c;
-    text += c;
-  }
-  return text + "'";
 }
 
 ShellVariables database_shell_variables(const DatabaseSpec& database) {

@@ -26,9 +26,6 @@ inline constexpr std::string_view kPgRewindRole = "rewind";         // LOGIN, EX
 // LOGIN, member of pg_monitor; connects to the socket.
 inline constexpr std::string_view kPostgresExporterRole = "prometheus";
 
-// A quoted value for postgresql.conf.
-std::string quote_postgres_setting(std::string_view value);
-
 // The replication slot on the primary. It keeps the WAL until the host has received it.
 std::string replication_slot_name(std::string_view host_name);
 

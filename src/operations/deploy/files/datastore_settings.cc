@@ -5,9 +5,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/text/replace_all.h"
 #include "base/text/text.h"
-#include "operations/deploy/files/database.h"
 #include "operations/deploy/files/listen_address.h"
+#include "operations/deploy/files/render_util.h"
 
 namespace cc::deploy {
 namespace {
@@ -59,15 +60,16 @@ std::vector<DatastoreSetting> postgres_defaults(const PostgresOptions& options) 
   return settings;
 }
 
+// A quoted value for postgresql.conf.
+std::string quote_postgres_setting(std::string_view value) {
+  const std::string escaped = replace_all(escape_with_backslash(value, "\\"), "\n", "\\n");
+  return "'" + replace_all(escaped, "'", "''") + "'";
+}
+
 // A path as one argument of a Redis setting.
 std::string quote_redis_path(std::string_view path) {
   if (path.find_first_of(" \t\"'\\") == std::string_view::npos) return std::string(path);
-  std::string text = "\"";
-  for (const char c : path) {
-    if (c == '"' || c == '\\') text += '\\';
-    text += c;
-  }
-  return text + '"';
+  return '"' + escape_with_backslash(path, "\"\\") + '"';
 }
 
 }  // namespace

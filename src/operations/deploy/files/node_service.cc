@@ -10,6 +10,7 @@
 #include <fmt/ranges.h>
 
 #include "base/system/host_port.h"
+#include "base/text/replace_all.h"
 #include "base/text/text.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
@@ -371,13 +372,10 @@ WantedBy=multi-user.target
 }  // namespace
 
 std::string redact_secrets(std::string text, const Topology& topology) {
-  constexpr std::string_view kMask = "***";
   for (const std::string& secret : collect_inline_secrets(topology)) {
-    std::size_t pos = text.find(secret);
     // It is written with escapes or line breaks, or is part of another one.
-    if (pos == std::string::npos) return "# left out, because it contains secrets\n";
-    for (; pos != std::string::npos; pos = text.find(secret, pos + kMask.size()))
-      text.replace(pos, secret.size(), kMask);
+    if (!text.contains(secret)) return "# left out, because it contains secrets\n";
+    text = replace_all(text, secret, "***");
   }
   return text;
 }

@@ -13,6 +13,15 @@ std::string generated_file_header(std::string_view customization_hint) {
       customization_hint);
 }
 
+std::string escape_with_backslash(std::string_view text, std::string_view special_characters) {
+  std::string escaped;
+  for (const char c : text) {
+    if (special_characters.contains(c)) escaped += '\\';
+    escaped += c;
+  }
+  return escaped;
+}
+
 std::string join_endpoints(const Topology& topology, const std::vector<std::string>& host_names, Port port) {
   std::string out;
   for (const std::string& name : host_names)

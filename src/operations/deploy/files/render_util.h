@@ -12,6 +12,9 @@ namespace cc::deploy {
 // The comment at the beginning of a file: which program wrote it, and where to put custom settings (a sentence).
 std::string generated_file_header(std::string_view customization_hint);
 
+// Puts a backslash before each of the `special_characters` in the text.
+std::string escape_with_backslash(std::string_view text, std::string_view special_characters);
+
 // "host:port" for each host name, separated by commas.
 std::string join_endpoints(const Topology& topology, const std::vector<std::string>& host_names, Port port);
 

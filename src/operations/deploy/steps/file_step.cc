@@ -7,23 +7,12 @@
 #include <fmt/ranges.h>
 
 #include "base/text/text.h"
+#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
 
 namespace cc::deploy {
-namespace {
-
-std::string escape_basic_regex(std::string_view text) {
-  std::string escaped;
-  for (const char c : text) {
-    if (std::string_view(R"(\/.*[]^$&)").contains(c)) escaped += '\\';
-    escaped += c;
-  }
-  return escaped;
-}
-
-}  // namespace
 
 std::string secret_masking_script(const RenderedFile& file, const Secrets& secrets) {
   if (!file.is_secret) return "";
@@ -33,7 +22,8 @@ std::string secret_masking_script(const RenderedFile& file, const Secrets& secre
     for (const std::string& secret : secret_values(secrets))
       begin = std::min(begin, line.find(secret));
     if (begin == std::string_view::npos) continue;
-    masks.insert(fmt::format(R"(s/^\({}\).*/\1••••/)", escape_basic_regex(line.substr(0, begin))));
+    const std::string prefix_regex = escape_with_backslash(line.substr(0, begin), R"(\/.*[]^$&)");
+    masks.insert(fmt::format(R"(s/^\({}\).*/\1••••/)", prefix_regex));
   }
   return masks.empty() ? "s/.*/••••/" : fmt::to_string(fmt::join(masks, "\n"));
 }

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/errors.h"
+#include "base/text/replace_all.h"
 #include "base/text/text.h"
 #include "embedded/host_scripts.h"
 
@@ -57,15 +58,7 @@ MessageArg parse_script_phrase(std::string_view text) {
 }  // namespace
 
 std::string shell_quote(std::string_view text) {
-  std::string word = "'";
-  for (const char c : text) {
-    if (c == '\'') {
-      word += R"('\'')";
-    } else {
-      word += c;
-    }
-  }
-  return word + "'";
+  return "'" + replace_all(text, "'", R"('\'')") + "'";
 }
 
 std::string make_heredoc(std::string_view content) {
