@@ -26,41 +26,6 @@ Result<std::string> read_or_pack(const Path& from, const Deadline& deadline) {
   return fail(errors::UploadNotPacked{.path = from.string(), .cause = trim(packed.stderr_text)});
 }
 
-Result<> upload_via(std::vector<std::string> program, const Path& from, const std::string& to,
-                    const Deadline& deadline) {
-  TRY(const std::string content, read_or_pack(from, deadline));
-  program.push_back(fmt::format("umask 077 && cat >{0}.part && mv {0}.part {0}", shell_quote(to)));
-  TRY(const ProcessResult result, run_process(program, content, deadline));
-  if (result.succeeded()) return {};
-  return fail(errors::UploadFailed{.from = from.string(), .to = to, .cause = trim(result.stderr_text)});
-}
-
-// A shell writes the output to the file, because it may be larger than memory.
-Result<> download_via(const std::vector<std::string>& program, const std::string& from, const Path& to,
-                      const Deadline& deadline) {
-  std::vector<std::string> arguments{
-      "sh", "-c", "umask 077; to=$1; shift; \"$@\" >\"$to.part\" && mv \"$to.part\" \"$to\"", "sh", to.string()};
-  arguments.insert(arguments.end(), program.begin(), program.end());
-  arguments.insert(arguments.end(), {"sh", "-s"});
-  TRY(const ProcessResult result,
-      run_process(arguments, wrap_as_root(make_host_script("steps", "print_file", {{"file", from}})), deadline));
-  if (result.succeeded()) return {};
-  return fail(errors::DownloadFailed{.path = from, .cause = trim(result.stderr_text)});
-}
-
-class LocalConnection final : public HostConnection {
- public:
-  Result<ProcessResult> run(std::string_view script, const Deadline& deadline) override {
-    return run_process({"sh", "-s"}, script, deadline);
-  }
-  Result<> upload(const Path& local_path, const std::string& remote_path, const Deadline& deadline) override {
-    return upload_via({"sh", "-c"}, local_path, remote_path, deadline);
-  }
-  Result<> download(const std::string& remote_path, const Path& local_path, const Deadline& deadline) override {
-    return download_via({}, remote_path, local_path, deadline);
-  }
-};
-
 // Advice for an error message of ssh.
 LocalizedMessage ssh_error_hint(std::string_view output) {
   if (output.contains("REMOTE HOST IDENTIFICATION HAS CHANGED")) return errors::SshHostKeyChanged{};
@@ -69,37 +34,48 @@ LocalizedMessage ssh_error_hint(std::string_view output) {
   return errors::SshCheckAddress{};
 }
 
-class SshConnection final : public HostConnection {
+class ShellConnection final : public HostConnection {
  public:
-  // `arguments`: the arguments of ssh, without the command.
-  SshConnection(std::string name, std::vector<std::string> arguments)
-      : name_(std::move(name)), arguments_(std::move(arguments)) {}
+  // `ssh`: the arguments of ssh, without the command; empty for this machine.
+  ShellConnection(std::string name, std::vector<std::string> ssh) : name_(std::move(name)), ssh_(std::move(ssh)) {}
 
-  Result<> upload(const Path& local_path, const std::string& remote_path, const Deadline& deadline) override {
-    return upload_via(arguments_, local_path, remote_path, deadline);
+  Result<> upload(const Path& from, const std::string& to, const Deadline& deadline) override {
+    TRY(const std::string content, read_or_pack(from, deadline));
+    std::vector<std::string> arguments = ssh_.empty() ? std::vector<std::string>{"sh", "-c"} : ssh_;
+    arguments.push_back(fmt::format("umask 077 && cat >{0}.part && mv {0}.part {0}", shell_quote(to)));
+    TRY(const ProcessResult result, run_process(arguments, content, deadline));
+    if (result.succeeded()) return {};
+    return fail(errors::UploadFailed{.from = from.string(), .to = to, .cause = trim(result.stderr_text)});
   }
 
-  Result<> download(const std::string& remote_path, const Path& local_path, const Deadline& deadline) override {
-    return download_via(arguments_, remote_path, local_path, deadline);
+  // A shell writes the output to the file, because it may be larger than memory.
+  Result<> download(const std::string& from, const Path& to, const Deadline& deadline) override {
+    std::vector<std::string> arguments{
+        "sh", "-c", "umask 077; to=$1; shift; \"$@\" >\"$to.part\" && mv \"$to.part\" \"$to\"", "sh", to.string()};
+    arguments.insert(arguments.end(), ssh_.begin(), ssh_.end());
+    arguments.insert(arguments.end(), {"sh", "-s"});
+    TRY(const ProcessResult result,
+        run_process(arguments, wrap_as_root(make_host_script("steps", "print_file", {{"file", from}})), deadline));
+    if (result.succeeded()) return {};
+    return fail(errors::DownloadFailed{.path = from, .cause = trim(result.stderr_text)});
   }
 
   Result<ProcessResult> run(std::string_view script, const Deadline& deadline) override {
-    std::vector<std::string> arguments = arguments_;
+    if (ssh_.empty()) return run_process({"sh", "-s"}, script, deadline);
+    std::vector<std::string> arguments = ssh_;
     arguments.emplace_back("sh -s");
     auto outcome = run_process(arguments, script, deadline);
     if (!outcome) return fail(std::move(outcome).error().with_context(name_));
     const ProcessResult& result = *outcome;
     if (result.exit_code != kSshErrorStatus) return outcome;
     const std::string_view output = trim(result.stderr_text);
-    return fail(errors::HostUnreachable{
-        .host = name_,
-        .hint = ssh_error_hint(output),
-        .cause = output.substr(output.rfind('\n') == std::string_view::npos ? 0 : output.rfind('\n') + 1)});
+    return fail(
+        errors::HostUnreachable{.host = name_, .hint = ssh_error_hint(output), .cause = split(output, '\n').back()});
   }
 
  private:
   std::string name_;
-  std::vector<std::string> arguments_;
+  std::vector<std::string> ssh_;
 };
 
 // A directory for connection sockets. Only this user may write there: other users could otherwise connect to the hosts.
@@ -148,8 +124,8 @@ std::vector<std::string> ssh_arguments(const Topology& topology, const Host& hos
 }
 
 std::unique_ptr<HostConnection> connect_to_host(const Topology& topology, const Host& host) {
-  if (host.local) return std::make_unique<LocalConnection>();
-  return std::make_unique<SshConnection>(host.name, ssh_arguments(topology, host));
+  return std::make_unique<ShellConnection>(host.name,
+                                           host.local ? std::vector<std::string>() : ssh_arguments(topology, host));
 }
 
 }  // namespace cc::deploy
