@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/error_json.h"
 #include "base/system/process.h"
 #include "base/text/text.h"
 #include "operations/deploy/files/node_service.h"
@@ -21,41 +22,36 @@ std::unexpected<Error> invalid_package_error(const Path& file, const MessageArg&
   return fail(errors::NotOurPackage{.file = file.string(), .cause = reason});
 }
 
-struct PackageManifest {
-  std::string name, version, dependencies, architecture;
-};
-
-Result<std::string> read_deb_field(const Path& package, const char* name, const Deadline& deadline) {
-  TRY(const ProcessResult result, run_process({"dpkg-deb", "-f", package.string(), name}, "", deadline));
-  if (!result.succeeded()) return invalid_package_error(package, trim(result.stderr_text));
-  return std::string(trim(result.stdout_text));
+// Each function fills in what the package says about itself, and returns the name of its program.
+Result<std::string> read_deb_manifest(ProgramRelease& release, const Deadline& deadline) {
+  const Path& package = release.package_path;
+  std::string program;
+  for (const auto& [key, out] :
+       {std::pair("Package", &program), std::pair("Version", &release.version),
+        std::pair("Depends", &release.package_depends), std::pair("Architecture", &release.architecture)}) {
+    TRY(const ProcessResult result, run_process({"dpkg-deb", "-f", package.string(), key}, "", deadline));
+    if (!result.succeeded()) return invalid_package_error(package, trim(result.stderr_text));
+    *out = trim(result.stdout_text);
+  }
+  return program;
 }
 
-Result<PackageManifest> read_deb_manifest(const Path& package, const Deadline& deadline) {
-  PackageManifest manifest;
-  TRY(manifest.name, read_deb_field(package, "Package", deadline));
-  TRY(manifest.version, read_deb_field(package, "Version", deadline));
-  TRY(manifest.dependencies, read_deb_field(package, "Depends", deadline));
-  TRY(manifest.architecture, read_deb_field(package, "Architecture", deadline));
-  return manifest;
-}
-
-Result<PackageManifest> read_archive_manifest(const Path& package, const Deadline& deadline) {
+Result<std::string> read_archive_manifest(ProgramRelease& release, const Deadline& deadline) {
+  const Path& package = release.package_path;
   TRY(const ProcessResult result,
       run_process({"tar", "-xzOf", package.string(), "--wildcards", "config-center-*/manifest.json"}, "", deadline));
   if (!result.succeeded()) return invalid_package_error(package, trim(result.stderr_text));
-  boost::system::error_code error;
-  const boost::json::value root = boost::json::parse(result.stdout_text, error);
-  PackageManifest manifest;
+  const boost::json::object manifest = parse_json_object_or_empty(result.stdout_text);
+  std::string program;
   for (const auto& [key, out] :
-       {std::pair("name", &manifest.name), std::pair("version", &manifest.version),
-        std::pair("depends", &manifest.dependencies), std::pair("architecture", &manifest.architecture)}) {
-    const boost::json::value* value = error || !root.is_object() ? nullptr : root.get_object().if_contains(key);
+       {std::pair("name", &program), std::pair("version", &release.version),
+        std::pair("depends", &release.package_depends), std::pair("architecture", &release.architecture)}) {
+    const boost::json::value* value = manifest.if_contains(key);
     if (value == nullptr || !value->is_string())
       return invalid_package_error(package, errors::PackageManifestMissingKey{.key = key});
     *out = value->get_string();
   }
-  return manifest;
+  return program;
 }
 
 }  // namespace
@@ -79,14 +75,10 @@ std::string ProgramRelease::min_libc_version() const {
 Result<ProgramRelease> inspect_package(const Path& package, const Deadline& deadline) {
   TRY(const std::string bytes, read_file(package));
   ProgramRelease release{.package_path = package};
-  TRY(const PackageManifest manifest, release.package_suffix() == kPackageSuffixes[1]
-                                          ? read_archive_manifest(package, deadline)
-                                          : read_deb_manifest(package, deadline));
-  if (manifest.name != "config-center")
-    return invalid_package_error(package, errors::PackageOfOtherProgram{.name = manifest.name});
-  release.version = manifest.version;
-  release.package_depends = manifest.dependencies;
-  release.architecture = manifest.architecture;
+  const bool is_archive = release.package_suffix() == kPackageSuffixes[1];
+  TRY(const std::string program,
+      is_archive ? read_archive_manifest(release, deadline) : read_deb_manifest(release, deadline));
+  if (program != "config-center") return invalid_package_error(package, errors::PackageOfOtherProgram{.name = program});
   release.name = fmt::format("{}-{}", release.version, sha256_hex(bytes).substr(0, 12));
   return release;
 }
