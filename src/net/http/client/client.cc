@@ -482,10 +482,8 @@ void Client::interrupt() {
 }
 
 Error parse_response_error(const ClientResponse& response) {
-  boost::system::error_code parse_error;
-  const auto body = boost::json::parse(response.body, parse_error);
-  const boost::json::object* const object = parse_error ? nullptr : body.if_object();
-  const boost::json::value* const member = object != nullptr ? object->if_contains("error") : nullptr;
+  const boost::json::object body = parse_json_object_or_empty(response.body);
+  const boost::json::value* const member = body.if_contains("error");
   if (auto error = member != nullptr ? error_from_json(*member) : std::nullopt) return *std::move(error);
   if (response.status == 413) return errors::ProxyRefusesSize{};
   if (response.status >= 502 && response.status <= 504) {

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
+#include "base/error_json.h"
 #include "base/errors.h"
 #include "base/text/text.h"
 #include "operations/deploy/files/node_service.h"
@@ -46,12 +47,6 @@ Result<ProcessResult> run_backup_script(const HostContext& hosts, const std::str
       ->run(wrap_as_root(script), {hosts.clock, hosts.clock.now() + kBackupTimeout});
 }
 
-// Parses the output of a node's command with -o json. Empty if it is not an object.
-json::object parse_object_or_empty(std::string_view text) {
-  boost::system::error_code error;
-  const json::value parsed = json::parse(text, error);
-  return error || !parsed.is_object() ? json::object() : parsed.get_object();
-}
 std::optional<std::uint64_t> find_revision(const json::object& output) {
   const json::value* value = output.if_contains("revision");
   boost::system::error_code error;
@@ -63,7 +58,7 @@ std::optional<std::uint64_t> find_revision(const json::object& output) {
 // Parses the output of `backup show` or `backup verify`. nullopt if it is invalid.
 std::optional<RemoteBackup> parse_backup_info(std::string_view output, const std::string& host,
                                               const std::string& file) {
-  const json::object info = parse_object_or_empty(output);
+  const json::object info = parse_json_object_or_empty(output);
   const auto revision = find_revision(info);
   const json::value* name = info.if_contains("name");
   if (!revision || name == nullptr || !name->is_string()) return std::nullopt;
@@ -271,7 +266,7 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
     std::uint64_t highest = 0;
     for (const std::string& host : hosts) {
       TRY(std::string output, read_file(work_dir / ("since-" + host + ".json")));
-      const auto revision = find_revision(parse_object_or_empty(output));
+      const auto revision = find_revision(parse_json_object_or_empty(output));
       if (!revision || (best && *revision <= highest)) continue;
       best = std::move(output);
       highest = *revision;

@@ -2,11 +2,11 @@
 
 #include <unistd.h>
 
-#include <array>
 #include <cstdlib>
 
 #include <fmt/format.h>
 
+#include "base/system/local_addresses.h"
 #include "base/text/text.h"
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
@@ -21,10 +21,8 @@ using namespace std::chrono_literals;
 constexpr auto kLockTimeout = 30s;
 
 std::string process_identity() {
-  std::array<char, 256> host{};
-  ::gethostname(host.data(), host.size() - 1);
   const char* user = std::getenv("USER");
-  return fmt::format("{}@{} (process {})", user != nullptr ? user : "unknown", host.data(), ::getpid());
+  return fmt::format("{}@{} (process {})", user != nullptr ? user : "unknown", local_host_name(), ::getpid());
 }
 
 ShellVariables lock_variables(const std::string& holder = "") {
