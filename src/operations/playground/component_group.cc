@@ -11,10 +11,10 @@ std::string PlaygroundSpec::endpoint(const std::string& port_name) const {
   return fmt::format("127.0.0.1:{}", port(port_name));
 }
 
-std::string PlaygroundSpec::join_endpoints(std::string_view name_prefix, unsigned count, char separator) const {
+std::string PlaygroundSpec::join_endpoints(std::string_view name_prefix, unsigned count) const {
   std::string result;
   for (unsigned number = 1; number <= count; ++number) {
-    if (number > 1) result += separator;
+    if (number > 1) result += ',';
     result += endpoint(indexed_name(name_prefix, number));
   }
   return result;

@@ -28,7 +28,7 @@ struct PlaygroundSpec {
   Path ca_file() const { return directory / "secrets/tls/ca.pem"; }
   std::string endpoint(const std::string& port_name) const;  // "127.0.0.1:15432"
   // Joins the endpoints of the components numbered 1 to `count`, such as "node1" and "node2".
-  std::string join_endpoints(std::string_view name_prefix, unsigned count, char separator) const;
+  std::string join_endpoints(std::string_view name_prefix, unsigned count) const;
 };
 
 struct ComponentFile {

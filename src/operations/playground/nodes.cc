@@ -64,10 +64,9 @@ std::string render_node_config(const PlaygroundSpec& spec, unsigned number, cons
       "  sentinel_primary: {}\n"
       "  password: {}\n"
       "  sentinel_password: {}\n",
-      spec.join_endpoints("postgres", kDatabaseCount, ','), kDatabaseRole, kDatabaseName,
-      spec.secrets.database_password, (directory / "ca.pem").string(), (directory / "ca.pem").string(),
-      spec.join_endpoints("sentinel", kSentinelCount, ','), kRedisPrimaryName, spec.secrets.cache_password,
-      spec.secrets.cache_password);
+      spec.join_endpoints("postgres", kDatabaseCount), kDatabaseRole, kDatabaseName, spec.secrets.database_password,
+      (directory / "ca.pem").string(), (directory / "ca.pem").string(), spec.join_endpoints("sentinel", kSentinelCount),
+      kRedisPrimaryName, spec.secrets.cache_password, spec.secrets.cache_password);
   return text;
 }
 

@@ -42,7 +42,8 @@ class HostChecker {
   std::vector<CheckResult> run() {
     check_hardware();
     check_software();
-    check_dependencies();
+    for (const auto& dependency : topology_.requirements.software.dependencies)
+      check_package(dependency.name, dependency.version);
     check_privileges();
     check_limits();
     check_ports();
@@ -125,11 +126,6 @@ class HostChecker {
     } else {
       report(name, Verdict::fail, with_required(errors::FoundNotInstallable{}));
     }
-  }
-
-  void check_dependencies() {
-    for (const auto& dependency : topology_.requirements.software.dependencies)
-      check_package(dependency.name, dependency.version);
   }
 
   void check_privileges() {

@@ -23,21 +23,12 @@ using namespace std::chrono_literals;
 
 constexpr auto kNetworkTimeout = 2min;
 
-std::string listen_script(const std::vector<Port>& ports, const std::string& pid_file) {
-  return make_host_script("network", "listen_on_ports",
-                          {{"ports", fmt::to_string(fmt::join(ports, " "))}, {"pid_file", pid_file}});
-}
-
 std::string port_probe_script(const Topology& topology, const std::vector<RequiredConnection>& connections) {
   std::string targets;
   for (const RequiredConnection& connection : connections)
     targets += fmt::format("{} {} {}\n", connection.target_host, topology.host(connection.target_host).address,
                            connection.port);
   return make_host_script("network", "probe_ports", {{"targets", targets}});
-}
-
-std::string bandwidth_script(const Host& to, Port port) {
-  return make_host_script("network", "measure_bandwidth", {{"address", to.address}, {"port", std::to_string(port)}});
 }
 
 // The hosts that connect to a port of `host`.
@@ -101,7 +92,10 @@ class NetworkProber {
     std::vector<std::jthread> listening;
     listening.reserve(free_ports_.size());
     for (const auto& [name, ports] : free_ports_) {
-      listening.emplace_back([&name, &ports, this] { run_on_host(name, listen_script(ports, pid_file_path(name))); });
+      const ShellVariables variables{{"ports", fmt::to_string(fmt::join(ports, " "))},
+                                     {"pid_file", pid_file_path(name)}};
+      listening.emplace_back(
+          [&name, variables, this] { run_on_host(name, make_host_script("network", "listen_on_ports", variables)); });
     }
     parallel_for_each(host_names_, host_names_.size(), [this](const std::string& name) { probe_ports(name); });
     // It fills the network for a second for each pair of hosts.
@@ -151,7 +145,9 @@ class NetworkProber {
   void measure_bandwidth(const std::string& from, const std::string& to) {
     const auto free = free_ports_.find(to);
     if (free == free_ports_.end()) return;
-    const auto output = run_on_host(from, bandwidth_script(hosts_.topology.host(to), free->second.front()));
+    const ShellVariables variables{{"address", hosts_.topology.host(to).address},
+                                   {"port", std::to_string(free->second.front())}};
+    const auto output = run_on_host(from, make_host_script("network", "measure_bandwidth", variables));
     if (!output || !output->starts_with("bytes=")) return;
     const auto bytes = parse_uint(trim(std::string_view(*output).substr(6)), "bytes");
     if (!bytes) return;

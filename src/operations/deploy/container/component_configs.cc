@@ -276,8 +276,6 @@ std::string published_url(const Topology& topology) {
 
 constexpr std::string_view kDashboardsSubdir = "boards";  // next to Grafana's provisioning files
 
-}  // namespace
-
 RenderedFiles render_component_configs(const Topology& topology) {
   const ContainerServices services = list_container_services(topology);
   RenderedFiles out;
@@ -324,6 +322,8 @@ RenderedFiles render_component_configs(const Topology& topology) {
   }
   return out;
 }
+
+}  // namespace
 
 RenderedFiles render_container_files(const Topology& topology, std::string_view version,
                                      const LocalFileContents& local_files) {

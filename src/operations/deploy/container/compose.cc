@@ -109,6 +109,14 @@ std::string format_compose_peers(const Topology& topology, const ContainerServic
   return out;
 }
 
+// The names of the services, each followed by `suffix`.
+std::string join_service_names(const std::vector<ContainerService>& services, std::string_view suffix) {
+  std::string out;
+  for (const ContainerService& service : services)
+    out += fmt::format("{}{}{}", out.empty() ? "" : ",", service.name, suffix);
+  return out;
+}
+
 void set_env(EnvMap& env, std::string_view setting, std::string value) {
   env[setting_to_env_name(setting)] = std::move(value);
 }
@@ -148,7 +156,7 @@ EnvMap common_node_env(const Topology& topology, const ContainerServices& servic
       set_env(out, "database.sslmode", "verify-full");
       set_env(out, "database.root_certificate", std::string(kContainerCertificatePath));
     }
-    set_env(out, "database.host", join_service_names(services.databases, ","));
+    set_env(out, "database.host", join_service_names(services.databases, ""));
     set_env(out, "database.username", topology.database->username);
     set_env(out, "database.database", topology.database->database);
     set_secret(out, "database.password", "database_password");
@@ -161,7 +169,7 @@ EnvMap common_node_env(const Topology& topology, const ContainerServices& servic
     if (services.sentinels.empty()) {
       set_env(out, "cache.host", services.caches.front().name);
     } else {
-      set_env(out, "cache.sentinels", join_service_names(services.sentinels, ",", ":26379"));
+      set_env(out, "cache.sentinels", join_service_names(services.sentinels, ":26379"));
       set_env(out, "cache.sentinel_primary", topology.cache->primary_name);
       set_secret(out, "cache.sentinel_password", "cache_password");
     }
@@ -280,8 +288,10 @@ class ComposeRenderer {
     services += render_load_balancers();
     services += render_nodes();
     services += render_databases();
-    services += render_caches();
-    services += render_sentinels();
+    for (const ContainerService& cache : services_.caches)
+      services += render_redis_service(cache, "redis.sh", "6379", "${CACHE_MEMORY:?}");
+    for (const ContainerService& sentinel : services_.sentinels)
+      services += render_redis_service(sentinel, "sentinel.sh", "26379", "128m");
     services += render_monitoring();
     std::string out =
         "# Made by: config-center deploy container write\n"
@@ -372,7 +382,7 @@ class ComposeRenderer {
                          {"POSTGRES_PASSWORD_FILE", "/run/secrets/database_password"}};
       if (replica)
         environment.insert({{"PRIMARY", servers[0].name}, {"REPLICA", replication_slot_name(servers[i].host)}});
-      out += "    environment:\n" + render_env_entries("      ", environment);
+      out += render_environment(environment);
       const bool tls = topology_.security.tls.enabled;
       if (replica || tls)
         out += fmt::format("    entrypoint: [bash, /config/{}.sh]\n", replica ? "replica" : "primary");
@@ -412,20 +422,6 @@ class ComposeRenderer {
                                   tls ? fmt::format(" --tls --cacert {}", kContainerCertificatePath) : "", port)});
     if (service.name != primary.name) out += "    depends_on:\n" + render_depends_on({primary}, "service_healthy");
     return out + render_limits("    ", "1", memory, 64);
-  }
-
-  std::string render_caches() {
-    std::string out;
-    for (const ContainerService& service : services_.caches)
-      out += render_redis_service(service, "redis.sh", "6379", "${CACHE_MEMORY:?}");
-    return out;
-  }
-
-  std::string render_sentinels() {
-    std::string out;
-    for (const ContainerService& service : services_.sentinels)
-      out += render_redis_service(service, "sentinel.sh", "26379", "128m");
-    return out;
   }
 
   static std::string render_environment(const EnvMap& values) {

@@ -113,12 +113,4 @@ std::vector<std::string> healthcheck_command(const ContainerSpec& container) {
   return out;
 }
 
-std::string join_service_names(const std::vector<ContainerService>& services, std::string_view separator,
-                               std::string_view suffix) {
-  std::string out;
-  for (const ContainerService& service : services)
-    out += fmt::format("{}{}{}", out.empty() ? "" : separator, service.name, suffix);
-  return out;
-}
-
 }  // namespace cc::deploy

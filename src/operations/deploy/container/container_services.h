@@ -46,9 +46,6 @@ inline constexpr std::string_view kContainerCertificatePath = "/run/secrets/tls.
 // The names of the services and those that clients use, in the format of openssl: "DNS:localhost,IP:127.0.0.1".
 std::string container_subject_alt_names(const Topology& topology);
 
-// The configuration files of the other components, in config/.
-RenderedFiles render_component_configs(const Topology& topology);
-
 // Assigns ports of the host. If a port is taken, the next free one is used.
 class HostPortAllocator {
  public:
@@ -65,9 +62,5 @@ std::string double_quote(std::string_view text, DollarEscaping escaping = Dollar
 
 // The health check as a list that begins with "CMD" or "CMD-SHELL".
 std::vector<std::string> healthcheck_command(const ContainerSpec& container);
-
-// The names of the services, each followed by `suffix`.
-std::string join_service_names(const std::vector<ContainerService>& services, std::string_view separator,
-                               std::string_view suffix = "");
 
 }  // namespace cc::deploy

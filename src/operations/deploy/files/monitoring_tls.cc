@@ -71,12 +71,9 @@ std::string render_scrape_tls_config(const Topology& topology, std::string_view 
   return text;
 }
 
-std::string_view monitoring_scheme(const Topology& topology) {
-  return topology.security.tls.enabled ? "https" : "http";
-}
-
 std::string monitoring_url(const Topology& topology, const std::string& host, Port port) {
-  return fmt::format("{}://{}", monitoring_scheme(topology), format_host_and_port(topology.host(host).address, port));
+  return fmt::format("{}://{}", topology.security.tls.enabled ? "https" : "http",
+                     format_host_and_port(topology.host(host).address, port));
 }
 
 }  // namespace cc::deploy

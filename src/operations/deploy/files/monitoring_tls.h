@@ -25,9 +25,6 @@ std::string prometheus_web_config_flag(const Topology& topology, std::string_vie
 // The TLS settings of a job or of the alertmanagers in prometheus.yml: scheme, certificates, login.
 std::string render_scrape_tls_config(const Topology& topology, std::string_view indent, bool basic_auth);
 
-// "http" or "https".
-std::string_view monitoring_scheme(const Topology& topology);
-
 // The URL of Prometheus or Alertmanager on the host with this name, without a path.
 std::string monitoring_url(const Topology& topology, const std::string& host, Port port);
 

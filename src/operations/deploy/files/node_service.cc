@@ -70,6 +70,13 @@ std::string format_initial_peers(const Topology& topology) {
   return list;
 }
 
+std::string join_endpoints(const Topology& topology, const std::vector<std::string>& host_names, Port port) {
+  std::string out;
+  for (const std::string& name : host_names)
+    out += fmt::format("{}{}", out.empty() ? "" : ",", format_host_and_port(topology.host(name).address, port));
+  return out;
+}
+
 void add_database_settings(NodeSettings& settings, const Topology& topology, const Secrets& secrets) {
   const DatabaseSpec& database = *topology.database;
   // In the order of the topology. Nodes find the primary among them, so a failover does not change the settings.

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "base/system/host_port.h"
-
 namespace cc::deploy {
 
 std::string generated_file_header(std::string_view customization_hint) {
@@ -20,13 +18,6 @@ std::string escape_with_backslash(std::string_view text, std::string_view specia
     escaped += c;
   }
   return escaped;
-}
-
-std::string join_endpoints(const Topology& topology, const std::vector<std::string>& host_names, Port port) {
-  std::string out;
-  for (const std::string& name : host_names)
-    out += fmt::format("{}{}", out.empty() ? "" : ",", format_host_and_port(topology.host(name).address, port));
-  return out;
 }
 
 }  // namespace cc::deploy

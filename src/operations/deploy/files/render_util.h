@@ -3,9 +3,6 @@
 
 #include <string>
 #include <string_view>
-#include <vector>
-
-#include "operations/deploy/topology/topology.h"
 
 namespace cc::deploy {
 
@@ -14,8 +11,5 @@ std::string generated_file_header(std::string_view customization_hint);
 
 // Puts a backslash before each of the `special_characters` in the text.
 std::string escape_with_backslash(std::string_view text, std::string_view special_characters);
-
-// "host:port" for each host name, separated by commas.
-std::string join_endpoints(const Topology& topology, const std::vector<std::string>& host_names, Port port);
 
 }  // namespace cc::deploy

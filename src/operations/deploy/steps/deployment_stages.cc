@@ -160,7 +160,7 @@ Stages membership_stages(const DesiredState& desired, const Site& site) {
   if (const std::uint64_t restore = desired.restore_from ? desired.run.number : desired.last_restore_run_number;
       restore != 0)
     stages.push_back(make_observer_reset_stage(desired.topology, site, restore, desired.run));
-  stages.push_back(make_cluster_join_stage(desired.topology, site));
+  stages.push_back(make_cluster_join_stage(desired.topology, "joining of " + site.name, site.observers));
   return stages;
 }
 
@@ -266,7 +266,7 @@ Stages make_deployment_stages(const DesiredState& desired) {
     if (nodes && desired.restore_from) {
       append_stages(stages, std::exchange(restore, {}));  // all nodes are members of a new cluster, so none has to join
     } else if (nodes) {
-      stages.push_back(make_cluster_join_stage(topology));
+      stages.push_back(make_cluster_join_stage(topology, "joining", topology.app.joined_hosts));
     }
     const Site* site = find_site_by_host(topology, stage.steps.front().host);
     const bool observers = site != nullptr && stage.name == "app of " + site->name;

@@ -31,7 +31,9 @@ ShellVariables member_variables(const Topology& topology, std::uint64_t node) {
           {"metrics_path", metrics_path(app)}};
 }
 
-Stage make_named_join_stage(const Topology& topology, std::string name, const std::vector<std::string>& hosts) {
+}  // namespace
+
+Stage make_cluster_join_stage(const Topology& topology, std::string name, const std::vector<std::string>& hosts) {
   const AppSpec& app = topology.app;
   Stage stage{.name = std::move(name)};
   for (const std::string& host : hosts) {
@@ -47,16 +49,6 @@ Stage make_named_join_stage(const Topology& topology, std::string name, const st
                            .undo_script = make_host_script("membership", "remove_node_if_added", variables)});
   }
   return stage;
-}
-
-}  // namespace
-
-Stage make_cluster_join_stage(const Topology& topology) {
-  return make_named_join_stage(topology, "joining", topology.app.joined_hosts);
-}
-
-Stage make_cluster_join_stage(const Topology& topology, const Site& site) {
-  return make_named_join_stage(topology, "joining of " + site.name, site.observers);
 }
 
 Stage make_cluster_leave_stage(const Topology& topology) {
