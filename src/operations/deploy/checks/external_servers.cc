@@ -120,7 +120,7 @@ CheckResult test_login_locally(const HostContext& hosts, const Host& host, const
   if (!can_test_locally(server)) return untested;
   const auto connection = hosts.connect({.name = "this machine", .local = true});
   const auto run = [&](const std::string& script) {
-    return connection->run("bash -eu" + make_heredoc(script), {hosts.clock, hosts.clock.now() + kExternalTimeout});
+    return connection->run("bash -eu" + make_heredoc(script), hosts.deadline_after(kExternalTimeout));
   };
   if (const auto reached = run(connection_script(server)); !reached || !reached->succeeded()) return untested;
   CheckResult result =
@@ -138,10 +138,8 @@ std::vector<CheckResult> check_external_servers(const HostContext& hosts, const 
                                                 const LocalFileContents& local_files, const Path& local_binary) {
   const Topology host_view = effective_topology(hosts.topology, host.name);
   if (!is_host_listed(host.name, host_view.app.hosts)) return {};
-  const auto connection = hosts.connect(host);
   const auto check = [&](const LocalizedMessage& name, const std::string& script) {
-    return to_check_result(host, name,
-                           connection->run(wrap_as_root(script), {hosts.clock, hosts.clock.now() + kExternalTimeout}));
+    return to_check_result(host, name, hosts.run_as_root(host.name, script, kExternalTimeout));
   };
   std::vector<CheckResult> results;
   for (const auto& [setting, file] : filter_absolute_path_settings(configured_node_settings(host_view.app, host.name)))

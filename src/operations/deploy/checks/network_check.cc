@@ -1,7 +1,6 @@
 #include "operations/deploy/checks/network_check.h"
 
 #include <algorithm>
-#include <optional>
 #include <thread>
 
 #include <fmt/format.h>
@@ -112,11 +111,9 @@ class NetworkProber {
   }
 
  private:
-  std::optional<std::string> run_on_host(const std::string& name, const std::string& script) const {
-    const auto connection = hosts_.connect(hosts_.topology.host(name));
-    auto result = connection->run(wrap_as_root(script), {hosts_.clock, hosts_.clock.now() + kNetworkTimeout});
-    if (!result) return std::nullopt;
-    return std::move(result->stdout_text);
+  // Returns the output, which is empty if the host is unreachable.
+  std::string run_on_host(const std::string& name, const std::string& script) const {
+    return hosts_.run_as_root(name, script, kNetworkTimeout).value_or(ProcessResult{}).stdout_text;
   }
 
   std::string pid_file_path(const std::string& name) const {
@@ -130,9 +127,8 @@ class NetworkProber {
              std::ranges::find(host_names_, connection.target_host) == host_names_.end();
     });
     if (connections.empty()) return;
-    const auto output = run_on_host(name, port_probe_script(hosts_.topology, connections));
-    if (!output) return;
-    for (const std::string_view line : split(*output, '\n')) {
+    const std::string output = run_on_host(name, port_probe_script(hosts_.topology, connections));
+    for (const std::string_view line : split(output, '\n')) {
       const auto space = line.find(' ');
       if (!line.starts_with("reached=") || space == std::string_view::npos) continue;
       const auto port = parse_uint(trim(line.substr(space)), "port");
@@ -147,9 +143,9 @@ class NetworkProber {
     if (free == free_ports_.end()) return;
     const ShellVariables variables{{"address", hosts_.topology.host(to).address},
                                    {"port", std::to_string(free->second.front())}};
-    const auto output = run_on_host(from, make_host_script("network", "measure_bandwidth", variables));
-    if (!output || !output->starts_with("bytes=")) return;
-    const auto bytes = parse_uint(trim(std::string_view(*output).substr(6)), "bytes");
+    const std::string output = run_on_host(from, make_host_script("network", "measure_bandwidth", variables));
+    if (!output.starts_with("bytes=")) return;
+    const auto bytes = parse_uint(trim(std::string_view(output).substr(6)), "bytes");
     if (!bytes) return;
     const MutexLock lock(mutex_);
     network_.bandwidth_mbps[{from, to}] = network_.bandwidth_mbps[{to, from}] = static_cast<double>(*bytes) * 8 / 1e6;

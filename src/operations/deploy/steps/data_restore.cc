@@ -42,11 +42,6 @@ ShellVariables backup_variables(const Topology& topology, const std::string& fil
   return node_shell_variables() + ShellVariables{{"directory", backups_directory(topology)}, {"file", file}};
 }
 
-Result<ProcessResult> run_backup_script(const HostContext& hosts, const std::string& host, const std::string& script) {
-  return hosts.connect(hosts.topology.host(host))
-      ->run(wrap_as_root(script), {hosts.clock, hosts.clock.now() + kBackupTimeout});
-}
-
 std::optional<std::uint64_t> find_revision(const json::object& output) {
   const json::value* value = output.if_contains("revision");
   boost::system::error_code error;
@@ -72,7 +67,7 @@ Result<> download_backup(const HostContext& hosts, const RemoteBackup& backup, c
   if (std::filesystem::exists(file, error)) return fail(errors::BackupFileExists{.file = file.string()});
   const Path temp_path = file.string() + ".unfinished";
   const auto connection = hosts.connect(hosts.topology.host(backup.host));
-  auto result = connection->download(backup.remote_path, temp_path, {hosts.clock, hosts.clock.now() + kBackupTimeout});
+  auto result = connection->download(backup.remote_path, temp_path, hosts.deadline_after(kBackupTimeout));
   if (result) result = move_file(temp_path, file);
   if (!result) std::filesystem::remove(temp_path, error);
   return result;
@@ -127,7 +122,7 @@ Result<RemoteBackup> find_backup(const HostContext& hosts, std::uint64_t run_num
   for (const std::string& host : hosts.topology.app.hosts) {
     const std::string script = make_host_script(
         "backups", "show_backup", backup_variables(hosts.topology, backup_file(hosts.topology, run_number)));
-    const auto result = run_backup_script(hosts, host, script);
+    const auto result = hosts.run_as_root(host, script, kBackupTimeout);
     if (!result || !result->succeeded()) {
       const std::string_view output = result ? trim(result->stderr_text) : "";
       append_host_error(error, host,
@@ -144,7 +139,7 @@ Result<RemoteBackup> find_backup(const HostContext& hosts, std::uint64_t run_num
 Result<RemoteBackup> upload_backup(const HostContext& hosts, const Path& file, std::uint64_t run_number) {
   const std::string& host = hosts.topology.app.hosts.front();
   const auto connection = hosts.connect(hosts.topology.host(host));
-  const Deadline deadline(hosts.clock, hosts.clock.now() + kBackupTimeout);
+  const Deadline deadline = hosts.deadline_after(kBackupTimeout);
   const std::string uploaded = uploaded_file(hosts.topology, run_number);
   const std::string remote_path = fmt::format("{}/given-{}.ccbackup", backups_directory(hosts.topology), run_number);
   TRYV(connection->upload(file, uploaded, deadline));
@@ -162,7 +157,7 @@ Result<RemoteBackup> upload_backup(const HostContext& hosts, const Path& file, s
 Result<FetchedBackup> create_and_fetch_backup(const HostContext& hosts, const Path& directory) {
   std::vector<std::string> nodes = hosts.topology.app.hosts;
   const auto leader = std::ranges::find_if(nodes, [&](const std::string& host) {
-    const auto result = run_backup_script(hosts, host, leader_check_script(hosts.topology.app));
+    const auto result = hosts.run_as_root(host, leader_check_script(hosts.topology.app), kBackupTimeout);
     return result && result->succeeded();
   });
   if (leader != nodes.end()) std::iter_swap(nodes.begin(), leader);
@@ -170,7 +165,8 @@ Result<FetchedBackup> create_and_fetch_backup(const HostContext& hosts, const Pa
   for (const std::string& host : nodes) {
     const std::string remote_path = fmt::format("{}/taken-{}.ccbackup", backups_directory(hosts.topology), random_id());
     const ShellVariables variables = backup_variables(hosts.topology, remote_path);
-    const auto result = run_backup_script(hosts, host, make_host_script("backups", "create_backup", variables));
+    const auto result =
+        hosts.run_as_root(host, make_host_script("backups", "create_backup", variables), kBackupTimeout);
     if (!result || !result->succeeded()) {
       append_host_error(error, host,
                         result ? script_output_to_message(result->stderr_text) : MessageArg(result.error()));
@@ -183,7 +179,8 @@ Result<FetchedBackup> create_and_fetch_backup(const HostContext& hosts, const Pa
     }
     const Path file = directory / (backup->name + ".ccbackup");
     const auto fetched = download_backup(hosts, *backup, file);
-    const auto removed = run_backup_script(hosts, host, make_host_script("backups", "delete_backup", variables));
+    const auto removed =
+        hosts.run_as_root(host, make_host_script("backups", "delete_backup", variables), kBackupTimeout);
     TRYV(fetched);
     TRYV(removed);
     return FetchedBackup{.backup = *std::move(backup), .local_path = file};
@@ -194,7 +191,7 @@ Result<FetchedBackup> create_and_fetch_backup(const HostContext& hosts, const Pa
 Result<std::string> describe_changes_since(const HostContext& hosts, const RemoteBackup& backup) {
   const std::string script =
       make_host_script("backups", "show_changes", backup_variables(hosts.topology, backup.remote_path));
-  TRY(const ProcessResult result, run_backup_script(hosts, backup.host, script));
+  TRY(const ProcessResult result, hosts.run_as_root(backup.host, script, kBackupTimeout));
   if (result.succeeded()) return result.stdout_text;
   return fail(errors::ScriptFailedOnHost{.host = backup.host, .output = script_output_to_message(result.stderr_text)});
 }

@@ -201,8 +201,8 @@ class StageExecutor {
   void move_matching_last(std::vector<HostSteps>& hosts, const std::string& script) const {
     std::vector<HostSteps> last;
     std::erase_if(hosts, [&](const HostSteps& host) {
-      const Deadline deadline(hosts_.clock, hosts_.clock.now() + kCheckTimeout);
-      const bool is_last = run_script(*hosts_.connect(hosts_.topology.host(host.host)), script, deadline).has_value();
+      const auto result = hosts_.run_as_root(host.host, script, kCheckTimeout);
+      const bool is_last = result && result->succeeded();
       if (is_last) last.push_back(host);
       return is_last;
     });
@@ -233,7 +233,7 @@ class StageExecutor {
   }
 
   Result<MessageArg> run_action(HostConnection& connection, const Step& step) const {
-    const Deadline deadline(hosts_.clock, hosts_.clock.now() + step.timeout);
+    const Deadline deadline = hosts_.deadline_after(step.timeout);
     if (step.upload) TRYV(connection.upload(step.upload->local_path, step.upload->remote_path, deadline));
     const std::string script = make_host_script(
         "steps", "run_action", {{"step_action", step.apply_script}, {"step_check", step.check_script}});
@@ -295,6 +295,11 @@ std::string_view to_string(State state) noexcept {
       return "not undone";
   }
   std::unreachable();
+}
+
+Result<ProcessResult> HostContext::run_as_root(std::string_view host, std::string_view script,
+                                               std::chrono::seconds timeout) const {
+  return connect(topology.host(host))->run(wrap_as_root(script), deadline_after(timeout));
 }
 
 Result<std::vector<StepResult>> plan_stages(const HostContext& hosts, const Stages& stages) {

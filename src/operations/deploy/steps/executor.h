@@ -42,6 +42,9 @@ struct HostContext {
   ConnectionFactory connect;
   const Clock& clock;
   std::size_t concurrency = 8;  // Maximum number of hosts handled in parallel.
+
+  Deadline deadline_after(std::chrono::seconds timeout) const { return {clock, clock.now() + timeout}; }
+  Result<ProcessResult> run_as_root(std::string_view host, std::string_view script, std::chrono::seconds timeout) const;
 };
 
 // Called as soon as a step starts, finishes or is undone. Calls come from several threads, but never overlap.

@@ -81,8 +81,7 @@ Result<std::string> find_most_advanced_replica(const HostContext& hosts, const D
   std::uint64_t highest = 0;
   for (const std::string& replica : database.replicas) {
     const std::string script = make_host_script("database", "received_wal_bytes", database_shell_variables(database));
-    const auto result =
-        hosts.connect(hosts.topology.host(replica))->run(wrap_as_root(script), {hosts.clock, hosts.clock.now() + 30s});
+    const auto result = hosts.run_as_root(replica, script, 30s);
     const auto position =
         result && result->succeeded() ? parse_uint(trim(result->stdout_text), "position") : parse_uint("", "position");
     if (!position) {
