@@ -20,18 +20,16 @@ constexpr days kCertificateValidity{397}, kCaValidity{3650};
 // A CA certificate must be valid longer than the certificates that it signs.
 constexpr days kCaRenewBefore = 2 * kCertificateValidity;
 
-Result<std::optional<std::string>> read_optional_file(const Path& file) {
+Result<std::string> read_file_or_empty(const Path& file) {
   auto text = read_file(file);
-  if (text) return *std::move(text);
-  if (text.error().code == Code::not_found) return std::nullopt;
-  return fail(std::move(text).error());
+  return !text && text.error().code == Code::not_found ? std::string() : text;
 }
 
 Result<CertificateAndKey> read_key_pair(const Path& directory, const std::string& name) {
-  TRY(auto certificate, read_optional_file(directory / (name + ".pem")));
-  TRY(auto key, read_optional_file(directory / (name + ".key")));
-  return CertificateAndKey{.certificate_pem = std::move(certificate).value_or(""),
-                           .key_pem = std::move(key).value_or("")};
+  CertificateAndKey pair;
+  TRY(pair.certificate_pem, read_file_or_empty(directory / (name + ".pem")));
+  TRY(pair.key_pem, read_file_or_empty(directory / (name + ".key")));
+  return pair;
 }
 
 // Writes the key first. A certificate without a key is created again the next time.

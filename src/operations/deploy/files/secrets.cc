@@ -40,11 +40,10 @@ std::string random_secret(std::size_t size) {
 }
 
 Result<> validate_secret(const Path& file, std::string_view secret, std::size_t size) {
-  if (size == kVrrpPasswordLength ? secret.size() != size : secret.size() < size) {
-    if (size == kVrrpPasswordLength)
-      return fail(errors::DeploySecretWrongLength{.file = file.string(), .length = secret.size(), .needed = size});
+  if (size == kVrrpPasswordLength && secret.size() != size)
+    return fail(errors::DeploySecretWrongLength{.file = file.string(), .length = secret.size(), .needed = size});
+  if (secret.size() < size)
     return fail(errors::DeploySecretTooShort{.file = file.string(), .length = secret.size(), .needed = size});
-  }
   if (!std::ranges::all_of(secret, is_secret_char)) {
     return fail(errors::DeploySecretCharacters{.file = file.string()});
   }

@@ -31,17 +31,14 @@ std::optional<double> kib_to_gb(std::string_view kibibytes) {
   return *number * kKibibyte / kGigabyte;
 }
 
-void add_package(std::map<std::string, std::string>& packages, std::string_view name_and_version) {
-  const auto space = name_and_version.find(' ');
-  packages.emplace(name_and_version.substr(0, space),
-                   trim(name_and_version.substr(std::min(space, name_and_version.size()))));
-}
-
 void apply_fact(HostFacts& facts, std::string_view name, std::string_view value) {
   const auto as_uint = [&]() -> std::optional<std::uint64_t> {
     const auto number = parse_uint(value, name);
     return number ? std::optional(*number) : std::nullopt;
   };
+  // Some values are a key, a space and the value for that key.
+  const std::string_view key = value.substr(0, value.find(' '));
+  const std::string_view rest = value.substr(std::min(key.size() + 1, value.size()));
   if (name == "cores") facts.core_count = as_uint();
   if (name == "threads") facts.thread_count = as_uint();
   if (name == "mhz") {
@@ -66,9 +63,7 @@ void apply_fact(HostFacts& facts, std::string_view name, std::string_view value)
   if (name == "unresolved") facts.unresolved_hosts.emplace(value);
   if (name == "read_only") facts.read_only_dirs.emplace(value);
   if (name == "setting") {
-    const auto space = value.find(' ');
-    const auto number = parse_uint(value.substr(std::min(space + 1, value.size())), name);
-    if (space != std::string_view::npos && number) facts.kernel_settings.emplace(value.substr(0, space), *number);
+    if (const auto number = parse_uint(rest, name)) facts.kernel_settings.emplace(key, *number);
   }
   if (name == "systemd") facts.has_systemd = true;
   if (name == "root") facts.has_root_access = true;
@@ -76,13 +71,10 @@ void apply_fact(HostFacts& facts, std::string_view name, std::string_view value)
   if (name == "port") {
     if (const auto port = as_uint(); port && *port <= 65535) facts.used_ports.insert(static_cast<Port>(*port));
   }
-  if (name == "package") add_package(facts.installed_packages, value);
-  if (name == "installable") add_package(facts.available_packages, value);
+  if (name == "package") facts.installed_packages.emplace(key, trim(rest));
+  if (name == "installable") facts.available_packages.emplace(key, trim(rest));
   if (name == "latency") {
-    const auto space = value.find(' ');
-    if (const auto ms = parse_fact_number(value.substr(std::min(space + 1, value.size())));
-        space != std::string_view::npos && ms)
-      facts.latency_ms_by_address.emplace(value.substr(0, space), *ms);
+    if (const auto ms = parse_fact_number(rest)) facts.latency_ms_by_address.emplace(key, *ms);
   }
 }
 

@@ -37,29 +37,18 @@ StepResult make_step_result(const StepRef& planned, State state, MessageArg mess
           .elapsed = elapsed};
 }
 
-// The checks of several steps as one script. After the output of each check, a line contains its exit status.
-std::string checks_script(const std::vector<StepRef>& steps, const std::string& marker) {
-  std::string script;
-  for (const StepRef& ref : steps)
-    script +=
-        make_host_script("steps", "report_check", {{"step_check", ref.step->check_script}, {"end_marker", marker}});
-  return script;
-}
-
-// Ends the script on a host without systemd; "" if no check needs systemd.
-std::string require_systemd_script(const std::vector<StepRef>& steps) {
-  const bool needs = std::ranges::any_of(steps, [](const StepRef& ref) { return ref.step->needs_systemd; });
-  return needs ? make_host_script("steps", "require_systemd", {{"no_systemd_status", std::to_string(kExitNoSystemd)}})
-               : "";
-}
-
 Result<std::vector<StepResult>> check_steps(HostConnection& connection, const std::vector<StepRef>& steps,
                                             const Clock& clock) {
   const std::string marker = "end-of-check-" + random_id();
   const std::string& host = steps.front().step->host;
-  TRY(const ProcessResult result,
-      connection.run(wrap_as_root(require_systemd_script(steps) + checks_script(steps, marker)),
-                     {clock, clock.now() + kCheckTimeout}));
+  // All checks run as one script. After the output of each check, a line contains its exit status.
+  std::string script;
+  if (std::ranges::any_of(steps, [](const StepRef& ref) { return ref.step->needs_systemd; }))
+    script = make_host_script("steps", "require_systemd", {{"no_systemd_status", std::to_string(kExitNoSystemd)}});
+  for (const StepRef& ref : steps)
+    script +=
+        make_host_script("steps", "report_check", {{"step_check", ref.step->check_script}, {"end_marker", marker}});
+  TRY(const ProcessResult result, connection.run(wrap_as_root(script), {clock, clock.now() + kCheckTimeout}));
   if (result.exit_code == kExitNoSystemd) {
     return fail(errors::HostWithoutSystemd{.host = host});
   }

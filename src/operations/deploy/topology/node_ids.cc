@@ -77,11 +77,9 @@ void NodeIdRegistry::assign_ids(AppSpec& app, const Topology& topology) {
     hosts.insert(hosts.end(), site.observers.begin(), site.observers.end());
   const bool first = nodes_by_host_.empty();
   std::uint64_t max_id = 0;
-  for (const auto& [host, node] : nodes_by_host_)
-    max_id = std::max(max_id, node.id);
   for (auto& [host, node] : nodes_by_host_) {
-    if (is_host_listed(host, hosts)) continue;
-    node.is_removed = true;
+    max_id = std::max(max_id, node.id);
+    if (!is_host_listed(host, hosts)) node.is_removed = true;
   }
   for (const std::string& host : hosts) {
     Node& node = nodes_by_host_[host];
