@@ -2,9 +2,7 @@
 
 #include <limits>
 #include <map>
-#include <sstream>
 
-#include <fmt/format.h>
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 

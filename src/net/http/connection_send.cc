@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "model/quote.h"
 #include "net/http/connection.h"
 #include "net/http/connection_manager.h"
 #include "net/http/errors.h"

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "operations/deploy/files/database.h"
-#include "operations/deploy/files/load_balancer.h"
 #include "operations/playground/component_group.h"
 
 namespace cc::playground {

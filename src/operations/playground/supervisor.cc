@@ -6,8 +6,6 @@
 #include <chrono>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
 #include "operations/playground/errors.h"
 #include "operations/playground/process.h"

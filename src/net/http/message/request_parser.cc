@@ -1,7 +1,6 @@
 #include "net/http/message/request_parser.h"
 
 #include <algorithm>
-#include <cstring>
 #include <limits>
 
 #include <boost/beast/http/error.hpp>

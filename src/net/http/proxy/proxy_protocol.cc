@@ -1,7 +1,6 @@
 #include "net/http/proxy/proxy_protocol.h"
 
 #include <algorithm>
-#include <array>
 
 #include <boost/asio/ip/address.hpp>
 

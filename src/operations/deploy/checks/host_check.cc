@@ -1,7 +1,5 @@
 #include "operations/deploy/checks/host_check.h"
 
-#include <algorithm>
-
 #include <fmt/format.h>
 
 #include "operations/deploy/hosts/errors.h"

@@ -4,7 +4,6 @@
 
 #include "base/text/text.h"
 #include "operations/deploy/files/listen_address.h"
-#include "operations/deploy/files/node_files.h"
 
 namespace cc::deploy {
 namespace {

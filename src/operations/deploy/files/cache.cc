@@ -10,7 +10,6 @@
 #include "operations/deploy/files/tls_files.h"
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
-#include "operations/deploy/steps/systemd_services.h"
 
 namespace cc::deploy {
 namespace {

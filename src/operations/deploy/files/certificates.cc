@@ -1,10 +1,7 @@
 #include "operations/deploy/files/certificates.h"
 
-#include <algorithm>
-
 #include <fmt/format.h>
 
-#include "base/text/text.h"
 #include "operations/deploy/files/errors.h"
 #include "operations/deploy/topology/node_ids.h"
 #include "operations/deploy/topology/sites.h"

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <utility>
 
 #include "operations/deploy/files/tls_files.h"
 #include "operations/deploy/topology/sites.h"

@@ -9,7 +9,6 @@
 #include "operations/deploy/checks/external_servers.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
-#include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/scripts/errors.h"
 #include "operations/deploy/steps/errors.h"

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <atomic>
 #include <map>
-#include <optional>
 
 #include "base/crypto/crypto.h"
 #include "base/errors.h"
