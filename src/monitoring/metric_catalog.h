@@ -12,29 +12,12 @@ namespace cc::monitoring {
 enum class MetricType { counter, gauge, histogram };
 std::string_view to_string(MetricType type) noexcept;
 
-// The circumstances under which a metric is exported.
-enum class ExportCondition {
-  always,
-  after_first_event,  // Each label value appears after its first event.
-  has_environments,
-  leader,
-  multi_node_leader,
-  archive,        // PostgreSQL is configured.
-  edge,           // Redis is configured.
-  tls,            // Certificates are configured.
-  backup,         // A backup schedule is configured.
-  maintenance,    // Maintenance is not disabled.
-  host_exporter,  // A host's node_exporter exports it after `deploy maintenance run`.
-  load_balancer,  // A load balancer's node_exporter exports it.
-};
-std::string_view to_string(ExportCondition export_condition) noexcept;  // Returns a phrase for the documentation.
-
 struct MetricInfo {
   std::string_view name;  // Follows the Prometheus conventions for base units and the _total suffix.
   MetricType type;
-  std::string_view unit;         // "bool" means that the value is 0 or 1.
-  std::string_view label_names;  // Comma-separated. May be empty.
-  ExportCondition export_condition;
+  std::string_view unit;              // "bool" means that the value is 0 or 1.
+  std::string_view label_names;       // Comma-separated. May be empty.
+  std::string_view export_condition;  // When it is exported, as a phrase for the documentation.
   std::string_view help;
 };
 

@@ -23,7 +23,7 @@ std::string render_metrics_reference() {
       "| --- | --- | --- | --- | --- | --- |\n";
   for (const MetricInfo& metric : metric_catalog()) {
     text += fmt::format("| `{}` | {} | {} | {} | {} | {} |\n", metric.name, to_string(metric.type), metric.unit,
-                        format_code_list(metric.label_names), to_string(metric.export_condition), metric.help);
+                        format_code_list(metric.label_names), metric.export_condition, metric.help);
   }
   text +=
       "\n## Labels\n\n"

@@ -24,7 +24,7 @@ Result<> print_metrics_reference(Session& session) {
                        {"type", to_string(metric.type)},
                        {"unit", metric.unit},
                        {"labels", split_to_json_array(metric.label_names)},
-                       {"exported", to_string(metric.export_condition)},
+                       {"exported", metric.export_condition},
                        {"help", metric.help}});
   }
   for (const monitoring::LabelInfo& label : monitoring::label_catalog())
