@@ -4,6 +4,7 @@
 
 #include "base/text/text.h"
 #include "documents/keys/errors.h"
+#include "model/name_mappings.h"
 
 namespace cc {
 namespace {
@@ -16,26 +17,6 @@ std::string normalize_key(std::string_view text) {
     if (c != '-' && c != '_') out.push_back(to_ascii_lower(c));
   }
   return out;
-}
-
-// The time is at most proportional to the product of both lengths.
-bool matches_wildcard(std::string_view pattern, std::string_view text) {
-  std::size_t p = 0, t = 0, star = std::string_view::npos, resume = 0;
-  while (t < text.size()) {
-    if (p < pattern.size() && pattern[p] == '*') {
-      star = p++;
-      resume = t;
-    } else if (p < pattern.size() && pattern[p] == text[t]) {
-      ++p;
-      ++t;
-    } else if (star != std::string_view::npos) {
-      p = star + 1;
-      t = ++resume;
-    } else {
-      return false;
-    }
-  }
-  return pattern.find_first_not_of('*', p) == std::string_view::npos;
 }
 
 }  // namespace
@@ -52,7 +33,7 @@ std::optional<bool> KeyPatterns::last_match_verdict(std::string_view key) const 
   const std::string text = normalize_key(key);
   for (auto it = patterns_.rbegin(); it != patterns_.rend(); ++it) {
     const std::string_view pattern = it->text;
-    if (matches_wildcard(pattern, text) || (pattern.starts_with("*.") && matches_wildcard(pattern.substr(2), text)))
+    if (matches_wildcards(pattern, text) || (pattern.starts_with("*.") && matches_wildcards(pattern.substr(2), text)))
       return !it->is_negated;
   }
   return std::nullopt;

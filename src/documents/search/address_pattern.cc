@@ -1,28 +1,18 @@
 #include "documents/search/address_pattern.h"
 
-#include <algorithm>
+#include "model/name_mappings.h"
 
 namespace cc {
 
 bool matches_address_pattern(std::string_view pattern, std::string_view address) noexcept {
-  constexpr std::size_t kNone = std::string_view::npos;
-  std::size_t p = 0, k = 0;
-  std::size_t star = kNone, taken = 0;  // position after the last `*`, and the end of the text that it matches
-  while (k < address.size()) {
-    if (p < pattern.size() && pattern[p] == '*') {
-      star = ++p;
-      taken = k;
-    } else if (p < pattern.size() && pattern[p] == address[k]) {
-      ++p;
-      ++k;
-    } else if (star != kNone && address[taken] != '/') {
-      p = star;
-      k = ++taken;
-    } else {
+  for (std::size_t slash = pattern.find('/'); slash != std::string_view::npos; slash = pattern.find('/')) {
+    const std::size_t end = address.find('/');
+    if (end == std::string_view::npos || !matches_wildcards(pattern.substr(0, slash), address.substr(0, end)))
       return false;
-    }
+    pattern.remove_prefix(slash + 1);
+    address.remove_prefix(end + 1);
   }
-  return pattern.find_first_not_of('*', p) == kNone;
+  return !address.contains('/') && matches_wildcards(pattern, address);
 }
 
 std::string_view literal_prefix(std::string_view pattern) noexcept {
