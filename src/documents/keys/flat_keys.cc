@@ -9,6 +9,7 @@
 #include "base/text/text.h"
 #include "documents/formats/line_index.h"
 #include "documents/keys/errors.h"
+#include "documents/keys/key_patterns.h"
 #include "documents/keys/key_positions.h"
 #include "documents/keys/verbatim_keys.h"
 
@@ -167,15 +168,6 @@ void deduplicate_keys(FlatKeyValues& keys, std::vector<std::size_t>& lines, bool
   if (!lines.empty()) lines.resize(count);
 }
 
-// "onProfile[0]" becomes "onprofile", as Spring binds names.
-std::string to_spring_binding_name(std::string_view name) {
-  std::string out;
-  for (const char c : name.substr(0, name.find('['))) {
-    if (c != '-' && c != '_') out.push_back(to_ascii_lower(c));
-  }
-  return out;
-}
-
 bool is_directive(std::string_view key) {
   const std::string_view name = key.substr(0, key.find('['));
   return name == "spring.profiles.include" || name == "spring.config.import" || name == "spring.profiles.group" ||
@@ -194,7 +186,8 @@ void find_spring_directives(FlatDocument& document) {
     if (is_directive(entry.key)) document.import_directives.push_back(entry);
     if (is_legacy_spring_profile_key(entry.key)) add_expressions(by_old_key, entry.value);
     if (!entry.key.starts_with(kActivatePrefix)) continue;
-    const std::string name = to_spring_binding_name(std::string_view(entry.key).substr(kActivatePrefix.size()));
+    const std::string_view condition = std::string_view(entry.key).substr(kActivatePrefix.size());
+    const std::string name = to_relaxed_name(condition.substr(0, condition.find('[')));
     if (name == "oncloudplatform") document.requires_cloud_platform = true;
     if (name == "onprofile") add_expressions(document.profile_expressions, entry.value);
   }

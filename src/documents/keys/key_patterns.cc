@@ -7,30 +7,25 @@
 #include "model/name_mappings.h"
 
 namespace cc {
-namespace {
 
-constexpr std::size_t kMaxPatterns = 200, kMaxPatternLength = 256;
-
-std::string normalize_key(std::string_view text) {
+std::string to_relaxed_name(std::string_view name) {
   std::string out;
-  for (const char c : text) {
+  for (const char c : name) {
     if (c != '-' && c != '_') out.push_back(to_ascii_lower(c));
   }
   return out;
 }
 
-}  // namespace
-
 KeyPatterns::KeyPatterns(std::span<const std::string> patterns) {
   for (const std::string_view pattern : patterns) {
     const bool is_negated = pattern.starts_with('!');
-    patterns_.push_back({.text = normalize_key(pattern.substr(is_negated ? 1 : 0)), .is_negated = is_negated});
+    patterns_.push_back({.text = to_relaxed_name(pattern.substr(is_negated ? 1 : 0)), .is_negated = is_negated});
   }
 }
 
 std::optional<bool> KeyPatterns::last_match_verdict(std::string_view key) const {
   if (patterns_.empty()) return std::nullopt;
-  const std::string text = normalize_key(key);
+  const std::string text = to_relaxed_name(key);
   for (auto it = patterns_.rbegin(); it != patterns_.rend(); ++it) {
     const std::string_view pattern = it->text;
     if (matches_wildcards(pattern, text) || (pattern.starts_with("*.") && matches_wildcards(pattern.substr(2), text)))
@@ -58,12 +53,14 @@ bool KeyPatterns::matches_key_or_parent_list(std::string_view key) const {
 }
 
 Result<> validate_key_patterns(std::span<const std::string> patterns) {
+  constexpr std::size_t kMaxPatterns = 200, kMaxPatternLength = 256;
   if (patterns.size() > kMaxPatterns) {
     return fail(errors::TooManyKeyPatterns{.count = patterns.size(), .limit = kMaxPatterns});
   }
   for (const std::string_view pattern : patterns) {
-    if (normalize_key(pattern.substr(pattern.starts_with('!') ? 1 : 0)).empty() || pattern.size() > kMaxPatternLength ||
-        pattern != trim(pattern) || find_invalid_utf8(pattern) != std::string_view::npos ||
+    if (to_relaxed_name(pattern.substr(pattern.starts_with('!') ? 1 : 0)).empty() ||
+        pattern.size() > kMaxPatternLength || pattern != trim(pattern) ||
+        find_invalid_utf8(pattern) != std::string_view::npos ||
         std::ranges::any_of(pattern, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; })) {
       return fail(errors::KeyPatternInvalid{.pattern = pattern, .limit = kMaxPatternLength});
     }

@@ -11,6 +11,9 @@
 
 namespace cc {
 
+// Equal for the names that Spring binds to one property: "onprofile" for "onProfile" and "on-profile".
+std::string to_relaxed_name(std::string_view name);
+
 // `*` matches any text, including none; "*.password" also matches "password". Upper and lower case, '-' and '_' are
 // ignored, as Spring does. A pattern that begins with '!' excludes keys. The last matching pattern decides.
 class KeyPatterns {

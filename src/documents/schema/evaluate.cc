@@ -12,8 +12,10 @@
 
 #include <fmt/format.h>
 
+#include "base/text/lower_case.h"
 #include "base/text/text.h"
 #include "documents/keys/flat_keys.h"
+#include "documents/keys/key_patterns.h"
 #include "documents/schema/canonical.h"
 #include "documents/schema/describe.h"
 #include "documents/schema/errors.h"
@@ -33,12 +35,8 @@ constexpr std::uint64_t kMaxCharComparisons = 100'000'000;
 
 // Equal for names that match.
 std::string normalize_name(std::string_view name, KeyMatch key_match) {
-  std::string out;
-  for (const char c : name) {
-    if (key_match != KeyMatch::relaxed || (c != '-' && c != '_'))
-      out += key_match == KeyMatch::exact ? c : to_ascii_lower(c);
-  }
-  return out;
+  if (key_match == KeyMatch::exact) return std::string(name);
+  return key_match == KeyMatch::relaxed ? to_relaxed_name(name) : to_ascii_lower(name);
 }
 
 bool has_opaque_value(const DocumentNode& node) {
