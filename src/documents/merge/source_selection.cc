@@ -13,6 +13,7 @@
 
 #include "base/text/text.h"
 #include "documents/keys/errors.h"
+#include "documents/keys/key_patterns.h"
 #include "documents/keys/nested_keys.h"
 
 namespace cc {
@@ -59,14 +60,9 @@ void visit_sources(const SourceNode& node, const Visit& visit) {
   if (!node.selected.address.empty()) visit(node);
 }
 
-std::string_view strip_index(std::string_view key) {
-  const std::string_view list = enclosing_list_key(key);
-  return list.empty() ? key : list;
-}
-
 // "prod" for "spring.profiles.group.prod[0]" and "spring.profiles.group[prod]"; "" for other keys.
 std::string_view profile_group_name(std::string_view key) {
-  key = strip_index(key);
+  key = merged_unit(key);
   if (!key.starts_with(kGroupKey) || key.size() == kGroupKey.size()) return {};
   key.remove_prefix(kGroupKey.size());
   if (key.starts_with('.')) key.remove_prefix(1);
@@ -223,7 +219,7 @@ class SourceSelector {
   Result<Names> read_names(const SourceNode& node, std::string_view key) {
     Names names;
     for (const FlatKeyValue& entry : node.selected.document->import_directives) {
-      if (strip_index(entry.key) == key) TRYV(add_names(names, node, entry));
+      if (merged_unit(entry.key) == key) TRYV(add_names(names, node, entry));
     }
     return names;
   }
@@ -289,7 +285,7 @@ class SourceSelector {
                             [](const std::string& expression) { return expression.contains("${"); }))
       return fail(source_error(node, errors::ProfileExpressionHasPlaceholder{}));
     const bool includes = std::ranges::any_of(
-        document.import_directives, [](const FlatKeyValue& entry) { return strip_index(entry.key) == kIncludeKey; });
+        document.import_directives, [](const FlatKeyValue& entry) { return merged_unit(entry.key) == kIncludeKey; });
     if (!includes || !(node.for_profile || (!profiles_known_ && !is_active(node)))) return {};
     return fail(
         source_error(node, errors::ProfileIncludeNotAllowed{.include_key = kIncludeKey, .group_key = kGroupKey}));
@@ -480,11 +476,13 @@ class SourceSelector {
 }  // namespace
 
 std::string_view enclosing_list_key(std::string_view key) {
-  for (std::size_t at = key.find('['); at != std::string_view::npos; at = key.find('[', at + 1)) {
-    const std::size_t end = key.find_first_not_of("0123456789", at + 1);
-    if (end != std::string_view::npos && end != at + 1 && key[end] == ']') return key.substr(0, at);
-  }
-  return {};
+  const std::size_t at = find_list_index_offset(key);
+  return at == std::string_view::npos ? std::string_view() : key.substr(0, at);
+}
+
+std::string_view merged_unit(std::string_view key) {
+  const std::string_view list = enclosing_list_key(key);
+  return list.empty() ? key : list;
 }
 
 std::string format_property_source_name(const SelectedDocument& selected) {

@@ -113,18 +113,15 @@ class ApplicationCheck {
       return values;
     };
     const auto old_values = merge(before), new_values = merge(now);
-    const auto unit_of = [](std::string_view key) {
-      return enclosing_list_key(key).empty() ? key : enclosing_list_key(key);
-    };
     std::vector<std::pair<std::string, std::string>> differences;
     std::ranges::set_symmetric_difference(old_values, new_values, std::back_inserter(differences));
     std::set<std::string_view> changed;
     for (const auto& [key, value] : differences)
-      changed.insert(unit_of(key));
+      changed.insert(merged_unit(key));
     for (const SelectedDocument& selected : now) {
       for (const FlatKeyValue& entry : selected.document->keys) {
-        if (changed.erase(unit_of(entry.key)) != 0)
-          add(selected.address, FindingKind::overrides).keys.emplace_back(unit_of(entry.key));
+        if (changed.erase(merged_unit(entry.key)) != 0)
+          add(selected.address, FindingKind::overrides).keys.emplace_back(merged_unit(entry.key));
       }
     }
   }

@@ -40,12 +40,6 @@ std::size_t line_of(const FlatDocument& document, const FlatKeyValue& entry) {
   return index < document.line_numbers.size() ? document.line_numbers[index] : 1;
 }
 
-// "hosts" for "hosts[1].name", because a list is merged as a whole. Any other key is returned as it is.
-std::string_view merged_unit(std::string_view key) {
-  const std::string_view list = enclosing_list_key(key);
-  return list.empty() ? key : list;
-}
-
 // --- types ---
 
 enum class ValueShape { unknown, empty, number, boolean, text, list, map };
