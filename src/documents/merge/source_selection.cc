@@ -69,29 +69,26 @@ std::string_view profile_group_name(std::string_view key) {
   return key.starts_with('[') && key.ends_with(']') ? key.substr(1, key.size() - 2) : key;
 }
 
-// The configs that one location of spring.config.import names, below the directory of an application.
-Result<std::vector<SourceLocation>> resolve_import_locations(std::string_view location, const SourceNode& from) {
+// The config that one location of spring.config.import names, below the directory of an application.
+Result<std::optional<SourceLocation>> resolve_import_location(std::string_view location, const SourceNode& from) {
   constexpr std::string_view kOptional = "optional:";
   const bool is_optional = location.starts_with(kOptional);
   if (is_optional) location.remove_prefix(kOptional.size());
-  std::vector<SourceLocation> none;
-  if (location.empty() || location.starts_with('/') || location.contains(':')) return none;
+  if (location.empty() || location.starts_with('/') || location.contains(':')) return std::nullopt;
   if (location.contains('*')) {
     return fail(errors::SpringImportHasWildcard{.key = kImportKey, .location = location});
   }
   const std::size_t hint = location.ends_with(']') ? location.rfind("[.") : std::string_view::npos;
   std::string name =
       std::filesystem::path(from.directory + std::string(location.substr(0, hint))).lexically_normal().string();
-  if (name.starts_with("../") || name == "..") return none;
+  if (name.starts_with("../") || name == "..") return std::nullopt;
   if (name == "." || name == "./") name.clear();
   if (name.empty() || name.ends_with('/'))
-    return std::vector<SourceLocation>{{.prefixes = from.prefixes, .stem = name + "application"}};
-  for (const std::string_view extension : kSpringExtensions) {
-    if (!name.ends_with(extension)) continue;
-    name.resize(name.size() - extension.size());
-    return std::vector<SourceLocation>{{.prefixes = from.prefixes, .stem = name, .extension = std::string(extension)}};
-  }
-  if (is_optional && hint == std::string_view::npos) return none;
+    return SourceLocation{.prefixes = from.prefixes, .stem = name + "application"};
+  if (const auto stem = config_name_stem(name))
+    return SourceLocation{
+        .prefixes = from.prefixes, .stem = std::string(*stem), .extension = name.substr(stem->size())};
+  if (is_optional && hint == std::string_view::npos) return std::nullopt;
   return fail(errors::SpringImportNotSupported{.key = kImportKey, .location = location});
 }
 
@@ -416,9 +413,9 @@ class SourceSelector {
       std::vector<SourceLocation> locations;
       for (const std::string_view location : split(group, ';')) {
         TRYV(charge(kStepsPerNode));
-        auto named = resolve_import_locations(trim(location), node);
+        auto named = resolve_import_location(trim(location), node);
         if (!named) return fail(source_error(node, std::move(named).error()));
-        std::ranges::move(*named, std::back_inserter(locations));
+        if (*named) locations.push_back(**std::move(named));
       }
       if (!locations.empty()) TRYV(load(out, locations, true));
     }
