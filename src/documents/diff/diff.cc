@@ -19,15 +19,19 @@ constexpr std::int64_t kMaxSteps = 20'000'000;
 
 using Kind = DiffLine::Kind;
 
+// Returns the line at `pos`, including its newline, and moves `pos` to the next line.
+std::string_view take_line(std::string_view text, std::size_t& pos) {
+  const std::size_t newline = text.find('\n', pos);
+  const std::size_t end = newline == std::string_view::npos ? text.size() : newline + 1;
+  const std::size_t begin = std::exchange(pos, end);
+  return text.substr(begin, end - begin);
+}
+
 // Each line includes its newline, so that a missing newline at the end is a difference.
 std::vector<std::string_view> split_lines_keeping_newlines(std::string_view text) {
   std::vector<std::string_view> lines;
-  for (std::size_t pos = 0; pos < text.size();) {
-    const std::size_t newline = text.find('\n', pos);
-    const std::size_t end = newline == std::string_view::npos ? text.size() : newline + 1;
-    lines.push_back(text.substr(pos, end - pos));
-    pos = end;
-  }
+  for (std::size_t pos = 0; pos < text.size();)
+    lines.push_back(take_line(text, pos));
   return lines;
 }
 
@@ -54,13 +58,16 @@ CommonLines longest_common_subsequence(const std::vector<std::uint32_t>& a, cons
   const auto goes_down = [&](std::int64_t d, std::int64_t k) {  // from diagonal k + 1, adding a line of b
     return k == -d || (k != d && furthest_x(d - 1, k - 1) < furthest_x(d - 1, k + 1));
   };
+  const auto snake_start = [&](std::int64_t d, std::int64_t k) -> std::int64_t {  // in a, after the d-th difference
+    if (d == 0) return 0;
+    return goes_down(d, k) ? furthest_x(d - 1, k + 1) : furthest_x(d - 1, k - 1) + 1;
+  };
   std::int64_t steps = 0;
   bool found = false;
   for (std::int64_t d = 0; d <= max && !found; ++d) {
     std::vector<std::int32_t> row(static_cast<std::size_t>(d) + 1);
     for (std::int64_t k = -d; k <= d; k += 2) {
-      std::int64_t x = 0;
-      if (d > 0) x = goes_down(d, k) ? furthest_x(d - 1, k + 1) : furthest_x(d - 1, k - 1) + 1;
+      std::int64_t x = snake_start(d, k);
       while (x < n && x - k < m && same(x, x - k)) {
         ++x;
         ++steps;
@@ -81,22 +88,13 @@ CommonLines longest_common_subsequence(const std::vector<std::uint32_t>& a, cons
   std::int64_t y = m;
   for (std::int64_t d = static_cast<std::int64_t>(reached.size()) - 1; d >= 0; --d) {
     const std::int64_t k = x - y;
-    std::int64_t from_x = 0;
-    std::int64_t from_y = 0;
-    bool down = false;
-    if (d > 0) {
-      down = goes_down(d, k);
-      from_x = down ? furthest_x(d - 1, k + 1) : furthest_x(d - 1, k - 1);
-      from_y = from_x - (down ? k + 1 : k - 1);
-    }
-    const std::int64_t snake_x = d == 0 ? 0 : from_x + (down ? 0 : 1);
-    while (x > snake_x) {
+    const std::int64_t start = snake_start(d, k);
+    while (x > start) {
       --x, --y;
       common.in_a[static_cast<std::size_t>(x)] = true;
       common.in_b[static_cast<std::size_t>(y)] = true;
     }
-    x = from_x;
-    y = from_y;
+    if (d > 0) goes_down(d, k) ? --y : --x;
   }
   return common;
 }
@@ -106,22 +104,12 @@ std::string format_hunk_range(std::size_t first, std::size_t count) {
   return fmt::format("{},{}", count == 0 ? first - 1 : first, count);
 }
 
-// Returns the line at `pos`, including its newline, and moves `pos` to the next line.
-std::string_view take_line(std::string_view text, std::size_t& pos) {
-  const std::size_t newline = text.find('\n', pos);
-  const std::size_t end = newline == std::string_view::npos ? text.size() : newline + 1;
-  const std::size_t begin = std::exchange(pos, end);
-  return text.substr(begin, end - begin);
-}
-
 }  // namespace
 
 Diff::Diff(std::string_view before, std::string_view after) : before_(before), after_(after) {
   const std::vector<std::string_view> a = split_lines_keeping_newlines(before);
   const std::vector<std::string_view> b = split_lines_keeping_newlines(after);
-  while (common_prefix_lines_ < a.size() && common_prefix_lines_ < b.size() &&
-         a[common_prefix_lines_] == b[common_prefix_lines_])
-    ++common_prefix_lines_;
+  common_prefix_lines_ = static_cast<std::size_t>(std::ranges::mismatch(a, b).in1 - a.begin());
   std::size_t tail = 0;
   while (tail < a.size() - common_prefix_lines_ && tail < b.size() - common_prefix_lines_ &&
          a[a.size() - 1 - tail] == b[b.size() - 1 - tail])
