@@ -25,8 +25,7 @@ struct KeyedLines {
 
   KeyedLines(ConfigFormat format, std::string_view content)
       : documents(flatten_config_with_lines(format, content).value_or(FlatDocuments())) {
-    for (const std::string_view line : split(content, '\n'))
-      lines.push_back(line);
+    lines = split(content, '\n');
     keys.resize(lines.size() + 1);
     if (!can_flatten(format)) {
       add_text_values(format, content);

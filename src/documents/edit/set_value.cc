@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/text/replace_all.h"
 #include "base/text/text.h"
 #include "documents/edit/copy_keys.h"
 #include "documents/edit/key_editor.h"
@@ -71,10 +72,7 @@ void add_yaml_string_literals(std::vector<Literal>& literals, char quote, bool w
       block.append(line.empty() ? "\n" : "\n  ").append(line);
     literals.push_back({quote_string(value), std::move(block)});
   } else if (quote == '\'') {
-    std::string single = "'";
-    for (const char c : value)
-      single.append(c == '\'' ? 2 : 1, c);
-    literals.push_back({single + "'"});
+    literals.push_back({"'" + replace_all(value, "'", "''") + "'"});
   } else if (is_safe_unquoted_string(value) && value != "=" && value != "<<" && !value.starts_with('&')) {
     literals.push_back({std::string(value)});
   }
@@ -108,9 +106,8 @@ std::vector<Candidate> make_candidates(const Document& document, const DocumentN
   std::vector<Literal> strings;
   if (document.format == ConfigFormat::properties) {
     const std::string line = format_property_line("k", value);
-    std::string escaped;  // for a key without "=", or an item of `list[]=a,b`
-    for (const char c : escape_string_value(document.format, value))
-      escaped.append(c == ',' ? "\\" : "") += c;
+    // For a key without "=", or an item of `list[]=a,b`.
+    std::string escaped = replace_all(escape_string_value(document.format, value), ",", "\\,");
     strings = {{line.substr(2, line.size() - 3)}, {std::move(escaped)}};
   } else if (document.format == ConfigFormat::env) {
     const bool needs_quotes = edit.is_string && resolve_untyped_scalar(value).kind != NodeKind::string;
@@ -179,7 +176,7 @@ std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& indexe
 }
 
 std::string indent_lines(std::string_view text) {
-  return fmt::format("{}", fmt::join(split(text, '\n'), "\n  "));
+  return replace_all(text, "\n", "\n  ");
 }
 
 struct NestedLiteral {

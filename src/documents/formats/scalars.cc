@@ -146,24 +146,14 @@ std::string format_java_double(double value) {
   if (std::isinf(value)) return value < 0 ? "-Infinity" : "Infinity";
   if (value == 0) return std::signbit(value) ? "-0.0" : "0.0";
   const double size = std::abs(value);
+  if (size >= 1e-3 && size < 1e7) return fmt::format("{}{}", value, value == std::trunc(value) ? ".0" : "");
   std::array<char, 64> buffer{};
-  if (size >= 1e-3 && size < 1e7) {
-    const auto end = std::to_chars(buffer.data(), buffer.data() + buffer.size(), value, std::chars_format::fixed).ptr;
-    std::string out(buffer.data(), end);
-    return out.contains('.') ? out : out + ".0";
-  }
   const auto end =
       std::to_chars(buffer.data(), buffer.data() + buffer.size(), value, std::chars_format::scientific).ptr;
   const std::string_view text(buffer.data(), end);
-  const std::size_t at = text.find('e');
-  std::string out(text.substr(0, at));
-  if (!out.contains('.')) out += ".0";
-  std::string_view exponent = text.substr(at + 1);
-  out += exponent.starts_with('-') ? "E-" : "E";
-  exponent = strip_sign(exponent);
-  while (exponent.size() > 1 && exponent.starts_with('0'))
-    exponent.remove_prefix(1);
-  return out.append(exponent);
+  const std::string_view mantissa = text.substr(0, text.find('e'));
+  const int exponent = std::stoi(std::string(text.substr(mantissa.size() + 1)));
+  return fmt::format("{}{}E{}", mantissa, mantissa.contains('.') ? "" : ".0", exponent);
 }
 
 // Returns the decimal digits of an integer in any base, or nullopt if there are too many to convert.

@@ -2,7 +2,8 @@
 
 #include <algorithm>
 #include <string_view>
-#include <utility>
+
+#include "base/text/replace_all.h"
 
 namespace cc {
 
@@ -19,13 +20,7 @@ KeyNames collect_env_file_keys(std::span<const FlatDocumentRef> documents) {
 
 FlatKeyValues escape_placeholders(FlatKeyValues keys, const KeyNames& literal_keys) {
   for (FlatKeyValue& entry : keys) {
-    if (!literal_keys.contains(entry.key)) continue;
-    std::string escaped;
-    for (std::string_view rest = entry.value; !rest.empty(); rest.remove_prefix(1)) {
-      if (rest.starts_with("${")) escaped += '\\';
-      escaped += rest.front();
-    }
-    entry.value = std::move(escaped);
+    if (literal_keys.contains(entry.key)) entry.value = replace_all(entry.value, "${", "\\${");
   }
   return keys;
 }

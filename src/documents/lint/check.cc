@@ -15,8 +15,6 @@
 namespace cc::lint {
 namespace {
 
-constexpr std::string_view kLeadingBom = "\xEF\xBB\xBF";
-
 const Rule kByteOrderMarkRule{"byte-order-mark",
                               errors::LintByteOrderMark{},
                               errors::FixSaveWithoutMark{},
@@ -194,7 +192,7 @@ void fill_line_info(std::string_view content, std::vector<Problem>& problems) {
 }
 
 std::vector<Problem> lint_content(ConfigFormat format, std::string_view content, const ParserSpecs& parsers) {
-  const std::size_t bom_size = content.starts_with(kLeadingBom) ? kLeadingBom.size() : 0;
+  const std::size_t bom_size = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
   if (auto leftover = find_git_artifact(content.substr(bom_size))) {
     std::vector<Problem> only{*std::move(leftover)};
     fill_line_info(content.substr(bom_size), only);

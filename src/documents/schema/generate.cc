@@ -8,6 +8,7 @@
 
 #include <boost/json.hpp>
 
+#include "base/text/lower_case.h"
 #include "base/text/text.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/schema/canonical.h"
@@ -139,12 +140,8 @@ class SchemaInferrer {
     if (shape.types != kString || !name.contains("level") || (!shape.only_upper_levels && !shape.only_lower_levels))
       return;
     json::array levels;
-    for (const std::string_view level : kLogLevels) {
-      std::string text(level);
-      if (!shape.only_upper_levels)
-        std::ranges::transform(text, text.begin(), [](char c) { return to_ascii_lower(c); });
-      levels.emplace_back(text);
-    }
+    for (const std::string_view level : kLogLevels)
+      levels.emplace_back(shape.only_upper_levels ? std::string(level) : to_ascii_lower(level));
     out["enum"] = std::move(levels);
   }
 

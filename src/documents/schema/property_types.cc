@@ -1,20 +1,15 @@
 #include "documents/schema/property_types.h"
 
-#include <algorithm>
 #include <charconv>
-#include <initializer_list>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "base/text/text.h"
+#include "documents/keys/value_kind.h"
 
 namespace cc::schema {
 namespace {
-
-bool is_text_word(std::string_view text, std::initializer_list<std::string_view> make_error) {
-  return std::ranges::any_of(make_error, [&](std::string_view word) { return equals_ignore_case(text, word); });
-}
 
 bool is_plain_number(std::string_view text) {
   if (text.empty() || text.find_first_not_of("0123456789+-.eE") != std::string_view::npos) return false;
@@ -34,8 +29,8 @@ std::vector<DocumentNode> possible_coercions(const DocumentNode& string_node, No
   if (is_plain_number(word)) coercions.push_back(make(NodeKind::number, word));
   if (word == "true" || word == "false") coercions.push_back(make(NodeKind::boolean, word));
   coercions.push_back(string_node);
-  if (is_text_word(word, {"true", "on", "yes", "1"})) coercions.push_back(make(NodeKind::boolean, "true"));
-  if (is_text_word(word, {"false", "off", "no", "0"})) coercions.push_back(make(NodeKind::boolean, "false"));
+  if (is_in_word_list(word, "true on yes 1")) coercions.push_back(make(NodeKind::boolean, "true"));
+  if (is_in_word_list(word, "false off no 0")) coercions.push_back(make(NodeKind::boolean, "false"));
   std::vector<ChildNode> items;
   if (!word.empty()) {
     for (const std::string_view item : split(word, ','))

@@ -154,12 +154,9 @@ std::vector<lint::Problem> Schema::validate_all(std::span<const std::string_view
 }
 
 void merge_problems(std::vector<lint::Problem>& problems, std::vector<lint::Problem> extra) {
-  std::vector<lint::Problem> merged;
-  merged.reserve(problems.size() + extra.size());
-  std::merge(std::make_move_iterator(problems.begin()), std::make_move_iterator(problems.end()),
-             std::make_move_iterator(extra.begin()), std::make_move_iterator(extra.end()), std::back_inserter(merged),
-             [](const lint::Problem& a, const lint::Problem& b) { return a.offset < b.offset; });
-  problems = std::move(merged);
+  const auto added =
+      problems.insert(problems.end(), std::move_iterator(extra.begin()), std::move_iterator(extra.end()));
+  std::ranges::inplace_merge(problems, added, {}, &lint::Problem::offset);
 }
 
 std::string combine_schemas(std::span<const std::string_view> schema_texts) {

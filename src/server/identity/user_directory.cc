@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "base/text/lower_case.h"
 #include "base/text/text.h"
 #include "model/workload_rule.h"
 #include "server/identity/errors.h"
@@ -60,12 +61,6 @@ std::set<std::string> key_creation_environments(const std::vector<Grant>& grants
 bool is_bearer(std::string_view scheme) {
   constexpr std::string_view kBearer = "bearer ";
   return scheme.size() > kBearer.size() && equals_ignore_case(scheme.substr(0, kBearer.size()), kBearer);
-}
-
-std::string lower_case_name(std::string_view name) {
-  std::string lowered(name);
-  std::ranges::transform(lowered, lowered.begin(), to_ascii_lower);
-  return lowered;
 }
 
 std::vector<const AccessKey*> to_key_pointers(const AccessKeys& keys) {
@@ -160,7 +155,7 @@ void UserDirectory::add_applications(std::vector<std::string> names) {
   if (names.empty()) return;
   NameIndex result = *applications_;
   for (std::string& name : names) {
-    NameIndex::value_type entry(lower_case_name(name), "");
+    NameIndex::value_type entry(to_ascii_lower(name), "");
     entry.second = std::move(name);
     const auto it = std::ranges::lower_bound(result, entry);
     if (it == result.end() || *it != entry) result.insert(it, std::move(entry));
@@ -376,7 +371,7 @@ std::vector<const AccessKey*> UserDirectory::find_signing_keys(std::string_view 
 
 std::string_view UserDirectory::canonical_application_name(std::string_view name) const {
   const auto matches =
-      std::ranges::equal_range(*applications_, lower_case_name(name), {}, &NameIndex::value_type::first);
+      std::ranges::equal_range(*applications_, to_ascii_lower(name), {}, &NameIndex::value_type::first);
   if (matches.empty()) return {};
   const auto exact = std::ranges::find(matches, name, &NameIndex::value_type::second);
   return exact != matches.end() ? exact->second : matches.front().second;
