@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text/parse_exactly.h"
 #include "base/text/text.h"
 
 namespace cc {
@@ -272,10 +273,8 @@ Scalar resolve_untyped_scalar(std::string_view text) {
 
 bool is_json_number(std::string_view text) {
   const std::string_view digits = text.substr(text.starts_with('-') ? 1 : 0);
-  if (digits.empty() || !kDecimal.contains(digits[0])) return false;
-  double value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return error == std::errc() && end == text.data() + text.size() && normalize_decimal(text) == text;
+  return !digits.empty() && kDecimal.contains(digits[0]) && parse_exactly<double>(text) &&
+         normalize_decimal(text) == text;
 }
 
 bool is_safe_unquoted_string(std::string_view text) {

@@ -1,9 +1,9 @@
 #include "documents/lint/parser.h"
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 
+#include "base/text/parse_exactly.h"
 #include "documents/lint/errors.h"
 
 namespace cc::lint {
@@ -19,13 +19,6 @@ const ParserSpecs& known_parsers() {
     return known;
   }();
   return parsers;
-}
-
-std::optional<int> parse_version_number(std::string_view text) {
-  int number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
 }
 
 }  // namespace
@@ -75,10 +68,10 @@ Result<ParserSpec> resolve_parser(std::string_view spec) {
   if (pos == std::string_view::npos) return parser;
   const std::string_view version = spec.substr(pos + 1);
   const std::size_t dot = version.find('.');
-  const std::optional<int> major = parse_version_number(version.substr(0, dot));
+  const std::optional<int> major = parse_exactly<int>(version.substr(0, dot));
   std::optional<int> minor;
   if (dot != std::string_view::npos)
-    minor = parse_version_number(version.substr(dot + 1, version.find('.', dot + 1) - dot - 1));
+    minor = parse_exactly<int>(version.substr(dot + 1, version.find('.', dot + 1) - dot - 1));
   if (!major || (dot != std::string_view::npos && !minor)) {
     return fail(errors::ParserVersionInvalid{.version = version, .name = name});
   }

@@ -1,8 +1,8 @@
 // TOML: numbers that JavaScript cannot represent, and line ends in multi-line strings.
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 
+#include "base/text/parse_exactly.h"
 #include "documents/lint/format_rules.h"
 
 namespace cc::lint {
@@ -82,10 +82,7 @@ void lint_toml(ProblemCollector& problems) {
       if (is_time_without_seconds(content.substr(pos, end - pos))) problems.add(kToml11, pos);
       std::string number(content.substr(pos, end - pos));
       std::erase(number, '_');
-      std::int64_t value = 0;
-      const auto [last, error] = std::from_chars(number.data(), number.data() + number.size(), value);
-      if (error == std::errc() && last == number.data() + number.size() && value > 9007199254740991)
-        problems.add(kTomlInteger, pos);
+      if (parse_exactly<std::int64_t>(number).value_or(0) > 9007199254740991) problems.add(kTomlInteger, pos);
       pos = end - 1;
     }
   }

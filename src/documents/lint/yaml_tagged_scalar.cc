@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <initializer_list>
 
+#include "base/text/parse_exactly.h"
 #include "base/text/text.h"
 #include "documents/lint/problem.h"
 #include "documents/lint/yaml_plain_scalar.h"
@@ -33,10 +33,7 @@ bool is_any_of(std::string_view text, std::initializer_list<std::string_view> wo
 // 1.5 and 1e3; not all parsers read the latter as a number without a tag.
 bool is_decimal(std::string_view text) {
   if (text.starts_with('+')) text.remove_prefix(1);
-  double value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return error == std::errc() && end == text.data() + text.size() &&
-         text.find_first_not_of("0123456789.eE+-") == std::string_view::npos;
+  return parse_exactly<double>(text) && text.find_first_not_of("0123456789.eE+-") == std::string_view::npos;
 }
 
 std::string interpret_integer(const ParserSpec& parser, std::string_view text) {

@@ -1,13 +1,13 @@
 #include "documents/lint/yaml_values.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <string>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "base/text/parse_exactly.h"
 #include "base/text/text.h"
 #include "documents/lint/yaml_plain_scalar.h"
 
@@ -32,10 +32,8 @@ std::string_view ambiguity_code(std::string_view text) {
 // Converts 0o17 to decimal: the prefix is used only for octal numbers.
 std::optional<std::string> octal_number(std::string_view text) {
   if (!text.starts_with("0o") || text.size() > 20) return std::nullopt;
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data() + 2, text.data() + text.size(), value, 8);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return fmt::format("{}", value);
+  const auto value = parse_exactly<std::uint64_t>(text.substr(2), 8);
+  return value ? std::optional(std::to_string(*value)) : std::nullopt;
 }
 
 LocalizedMessage describe_ambiguity(const DocumentNode& node, bool is_key,

@@ -1,21 +1,15 @@
 #include "documents/schema/canonical.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
-#include <limits>
 #include <vector>
 
 #include <fmt/format.h>
 
+#include "base/text/parse_exactly.h"
+
 namespace cc::schema {
 namespace {
-
-// See Scalar::value.
-double special_number(std::string_view text) {
-  if (text == "NaN") return std::numeric_limits<double>::quiet_NaN();
-  return text.starts_with('-') ? -std::numeric_limits<double>::infinity() : std::numeric_limits<double>::infinity();
-}
 
 bool is_integer_literal(std::string_view text) {
   return text.find_first_not_of("-0123456789") == std::string_view::npos;
@@ -85,11 +79,8 @@ void append(std::string& out, const DocumentNode& node) {
 
 std::optional<double> to_number(const DocumentNode& node) {
   if (node.kind != NodeKind::number) return std::nullopt;
-  double number = 0;
-  const char* const end = node.value.data() + node.value.size();
-  const auto [stopped, error] = std::from_chars(node.value.data(), end, number);
-  if (error == std::errc() && stopped == end && !std::isnan(number)) return number;
-  return special_number(node.value);
+  // It also reads "NaN" and "Infinity": see Scalar::value.
+  return parse_exactly<double>(node.value).value_or(node.value.starts_with('-') ? -HUGE_VAL : HUGE_VAL);
 }
 
 bool is_integer(const DocumentNode& node, double parsed_value) {

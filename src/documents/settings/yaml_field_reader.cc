@@ -1,13 +1,13 @@
 #include "documents/settings/yaml_field_reader.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "base/errors.h"
+#include "base/text/parse_exactly.h"
 #include "base/text/text.h"
 #include "documents/formats/document.h"
 #include "documents/keys/nested_keys.h"
@@ -237,10 +237,8 @@ void YamlFieldReader::read(std::string_view name, double& out) {
 void YamlFieldReader::read(std::string_view name, std::optional<double>& out) {
   std::string text;
   if (!read_scalar(name, text)) return;
-  double number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool is_valid = error == std::errc() && end == text.data() + text.size() && std::isfinite(number);
-  is_valid ? void(out = number) : add_error(name, errors::FieldNotNumber{.text = text});
+  const std::optional<double> number = parse_exactly<double>(text);
+  number&& std::isfinite(*number) ? void(out = number) : add_error(name, errors::FieldNotNumber{.text = text});
 }
 
 void YamlFieldReader::read(std::string_view name, std::chrono::milliseconds& out) {

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 
 #include "base/crypto/crypto.h"
 #include "base/system/ip_address.h"
+#include "base/text/parse_exactly.h"
 #include "base/text/text.h"
 #include "server/identity/errors.h"
 
@@ -36,13 +36,10 @@ std::optional<Range> parse_range(std::string_view text) noexcept {
   const auto base = parse_ip_address(text.substr(0, slash));
   if (!base || text.substr(0, slash).contains('%')) return std::nullopt;
   if (slash == std::string_view::npos) return Range{.base = *base};
-  const std::string_view digits = text.substr(slash + 1);
-  unsigned bits = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), bits);
+  const std::optional<unsigned> bits = parse_exactly<unsigned>(text.substr(slash + 1));
   const bool written_as_v4 = text.substr(0, slash).find(':') == std::string_view::npos;
-  if (error != std::errc{} || end != digits.data() + digits.size() || bits > (written_as_v4 ? 32u : 128u))
-    return std::nullopt;
-  const unsigned prefix_bits = written_as_v4 ? bits + 96 : bits;
+  if (!bits || *bits > (written_as_v4 ? 32u : 128u)) return std::nullopt;
+  const unsigned prefix_bits = written_as_v4 ? *bits + 96 : *bits;
   if (base->is_v4 && prefix_bits < 96) return std::nullopt;
   return Range{.base = *base, .prefix_bits = prefix_bits};
 }
