@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "base/system/ip_address.h"
 #include "base/text/text.h"
 #include "server/identity/errors.h"
-#include "server/identity/ip_address.h"
 
 namespace cc::identity {
 namespace {
@@ -39,7 +39,7 @@ bool is_host_name(std::string_view name) {
 
 bool is_allowed_host(std::string_view host, const std::vector<std::string>& allowed_hosts) {
   const std::string_view name = extract_host_name(host);
-  return !name.contains('.') || is_ip_address(name) || has_domain_suffix(name, ".localhost") ||
+  return !name.contains('.') || parse_ip(name) || has_domain_suffix(name, ".localhost") ||
          has_domain_suffix(name, ".local") || has_domain_suffix(name, ".internal") || has_domain_suffix(name, ".svc") ||
          std::ranges::any_of(allowed_hosts,
                              [&](const std::string& pattern) { return matches_host_pattern(pattern, name); });

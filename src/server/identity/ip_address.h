@@ -1,14 +1,19 @@
 // IP addresses of clients and address ranges. The IPv4-mapped form ::ffff:a.b.c.d is the same address.
 #pragma once
 
-#include <array>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/result.h"
+#include "base/system/ip_address.h"
 
 namespace cc::identity {
+
+struct IpRange {
+  IpAddress base{};
+  unsigned prefix_bits = 128;  // length of the prefix in all 16 bytes
+};
 
 // Checks "10.0.0.0/8", "192.168.1.7" or "fd00::/8". Bits after the prefix must be zero.
 Result<> validate_ip_range(std::string_view range);
@@ -23,12 +28,7 @@ class IpRanges {
   bool contains(std::string_view ip) const noexcept;
 
  private:
-  struct Range {
-    std::array<unsigned char, 16> base;
-    unsigned prefix_bits;
-    bool is_v4;
-  };
-  std::vector<Range> ranges_;
+  std::vector<IpRange> ranges_;
 };
 
 // The network of one client: an IPv4 address, or the /64 of an IPv6 address. For comparison, not for display. Invalid
@@ -38,7 +38,5 @@ std::string client_network_prefix(std::string_view ip);
 // The network of one provider, from which an attacker may have many addresses: the /16 of an IPv4 address, or the /32
 // of an IPv6 address.
 std::string coarse_network_prefix(std::string_view ip);
-
-bool is_ip_address(std::string_view text) noexcept;
 
 }  // namespace cc::identity

@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 
 #include "base/clock.h"
+#include "base/system/ip_address.h"
 #include "base/text/text.h"
-#include "server/identity/ip_address.h"
 #include "server/notifications/errors.h"
 
 namespace cc::notifications {
@@ -33,7 +33,7 @@ bool is_listed(std::string_view host, std::string_view list) {
 
 Result<curl::UrlOrigin> parse_permitted_url(const OutboundOptions& options, const std::string& text) {
   TRY(curl::UrlOrigin url, curl::parse_url_origin(text));
-  if (identity::is_ip_address(url.host)) TRYV(check_address_allowed(options.address_policy, url.host));
+  if (parse_ip(url.host)) TRYV(check_address_allowed(options.address_policy, url.host));
   return url;
 }
 
