@@ -5,6 +5,7 @@
 
 #include "base/text/text.h"
 #include "server/identity/errors.h"
+#include "server/identity/provider_claims.h"
 #include "server/identity/public_key.h"
 
 namespace cc::identity {
@@ -19,14 +20,6 @@ std::unexpected<Error> id_token_error(const LocalizedMessage& reason) {
   return fail(errors::IdTokenRejected{.why = reason});
 }
 
-bool audience_contains(const json::value* audience, std::string_view client) {
-  if (audience == nullptr) return false;
-  if (audience->is_string()) return audience->get_string() == client;
-  return audience->is_array() && std::ranges::any_of(audience->get_array(), [&](const json::value& item) {
-           return item.is_string() && item.get_string() == client;
-         });
-}
-
 Result<Timestamp> claim_time(const json::object& claims, std::string_view name) {
   if (const auto time = find_timestamp_claim(claims, name)) return *time;
   return id_token_error(errors::IdTokenMissingClaim{.claim = name});
@@ -36,7 +29,7 @@ Result<> check_claims(const json::object& claims, const IdTokenExpectations& exp
   if (get_string_member(claims, "iss") != expected.issuer)
     return id_token_error(errors::IdTokenOtherIssuer{
         .issuer = escape_unprintable(get_string_member(claims, "iss"), 200), .expected = expected.issuer});
-  if (!audience_contains(claims.if_contains("aud"), expected.client_id))
+  if (std::ranges::count(get_claim_strings(claims, "aud"), expected.client_id) == 0)
     return id_token_error(errors::IdTokenOtherAudience{});
   const json::value* const party = claims.if_contains("azp");
   if (party != nullptr && get_string_member(claims, "azp") != expected.client_id)

@@ -9,6 +9,7 @@
 #include "base/crypto/crypto.h"
 #include "base/crypto/signature.h"
 #include "server/identity/errors.h"
+#include "server/identity/public_key.h"
 
 namespace cc::identity {
 namespace {
@@ -38,21 +39,6 @@ std::optional<Revision> find_revision_claim(const json::object& claims, std::str
   const auto revision = value->to_number<Revision>(error);
   if (error) return std::nullopt;
   return revision;
-}
-
-std::optional<std::string> find_string_claim(const json::object& claims, std::string_view name) {
-  const json::value* value = claims.if_contains(name);
-  if (value == nullptr || !value->is_string() || value->get_string().empty()) return std::nullopt;
-  return std::string(value->get_string());
-}
-
-std::optional<json::object> decode_json_segment(std::string_view part) {
-  const auto bytes = from_base64url(part);
-  if (!bytes) return std::nullopt;
-  boost::system::error_code error;
-  json::value value = json::parse(*bytes, error);
-  if (error || !value.is_object()) return std::nullopt;
-  return std::move(value).as_object();
 }
 
 // The beginning of each token of this key, with the dot. No other header is accepted.
@@ -88,20 +74,20 @@ Result<TokenClaims> verify_token(std::string_view token, std::span<const std::st
   });
   // Only tokens with our signature are parsed.
   if (key == public_keys.end()) return invalid;
-  const auto body = decode_json_segment(signed_part.substr(signed_part.find('.') + 1));
+  const auto body = decode_jwt_segment(token, 1);
   if (!body) return invalid;
-  const auto user = find_string_claim(*body, "sub"), id = find_string_claim(*body, "jti");
+  const std::string_view user = get_string_member(*body, "sub"), id = get_string_member(*body, "jti");
   const auto epoch = find_revision_claim(*body, "epoch");
   const auto issued_at = find_time_claim(*body, "iat"), claimed_expiry = find_time_claim(*body, "exp");
-  if (!user || !id || !epoch || !issued_at || !claimed_expiry) return invalid;
+  if (user.empty() || id.empty() || !epoch || !issued_at || !claimed_expiry) return invalid;
   // A date far ahead would extend the token's life. But a node whose clock is hours behind must not reject all new
   // tokens.
   if (*issued_at > now + std::max<std::chrono::milliseconds>(max_lifetime, kVoterClockSkew)) return invalid;
   const Timestamp expires_at = std::min<Timestamp>(*claimed_expiry, *issued_at + max_lifetime);
   if (expires_at <= now) return invalid;
   return TokenClaims{
-      .user = *user,
-      .token_id = *id,
+      .user = std::string(user),
+      .token_id = std::string(id),
       .token_epoch = *epoch,
       .issued_at = *issued_at,
       .expires_at = expires_at,
@@ -120,9 +106,9 @@ bool key_id_matches_secret(std::string_view unsigned_token, std::string_view sec
 
 Result<std::string> compute_challenge_response(std::string_view unsigned_token, std::string_view secret,
                                                std::string_view challenge) {
-  const std::size_t dot = unsigned_token.find('.');
-  if (secret.empty() || unsigned_token.size() > kMaxTokenBytes || dot == std::string_view::npos ||
-      !decode_json_segment(unsigned_token.substr(0, dot)) || !decode_json_segment(unsigned_token.substr(dot + 1))) {
+  const std::string token = fmt::format("{}.", unsigned_token);  // with an empty signature
+  if (secret.empty() || unsigned_token.size() > kMaxTokenBytes || !decode_jwt_segment(token, 0) ||
+      !decode_jwt_segment(token, 1)) {
     return fail(errors::InvalidTokenClaims{});
   }
   return compute_proof(sign_with_derived_key(secret, unsigned_token), challenge);
