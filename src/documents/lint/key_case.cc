@@ -47,9 +47,7 @@ void find_case_conflicts(const DocumentNode& node, std::set<std::size_t>& offset
 void lint_key_case(const Document& document, ProblemCollector& problems) {
   const bool is_json = document.format == ConfigFormat::json;
   const Rule& rule = is_json ? kJsonCase : document.format == ConfigFormat::toml ? kTomlCase : kYamlCase;
-  if (!problems.has_matching_quirk(rule) ||
-      (!is_json && std::ranges::none_of(problems.parsers(), &ParserSpec::is_user_specified)))
-    return;
+  if (!problems.has_matching_quirk(rule) || (!is_json && !problems.has_explicit_parsers())) return;
   std::set<std::size_t> offsets;
   for (const DocumentNode* root : document.roots)
     find_case_conflicts(*root, offsets);

@@ -68,7 +68,6 @@ class PropertiesLinter {
   PropertiesLinter(const Document& document, ProblemCollector& problems)
       : problems_(problems),
         content_(problems.content()),
-        has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &ParserSpec::is_user_specified)),
         reads_tree_(problems.has_matching_quirk(kParentKey)),
         has_cr_(content_.contains('\r')),
         is_ascii_(is_ascii_text(content_)) {
@@ -164,7 +163,7 @@ class PropertiesLinter {
         separator >= key->range.end && content_.substr(separator).starts_with("://"))
       problems_.add(kUrlKey, separator);
     if (written.ends_with("[]")) problems_.add(kBrackets, start);
-    if (has_explicit_parsers_) lint_spring_key(problems_, written, start);
+    lint_spring_key(problems_, written, start);
     record_key(written.ends_with("[]") ? written : key->text, start);
     check_lines(start, value->range.begin);
   }
@@ -235,7 +234,7 @@ class PropertiesLinter {
 
   ProblemCollector& problems_;
   std::string_view content_;
-  bool has_explicit_parsers_, reads_tree_, has_cr_, is_ascii_;
+  bool reads_tree_, has_cr_, is_ascii_;
   std::vector<ChildNode> entries_;  // of all documents
   std::size_t pos_ = 0, next_entry_ = 0;
   bool after_comment_ = false;

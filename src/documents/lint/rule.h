@@ -56,6 +56,7 @@ class ProblemCollector {
 
   std::string_view content() const { return content_; }
   const ParserSpecs& parsers() const { return parsers_; }
+  bool has_explicit_parsers() const { return has_explicit_parsers_; }  // see ParserSpec::is_user_specified
 
   // Reports a violation at byte `offset`, unless the rule applies to none of the parsers.
   void add(const Rule& rule, std::size_t offset, std::optional<Replacement> fix = {});
@@ -94,6 +95,7 @@ class ProblemCollector {
 
   std::string_view content_;
   ParserSpecs parsers_;
+  bool has_explicit_parsers_ = std::ranges::any_of(parsers_, &ParserSpec::is_user_specified);
   std::vector<Problem> problems_;
   std::set<std::pair<Severity, std::string_view>> seen_codes_;  // the kinds that occur in `problems_`
 };

@@ -12,13 +12,13 @@ const Rule kSpringKey{
 }  // namespace
 
 void lint_spring_key(ProblemCollector& problems, std::string_view key, std::size_t offset) {
+  if (!problems.has_explicit_parsers()) return;
   bool is_in_brackets = false;
   const bool is_preserved = std::ranges::all_of(key, [&](char c) {
     if (c == '[' || c == ']') is_in_brackets = c == '[';
     return is_in_brackets || std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("-_.]").contains(c);
   });
-  if (!is_preserved && std::ranges::any_of(problems.parsers(), &ParserSpec::is_user_specified))
-    problems.add(kSpringKey, offset);
+  if (!is_preserved) problems.add(kSpringKey, offset);
 }
 
 }  // namespace cc::lint

@@ -46,8 +46,7 @@ class YamlLinter {
         content_(problems.content()),
         has_unusual_whitespace_(has_unusual_whitespace(content_)),
         spring_boot_(std::ranges::find(problems.parsers(), "spring-boot", &ParserSpec::name) !=
-                     problems.parsers().end()),
-        has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &ParserSpec::is_user_specified)) {}
+                     problems.parsers().end()) {}
 
   void check(const Document& document) {
     for (const DocumentNode* root : document.roots) {
@@ -57,7 +56,8 @@ class YamlLinter {
       anchors_.clear();
       same_values_.clear();
     }
-    if (document.yaml_document_offsets.size() > 1 && (has_explicit_parsers_ || !tool_.supports_multiple_documents()))
+    if (document.yaml_document_offsets.size() > 1 &&
+        (problems_.has_explicit_parsers() || !tool_.supports_multiple_documents()))
       problems_.add(kMultipleDocuments, document.yaml_document_offsets[1]);
     tags_.finish();
     if (last_is_block_ && !content_.ends_with('\n') && !content_.ends_with('\r'))
@@ -66,7 +66,7 @@ class YamlLinter {
       problems_.add(kUnsupportedDirective, content_.find("%YAML"));
     if (has_unusual_whitespace_) lint_yaml_whitespace(problems_, texts_, brackets_);
     lint_yaml_byte_order_marks(problems_);
-    if (has_explicit_parsers_) return;
+    if (problems_.has_explicit_parsers()) return;
     problems_.filter_for_file_kind(tool_);
     if (letter_ && tool_.parses_y_n_as_boolean()) problems_.add(kSingleLetterBoolean, *letter_);
   }
@@ -158,7 +158,7 @@ class YamlLinter {
     if (!root.is_collection()) problems_.add(kColonWithoutSpace, root.range.begin);
     if (!is_top_list_ || root.tag() == "!!set") return;
     // A list of mappings at the top level is intentional.
-    if (has_explicit_parsers_ || (!root.children.empty() && root.children[0].value->kind != NodeKind::map))
+    if (problems_.has_explicit_parsers() || (!root.children.empty() && root.children[0].value->kind != NodeKind::map))
       problems_.add(kTopLevelList, root.range.begin);
   }
 
@@ -179,9 +179,9 @@ class YamlLinter {
     const bool is_key = place.key == &node;
     if (text.size() == 1 && !letter_ && node.tag().empty() && std::string_view("yYnN").contains(text)) letter_ = pos;
     if (is_key) {
-      if (has_explicit_parsers_ && text != "<<") lint_spring_key(problems_, text, pos);
+      if (text != "<<") lint_spring_key(problems_, text, pos);
       if (text.starts_with("\xC2\xA0") || text.starts_with("\xE3\x80\x80")) problems_.add(kUnicodeSpace, pos);
-      if (has_explicit_parsers_ && text == "1" && place.parent->written_children[0].key == &node)
+      if (problems_.has_explicit_parsers() && text == "1" && place.parent->written_children[0].key == &node)
         problems_.add(kListNotZeroBased, pos);
       if (place.depth <= 3) tool_.on_key(text, place.depth, is_top_list_);
       if (text == "<<") problems_.add(kUnsupportedMergeKey, pos);
@@ -193,10 +193,10 @@ class YamlLinter {
       problems_.add(kDashWithoutSpace, pos);
     }
     if (!node.tag().empty()) return;
-    if (text == "<<" && !is_key) return problems_.add(kMergeKeyAsValue, pos, values_.make_quoting_fix(text, pos));
+    if (text == "<<" && !is_key) return problems_.add(kMergeKeyAsValue, pos, make_quoting_fix(content_, text, pos));
     if (text == "=" && is_key) return;
-    if (might_parsers_disagree(text)) return values_.check_scalar(node, is_key, key_offset_);
-    if (text.ends_with('0') && values_.looks_like_version(text, key_offset_)) problems_.add(kTrailingZero, pos);
+    if (might_parsers_disagree(text)) return lint_ambiguous_scalar(problems_, node, is_key, key_offset_);
+    if (text.ends_with('0') && looks_like_version(content_, text, key_offset_)) problems_.add(kTrailingZero, pos);
   }
 
   void check_quoted(const DocumentNode& node, const Place& place) {
@@ -204,7 +204,7 @@ class YamlLinter {
     if (has_unusual_whitespace_) texts_.push_back({pos, end, true});
     if (end < content_.size() && content_[end] == '#')
       problems_.add(kCommentWithoutSpace, end, Replacement{end, 0, " "});
-    if (place.key == &node && has_explicit_parsers_) lint_spring_key(problems_, node.text, pos);
+    if (place.key == &node) lint_spring_key(problems_, node.text, pos);
     if (content_[pos] == '"') check_escapes(content_.substr(pos, end - pos), pos);
     if (!place.is_in_flow) check_continuation_lines(node, place);
   }
@@ -321,9 +321,8 @@ class YamlLinter {
   ProblemCollector& problems_;
   std::string_view content_;
   YamlTagLinter tags_{problems_};
-  YamlValueLinter values_{problems_};
   bool has_unusual_whitespace_;  // whitespace that parsers treat differently, such as tabs
-  bool spring_boot_, has_explicit_parsers_;
+  bool spring_boot_;
   std::vector<YamlNodeRange> texts_, brackets_;  // only with such whitespace
   std::set<std::string_view> anchors_;
   std::vector<std::pair<std::uint64_t, std::size_t>> names_;  // hash of the value's path, its offset

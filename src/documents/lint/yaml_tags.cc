@@ -41,10 +41,6 @@ const Rule kTaggedNumber{"yaml-tagged-number",
 
 }  // namespace
 
-YamlTagLinter::YamlTagLinter(ProblemCollector& problems)
-    : problems_(problems),
-      has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &ParserSpec::is_user_specified)) {}
-
 void YamlTagLinter::check_value(const DocumentNode& node, std::string_view tag_name) {
   const auto count_rejections = [&](const ParserSpecs& parsers) {
     return std::ranges::count_if(parsers, [&](const ParserSpec& parser) {
@@ -92,8 +88,8 @@ void YamlTagLinter::on_node(const DocumentNode& node, bool is_key) {
 
 void YamlTagLinter::finish() {
   // A document with several tags is written for a parser that knows them.
-  if (tag_count_ == 1 || (has_explicit_parsers_ && tag_count_ > 0)) problems_.add(kTag, first_tag_offset_);
-  if (tag_count_ < 2 || has_explicit_parsers_) {
+  if (tag_count_ == 1 || (problems_.has_explicit_parsers() && tag_count_ > 0)) problems_.add(kTag, first_tag_offset_);
+  if (tag_count_ < 2 || problems_.has_explicit_parsers()) {
     for (const std::size_t tag : empty_tag_offsets_)
       problems_.add(kEmptyTag, tag);
   }

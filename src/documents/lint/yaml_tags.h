@@ -12,7 +12,7 @@ namespace cc::lint {
 
 class YamlTagLinter {
  public:
-  explicit YamlTagLinter(ProblemCollector& problems);
+  explicit YamlTagLinter(ProblemCollector& problems) : problems_(problems) {}
 
   void on_node(const DocumentNode& node, bool is_key);  // requires: it has a tag
   void finish();                                        // must be called after the last node
@@ -21,7 +21,6 @@ class YamlTagLinter {
   void check_value(const DocumentNode& node, std::string_view tag_name);
 
   ProblemCollector& problems_;
-  bool has_explicit_parsers_;
   std::size_t tag_count_ = 0, first_tag_offset_ = 0;  // number of tags with a value
   std::vector<std::size_t> empty_tag_offsets_;
 };

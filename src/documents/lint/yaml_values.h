@@ -2,35 +2,19 @@
 #pragma once
 
 #include <cstddef>
-#include <initializer_list>
 #include <optional>
 #include <string_view>
-#include <vector>
 
 #include "documents/formats/document.h"
 #include "documents/lint/rule.h"
 
 namespace cc::lint {
 
-class YamlValueLinter {
- public:
-  explicit YamlValueLinter(ProblemCollector& problems);
-
-  // `key_offset`: the position of its key, or of itself. requires: might_parsers_disagree(node.text)
-  void check_scalar(const DocumentNode& node, bool is_key, std::size_t key_offset);
-  // 1.10 may be a version or a number, depending on its key. 1.0 and 0.50 are the same as both.
-  bool looks_like_version(std::string_view text, std::size_t key_offset) const;
-  // Puts the text in quotation marks. Returns nullopt unless the document contains it literally.
-  std::optional<Replacement> make_quoting_fix(std::string_view text, std::size_t pos) const;
-
- private:
-  bool key_contains_any(std::size_t key_offset, std::initializer_list<std::string_view> words) const;
-  bool is_date_intended(const std::vector<ParserInterpretation>& interpretations, std::size_t key_offset) const;
-  void check_coercion(const DocumentNode& node, bool is_key, std::vector<ParserInterpretation> interpretations);
-
-  ProblemCollector& problems_;
-  std::string_view content_;
-  bool has_explicit_parsers_;
-};
+// `key_offset`: the position of its key, or of itself. requires: might_parsers_disagree(node.text)
+void lint_ambiguous_scalar(ProblemCollector& problems, const DocumentNode& node, bool is_key, std::size_t key_offset);
+// 1.10 may be a version or a number, depending on its key. 1.0 and 0.50 are the same as both.
+bool looks_like_version(std::string_view content, std::string_view text, std::size_t key_offset);
+// Puts the text in quotation marks. Returns nullopt unless the document contains it literally.
+std::optional<Replacement> make_quoting_fix(std::string_view content, std::string_view text, std::size_t pos);
 
 }  // namespace cc::lint
