@@ -34,12 +34,12 @@ constexpr std::array kTools = {
 };
 static_assert(2 * kTools.size() <= 32);  // bits of seen_keyword_mask_
 
-constexpr std::uint32_t tool_mask(std::size_t tool) {
-  return std::uint32_t{3} << (2 * tool);
-}
-
-bool is_detected(std::size_t tool, std::uint32_t seen) {
-  return (seen & tool_mask(tool)) == tool_mask(tool);
+// The first tool of which both markers were seen, or null.
+const Tool* find_tool(std::uint32_t seen) {
+  for (std::size_t i = 0; i < kTools.size(); ++i) {
+    if ((seen >> (2 * i) & 3) == 3) return &kTools[i];
+  }
+  return nullptr;
 }
 
 }  // namespace
@@ -65,39 +65,31 @@ void FileKindDetector::on_key(std::string_view key, std::size_t depth, bool is_i
 }
 
 bool FileKindDetector::supports_multiple_documents() const noexcept {
-  for (std::size_t i = 0; i < kTools.size(); ++i) {
-    if (is_detected(i, seen_keyword_mask_)) return true;
-  }
-  return false;
+  return find_tool(seen_keyword_mask_) != nullptr;
 }
 
 bool FileKindDetector::parses_y_n_as_boolean() const noexcept {
-  for (std::size_t i = 0; i < kTools.size(); ++i) {
-    if (kTools[i].is_go_yaml_2 && is_detected(i, seen_keyword_mask_)) return true;
-  }
-  return false;
+  const Tool* const tool = find_tool(seen_keyword_mask_);
+  return tool != nullptr && tool->is_go_yaml_2;
 }
 
 void FileKindDetector::remove_irrelevant_problems(std::vector<Problem>& problems, std::size_t parser_count) const {
-  for (std::size_t i = 0; i < kTools.size(); ++i) {
-    if (!is_detected(i, seen_keyword_mask_)) continue;
-    std::erase_if(problems, [&](const Problem& problem) {
-      if (problem.severity == Severity::error || problem.interpretations.empty() ||
-          (kTools[i].is_go_yaml_2 && (problem.code == "yaml-yes-no" || problem.code == "yaml-merge-key")))
-        return false;
-      std::size_t count = 0;
-      const ParserInterpretation* tool_interpretation = nullptr;
-      for (const ParserInterpretation& interpretation : problem.interpretations) {
-        count += interpretation.parser_names.size();
-        if (std::ranges::find(interpretation.parser_names, kTools[i].parser) != interpretation.parser_names.end())
-          tool_interpretation = &interpretation;
-      }
-      // When the interpretations of all parsers are listed, the tool's own is the intended one.
-      return tool_interpretation == nullptr ||
-             (count == parser_count && tool_interpretation->value != kParsedAsInvalid);
-    });
-    return;
-  }
+  const Tool* const tool = find_tool(seen_keyword_mask_);
+  if (tool == nullptr) return;
+  std::erase_if(problems, [&](const Problem& problem) {
+    if (problem.severity == Severity::error || problem.interpretations.empty() ||
+        (tool->is_go_yaml_2 && (problem.code == "yaml-yes-no" || problem.code == "yaml-merge-key")))
+      return false;
+    std::size_t count = 0;
+    const ParserInterpretation* tool_interpretation = nullptr;
+    for (const ParserInterpretation& interpretation : problem.interpretations) {
+      count += interpretation.parser_names.size();
+      if (std::ranges::find(interpretation.parser_names, tool->parser) != interpretation.parser_names.end())
+        tool_interpretation = &interpretation;
+    }
+    // When the interpretations of all parsers are listed, the tool's own is the intended one.
+    return tool_interpretation == nullptr || (count == parser_count && tool_interpretation->value != kParsedAsInvalid);
+  });
 }
 
 }  // namespace cc::lint
