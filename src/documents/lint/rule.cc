@@ -1,6 +1,7 @@
 #include "documents/lint/rule.h"
 
 #include <algorithm>
+#include <map>
 #include <span>
 
 #include <boost/json.hpp>
@@ -15,9 +16,13 @@ namespace {
 // limits memory; more than a person reads
 constexpr std::size_t kMaxProblems = 1000;
 
-bool applies_to(const ParserQuirk& quirk, const ParserSpec& parser) {
-  return quirk.parser_name == parser.name && parser.version >= quirk.since_version &&
-         parser.version < quirk.before_version;
+// Null if the parser has none. The versions of its quirks do not overlap.
+const ParserQuirk* find_quirk(const Rule& rule, const ParserSpec& parser) {
+  const auto found = std::ranges::find_if(rule.quirks, [&](const ParserQuirk& quirk) {
+    return quirk.parser_name == parser.name && parser.version >= quirk.since_version &&
+           parser.version < quirk.before_version;
+  });
+  return found == rule.quirks.end() ? nullptr : &*found;
 }
 
 // nullopt for a literal.
@@ -46,14 +51,13 @@ LocalizedMessage format_clause(const ParserInterpretation& interpretation,
   return errors::ParsersReadIt{.parsers = parsers, .count = count, .value = truncate_for_message(interpretation.value)};
 }
 
-// `treated_as`: one for each interpretation.
+// `describe(value)` returns what the parsers treat it as, or nullopt for a literal.
 LocalizedMessage append_clauses(const LocalizedMessage& summary,
-                                const std::vector<ParserInterpretation>& interpretations,
-                                const std::vector<std::optional<LocalizedMessage>>& treated_as) {
+                                const std::vector<ParserInterpretation>& interpretations, const auto& describe) {
   if (interpretations.empty()) return summary;
-  LocalizedMessage clauses = format_clause(interpretations[0], treated_as[0]);
-  for (std::size_t i = 1; i < interpretations.size(); ++i)
-    clauses = errors::SeveralReadings{.others = clauses, .last = format_clause(interpretations[i], treated_as[i])};
+  LocalizedMessage clauses = format_clause(interpretations[0], describe(interpretations[0].value));
+  for (const ParserInterpretation& next : std::span(interpretations).subspan(1))
+    clauses = errors::SeveralReadings{.others = clauses, .last = format_clause(next, describe(next.value))};
   return errors::ProblemWithReadings{.problem = summary, .readings = clauses};
 }
 
@@ -105,11 +109,7 @@ std::string truncate_for_message(std::string_view text) {
 
 LocalizedMessage append_interpretations(const LocalizedMessage& summary,
                                         const std::vector<ParserInterpretation>& interpretations) {
-  std::vector<std::optional<LocalizedMessage>> treated_as;
-  treated_as.reserve(interpretations.size());
-  for (const ParserInterpretation& interpretation : interpretations)
-    treated_as.push_back(describe_special_value(interpretation.value));
-  return append_clauses(summary, interpretations, treated_as);
+  return append_clauses(summary, interpretations, describe_special_value);
 }
 
 std::optional<LocalizedMessage> describe_literal_interpretation(std::string_view text,
@@ -146,31 +146,23 @@ bool ProblemCollector::has_reached_problem_limit(Severity severity, std::string_
 }
 
 bool ProblemCollector::has_matching_quirk(const Rule& rule) const {
-  return std::ranges::any_of(parsers_, [&](const ParserSpec& parser) {
-    return std::ranges::any_of(rule.quirks, [&](const ParserQuirk& quirk) { return applies_to(quirk, parser); });
-  });
+  return std::ranges::any_of(parsers_, [&](const ParserSpec& parser) { return find_quirk(rule, parser) != nullptr; });
 }
 
 void ProblemCollector::add(const Rule& rule, std::size_t offset, std::optional<Replacement> fix) {
   if (has_reached_problem_limit(rule.severity, rule.code)) return;
-  std::vector<ParserInterpretation> interpretations;
-  std::vector<std::optional<LocalizedMessage>> treated_as;
-  for (const ParserSpec& parser : parsers_) {
-    for (const ParserQuirk& quirk : rule.quirks) {
-      if (!applies_to(quirk, parser)) continue;
-      std::string value =
-          quirk.parsed_as ? format_message(*quirk.parsed_as, MessageLanguage::english) : kParsedAsInvalid;
-      const auto it = std::ranges::find(interpretations, value, &ParserInterpretation::value);
-      if (it == interpretations.end()) {
-        interpretations.push_back({{std::string(parser.display_name)}, std::move(value)});
-        treated_as.push_back(quirk.parsed_as);
-      } else {
-        it->parser_names.emplace_back(parser.display_name);
-      }
-    }
-  }
+  std::map<std::string, std::optional<LocalizedMessage>> treated_as;  // by ParserInterpretation::value
+  auto interpretations = group_parsers_by_interpretation([&](const ParserSpec& parser) {
+    const ParserQuirk* const quirk = find_quirk(rule, parser);
+    if (quirk == nullptr) return std::string();
+    std::string value =
+        quirk->parsed_as ? format_message(*quirk->parsed_as, MessageLanguage::english) : kParsedAsInvalid;
+    treated_as.emplace(value, quirk->parsed_as);
+    return value;
+  });
   if (interpretations.empty() && !rule.quirks.empty()) return;
-  const LocalizedMessage summary = append_clauses(rule.message, interpretations, treated_as);
+  const LocalizedMessage summary =
+      append_clauses(rule.message, interpretations, [&](const std::string& value) { return treated_as.at(value); });
   store(with_message({.severity = rule.severity,
                       .code = rule.code,
                       .offset = offset,
