@@ -51,11 +51,8 @@ bool contains_word(const Words& words, std::string_view word) {
 
 // Null if `map` is not a map, has no such key, or its value is null: flagd treats these alike.
 const DocumentNode* find_member(const DocumentNode& map, std::string_view name) {
-  if (map.kind != NodeKind::map) return nullptr;
-  for (const auto& [key, value] : map.children) {
-    if (key->value == name) return value->kind == NodeKind::null ? nullptr : value;
-  }
-  return nullptr;
+  const DocumentNode& value = map[name];
+  return value.kind == NodeKind::null ? nullptr : &value;
 }
 
 bool has_members(const DocumentNode* node) {
@@ -369,8 +366,7 @@ class FlagdLinter {
 
 void lint_flagd(const Document& document, ProblemCollector& problems) {
   // flagd reads the first document, with go-yaml, whose types the nodes have.
-  if (!document.roots.empty() && is_flagd_document(*document.roots.front()))
-    FlagdLinter(problems).check_document(*document.roots.front());
+  if (is_flagd_document(document.root())) FlagdLinter(problems).check_document(document.root());
 }
 
 }  // namespace cc::lint

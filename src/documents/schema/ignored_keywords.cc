@@ -20,16 +20,8 @@ constexpr std::string_view kAssertionKeywords =
     "additionalItems contains minItems maxItems uniqueItems properties patternProperties additionalProperties "
     "propertyNames minProperties maxProperties required dependencies allOf anyOf oneOf not if";
 
-// The text of a member; empty if there is none, or if it is no text.
-std::string_view node_string_member(const DocumentNode& object, std::string_view name) {
-  for (const auto& [key, value] : object.children) {
-    if (key != nullptr && key->value == name && value->kind == NodeKind::string) return value->value;
-  }
-  return {};
-}
-
 void find_ignored(const DocumentNode& node, std::vector<lint::Problem>& problems) {
-  if (!node_string_member(node, "$ref").empty()) {
+  if (const DocumentNode& reference = node["$ref"]; reference.kind == NodeKind::string && !reference.value.empty()) {
     const std::vector<std::string_view> restricting = split(kAssertionKeywords, ' ');
     std::vector<std::string_view> ignored;
     std::size_t first = 0;
@@ -55,9 +47,8 @@ std::vector<lint::Problem> find_ignored_keywords(std::string_view schema) {
   const std::size_t bom_size = schema.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
   const Result<Document> tree = parse_document(ConfigFormat::json, schema.substr(bom_size));
   // Only these drafts have such a name, and a schema without $schema is of the latest draft.
-  if (!tree || !node_string_member(*tree->roots.front(), "$schema").contains("json-schema.org/draft-0"))
-    return problems;
-  find_ignored(*tree->roots.front(), problems);
+  if (!tree || !tree->root()["$schema"].value.contains("json-schema.org/draft-0")) return problems;
+  find_ignored(tree->root(), problems);
   std::ranges::sort(problems, {}, &lint::Problem::offset);
   if (problems.size() > kMaxWarnings) problems.resize(kMaxWarnings);
   lint::fill_line_info(schema.substr(bom_size), problems);
