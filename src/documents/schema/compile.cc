@@ -53,11 +53,11 @@ Result<bool> draft_ignores_ref_siblings(const json::value& root) {
 }
 
 std::uint8_t parse_type_name(std::string_view name) {
-  static const std::unordered_map<std::string_view, std::uint8_t> kTypes{
-      {"null", kNull},     {"boolean", kBoolean}, {"integer", kInteger}, {"number", kNumber | kInteger},
-      {"string", kString}, {"array", kArray},     {"object", kObject}};
-  const auto known = kTypes.find(name);
-  return known == kTypes.end() ? 0 : known->second;
+  if (name == "number") return kNumber | kInteger;
+  for (const auto& [type, known] : kJsonTypeNames) {
+    if (name == known) return type;
+  }
+  return 0;
 }
 
 // Processes a schema in a loop without recursion, because references can form chains of any length.

@@ -73,17 +73,9 @@ class Evaluator : ViolationCollector {
   }
 
  private:
-  // Whether the value satisfies the schema. Collects no violations.
-  bool satisfies(const Subschema& schema, const DocumentValue& instance) {
-    UnformattedViolations* const before = std::exchange(sink_, nullptr);
-    const bool done = check(schema, instance);
-    sink_ = before;
-    return done;
-  }
-  // The same, but adds the violations to `violations` if violations are collected.
-  bool satisfies(const Subschema& schema, const DocumentValue& instance, UnformattedViolations& violations) {
-    if (!is_collecting()) return check(schema, instance);
-    UnformattedViolations* const before = std::exchange(sink_, &violations);
+  // Whether the value satisfies the schema. Collects violations only if there is a `sink` for them.
+  bool satisfies(const Subschema& schema, const DocumentValue& instance, UnformattedViolations* sink = nullptr) {
+    UnformattedViolations* const before = std::exchange(sink_, sink);
     const bool done = check(schema, instance);
     sink_ = before;
     return done;
@@ -159,11 +151,8 @@ class Evaluator : ViolationCollector {
     for (const DocumentNode& typed : possible_coercions(*instance.node, arena)) {
       charge_text(instance.node->value);
       UnformattedViolations violations;  // needed even if no violations are collected: they decide whether to continue
-      UnformattedViolations* const before = std::exchange(sink_, &violations);
-      const bool valid =
-          check(schema, {.node = &typed, .key_position = instance.key_position, .is_type_resolved = true});
-      sink_ = before;
-      if (valid) return true;
+      const DocumentValue coerced{.node = &typed, .key_position = instance.key_position, .is_type_resolved = true};
+      if (satisfies(schema, coerced, &violations)) return true;
       const bool is_mismatch = std::ranges::any_of(violations, [&](const UnformattedViolation& entry) {
         return entry.is_value_mismatch && entry.depth == path_segments_.size();
       });
@@ -269,10 +258,7 @@ class Evaluator : ViolationCollector {
     bool valid = true;
     for (std::size_t i = 0; i < items.size() && (valid || is_collecting()); ++i) {
       const Subschema* const subschema = i < schema.prefix_items.size() ? schema.prefix_items[i] : schema.items;
-      if (subschema == nullptr) {
-        if (i >= schema.prefix_items.size()) break;
-        continue;
-      }
+      if (subschema == nullptr) break;
       path_segments_.push_back(fmt::format("[{}]", i));
       if (!check(*subschema, {.node = items[i].value,
                               .key_position = std::max<std::uint64_t>(items[i].value->offset, instance.key_position)}))
@@ -507,7 +493,7 @@ class Evaluator : ViolationCollector {
     std::vector<UnformattedViolations> failures;
     for (const Subschema* subschema : all_schemas) {
       UnformattedViolations violations;
-      if (satisfies(*subschema, instance, violations)) return true;
+      if (satisfies(*subschema, instance, is_collecting() ? &violations : nullptr)) return true;
       failures.push_back(std::move(violations));
     }
     if (is_collecting()) report_alternatives(std::move(failures), instance);

@@ -60,7 +60,7 @@ class SchemaInferrer {
   static json::object shape_to_json(const Shape& shape, std::string_view name) {
     json::object out;
     json::array types;
-    for (const auto& [bit, type] : kTypes) {
+    for (const auto& [bit, type] : kJsonTypeNames) {
       if ((shape.types & bit) != 0 && (bit != kInteger || (shape.types & kNumber) == 0)) types.emplace_back(type);
     }
     if (types.size() == 1) {
@@ -86,14 +86,6 @@ class SchemaInferrer {
   }
 
  private:
-  static constexpr std::array<std::pair<std::uint8_t, std::string_view>, 7> kTypes{{{kObject, "object"},
-                                                                                    {kArray, "array"},
-                                                                                    {kString, "string"},
-                                                                                    {kNumber, "number"},
-                                                                                    {kInteger, "integer"},
-                                                                                    {kBoolean, "boolean"},
-                                                                                    {kNull, "null"}}};
-
   void add(const DocumentNode& node, Shape& shape) {
     if (node.kind == NodeKind::string && is_placeholder_or_encrypted(node.value)) return;
     if (is_untyped_ && node.kind == NodeKind::string) {

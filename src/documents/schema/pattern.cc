@@ -45,19 +45,13 @@ std::string to_re2_syntax(std::string_view text) {
 
 }  // namespace
 
-Pattern::Pattern(std::string text, std::unique_ptr<re2::RE2> expression)
-    : text_(std::move(text)), regex_(std::move(expression)) {}
-Pattern::Pattern(Pattern&&) noexcept = default;
-Pattern& Pattern::operator=(Pattern&&) noexcept = default;
-Pattern::~Pattern() = default;
-
 Result<Pattern> Pattern::parse(std::string_view text) {
   re2::RE2::Options options;
   options.set_log_errors(false);
   options.set_never_capture(true);
   options.set_max_mem(kMaxMemory);
-  auto expression = std::make_unique<re2::RE2>(to_re2_syntax(text), options);
-  if (expression->ok()) return Pattern(std::string(text), std::move(expression));
+  auto expression = std::make_shared<const re2::RE2>(to_re2_syntax(text), options);
+  if (expression->ok()) return Pattern(text, std::move(expression));
   return fail(errors::SchemaPatternInvalid{.pattern = text, .text = expression->error()});
 }
 

@@ -19,19 +19,16 @@ class Pattern {
   // Returns invalid_argument for syntax that RE2 does not support, such as (?=…) and \1, and for expressions that need
   // too much memory.
   static Result<Pattern> parse(std::string_view text);
-  Pattern(Pattern&&) noexcept;
-  Pattern& operator=(Pattern&&) noexcept;
-  ~Pattern();
 
   bool matches(std::string_view text) const;
   std::size_t program_size() const;                  // instructions; the time for parse() is proportional to it
   const std::string& text() const { return text_; }  // as written in the schema
 
  private:
-  Pattern(std::string text, std::unique_ptr<re2::RE2> expression);
+  Pattern(std::string_view text, std::shared_ptr<const re2::RE2> regex) : text_(text), regex_(std::move(regex)) {}
 
   std::string text_;
-  std::unique_ptr<re2::RE2> regex_;
+  std::shared_ptr<const re2::RE2> regex_;
 };
 
 }  // namespace cc::schema

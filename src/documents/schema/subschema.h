@@ -25,6 +25,11 @@ enum JsonType : std::uint8_t {
   kObject = 64,
 };
 
+// In the order in which a generated schema lists them.
+inline constexpr std::pair<JsonType, std::string_view> kJsonTypeNames[] = {
+    {kObject, "object"},   {kArray, "array"},     {kString, "string"}, {kNumber, "number"},
+    {kInteger, "integer"}, {kBoolean, "boolean"}, {kNull, "null"}};
+
 struct Subschema {
   using Ptr = const Subschema*;
   using SizeLimit = std::optional<std::uint64_t>;
