@@ -46,12 +46,9 @@ bool is_base_60(std::string_view text) {
 
 bool is_int(std::string_view text) {
   text = strip_sign(text);
-  if (text.starts_with("0b"))
-    return text.size() > 2 && consists_of(text.substr(2), "01_") && !consists_of(text.substr(2), "_");
+  if (text.starts_with("0b")) return consists_of(text.substr(2), "01_") && !consists_of(text.substr(2), "_");
   if (text.starts_with("0x"))
-    return text.size() > 2 && consists_of(text.substr(2), "0123456789abcdefABCDEF_") &&
-           !consists_of(text.substr(2), "_");
-  if (text == "0") return true;
+    return consists_of(text.substr(2), "0123456789abcdefABCDEF_") && !consists_of(text.substr(2), "_");
   if (text.starts_with('0')) return consists_of(text, "01234567_");
   if (text.empty() || text[0] < '1' || text[0] > '9') return false;
   const std::string_view first = text.substr(0, text.find(':'));

@@ -27,7 +27,7 @@ constexpr std::string_view kNacosApplications = ".meta.yml";
 constexpr std::string_view kNacosEncryptedPrefix = "cipher-";
 
 // Removes the directories above a file if they only repeat the names of the target.
-void remove_common_directory(std::vector<ZipEntry>& files, ExportManifest& manifest) {
+void remove_common_directory(std::vector<ZipEntry>& files) {
   const std::string first = files.empty() ? "" : files.front().name.substr(0, files.front().name.find('/') + 1);
   if (first.empty() ||
       !std::ranges::all_of(files, [&](const ZipEntry& file) { return file.name.starts_with(first); })) {
@@ -35,7 +35,6 @@ void remove_common_directory(std::vector<ZipEntry>& files, ExportManifest& manif
   }
   for (ZipEntry& file : files)
     file.name.erase(0, first.size());
-  manifest = make_subdirectory_manifest(first.substr(0, first.size() - 1), manifest);
 }
 
 // --- Nacos: GROUP/dataId ---
@@ -166,8 +165,7 @@ Result<bool> convert_apollo_files(std::vector<ZipEntry>& files, const ImportTarg
     }
   }
   files = std::move(out);
-  ExportManifest none;
-  if (!target.cluster.empty()) remove_common_directory(files, none);
+  if (!target.cluster.empty()) remove_common_directory(files);
   return true;
 }
 

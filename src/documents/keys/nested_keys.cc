@@ -138,13 +138,12 @@ std::vector<KeyPart> split_key_parts(std::string_view key) {
           !inside.empty() && inside.size() < 8 && inside.find_first_not_of("0123456789") == std::string_view::npos;
       parts.push_back({is_index ? inside : key.substr(0, end + 1), is_index});
       key.remove_prefix(end + 1);
-      if (key.starts_with('.')) key.remove_prefix(1);
     } else {
       const std::size_t end = std::min(key.find_first_of(".[", 1), key.size());
       parts.push_back({key.substr(0, end)});
       key.remove_prefix(end);
-      if (key.starts_with('.')) key.remove_prefix(1);
     }
+    if (key.starts_with('.')) key.remove_prefix(1);
   }
   return parts;
 }

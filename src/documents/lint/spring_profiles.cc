@@ -55,14 +55,14 @@ bool are_profile_expressions(const DocumentNode& value) {
 
 void lint_spring_profiles(const Document& parsed, ProblemCollector& problems) {
   if (!problems.content().contains("profile") || !problems.has_matching_quirk(kProfileInclude)) return;
-  const auto add = [&](const Rule& rule, const ProfileKey& key) { problems.add(rule, key.offset); };
   for (const DocumentNode* document : parsed.roots) {
     const auto old = find_profile_key(*document, "spring.profiles");
-    if (old) add(kOldProfileKey, *old);
+    if (old) problems.add(kOldProfileKey, old->offset);
     const auto condition = old ? old : find_profile_key(*document, "spring.config.activate.on-profile");
     if (!condition) continue;
-    if (!are_profile_expressions(*condition->value)) add(kProfileExpression, *condition);
-    if (const auto include = find_profile_key(*document, "spring.profiles.include")) add(kProfileInclude, *include);
+    if (!are_profile_expressions(*condition->value)) problems.add(kProfileExpression, condition->offset);
+    if (const auto include = find_profile_key(*document, "spring.profiles.include"))
+      problems.add(kProfileInclude, include->offset);
   }
 }
 

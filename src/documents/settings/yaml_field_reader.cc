@@ -242,10 +242,7 @@ void YamlFieldReader::read(std::string_view name, std::optional<double>& out) {
 }
 
 void YamlFieldReader::read(std::string_view name, std::chrono::milliseconds& out) {
-  std::string text;
-  if (!read_scalar(name, text)) return;
-  const auto duration = parse_duration(text);
-  duration ? void(out = *duration) : add_error(name, duration.error());
+  read_with_parser<std::chrono::milliseconds>(name, out, parse_duration);
 }
 
 void YamlFieldReader::read(std::string_view name, std::vector<std::string>& out) {
