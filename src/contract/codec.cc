@@ -176,9 +176,6 @@ const Codec& get_codec(TypeTag<std::int64_t>) {
 const Codec& get_codec(TypeTag<std::uint32_t>) {
   return number_codec<std::uint32_t>();
 }
-const Codec& get_codec(TypeTag<int>) {
-  return number_codec<int>();
-}
 const Codec& get_codec(TypeTag<double>) {
   return number_codec<double>();
 }

@@ -66,7 +66,6 @@ const Codec& get_codec(TypeTag<bool>);
 const Codec& get_codec(TypeTag<std::uint64_t>);
 const Codec& get_codec(TypeTag<std::int64_t>);
 const Codec& get_codec(TypeTag<std::uint32_t>);
-const Codec& get_codec(TypeTag<int>);
 const Codec& get_codec(TypeTag<double>);
 const Codec& get_codec(TypeTag<Timestamp>);  // RFC 3339; the epoch counts as unset
 const Codec& get_codec(TypeTag<json::value>);

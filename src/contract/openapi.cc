@@ -80,11 +80,10 @@ json::object build_success_response(const OperationInfo& operation, const Respon
   for (const std::string_view name : split(trim(names), ' '))
     headers[name] = make_component_ref("headers", name);
   json::object response{{"description", success.description}, {"headers", std::move(headers)}};
-  const auto body_codec = success.response_codec != nullptr ? success.response_codec : operation.response_codec;
   if (!success.openapi_content.empty()) {
     response["content"] = json::parse(success.openapi_content);
-  } else if (body_codec != nullptr && success.status != 204 && success.status != 304) {
-    const Codec& codec = body_codec();
+  } else if (operation.response_codec != nullptr && success.status != 204 && success.status != 304) {
+    const Codec& codec = operation.response_codec();
     const json::value default_example = codec.make_example != nullptr ? codec.make_example() : json::value();
     response["content"] = json_content(codec.make_schema(named_schemas),
                                        success.example.empty() ? default_example : json::parse(success.example));

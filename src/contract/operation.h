@@ -53,10 +53,9 @@ const Codec& default_codec() {
 struct ResponseSpec {
   unsigned status = 0;  // 0 marks an unused entry
   std::string_view description;
-  std::string_view header_names{};             // extra headers from openapi_common.json, separated by spaces
-  std::string_view example{};                  // JSON; defaults to the response record's example
-  std::string_view openapi_content{};          // OpenAPI "content" of a RawResponse, as JSON
-  const Codec& (*response_codec)() = nullptr;  // default_codec<T> of the body, instead of `openapi_content`
+  std::string_view header_names{};     // extra headers from openapi_common.json, separated by spaces
+  std::string_view example{};          // JSON; defaults to the response record's example
+  std::string_view openapi_content{};  // OpenAPI "content" of a RawResponse, as JSON
 };
 
 // The type-independent part of an Operation.
