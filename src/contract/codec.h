@@ -158,8 +158,8 @@ const Codec& get_codec(TypeTag<std::map<std::string, T, Order>>) {
   return map_codec<std::map<std::string, T, Order>, T>();
 }
 
-// Returns a codec that transmits T as Wire. `to_wire` converts a T to Wire, and `from_wire` converts back to a
-// Result<T>. If set, `schema` replaces the schema of Wire.
+// Returns a codec that transmits T as Wire. `to_wire` converts a T to Wire, and `from_wire` converts back to a T
+// or a Result<T>. If set, `schema` replaces the schema of Wire.
 template <class T, class Wire, auto to_wire, auto from_wire>
 const Codec& converting_codec(json::object (*schema)(json::object& named_schemas) = nullptr) {
   static const Codec kCodec{
@@ -172,7 +172,7 @@ const Codec& converting_codec(json::object (*schema)(json::object& named_schemas
       .decode = [](const json::value& input, void* out, std::string_view name, DecodeMode mode) -> Result<> {
         Wire wire{};
         TRYV(get_codec(TypeTag<Wire>()).decode(input, &wire, name, mode));
-        TRY(*static_cast<T*>(out), from_wire(std::move(wire)));
+        TRY(*static_cast<T*>(out), Result<T>(from_wire(std::move(wire))));
         return {};
       },
       .make_schema = schema != nullptr ? schema : get_codec(TypeTag<Wire>()).make_schema,

@@ -33,7 +33,7 @@ const Codec& get_codec(TypeTag<ConfigFormat>) {
 const Codec& get_codec(TypeTag<std::chrono::milliseconds>) {
   using std::chrono::milliseconds;
   return converting_codec<milliseconds, std::int64_t, [](milliseconds duration) { return duration.count(); },
-                          [](std::int64_t count) { return Result<milliseconds>(count); }>();
+                          [](std::int64_t count) { return milliseconds(count); }>();
 }
 
 const RecordDescriptor& address_path_descriptor() {

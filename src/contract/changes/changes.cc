@@ -108,8 +108,7 @@ Result<> validate_publish_change(const PublishChangeRequest& request) {
 // --- responses ---
 
 const Codec& get_codec(TypeTag<Stop>) {
-  return converting_codec<Stop, WireStop, stop_to_wire,
-                          [](WireStop wire) { return Result<Stop>(std::move(wire.stop)); }>();
+  return converting_codec<Stop, WireStop, stop_to_wire, [](WireStop wire) { return std::move(wire.stop); }>();
 }
 
 RecordDescriptor describe(TypeTag<ConfigDiffSummary> tag) {

@@ -9,9 +9,7 @@ const Codec& lag_seconds_codec() {
   using std::chrono::milliseconds;
   using Seconds = std::chrono::duration<double>;
   return converting_codec<milliseconds, double, [](milliseconds lag) { return Seconds(lag).count(); },
-                          [](double count) {
-                            return Result<milliseconds>(std::chrono::round<milliseconds>(Seconds(count)));
-                          }>();
+                          [](double count) { return std::chrono::round<milliseconds>(Seconds(count)); }>();
 }
 
 }  // namespace

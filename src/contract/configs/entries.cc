@@ -15,7 +15,7 @@ std::string_view value_type_name(FlatValueType type) {
   return value_type_names().at(static_cast<std::size_t>(type));
 }
 
-Result<FlatValueType> parse_value_type(const std::string& name) {
+FlatValueType parse_value_type(const std::string& name) {
   for (std::size_t index = 0; index < value_type_names().size(); ++index)
     if (value_type_names()[index] == name) return static_cast<FlatValueType>(index);
   return FlatValueType::text;

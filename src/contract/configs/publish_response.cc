@@ -62,9 +62,8 @@ const Codec& get_codec(TypeTag<Error>) {
 const Codec& get_codec(TypeTag<ValidationFailure>) {
   return converting_codec<ValidationFailure, json::object,
                           [](const ValidationFailure& failure) { return error_to_problem_json(failure.error); },
-                          [](const json::object& input) {
-                            return Result<ValidationFailure>(ValidationFailure{error_from_problem_json(input)});
-                          }>(validation_failure_schema);
+                          [](const json::object& input) { return ValidationFailure{error_from_problem_json(input)}; }>(
+      validation_failure_schema);
 }
 
 RecordDescriptor describe(TypeTag<lint::ParserInterpretation> tag) {

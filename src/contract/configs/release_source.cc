@@ -1,13 +1,6 @@
 #include "contract/configs/release_source.h"
 
 namespace cc::contract {
-namespace {
-
-Result<std::string> to_stored_source(const ReleaseProvenance& source) {
-  return serialize_provenance(source);
-}
-
-}  // namespace
 
 RecordDescriptor describe(TypeTag<ReleaseProvenance> tag) {
   using T = ReleaseProvenance;
@@ -22,7 +15,7 @@ RecordDescriptor describe(TypeTag<ReleaseProvenance> tag) {
 }
 
 const Codec& release_source_codec() {
-  return converting_codec<std::string, ReleaseProvenance, parse_provenance, to_stored_source>();
+  return converting_codec<std::string, ReleaseProvenance, parse_provenance, serialize_provenance>();
 }
 
 }  // namespace cc::contract

@@ -14,7 +14,7 @@ std::vector<ReleaseWarning> parse_release_warnings(const std::string& text) {
       .value_or(std::vector<ReleaseWarning>());
 }
 
-Result<std::string> serialize_release_warnings(const std::vector<ReleaseWarning>& warnings) {
+std::string serialize_release_warnings(const std::vector<ReleaseWarning>& warnings) {
   return json::serialize(to_json(warnings));
 }
 

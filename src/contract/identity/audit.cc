@@ -14,7 +14,7 @@ json::value parse_audit_values(const std::string& text) {
   return error ? json::value(text) : values;
 }
 
-Result<std::string> serialize_audit_values(const json::value& values) {
+std::string serialize_audit_values(const json::value& values) {
   return json::serialize(values);
 }
 
