@@ -23,15 +23,6 @@ json::object metric_series_schema(json::object&) {
   return {{"type", "object"}, {"required", std::move(names)}, {"properties", std::move(properties)}};
 }
 
-const Codec& metric_series_codec() {
-  static const Codec kCodec = [] {
-    Codec codec = get_codec(TypeTag<decltype(MetricSamples::series)>());
-    codec.make_schema = metric_series_schema;
-    return codec;
-  }();
-  return kCodec;
-}
-
 }  // namespace
 
 RecordDescriptor describe(TypeTag<MetricsRequest> tag) {
@@ -55,7 +46,7 @@ RecordDescriptor describe(TypeTag<MetricSamples> tag) {
           "disk_used_bytes": [24117248, 24117248], "disk_free_bytes": [51539607552, 51539607552]}})"},
       member<&T::node_id>("node_id", "The node that responds"), member<&T::step_seconds>("step_seconds"),
       member<&T::start_time>("start", "The time of the first sample"),
-      member<&T::series>("series").with_codec(metric_series_codec()),
+      member<&T::series>("series").with_codec(codec_with_schema<decltype(T::series), metric_series_schema>()),
       member<&T::nodes>("nodes", "The nodes whose metrics these are").omit_empty(),
       member<&T::missing_nodes>("missing_nodes", kMissingNodesDescription).omit_empty());
 }

@@ -23,16 +23,8 @@ json::object node_id_schema(json::object& named_schemas) {
                               .as_object());
 }
 
-const Codec& leader_id_codec() {
-  static const Codec kCodec = [] {
-    Codec codec = get_codec(TypeTag<NodeId>());
-    codec.make_schema = [](json::object& named_schemas) {
-      return json::object{
-          {"anyOf", json::array{json::object{{"type", "integer"}, {"const", 0}}, node_id_schema(named_schemas)}}};
-    };
-    return codec;
-  }();
-  return kCodec;
+json::object leader_id_schema(json::object& named_schemas) {
+  return {{"anyOf", json::array{json::object{{"type", "integer"}, {"const", 0}}, node_id_schema(named_schemas)}}};
 }
 
 const Codec& node_path_codec() {
@@ -118,7 +110,8 @@ RecordDescriptor describe(TypeTag<ClusterStatus> tag) {
           "match": 0, "behind": 57}]})"},
       member<&T::node_id>("node_id"),
       member<&T::role>("role").with_schema(R"({"enum": ["unavailable", "follower", "candidate", "leader"]})"),
-      member<&T::leader_id>("leader_id", "0: there is no leader").with_codec(leader_id_codec()),
+      member<&T::leader_id>("leader_id", "0: there is no leader")
+          .with_codec(codec_with_schema<NodeId, leader_id_schema>()),
       member<&T::term>("term"),
       member<&T::stale>("stale",
                         "The node has no contact with a leader, is behind it, or is slow: "
