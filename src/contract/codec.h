@@ -247,25 +247,4 @@ Result<T> from_json(const json::value& input, DecodeMode mode, std::string_view 
   return value;
 }
 
-// Returns the codec for a T whose only member is an optional object, which is encoded as that object or null. With
-// std::optional<T>, a request can thus distinguish absent, null and an object.
-template <class T, class Object, std::optional<Object> T::* pointer>
-const Codec& nullable_object_codec() {
-  static constexpr Codec kCodec{
-      .kind = Codec::Kind::any,
-      .encode = [](const void* value) { return to_json(static_cast<const T*>(value)->*pointer); },
-      .decode = [](const json::value& input, void* out, std::string_view name, DecodeMode mode) -> Result<> {
-        if (input.is_null()) return {};
-        TRY(static_cast<T*>(out)->*pointer, from_json<Object>(input, mode, name));
-        return {};
-      },
-      .make_schema =
-          [](json::object& named_schemas) {
-            json::object schema = get_codec(TypeTag<Object>()).make_schema(named_schemas);
-            schema["type"] = json::array{"object", "null"};
-            return schema;
-          }};
-  return kCodec;
-}
-
 }  // namespace cc::contract

@@ -90,7 +90,21 @@ Result<Steps> to_steps(const StepsRequest& request) {
 }
 
 const Codec& get_codec(TypeTag<NullableSteps>) {
-  return nullable_object_codec<NullableSteps, StepsRequest, &NullableSteps::value>();
+  static constexpr Codec kCodec{
+      .kind = Codec::Kind::any,
+      .encode = [](const void* value) { return to_json(static_cast<const NullableSteps*>(value)->value); },
+      .decode = [](const json::value& input, void* out, std::string_view name, DecodeMode mode) -> Result<> {
+        if (input.is_null()) return {};
+        TRY(static_cast<NullableSteps*>(out)->value, from_json<StepsRequest>(input, mode, name));
+        return {};
+      },
+      .make_schema =
+          [](json::object& named_schemas) {
+            json::object schema = get_codec(TypeTag<StepsRequest>()).make_schema(named_schemas);
+            schema["type"] = json::array{"object", "null"};
+            return schema;
+          }};
+  return kCodec;
 }
 
 RecordDescriptor describe(TypeTag<StepsResponse> tag) {

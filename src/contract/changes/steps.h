@@ -39,7 +39,7 @@ RecordDescriptor describe(TypeTag<StepsRequest>);
 // service::prepare_steps() encrypts them.
 Result<Steps> to_steps(const StepsRequest& request);
 
-// null in JSON if it is empty.
+// null in JSON if it is empty. With std::optional, a request can thus distinguish absent, null and steps.
 struct NullableSteps {
   std::optional<StepsRequest> value{};
 };
