@@ -139,11 +139,6 @@ RecordDescriptor describe(TypeTag<ReleasesQuery> tag) {
                          flattened_member<&T::page>());
 }
 
-RecordDescriptor describe(TypeTag<ReleaseHistoryQuery> tag) {
-  return make_descriptor(tag, {}, flattened_member<&ReleaseHistoryQuery::address>(address_path_descriptor()),
-                         flattened_member<&ReleaseHistoryQuery::page>());
-}
-
 RecordDescriptor describe(TypeTag<ReleaseDiffQuery> tag) {
   return make_descriptor(tag, {}, flattened_member<&ReleaseDiffQuery::address>(address_path_descriptor()),
                          diff_query_param<&ReleaseDiffQuery::diff_range>(),

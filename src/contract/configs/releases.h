@@ -139,18 +139,13 @@ inline constexpr Operation<ReleasesQuery, RawResponse> kReadReleases{
      .referenced_codecs = {default_codec<Page<HistoryEntry>>, default_codec<ReleaseWithContent>,
                            default_codec<DiffResponse>}}};
 
-struct ReleaseHistoryQuery {
-  ConfigAddress address;
-  PageRequest page{};
-};
-RecordDescriptor describe(TypeTag<ReleaseHistoryQuery>);
 struct ReleaseDiffQuery {
   ConfigAddress address;
   std::string diff_range, output_format;
 };
 RecordDescriptor describe(TypeTag<ReleaseDiffQuery>);
 // Typed variants of kReadReleases for clients.
-inline constexpr auto kReadReleaseHistory = Operation<ReleaseHistoryQuery, Page<HistoryEntry>>(kReadReleases);
+inline constexpr auto kReadReleaseHistory = Operation<ReleasesQuery, Page<HistoryEntry>>(kReadReleases);
 inline constexpr auto kReadReleaseDiff = Operation<ReleaseDiffQuery, RawResponse>(kReadReleases);
 
 inline constexpr Operation<RollbackConfigRequest, PublishResponse> kRollBackConfig{
