@@ -96,6 +96,10 @@ std::set<unsigned> error_statuses(const OperationInfo& operation) {
   if (operation.auth != AuthPolicy::none) statuses.insert({401, 403, 429});
   if (!operation.openapi_request_body.empty() || has_json_body(operation)) statuses.insert({408, 413});
   if ((operation.features & kAcceptsIdempotencyKey) != 0) statuses.insert(422);
+  if (operation.path.contains('{')) statuses.insert(404);
+  for (const BoundField& header :
+       bind_fields(FieldDescriptor::Location::header, operation.request_descriptor(), nullptr))
+    if (header.field.name == "If-Match") statuses.insert(412);
   statuses.insert(operation.extra_statuses.begin(), operation.extra_statuses.end());
   for (const unsigned status : operation.excluded_statuses)
     statuses.erase(status);

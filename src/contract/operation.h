@@ -69,7 +69,7 @@ struct OperationInfo {
   std::string_view openapi_request_body;  // OpenAPI "requestBody" of a raw request, as JSON
   std::array<ResponseSpec, 3> responses{};
   // Adjustments to the documented error statuses. The defaults are 400, 414, 431, 500, 503 and 504, plus 401, 403 and
-  // 429 with authentication, and 408 and 413 with a request body.
+  // 429 with authentication, 408 and 413 with a request body, 404 with a path parameter, and 412 with If-Match.
   std::array<unsigned, 5> extra_statuses{}, excluded_statuses{};
   std::string_view not_found_response = "NotFound";  // names the 404 response in openapi_common.json
 

@@ -292,8 +292,7 @@ inline constexpr Operation<ReadChangeRequest, ChangeResponse> kReadChange{
      .tag = "Changes",
      .summary = "Read a change with its differences, timeline, instances and possible actions",
      .features = kAcceptsConsistency,
-     .responses = {{{200, "The change"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The change"}}}}};
 
 inline constexpr Operation<UpdateChangeRequest, ChangeResponse> kUpdateChange{
     {.method = Method::put,
@@ -303,8 +302,7 @@ inline constexpr Operation<UpdateChangeRequest, ChangeResponse> kUpdateChange{
      .summary = "Update an open change, or request another review",
      .description = "{} changes nothing and requests another review.",
      .features = kMutation | kAcceptsPipelineHeader,
-     .responses = {{{200, "The change"}}},
-     .extra_statuses = {404, 412}}};
+     .responses = {{{200, "The change"}}}}};
 
 inline constexpr Operation<ReviewChangeRequest, ChangeResponse> kReviewChange{
     {.method = Method::post,
@@ -315,8 +313,7 @@ inline constexpr Operation<ReviewChangeRequest, ChangeResponse> kReviewChange{
      .description = "An approval counts for the configs that the user may publish. Authors and access keys cannot "
                     "approve. The last approval of a pipeline's change publishes it.",
      .features = kAcceptsIdempotencyKey,
-     .responses = {{{200, "The change"}}},
-     .extra_statuses = {404, 412}}};
+     .responses = {{{200, "The change"}}}}};
 
 inline constexpr Operation<PublishChangeRequest, ChangeResponse> kPublishChange{
     {.method = Method::post,
@@ -327,8 +324,7 @@ inline constexpr Operation<PublishChangeRequest, ChangeResponse> kPublishChange{
      .description = "Raising the percentage only adds instances. Overlapping gray releases with the same selector have "
                     "separate shares; if these would exceed 100, the response is 412 with the available percentage.",
      .features = kAcceptsIdempotencyKey | kAcceptsEmergencyHeader,
-     .responses = {{{200, "The change is published"}, {202, "The change is in progress, scheduled or waiting"}}},
-     .extra_statuses = {404, 412}}};
+     .responses = {{{200, "The change is published"}, {202, "The change is in progress, scheduled or waiting"}}}}};
 
 inline constexpr Operation<StopChangeRequest, ChangeResponse> kPauseChange{
     {.method = Method::post,
@@ -338,7 +334,7 @@ inline constexpr Operation<StopChangeRequest, ChangeResponse> kPauseChange{
      .summary = "Pause the steps of a change, or cancel its pending publish",
      .features = kAcceptsIdempotencyKey,
      .responses = {{{200, "The change"}}},
-     .extra_statuses = {404, 412}}};
+     .extra_statuses = {412}}};
 
 inline constexpr Operation<StopChangeRequest, ChangeResponse> kResumeChange{
     {.method = Method::post,
@@ -348,7 +344,7 @@ inline constexpr Operation<StopChangeRequest, ChangeResponse> kResumeChange{
      .summary = "Resume the steps of a change, with the caller's permissions",
      .features = kAcceptsIdempotencyKey | kAcceptsEmergencyHeader,
      .responses = {{{200, "The change"}}},
-     .extra_statuses = {404, 412}}};
+     .extra_statuses = {412}}};
 
 inline constexpr Operation<StopChangeRequest, ChangeResponse> kStopChange{
     {.method = Method::post,
@@ -359,6 +355,6 @@ inline constexpr Operation<StopChangeRequest, ChangeResponse> kStopChange{
      .description = "No policy prevents it. Stopping a change that is already stopped has no effect.",
      .features = kAcceptsIdempotencyKey,
      .responses = {{{200, "The change"}}},
-     .extra_statuses = {404, 412}}};
+     .extra_statuses = {412}}};
 
 }  // namespace cc::contract

@@ -137,8 +137,7 @@ inline constexpr Operation<ChangeMembershipRequest, ClusterStatus> kChangeMember
           "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
           "membership": "voter", "is_leader": false, "reachable": true, "match": 57,
           "behind": 0}, {"node": 3, "address": "10.0.0.3:7848", "membership": "observer",
-          "is_leader": false, "reachable": false, "match": 41, "behind": 16}]})"}}},
-     .extra_statuses = {404}}};
+          "is_leader": false, "reachable": false, "match": 41, "behind": 16}]})"}}}}};
 
 inline constexpr Operation<RemoveMemberRequest, ClusterStatus> kRemoveMember{
     {.method = Method::delete_,
@@ -152,8 +151,7 @@ inline constexpr Operation<RemoveMemberRequest, ClusterStatus> kRemoveMember{
                      R"({"node_id": 1, "role": "leader", "leader_id": 1, "term": 2, "stale": false,
           "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "is_leader": true,
           "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
-          "membership": "voter", "is_leader": false, "reachable": true, "match": 57, "behind": 0}]})"}}},
-     .extra_statuses = {404}}};
+          "membership": "voter", "is_leader": false, "reachable": true, "match": 57, "behind": 0}]})"}}}}};
 
 inline constexpr Operation<TransferLeadershipRequest, ClusterStatus> kTransferLeadership{
     {.method = Method::post,

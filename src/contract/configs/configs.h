@@ -116,7 +116,6 @@ inline constexpr Operation<ReadConfigRequest, RawResponse> kReadConfig{
                        "text/event-stream": {"schema": {"type": "string"},
                          "example": "id: 42\nevent: published\ndata: {\"address\": \"prod/shop/default/a.yaml\", …}\n\n"}})"},
                     kConfigNotModifiedResponse}},
-     .extra_statuses = {404},
      .not_found_response = "ConfigNotFound"}};
 
 inline constexpr Operation<ReadConfigRequest, Empty> kHeadConfig{
@@ -131,7 +130,6 @@ inline constexpr Operation<ReadConfigRequest, Empty> kHeadConfig{
                      "ETag X-Config-Revision X-Config-Release X-Config-Format X-Config-Secret X-Config-Masked "
                      "X-Config-Md5 X-Config-Change"},
                     kConfigNotModifiedResponse}},
-     .extra_statuses = {404},
      .not_found_response = "ConfigNotFound"}};
 
 struct PublishConfigRequest {
@@ -162,8 +160,7 @@ inline constexpr Operation<PublishConfigRequest, PublishResponse> kPublishConfig
          "example": "pool:\n  size: 20\n"}}})",
      .responses = {{{200, "A new release of an existing config"},
                     {201, "The first release of a config"},
-                    kChangeStartedResponse}},
-     .extra_statuses = {404, 412}}};
+                    kChangeStartedResponse}}}};
 
 struct DeleteConfigRequest {
   ConfigAddress address;
@@ -178,8 +175,7 @@ inline constexpr Operation<DeleteConfigRequest, DeleteConfigResponse> kDeleteCon
      .tag = "Configs",
      .summary = "Delete a config",
      .features = kMutation | kAcceptsEmergencyHeader,
-     .responses = {{{200, "The config was deleted; watchers are notified"}, kChangeStartedResponse}},
-     .extra_statuses = {404, 412}}};
+     .responses = {{{200, "The config was deleted; watchers are notified"}, kChangeStartedResponse}}}};
 
 // Has exactly one of content, draft_revision and remove.
 struct ConfigWrite {
@@ -239,7 +235,8 @@ inline constexpr Operation<ReadMergedConfigRequest, ReadMergedConfigResponse> kR
                     "that is missing in the cluster is taken from the cluster default. Lists are not merged: the first "
                     "source that has one provides all of it.",
      .features = kAcceptsConsistency,
-     .responses = {{{200, "The keys and values"}}}}};
+     .responses = {{{200, "The keys and values"}}},
+     .excluded_statuses = {404}}};
 
 struct EncryptValueRequest {
   std::string environment, application, value;
@@ -266,7 +263,7 @@ inline constexpr Operation<EncryptValueRequest, EncryptValueResponse> kEncryptVa
        "required": true, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
          "example": "correct horse"}}})",
      .responses = {{{200, "The text for the config"}}},
-     .excluded_statuses = {504}}};
+     .excluded_statuses = {404, 504}}};
 
 struct DecryptValueRequest {
   std::string environment, application, ciphertext;
@@ -287,6 +284,6 @@ inline constexpr Operation<DecryptValueRequest, DecryptValueResponse> kDecryptVa
      .description = "Requires the permission reveal for this application and environment. It is audited.",
      .stale_policy = StaleNodePolicy::serve_stale,
      .responses = {{{200, "The value"}}},
-     .excluded_statuses = {504}}};
+     .excluded_statuses = {404, 504}}};
 
 }  // namespace cc::contract

@@ -50,8 +50,7 @@ inline constexpr Operation<ReadDraftRequest, RawResponse> kReadDraft{
                      .openapi_content =
                          R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
                        "*/*": {"schema": {}, "example": "pool:\n  size: 20\n"}})"},
-                    kDraftNotModifiedResponse}},
-     .extra_statuses = {404}}};
+                    kDraftNotModifiedResponse}}}};
 
 inline constexpr Operation<ReadDraftRequest, Empty> kHeadDraft{
     {.method = Method::head,
@@ -60,8 +59,7 @@ inline constexpr Operation<ReadDraftRequest, Empty> kHeadDraft{
      .tag = "Drafts",
      .summary = "Same as GET, without the content",
      .features = kAcceptsConsistency,
-     .responses = {{{200, "The draft exists", kDraftResponseHeaders}, kDraftNotModifiedResponse}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The draft exists", kDraftResponseHeaders}, kDraftNotModifiedResponse}}}};
 
 struct SaveDraftRequest {
   ConfigAddress address;
@@ -95,8 +93,7 @@ inline constexpr Operation<SaveDraftRequest, SaveDraftResponse> kSaveDraft{
          "The content. It can be invalid; the response shows whether it is valid. Other content types are accepted, too.",
        "required": false, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
          "example": "pool:\n  size: 20\n"}}})",
-     .responses = {{{200, "The draft was saved; clients see it only after it is published"}}},
-     .extra_statuses = {404, 412}}};
+     .responses = {{{200, "The draft was saved; clients see it only after it is published"}}}}};
 
 struct DiscardDraftRequest {
   ConfigAddress address;
@@ -118,7 +115,6 @@ inline constexpr Operation<DiscardDraftRequest, DiscardDraftResponse> kDiscardDr
      .tag = "Drafts",
      .summary = "Discard the draft of a config",
      .features = kAcceptsIdempotencyKey,
-     .responses = {{{200, "The draft was discarded; the published config is unchanged"}}},
-     .extra_statuses = {404, 412}}};
+     .responses = {{{200, "The draft was discarded; the published config is unchanged"}}}}};
 
 }  // namespace cc::contract

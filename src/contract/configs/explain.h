@@ -111,7 +111,8 @@ inline constexpr Operation<ExplainKeyRequest, ExplainKeyResponse> kExplainKey{
                     "a read of an instance. Without key, it lists all keys, with the inherited values beside the "
                     "application's own.",
      .features = kAcceptsConsistency,
-     .responses = {{{200, "The explanation, even if the key has no value"}}}}};
+     .responses = {{{200, "The explanation, even if the key has no value"}}},
+     .excluded_statuses = {404}}};
 
 struct BlameRequest {
   ConfigAddress address;
@@ -140,7 +141,6 @@ inline constexpr Operation<BlameRequest, BlameResponse> kBlameConfig{
                     "its comment does not count. Other lines are compared as text. A secret config requires the "
                     "permission reveal.",
      .features = kAcceptsConsistency,
-     .responses = {{{200, "The releases, and their lines"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The releases, and their lines"}}}}};
 
 }  // namespace cc::contract

@@ -105,7 +105,7 @@ inline constexpr Operation<EnvironmentRef, RawResponse> kExportEnvironment{
                      {},
                      {},
                      kZipOpenApiContent}}},
-     .extra_statuses = {404, 413}}};
+     .extra_statuses = {413}}};
 
 inline constexpr Operation<ExportApplicationRequest, RawResponse> kExportApplication{
     {.path = "/v1/export/{env}/{app}",
@@ -120,7 +120,7 @@ inline constexpr Operation<ExportApplicationRequest, RawResponse> kExportApplica
                      {},
                      {},
                      kZipOpenApiContent}}},
-     .extra_statuses = {404, 413}}};
+     .extra_statuses = {413}}};
 
 inline constexpr Operation<ImportEnvironmentRequest, ImportResponse> kImportEnvironment{
     {.method = Method::post,
@@ -134,7 +134,7 @@ inline constexpr Operation<ImportEnvironmentRequest, ImportResponse> kImportEnvi
      .features = kAcceptsIdempotencyKey | kAcceptsEmergencyHeader | kAcceptsPipelineHeader,
      .openapi_request_body = kZipOpenApiRequestBody,
      .responses = {kImportSuccessResponse, kImportPendingResponse},
-     .extra_statuses = {404, 412}}};
+     .extra_statuses = {412}}};
 
 inline constexpr Operation<ImportApplicationRequest, ImportResponse> kImportApplication{
     {.method = Method::post,
@@ -148,6 +148,6 @@ inline constexpr Operation<ImportApplicationRequest, ImportResponse> kImportAppl
      .features = kAcceptsIdempotencyKey | kAcceptsEmergencyHeader | kAcceptsPipelineHeader,
      .openapi_request_body = kZipOpenApiRequestBody,
      .responses = {kImportSuccessResponse, kImportPendingResponse},
-     .extra_statuses = {404, 412}}};
+     .extra_statuses = {412}}};
 
 }  // namespace cc::contract

@@ -83,8 +83,7 @@ inline constexpr Operation<NameMappingEntry, PutNameMappingResponse> kPutNameMap
      .summary = "Map a name that clients of Nacos, Spring or Consul send",
      .description = kNameMappingChangeDescription,
      .features = kMutation | kAcceptsEmergencyHeader,
-     .responses = {{{200, "The mapping was changed"}, {201, "The mapping was created"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The mapping was changed"}, {201, "The mapping was created"}}}}};
 
 inline constexpr Operation<DeleteNameMappingRequest, DeleteNameMappingResponse> kDeleteNameMapping{
     {.method = Method::delete_,
@@ -94,7 +93,6 @@ inline constexpr Operation<DeleteNameMappingRequest, DeleteNameMappingResponse> 
      .summary = "Delete a mapping",
      .description = kNameMappingChangeDescription,
      .features = kMutation | kAcceptsEmergencyHeader,
-     .responses = {{{200, "Deleted"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "Deleted"}}}}};
 
 }  // namespace cc::contract

@@ -35,7 +35,8 @@ inline constexpr Operation<ListMigratedConfigsRequest, Page<MigratedConfig>> kLi
      .tag = "Moving",
      .summary = "List the configs that came from other products",
      .features = kAcceptsConsistency,
-     .responses = {{{200, "Those whose drafts the caller may read, by address"}}}}};
+     .responses = {{{200, "Those whose drafts the caller may read, by address"}}},
+     .excluded_statuses = {404}}};
 
 inline constexpr Operation<ListImportMarksRequest, Page<ImportCheckpoint>> kListImportMarks{
     {.path = "/v1/migration/marks",

@@ -135,7 +135,6 @@ inline constexpr Operation<ReleasesQuery, RawResponse> kReadReleases{
              {"kind": "added", "text": "  size: 20", "new_line": 2}]}}}},
        "text/plain": {"schema": {"type": "string"},
                       "example": "@@ -1,2 +1,2 @@\n pool:\n-  size: 10\n+  size: 20\n"}})"}}},
-     .extra_statuses = {404},
      .referenced_codecs = {default_codec<Page<HistoryEntry>>, default_codec<ReleaseWithContent>,
                            default_codec<DiffResponse>}}};
 
@@ -155,8 +154,7 @@ inline constexpr Operation<RollbackConfigRequest, PublishResponse> kRollBackConf
      .tag = "Releases",
      .summary = "Roll back: publish the content of an earlier release again",
      .features = kMutation | kAcceptsEmergencyHeader,
-     .responses = {{{200, "A new release with the earlier content"}}},
-     .extra_statuses = {404, 412}}};
+     .responses = {{{200, "A new release with the earlier content"}}}}};
 
 inline constexpr Operation<WatchRevisionsRequest, WatchRevisionsResponse> kWatchRevisions{
     {.path = "/v1/revisions",
@@ -175,8 +173,7 @@ inline constexpr Operation<ReadRevisionRequest, RevisionChanges> kReadRevision{
      .tag = "Releases",
      .summary = "List the configs changed by a commit",
      .features = kAcceptsConsistency,
-     .responses = {{{200, "The changed configs, with their previous releases"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The changed configs, with their previous releases"}}}}};
 
 inline constexpr Operation<RollbackRevisionRequest, CommitResponse> kRollBackRevision{
     {.method = Method::post,
@@ -186,6 +183,6 @@ inline constexpr Operation<RollbackRevisionRequest, CommitResponse> kRollBackRev
      .summary = "Roll back all config changes of a commit",
      .features = kMutation | kAcceptsEmergencyHeader,
      .responses = {{{200, "All configs were restored to their previous state, in one commit"}}},
-     .extra_statuses = {404, 408, 412, 413}}};
+     .extra_statuses = {408, 412, 413}}};
 
 }  // namespace cc::contract

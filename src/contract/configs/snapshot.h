@@ -40,7 +40,6 @@ inline constexpr Operation<ConfigSnapshotRequest, ConfigSnapshotResponse> kPollC
          "This is the only request that a client library needs. All configs in a response come from the same revision.",
      .auth = AuthPolicy::allow_anonymous_read,
      .stale_policy = StaleNodePolicy::serve_stale,
-     .responses = {{{200, "A snapshot"}, {.status = 204, .description = "No change during the wait"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "A snapshot"}, {.status = 204, .description = "No change during the wait"}}}}};
 
 }  // namespace cc::contract

@@ -89,7 +89,6 @@ inline constexpr Operation<RevokeAccessKeyRequest, AccessKeyResponse> kRevokeAcc
           "role": "viewer", "secrets": true, "description": "the servers of order-service",
           "addresses": ["10.0.0.0/8"], "expires_at": "2027-01-01T00:00:00.000Z", "revoked": true,
           "created_by": "admin", "created": "2026-01-02T03:04:05.678Z"})"}}},
-     .extra_statuses = {404},
      .excluded_statuses = {204}}};
 
 }  // namespace cc::contract

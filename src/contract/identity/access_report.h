@@ -42,7 +42,6 @@ inline constexpr Operation<AccessReportQuery, Page<AccessReportEntry>> kReadAcce
      .features = kAcceptsConsistency,
      .responses = {{{200,
                      "The enabled users, then the valid access keys, with a role in those environments for which the "
-                     "caller has the permission inspect"}}},
-     .extra_statuses = {404}}};
+                     "caller has the permission inspect"}}}}};
 
 }  // namespace cc::contract

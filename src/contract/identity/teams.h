@@ -79,8 +79,7 @@ inline constexpr Operation<TeamRef, TeamResponse> kReadTeam{{.path = "/v1/teams/
                                                              .summary = "Read a team",
                                                              .description = kTeamVisibilityDescription,
                                                              .features = kAcceptsConsistency,
-                                                             .responses = {{{200, "The team"}}},
-                                                             .extra_statuses = {404}}};
+                                                             .responses = {{{200, "The team"}}}}};
 
 inline constexpr Operation<PutTeamRequest, TeamResponse> kPutTeam{
     {.method = Method::put,
@@ -89,8 +88,7 @@ inline constexpr Operation<PutTeamRequest, TeamResponse> kPutTeam{
      .tag = "Identity",
      .summary = "Create or change a team",
      .features = kMutation,
-     .responses = {{{200, "The team was changed"}, {201, "The team was created"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The team was changed"}, {201, "The team was created"}}}}};
 
 inline constexpr Operation<TeamRef, DeleteResponse> kDeleteTeam{
     {.method = Method::delete_,
@@ -100,7 +98,7 @@ inline constexpr Operation<TeamRef, DeleteResponse> kDeleteTeam{
      .summary = "Delete a team without applications",
      .features = kMutation,
      .responses = {{{200, "Deleted, with its roles and all roles for its applications"}}},
-     .extra_statuses = {404, 412}}};
+     .extra_statuses = {412}}};
 
 inline constexpr Operation<TeamMemberRequest, TeamResponse> kAddTeamMember{
     {.method = Method::post,
@@ -111,8 +109,7 @@ inline constexpr Operation<TeamMemberRequest, TeamResponse> kAddTeamMember{
      .description =
          "For an existing member, this updates `admin`. The caller must be allowed to grant each role of the team.",
      .features = kMutation,
-     .responses = {{{200, "The team"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The team"}}}}};
 
 inline constexpr Operation<TeamMemberRequest, TeamResponse> kRemoveTeamMember{
     {.method = Method::delete_,
@@ -121,8 +118,7 @@ inline constexpr Operation<TeamMemberRequest, TeamResponse> kRemoveTeamMember{
      .tag = "Identity",
      .summary = "Remove a user or a group from a team",
      .features = kMutation,
-     .responses = {{{200, "The team"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The team"}}}}};
 
 inline constexpr Operation<TeamGrantRequest, TeamResponse> kGrantTeamRole{
     {.method = Method::post,
@@ -131,8 +127,7 @@ inline constexpr Operation<TeamGrantRequest, TeamResponse> kGrantTeamRole{
      .tag = "Identity",
      .summary = "Grant a role to all members of a team",
      .features = kMutation,
-     .responses = {{{200, "The team"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The team"}}}}};
 
 inline constexpr Operation<TeamGrantRequest, TeamResponse> kRevokeTeamRole{{.method = Method::delete_,
                                                                             .path = "/v1/teams/{name}/grants",
@@ -140,8 +135,7 @@ inline constexpr Operation<TeamGrantRequest, TeamResponse> kRevokeTeamRole{{.met
                                                                             .tag = "Identity",
                                                                             .summary = "Revoke a role of a team",
                                                                             .features = kMutation,
-                                                                            .responses = {{{200, "The team"}}},
-                                                                            .extra_statuses = {404}}};
+                                                                            .responses = {{{200, "The team"}}}}};
 
 inline constexpr Operation<PutTeamRulesRequest, TeamResponse> kPutTeamRules{
     {.method = Method::put,
@@ -151,7 +145,6 @@ inline constexpr Operation<PutTeamRulesRequest, TeamResponse> kPutTeamRules{
      .summary = "Change the rules of a team in an environment",
      .description = "They apply to the applications of the team, in addition to the rules of the environment.",
      .features = kMutation,
-     .responses = {{{200, "The team"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The team"}}}}};
 
 }  // namespace cc::contract

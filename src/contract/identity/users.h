@@ -74,8 +74,7 @@ inline constexpr Operation<UserRef, UserResponse> kReadUser{{.path = "/v1/users/
                                                              .summary = "Read a user",
                                                              .description = kRoleVisibilityDescription,
                                                              .features = kAcceptsConsistency,
-                                                             .responses = {{{200, "The user"}}},
-                                                             .extra_statuses = {404}}};
+                                                             .responses = {{{200, "The user"}}}}};
 
 inline constexpr Operation<PutUserRequest, UserResponse> kPutUser{
     {.method = Method::put,
@@ -90,7 +89,7 @@ inline constexpr Operation<PutUserRequest, UserResponse> kPutUser{
                      {},
                      R"({"name": "zhang", "display_name": "Zhang Wei", "disabled": false, "grants": [],
           "created": "2026-01-02T03:04:05.678Z", "failed_logins": 0})"}}},
-     .extra_statuses = {404, 409, 412}}};
+     .extra_statuses = {409, 412}}};
 
 inline constexpr Operation<UserRef, DeleteUserResponse> kDeleteUser{
     {.method = Method::delete_,
@@ -101,7 +100,7 @@ inline constexpr Operation<UserRef, DeleteUserResponse> kDeleteUser{
      .features = kMutation,
      .responses =
          {{{200, "The user was deleted, and the user's tokens are invalid. With dry_run=true: nothing was changed"}}},
-     .extra_statuses = {404, 412},
+     .extra_statuses = {412},
      .excluded_statuses = {204}}};
 
 inline constexpr Operation<SetPasswordRequest, Empty> kSetPassword{
@@ -112,7 +111,7 @@ inline constexpr Operation<SetPasswordRequest, Empty> kSetPassword{
      .summary = "Change a password",
      .features = kAcceptsIdempotencyKey,
      .responses = {{{204, "The password was changed, and all tokens of the user are invalid"}}},
-     .extra_statuses = {404, 412}}};
+     .extra_statuses = {412}}};
 
 inline constexpr Operation<UserRef, UserResponse> kUnlockUser{
     {.method = Method::post,
@@ -121,8 +120,7 @@ inline constexpr Operation<UserRef, UserResponse> kUnlockUser{
      .tag = "Identity",
      .summary = "Reset the failed logins of a user",
      .features = kMutation,
-     .responses = {{{200, "The user; logins are no longer blocked"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The user; logins are no longer blocked"}}}}};
 
 inline constexpr Operation<UserGrantRequest, UserResponse> kGrantRole{
     {.method = Method::post,
@@ -131,8 +129,7 @@ inline constexpr Operation<UserGrantRequest, UserResponse> kGrantRole{
      .tag = "Identity",
      .summary = "Grant a role",
      .features = kMutation,
-     .responses = {{{200, "The user with all grants"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The user with all grants"}}}}};
 
 inline constexpr Operation<UserGrantRequest, UserResponse> kRevokeRole{
     {.method = Method::delete_,
@@ -146,6 +143,6 @@ inline constexpr Operation<UserGrantRequest, UserResponse> kRevokeRole{
                      {},
                      R"({"name": "zhang", "display_name": "Zhang Wei", "disabled": false, "grants": [],
           "created": "2026-01-02T03:04:05.678Z", "failed_logins": 0})"}}},
-     .extra_statuses = {404, 412}}};
+     .extra_statuses = {412}}};
 
 }  // namespace cc::contract

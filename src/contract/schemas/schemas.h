@@ -98,8 +98,7 @@ inline constexpr Operation<ReadSchemaRequest, RawResponse> kReadSchema{
      .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The schema as it was saved", "ETag", {}, kSchemaOpenApiContent},
-                    {304, "The client has the current schema", "ETag"}}},
-     .extra_statuses = {404}}};
+                    {304, "The client has the current schema", "ETag"}}}}};
 
 inline constexpr Operation<PutSchemaRequest, PutSchemaResponse> kPutSchema{
     {.method = Method::put,
@@ -118,8 +117,7 @@ inline constexpr Operation<PutSchemaRequest, PutSchemaResponse> kPutSchema{
          R"("{\"type\": \"object\", \"properties\": {\"server\": {\"type\": \"object\", \"properties\": )"
          R"({\"port\": {\"type\": \"integer\"}}, \"required\": [\"port\"]}}, \"required\": [\"server\"]}"}}})",
      .responses = {{{200, "The schema was saved or is unchanged, or is valid (dry_run=true)"},
-                    {201, "The first schema of the pattern was saved"}}},
-     .extra_statuses = {404, 412}}};
+                    {201, "The first schema of the pattern was saved"}}}}};
 
 inline constexpr Operation<DeleteSchemaRequest, DeleteSchemaResponse> kDeleteSchema{
     {.method = Method::delete_,
@@ -128,8 +126,7 @@ inline constexpr Operation<DeleteSchemaRequest, DeleteSchemaResponse> kDeleteSch
      .tag = "Configs",
      .summary = "Delete the schema of a pattern",
      .features = kAcceptsIdempotencyKey,
-     .responses = {{{200, "Deleted"}}},
-     .extra_statuses = {404, 412}}};
+     .responses = {{{200, "Deleted"}}}}};
 
 inline constexpr Operation<InferSchemaRequest, RawResponse> kInferSchema{
     {.method = Method::post,

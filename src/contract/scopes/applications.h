@@ -47,8 +47,7 @@ inline constexpr Operation<ApplicationRef, Application> kReadApplication{{.path 
                                                                           .summary = "Read an application",
                                                                           .features = kAcceptsConsistency,
                                                                           .auth = AuthPolicy::allow_anonymous_read,
-                                                                          .responses = {{{200, "The application"}}},
-                                                                          .extra_statuses = {404}}};
+                                                                          .responses = {{{200, "The application"}}}}};
 
 inline constexpr Operation<PutApplicationRequest, Application> kPutApplication{
     {.method = Method::put,
@@ -58,7 +57,7 @@ inline constexpr Operation<PutApplicationRequest, Application> kPutApplication{
      .summary = "Create or change an application",
      .features = kMutation,
      .responses = {{{200, "The application was changed"}, {201, "The application was created"}}},
-     .extra_statuses = {404, 409}}};
+     .extra_statuses = {409}}};
 
 struct DeleteApplicationRequest {
   std::string name;
@@ -93,7 +92,7 @@ inline constexpr Operation<DeleteApplicationRequest, DeleteApplicationResponse> 
          "dry run with `with_configs` returns the preview, with status 200.",
      .features = kMutation | kAcceptsEmergencyHeader,
      .responses = {{{200, "What was deleted, or would be deleted"}}},
-     .extra_statuses = {404, 412}}};
+     .extra_statuses = {412}}};
 
 RecordDescriptor describe(TypeTag<ConfigCluster>);
 
@@ -137,8 +136,7 @@ inline constexpr Operation<PutConfigClusterRequest, ConfigCluster> kPutConfigClu
      .tag = "Scopes",
      .summary = "Create or change a cluster",
      .features = kMutation,
-     .responses = {{{200, "The cluster was changed"}, {201, "The cluster was created"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The cluster was changed"}, {201, "The cluster was created"}}}}};
 
 inline constexpr Operation<ConfigClusterRef, DeleteConfigClusterResponse> kDeleteConfigCluster{
     {.method = Method::delete_,
@@ -148,6 +146,6 @@ inline constexpr Operation<ConfigClusterRef, DeleteConfigClusterResponse> kDelet
      .summary = "Delete a cluster without configs",
      .features = kMutation,
      .responses = {{{200, "Deleted"}}},
-     .extra_statuses = {404, 412}}};
+     .extra_statuses = {412}}};
 
 }  // namespace cc::contract

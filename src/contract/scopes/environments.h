@@ -60,8 +60,7 @@ inline constexpr Operation<EnvironmentRef, EnvironmentResponse> kReadEnvironment
      .summary = "Read an environment",
      .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .responses = {{{200, "The environment"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The environment"}}}}};
 
 inline constexpr Operation<EnvironmentUpdate, EnvironmentResponse> kPutEnvironment{
     {.method = Method::put,
@@ -70,7 +69,8 @@ inline constexpr Operation<EnvironmentUpdate, EnvironmentResponse> kPutEnvironme
      .tag = "Scopes",
      .summary = "Create or change an environment",
      .features = kMutation,
-     .responses = {{{200, "The environment was changed"}, {201, "The environment was created"}}}}};
+     .responses = {{{200, "The environment was changed"}, {201, "The environment was created"}}},
+     .excluded_statuses = {404}}};
 
 struct CopyEnvironmentRequest {
   EnvironmentUpdate target;
@@ -96,7 +96,7 @@ inline constexpr Operation<CopyEnvironmentRequest, CopyEnvironmentResponse> kCop
                     "stay the same, also addresses and passwords. Rules, roles and access keys are not copied.",
      .features = kAcceptsIdempotencyKey,
      .responses = {{{200, "What was copied, or would be copied"}}},
-     .extra_statuses = {404, 409, 412}}};
+     .extra_statuses = {409, 412}}};
 
 inline constexpr Operation<EnvironmentRef, DeleteResponse> kDeleteEnvironment{
     {.method = Method::delete_,
@@ -106,6 +106,6 @@ inline constexpr Operation<EnvironmentRef, DeleteResponse> kDeleteEnvironment{
      .summary = "Delete an empty environment",
      .features = kMutation,
      .responses = {{{200, "Deleted, with its empty clusters"}}},
-     .extra_statuses = {404, 412}}};
+     .extra_statuses = {412}}};
 
 }  // namespace cc::contract

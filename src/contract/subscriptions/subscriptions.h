@@ -90,8 +90,7 @@ inline constexpr Operation<SubscriptionRef, SubscriptionResponse> kReadSubscript
      .tag = "Notifications",
      .summary = "Read a subscription",
      .features = kAcceptsConsistency,
-     .responses = {{{200, "The subscription"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The subscription"}}}}};
 
 inline constexpr Operation<PutSubscriptionRequest, PutSubscriptionResponse> kPutSubscription{
     {.method = Method::put,
@@ -107,8 +106,7 @@ inline constexpr Operation<PutSubscriptionRequest, PutSubscriptionResponse> kPut
                      R"({"name": "shop-team", "environment": "prod", "application": "order-service",
           "events": ["publish", "delete", "rollback"], "form": "webhook", "language": "en", "values": true,
           "address": "https://example.com/…", "signed": true, "created_by": "admin",
-          "created": "2026-01-02T03:04:05.678Z", "secret": "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"})"}}},
-     .extra_statuses = {404}}};
+          "created": "2026-01-02T03:04:05.678Z", "secret": "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"})"}}}}};
 
 inline constexpr Operation<SubscriptionRef, DeleteResponse> kDeleteSubscription{
     {.method = Method::delete_,
@@ -117,9 +115,8 @@ inline constexpr Operation<SubscriptionRef, DeleteResponse> kDeleteSubscription{
      .tag = "Notifications",
      .summary = "Delete a subscription",
      .features = kMutation,
-     .responses =
-         {{{200, "The subscription and its deliveries were deleted", {}, R"({"name": "shop-team", "revision": 50})"}}},
-     .extra_statuses = {404}}};
+     .responses = {
+         {{200, "The subscription and its deliveries were deleted", {}, R"({"name": "shop-team", "revision": 50})"}}}}};
 
 inline constexpr Operation<SubscriptionRef, TestSubscriptionResponse> kTestSubscription{
     {.method = Method::post,
@@ -127,8 +124,7 @@ inline constexpr Operation<SubscriptionRef, TestSubscriptionResponse> kTestSubsc
      .id = "testSubscription",
      .tag = "Notifications",
      .summary = "Send a test message",
-     .responses = {{{200, "The result"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The result"}}}}};
 
 inline constexpr Operation<ListDeliveriesRequest, Page<NotificationDelivery>> kListDeliveries{
     {.path = "/v1/notifications/subscriptions/{subscription}/deliveries",
@@ -136,8 +132,7 @@ inline constexpr Operation<ListDeliveriesRequest, Page<NotificationDelivery>> kL
      .tag = "Notifications",
      .summary = "List the messages of a subscription",
      .features = kAcceptsConsistency,
-     .responses = {{{200, "Latest first: several hundred delivered and several hundred failed messages"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "Latest first: several hundred delivered and several hundred failed messages"}}}}};
 
 inline constexpr Operation<RetryDeliveriesRequest, DeleteResponse> kRetryDeliveries{
     {.method = Method::post,
@@ -146,7 +141,6 @@ inline constexpr Operation<RetryDeliveriesRequest, DeleteResponse> kRetryDeliver
      .tag = "Notifications",
      .summary = "Send messages again",
      .features = kAcceptsIdempotencyKey,
-     .responses = {{{200, "The messages will be sent soon", {}, R"({"name": "shop-team", "revision": 51})"}}},
-     .extra_statuses = {404}}};
+     .responses = {{{200, "The messages will be sent soon", {}, R"({"name": "shop-team", "revision": 51})"}}}}};
 
 }  // namespace cc::contract
