@@ -499,8 +499,7 @@ class CheckedNode::Impl {
                                                  .notification_options = notifications_,
                                                  .preemption_deadline = preemption_deadline_};
   node::IoThread thread_{dependencies_};
-  api::nacos::GrpcClientRegistry nacos_clients_{services(),
-                                                std::make_shared<const api::nacos::NameMapping>(services())};
+  api::nacos::GrpcClientRegistry nacos_clients_{services()};
 
   // A guard reports a problem if its host is named so.
   const node::StepperDependencies stepper_dependencies_{

@@ -235,7 +235,7 @@ Result<> IoThread::init_as_background_worker(unsigned io_thread_count) {
 Result<std::uint16_t> IoThread::listen_nacos(std::uint16_t port, std::string_view port_setting_name) {
   const Settings& settings = dependencies_.settings;
   TRY(auto trusts_proxy, make_proxy_matcher(settings));
-  nacos_clients_.emplace(services_, std::make_shared<const api::nacos::NameMapping>(services_));
+  nacos_clients_.emplace(services_);
   TRY(nacos_server_,
       grpc::Server::listen(
           io_,
@@ -350,7 +350,7 @@ Task<> IoThread::handle_forwarded_request(std::string observer, std::string requ
                                       .max_body_bytes = settings.server.max_body,
                                       .deny_cluster_admin = !settings.raft.tls_certificate_file.empty()};
   if (settings.protocols.nacos) {
-    if (!nacos_clients_) nacos_clients_.emplace(services_, std::make_shared<const api::nacos::NameMapping>(services_));
+    if (!nacos_clients_) nacos_clients_.emplace(services_);
     routes.grpc_handler = [this](http::Request& change) { return nacos_clients_->handle_forwarded_request(change); };
   }
   try {

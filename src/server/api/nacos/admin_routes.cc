@@ -204,7 +204,7 @@ Task<Result<std::optional<Change>>> find_beta(service::ServiceContext& services,
 }  // namespace
 
 Task<Result<http::Response>> handle_get_beta(HttpExchange& exchange) {
-  auto& [services, names, request, parameters, version, authorization, ctx] = exchange;
+  auto& [services, request, parameters, version, ctx] = exchange;
   CO_TRY(const ConfigAddress address, exchange.config_address());
   CO_TRYV(service::authorize(services, ctx, Permission::read_draft, AuditAction::config_read, address));
   CO_TRY(const auto beta, co_await find_beta(services, ctx, address));

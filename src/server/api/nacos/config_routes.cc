@@ -25,7 +25,7 @@ Result<bool> is_beta_request(const HttpExchange& exchange) {
 }
 
 Task<Result<http::Response>> get_config(HttpExchange& exchange) {
-  auto& [services, names, request, parameters, version, authorization, ctx] = exchange;
+  auto& [services, request, parameters, version, ctx] = exchange;
   CO_TRY(const bool beta, is_beta_request(exchange));
   if (!parameters.get("search").empty()) {
     co_return fail(Code::invalid_argument,
@@ -62,6 +62,29 @@ Task<http::Response> reject_discovery(http::Request&) {
   return make_ready_task(http::Response::text(501, std::string(kDiscoveryUnsupportedMessage)));
 }
 
+void add_routes(http::Router& router, service::ServiceContext& services, const ProtocolOptions&) {
+  using http::Method;
+  const auto route_context = std::make_shared<RouteContext>(services);
+  for (const auto& [path, version] :
+       {std::pair("/nacos/v1/cs/configs", ApiVersion::v1), std::pair("/nacos/v2/cs/config", ApiVersion::v2)}) {
+    router.add(Method::get, path, make_handler(route_context, get_config, version), http::HandlerCost::bounded);
+    router.add(Method::post, path, make_write_handler(route_context, handle_post_config, version),
+               http::HandlerCost::bounded_write);
+    router.add(Method::delete_, path, make_write_handler(route_context, handle_delete_config, version));
+  }
+  router.add(Method::get, "/nacos/v3/client/cs/config", make_handler(route_context, get_config, ApiVersion::v3),
+             http::HandlerCost::bounded);
+  add_listener_route(router, route_context);
+  add_report_route(router, route_context);
+  add_login_routes(router, services);
+  for (const char* discovery : {"/nacos/v1/ns/{what...}", "/nacos/v2/ns/{what...}", "/nacos/v3/client/ns/{what...}"}) {
+    for (const auto method : {Method::get, Method::post, Method::put, Method::delete_})
+      router.add(method, discovery, reject_discovery);
+  }
+  add_health_routes(router, services);
+  add_admin_routes(router, route_context);
+}
+
 }  // namespace
 
 Task<Result<http::Response>> handle_post_config(HttpExchange& exchange) {
@@ -95,39 +118,9 @@ Task<Result<http::Response>> handle_delete_config(HttpExchange& exchange) {
   co_return success_response(exchange.version);
 }
 
-void add_config_routes(http::Router& router, const RouteContextPtr& route_context) {
-  using http::Method;
-  for (const auto& [path, version] :
-       {std::pair("/nacos/v1/cs/configs", ApiVersion::v1), std::pair("/nacos/v2/cs/config", ApiVersion::v2)}) {
-    router.add(Method::get, path, make_handler(route_context, get_config, version), http::HandlerCost::bounded);
-    router.add(Method::post, path, make_write_handler(route_context, handle_post_config, version),
-               http::HandlerCost::bounded_write);
-    router.add(Method::delete_, path, make_write_handler(route_context, handle_delete_config, version));
-  }
-  router.add(Method::get, "/nacos/v3/client/cs/config", make_handler(route_context, get_config, ApiVersion::v3),
-             http::HandlerCost::bounded);
-}
-
-void add_routes(http::Router& router, service::ServiceContext& services, const NameMappingPtr& name_mapping) {
-  const auto route_context = std::make_shared<RouteContext>(services, name_mapping);
-  add_config_routes(router, route_context);
-  add_listener_route(router, route_context);
-  add_report_route(router, route_context);
-  add_login_routes(router, services);
-  for (const char* discovery : {"/nacos/v1/ns/{what...}", "/nacos/v2/ns/{what...}", "/nacos/v3/client/ns/{what...}"}) {
-    for (const auto method : {http::Method::get, http::Method::post, http::Method::put, http::Method::delete_})
-      router.add(method, discovery, reject_discovery);
-  }
-  add_health_routes(router, services);
-  add_admin_routes(router, route_context);
-}
-
 constexpr Protocol kProtocol{
     .name = "nacos",
-    .add_routes =
-        [](http::Router& router, service::ServiceContext& services, const ProtocolOptions&) {
-          add_routes(router, services, std::make_shared<const NameMapping>(services));
-        },
+    .add_routes = add_routes,
     .uses_custom_auth = is_nacos_path,
     .extract_credential = [](service::ServiceContext& services,
                              const http::Request& request) -> std::optional<std::string> {

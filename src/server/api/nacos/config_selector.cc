@@ -63,9 +63,9 @@ Result<ConfigSelector> ConfigSelector::create(const service::ServiceContext& ser
   TRYV(check_name_pattern(id_pattern.data_id, NameMappingKind::nacos_data_id));
   const std::string any = "any";
   TRY(const ConfigAddress sample_address,
-      NameMapping(services).resolve({.tenant = id_pattern.tenant,
-                                     .group = id_pattern.group.contains('*') ? any : id_pattern.group,
-                                     .data_id = any}));
+      resolve_config_id(services, {.tenant = id_pattern.tenant,
+                                   .group = id_pattern.group.contains('*') ? any : id_pattern.group,
+                                   .data_id = any}));
   return ConfigSelector(services.mappings, services.mappings->list(), id_pattern, sample_address);
 }
 

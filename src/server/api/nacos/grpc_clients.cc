@@ -365,7 +365,7 @@ Task<std::string> GrpcClient::dispatch(const Action& action, const GrpcPayload& 
 
 Task<Result<std::string>> GrpcClient::query(const service::RequestContext& ctx, const json::object& request) {
   const ConfigId config_id = parse_config_id(request);
-  CO_TRY(const ConfigAddress address, registry_.name_mapping_->resolve(config_id));
+  CO_TRY(const ConfigAddress address, resolve_config_id(registry_.services_, config_id));
   const Result<ReleasePtr> release = read_nacos_config(registry_.services_, ctx, address);
   // Do this even after a denial, or repeating the push would repeat the denied request.
   if (subscriber_ && is_up_to_date_) subscriber_->mark_fetched(config_id);
@@ -398,13 +398,13 @@ Task<Result<std::string>> GrpcClient::query(const service::RequestContext& ctx, 
 }
 
 Task<Result<std::string>> GrpcClient::publish(const service::RequestContext& ctx, const json::object& request) {
-  CO_TRY(const ConfigAddress address, registry_.name_mapping_->resolve(parse_config_id(request)));
+  CO_TRY(const ConfigAddress address, resolve_config_id(registry_.services_, parse_config_id(request)));
   CO_TRYV(co_await nacos::publish_config(registry_.services_, ctx, address, parse_publish_request(request)));
   co_return encode_success_reply("ConfigPublishResponse", get_string(request, "requestId"));
 }
 
 Task<Result<std::string>> GrpcClient::remove(const service::RequestContext& ctx, const json::object& request) {
-  CO_TRY(const ConfigAddress address, registry_.name_mapping_->resolve(parse_config_id(request)));
+  CO_TRY(const ConfigAddress address, resolve_config_id(registry_.services_, parse_config_id(request)));
   CO_TRYV(co_await nacos::remove_config(registry_.services_, ctx, address));
   co_return encode_success_reply("ConfigRemoveResponse", get_string(request, "requestId"));
 }
@@ -429,7 +429,7 @@ Task<Result<std::string>> GrpcClient::listen(const service::RequestContext& ctx,
         subscriber_->unsubscribe(config_id);
         continue;
       }
-      const auto found = registry_.name_mapping_->resolve(config_id);
+      const auto found = resolve_config_id(registry_.services_, config_id);
       if (!found) {
         if (status) status = fail(found.error());
         continue;
@@ -502,9 +502,6 @@ service::Requester GrpcClient::build_requester(const service::RequestContext& ct
 }
 
 // --- GrpcClientRegistry ---
-
-GrpcClientRegistry::GrpcClientRegistry(service::ServiceContext& services, NameMappingPtr name_mapping)
-    : services_(services), name_mapping_(std::move(name_mapping)), subscriptions_(services) {}
 
 std::unique_ptr<grpc::Service> GrpcClientRegistry::accept_client(grpc::Peer& peer) {
   return std::make_unique<GrpcClient>(*this, peer);

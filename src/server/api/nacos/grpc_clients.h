@@ -6,7 +6,6 @@
 #include "net/grpc/server.h"
 #include "net/http/message/request_response.h"
 #include "server/api/nacos/credentials.h"
-#include "server/api/nacos/routes.h"
 #include "server/api/nacos/subscriptions.h"
 #include "server/service/context.h"
 
@@ -16,7 +15,7 @@ namespace cc::api::nacos {
 class GrpcClientRegistry {
  public:
   // `services` must outlive it.
-  GrpcClientRegistry(service::ServiceContext& services, NameMappingPtr name_mapping);
+  explicit GrpcClientRegistry(service::ServiceContext& services) : services_(services), subscriptions_(services) {}
 
   // Creates the service for a new connection. The registry and `peer` must outlive it.
   std::unique_ptr<grpc::Service> accept_client(grpc::Peer& peer);
@@ -24,7 +23,7 @@ class GrpcClientRegistry {
   Task<http::Response> handle_forwarded_request(http::Request& request);
   // See SubscriptionRegistry::redirect_clients().
   void redirect_clients() { subscriptions_.redirect_clients_to_other_nodes(); }
-  void on_mappings_changed() { subscriptions_.on_mappings_changed(*name_mapping_); }
+  void on_mappings_changed() { subscriptions_.on_mappings_changed(); }
   std::size_t client_count() const { return subscriptions_.client_count(); }
   // Returns the number of waiters registered in the view: one per config, shared by all clients.
   std::size_t waiter_count() const { return subscriptions_.subscribed_config_count(); }
@@ -32,7 +31,6 @@ class GrpcClientRegistry {
  private:
   friend class GrpcClient;
   service::ServiceContext& services_;
-  const NameMappingPtr name_mapping_;
   SubscriptionRegistry subscriptions_;
   LoginCache login_cache_{services_};
 };

@@ -131,7 +131,7 @@ class NacosClients : public testing::Test {
   }
 
   service::TestNode node;
-  GrpcClientRegistry clients{node.services(), std::make_shared<const NameMapping>(node.services())};
+  GrpcClientRegistry clients{node.services()};
 };
 
 TEST_F(NacosClients, RefusesMetadataThatIsNotUtf8) {

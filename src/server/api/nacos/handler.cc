@@ -29,13 +29,8 @@ Task<Result<http::Response>> authenticate_and_dispatch(RouteContext& route_conte
   CO_TRY(service::RequestContext ctx, authenticate(services, request, authorization));
   if (current) current->attach_to(ctx);
   CO_TRYV(reject_unsupported_parameters([&](std::string_view name) { return parameters.get(name); }));
-  HttpExchange exchange{.services = services,
-                        .name_mapping = *route_context.name_mapping,
-                        .request = request,
-                        .parameters = parameters,
-                        .version = version,
-                        .authorization = std::move(authorization),
-                        .ctx = std::move(ctx)};
+  HttpExchange exchange{
+      .services = services, .request = request, .parameters = parameters, .version = version, .ctx = std::move(ctx)};
   co_return co_await handler(exchange);
 }
 

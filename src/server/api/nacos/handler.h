@@ -2,7 +2,6 @@
 #pragma once
 
 #include <memory>
-#include <string>
 
 #include "net/http/router.h"
 #include "server/api/nacos/credentials.h"
@@ -17,7 +16,6 @@ namespace cc::api::nacos {
 // Shared by the routes of one I/O thread.
 struct RouteContext {
   service::ServiceContext& services;
-  NameMappingPtr name_mapping;
   LoginCache login_cache{services};
 };
 using RouteContextPtr = std::shared_ptr<RouteContext>;
@@ -25,14 +23,12 @@ using RouteContextPtr = std::shared_ptr<RouteContext>;
 // An authenticated request.
 struct HttpExchange {
   service::ServiceContext& services;
-  const NameMapping& name_mapping;
   http::Request& request;
   const RequestParameters& parameters;
   ApiVersion version;
-  std::string authorization;
   service::RequestContext ctx;
 
-  Result<ConfigAddress> config_address() const { return name_mapping.resolve(parameters.config_id()); }
+  Result<ConfigAddress> config_address() const { return resolve_config_id(services, parameters.config_id()); }
 };
 
 using RouteHandler = Task<Result<http::Response>> (*)(HttpExchange& exchange);
@@ -46,7 +42,6 @@ Task<Result<http::Response>> handle_delete_config(HttpExchange& exchange);
 Task<Result<http::Response>> handle_get_beta(HttpExchange& exchange);
 Task<Result<http::Response>> handle_delete_beta(HttpExchange& exchange);
 
-void add_config_routes(http::Router& router, const RouteContextPtr& route_context);
 void add_admin_routes(http::Router& router, const RouteContextPtr& route_context);
 void add_listener_route(http::Router& router, const RouteContextPtr& route_context);
 void add_report_route(http::Router& router, const RouteContextPtr& route_context);

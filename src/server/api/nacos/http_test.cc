@@ -19,7 +19,7 @@ using testing::HasSubstr;
 void add_test_routes(http::Router& router, service::ServiceContext& services) {
   services.mappings = std::make_shared<const NameMappings>(std::vector<NameMappingEntry>{
       {NameMappingKind::nacos_namespace, "public", "dev"}, {NameMappingKind::nacos_group, "OLD", "shop"}});
-  add_routes(router, services, std::make_shared<const NameMapping>(services));
+  kProtocol.add_routes(router, services, {});
 }
 
 class NacosHttp : public testing::Test {

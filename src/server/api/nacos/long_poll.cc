@@ -35,8 +35,8 @@ struct Poll {
 
 // Configs that the caller may not read are skipped: the others of the same poll still work. permission_denied when none
 // is left.
-Result<Poll> prepare_poll(service::ServiceContext& services, const NameMapping& names, http::Request& request,
-                          std::string_view authorization, std::string_view listened) {
+Result<Poll> prepare_poll(service::ServiceContext& services, http::Request& request, std::string_view authorization,
+                          std::string_view listened) {
   TRY(service::RequestContext ctx, authenticate(services, request, authorization));
   Poll poll{.session = ctx.session,
             .instance = identify_http_instance(request, *ctx.caller),
@@ -50,7 +50,7 @@ Result<Poll> prepare_poll(service::ServiceContext& services, const NameMapping& 
   service::Requester requester = make_requester(request, *ctx.caller, kProtocol.name, poll.instance);
   const auto kind = poll.wait ? service::PollRequest::Kind::long_poll : service::PollRequest::Kind::immediate;
   for (ListeningConfig& config : configs) {
-    const auto address = names.resolve(config.config_id);
+    const auto address = resolve_config_id(services, config.config_id);
     if (!address || !ctx.caller->has_permission(Permission::read, address->environment, address->application)) {
       // Only the first denial in a request is audited.
       if (status || (address && status.error().code == Code::invalid_argument))
@@ -121,10 +121,9 @@ Task<http::Response> wait_for_changes(service::ServiceContext& services, Poll po
   }
 }
 
-Task<http::Response> listen(RouteContext& route_context, http::Request& request, std::string_view authorization,
+Task<http::Response> listen(service::ServiceContext& services, http::Request& request, std::string_view authorization,
                             std::string_view listened) {
-  service::ServiceContext& services = route_context.services;
-  auto poll = prepare_poll(services, *route_context.name_mapping, request, authorization, listened);
+  auto poll = prepare_poll(services, request, authorization, listened);
   if (!poll) return make_ready_task(error_response(ApiVersion::v1, poll.error()));
   const auto& caller = poll->session->resolve_caller(services.user_directory, services.clock.wall_time());
   if (!caller) return make_ready_task(error_response(ApiVersion::v1, caller.error()));
@@ -143,7 +142,8 @@ Task<http::Response> log_in_and_listen(RouteContext& route_context, http::Reques
       make_unauthenticated_context(route_context.services, request), std::move(credential));
   if (!authorization) co_return error_response(ApiVersion::v1, authorization.error());
   // The text of the list is freed before the wait.
-  Task<http::Response> response = listen(route_context, request, *authorization, std::string(std::move(listened)));
+  Task<http::Response> response =
+      listen(route_context.services, request, *authorization, std::string(std::move(listened)));
   co_return co_await std::move(response);
 }
 
@@ -155,7 +155,7 @@ Task<http::Response> handle_poll(RouteContext& route_context, http::Request& req
   std::string listened = parameters.get("Listening-Configs");
   if (credential.needs_login())
     return log_in_and_listen(route_context, request, std::move(credential), std::move(listened));
-  return listen(route_context, request, credential.authorization, listened);
+  return listen(route_context.services, request, credential.authorization, listened);
 }
 
 }  // namespace

@@ -4,12 +4,12 @@
 
 namespace cc::api::nacos {
 
-Result<ConfigAddress> NameMapping::resolve(const ConfigId& config_id) const {
+Result<ConfigAddress> resolve_config_id(const service::ServiceContext& services, const ConfigId& config_id) {
   TRYV(validate_external_name(NameMappingKind::nacos_data_id, config_id.data_id));
   TRYV(validate_external_name(NameMappingKind::nacos_group, config_id.group));
   if (!config_id.tenant.empty()) TRYV(validate_external_name(NameMappingKind::nacos_namespace, config_id.tenant));
   ConfigAddress address =
-      services_.mappings->resolve_nacos_address(config_id.tenant, config_id.group, config_id.data_id);
+      services.mappings->resolve_nacos_address(config_id.tenant, config_id.group, config_id.data_id);
   TRYV(validate(address));
   return address;
 }

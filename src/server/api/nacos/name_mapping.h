@@ -22,17 +22,8 @@ struct ConfigId {
   }
 };
 
-// Applies the current mappings of an I/O thread (model/name_mappings.h), which may change while a request waits.
-class NameMapping {
- public:
-  // `services` must outlive it.
-  explicit NameMapping(const service::ServiceContext& services) : services_(services) {}
-
-  // Fails with invalid_argument if a name is missing or has characters that Nacos forbids.
-  Result<ConfigAddress> resolve(const ConfigId& config_id) const;
-
- private:
-  const service::ServiceContext& services_;
-};
+// Applies the current mappings of an I/O thread (model/name_mappings.h), which may change while a request waits. Fails
+// with invalid_argument if a name is missing or has characters that Nacos forbids.
+Result<ConfigAddress> resolve_config_id(const service::ServiceContext& services, const ConfigId& config_id);
 
 }  // namespace cc::api::nacos

@@ -9,10 +9,9 @@ namespace {
 
 TEST(NacosNames, RejectsNamesThatNacosRejects) {
   service::TestNode node;
-  const NameMapping names(node.services());
   for (const ConfigId& invalid : {ConfigId{.tenant = "", .group = "", .data_id = "a"}, ConfigId{"", "g", ""},
                                   ConfigId{"", "g", "a/b"}, ConfigId{"a b", "g", "a"}, ConfigId{"", "g", ".."}}) {
-    const auto address = names.resolve(invalid);
+    const auto address = resolve_config_id(node.services(), invalid);
     ASSERT_FALSE(address) << invalid.data_id;
     EXPECT_EQ(address.error().code, Code::invalid_argument);
   }

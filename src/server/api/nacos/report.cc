@@ -29,8 +29,8 @@ Task<Result<http::Response>> take_report(RouteContext& route_context, http::Requ
   std::vector<service::FollowedConfigs> followed;
   for (const contract::ClientReport::Config& config : report->configs) {
     // The client goes on without a config whose name is invalid.
-    const Result<ConfigAddress> address = route_context.name_mapping->resolve(
-        {.tenant = parameters.get("tenant"), .group = config.group, .data_id = config.name});
+    const Result<ConfigAddress> address = resolve_config_id(
+        services, {.tenant = parameters.get("tenant"), .group = config.group, .data_id = config.name});
     if (!address) continue;
     const auto md5 = find_content_md5(services, ctx, *address, ctx.instance);
     followed.push_back(resolve_versions(config, {address->to_string()}, [&](std::string_view version) {

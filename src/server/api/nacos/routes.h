@@ -10,19 +10,9 @@
 // Service discovery returns 501. Clients since Nacos 2 also use gRPC: see grpc_clients.h.
 #pragma once
 
-#include <memory>
-
-#include "net/http/router.h"
-#include "server/api/nacos/name_mapping.h"
 #include "server/api/protocol.h"
-#include "server/service/context.h"
 
 namespace cc::api::nacos {
-
-using NameMappingPtr = std::shared_ptr<const NameMapping>;
-
-// `services` must outlive the router; both belong to one I/O thread.
-void add_routes(http::Router& router, service::ServiceContext& services, const NameMappingPtr& name_mapping);
 
 extern const Protocol kProtocol;
 

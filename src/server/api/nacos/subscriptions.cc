@@ -223,10 +223,10 @@ void SubscriptionRegistry::watch(Topic& topic, std::string address) {
   register_waiter(topic);
 }
 
-void SubscriptionRegistry::on_mappings_changed(const NameMapping& name_mapping) {
+void SubscriptionRegistry::on_mappings_changed() {
   std::vector<Topic*> moved;
   for (const auto& [config_id, topic] : topics_) {
-    const auto address = name_mapping.resolve(config_id);
+    const auto address = resolve_config_id(services_, config_id);
     // Without its mapping a name may be invalid. No config has the address "", and the client's query gets the error.
     std::string text = address ? address->to_string() : "";
     if (text == topic->address) continue;

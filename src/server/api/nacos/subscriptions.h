@@ -103,7 +103,7 @@ class SubscriptionRegistry {
   // them the changes that they have missed.
   void redirect_clients_to_other_nodes();
   // Moves the subscriptions whose names now mean another config, and notifies their clients.
-  void on_mappings_changed(const NameMapping& name_mapping);
+  void on_mappings_changed();
   std::size_t client_count() const { return client_count_; }
   std::size_t subscribed_config_count() const { return topics_.size(); }
 
