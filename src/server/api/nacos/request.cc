@@ -186,7 +186,6 @@ Result<std::vector<ListeningConfig>> parse_listening_configs(std::string_view te
     listened.push_back({.config_id = {.tenant = std::string(tenant),
                                       .group = std::string(fields[1]),
                                       .data_id = std::string(fields[0])},
-                        .has_tenant = !tenant.empty(),
                         .md5 = std::string(fields[2])});
   }
   if (listened.empty()) return invalid_list_error("it is missing or empty");
@@ -195,7 +194,7 @@ Result<std::vector<ListeningConfig>> parse_listening_configs(std::string_view te
 
 std::string encode_changed_config(const ListeningConfig& config) {
   std::string line = percent_encode(config.config_id.data_id) + "%02" + percent_encode(config.config_id.group);
-  if (config.has_tenant) line += "%02" + percent_encode(config.config_id.tenant);
+  if (!config.config_id.tenant.empty()) line += "%02" + percent_encode(config.config_id.tenant);
   return line + "%01";
 }
 

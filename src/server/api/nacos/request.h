@@ -53,8 +53,7 @@ bool is_nacos_path(std::string_view path);
 // One config of a long poll.
 struct ListeningConfig {
   ConfigId config_id;
-  bool has_tenant = false;  // then the response includes the tenant, too
-  std::string md5;          // the client's MD5; "" when it does not have the config
+  std::string md5;  // the client's MD5; "" when it does not have the config
 };
 // Parses Listening-Configs: fields end with byte 2, entries with byte 1.
 Result<std::vector<ListeningConfig>> parse_listening_configs(std::string_view text);
