@@ -13,7 +13,7 @@ namespace cc::api {
 
 // The node settings that affect routes.
 struct ProtocolOptions {
-  bool consul_allow_empty = false;  // consul::Options::allow_empty
+  bool consul_allow_empty = false;  // an empty value may replace another, also without ?empty=true
 };
 
 struct Protocol {

@@ -31,7 +31,7 @@ class ConsulKv : public testing::Test {
   }
 
   native::TestApi api{
-      [](http::Router& router, service::ServiceContext& services) { add_routes(router, services, {}); }};
+      [](http::Router& router, service::ServiceContext& services) { kProtocol.add_routes(router, services, {}); }};
   const std::string token = api.node.make_bearer_token("admin").substr(std::string_view("Bearer ").size());
 };
 

@@ -26,10 +26,10 @@ namespace {
 
 namespace json = boost::json;
 
-using WriteHandler = Task<Result<http::Response>> (*)(service::ServiceContext& services, Options options,
+using WriteHandler = Task<Result<http::Response>> (*)(service::ServiceContext& services, ProtocolOptions options,
                                                       service::RequestContext ctx, http::Request& request);
 
-Task<http::Response> handle_write(service::ServiceContext& services, Options options, WriteHandler handler,
+Task<http::Response> handle_write(service::ServiceContext& services, ProtocolOptions options, WriteHandler handler,
                                   http::Request& request) {
   const std::string authorization = extract_authorization(request);
   const auto current = co_await service::ensure_fresh_state(
@@ -51,7 +51,7 @@ Task<http::Response> handle_write(service::ServiceContext& services, Options opt
   co_return error_response(response.error());
 }
 
-http::Handler make_write_handler(service::ServiceContext& services, Options options, WriteHandler handler) {
+http::Handler make_write_handler(service::ServiceContext& services, ProtocolOptions options, WriteHandler handler) {
   return with_voter_forwarding(
       services,
       [&services, options, handler](http::Request& request) {
@@ -113,9 +113,7 @@ void add_unsupported_routes(http::Router& router, std::initializer_list<const ch
   }
 }
 
-}  // namespace
-
-void add_routes(http::Router& router, service::ServiceContext& services, Options options) {
+void add_routes(http::Router& router, service::ServiceContext& services, const ProtocolOptions& options) {
   using http::Method;
   const auto served_queries = std::make_shared<ServedQueryTracker>();
   for (const char* keys : {"/v1/kv", "/v1/kv/", "/v1/kv/{key...}"}) {
@@ -154,14 +152,13 @@ void add_routes(http::Router& router, service::ServiceContext& services, Options
              with_datacenter_check(services, make_static_handler(services, services_json)));
 }
 
-constexpr Protocol kProtocol{
-    .name = "consul",
-    .add_routes =
-        [](http::Router& router, service::ServiceContext& services, const ProtocolOptions& options) {
-          add_routes(router, services, {.allow_empty_values = options.consul_allow_empty});
-        },
-    .uses_custom_auth = is_kv_path,
-    .extract_credential = [](service::ServiceContext&,
-                             const http::Request& request) { return std::optional(extract_authorization(request)); }};
+}  // namespace
+
+constexpr Protocol kProtocol{.name = "consul",
+                             .add_routes = add_routes,
+                             .uses_custom_auth = is_kv_path,
+                             .extract_credential = [](service::ServiceContext&, const http::Request& request) {
+                               return std::optional(extract_authorization(request));
+                             }};
 
 }  // namespace cc::api::consul

@@ -3,15 +3,9 @@
 // docs/users/consul.md.
 #pragma once
 
-#include "net/http/router.h"
-#include "server/api/consul/options.h"
 #include "server/api/protocol.h"
-#include "server/service/context.h"
 
 namespace cc::api::consul {
-
-// `services` must outlive the router; both belong to one I/O thread.
-void add_routes(http::Router& router, service::ServiceContext& services, Options options);
 
 extern const Protocol kProtocol;
 

@@ -50,8 +50,8 @@ Task<Result<http::Response>> write_single(service::ServiceContext& services, con
   co_return fail(std::move(error));
 }
 
-bool allows_empty(Options options, const http::Request& request) {
-  return options.allow_empty_values || request.query_param("empty") == "true";
+bool allows_empty(ProtocolOptions options, const http::Request& request) {
+  return options.consul_allow_empty || request.query_param("empty") == "true";
 }
 
 // A directory, or a prefix of one: nothing is stored for it, so any caller with write permission below it may create
@@ -97,7 +97,7 @@ void record_transaction_read(service::ServiceContext& services, const service::R
 
 // Plans with the latest data of all nodes, and commits if none of it has changed in the meantime; otherwise plans
 // again.
-Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, Options options,
+Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, ProtocolOptions options,
                                              service::RequestContext ctx, http::Request& request,
                                              const std::vector<TxnOperation>& operations) {
   // Each role that may change configs may also read them.
@@ -161,8 +161,8 @@ void fill_commit_indexes(const service::ServiceContext& services, const service:
 
 }  // namespace
 
-Task<Result<http::Response>> handle_put(service::ServiceContext& services, Options options, service::RequestContext ctx,
-                                        http::Request& request) {
+Task<Result<http::Response>> handle_put(service::ServiceContext& services, ProtocolOptions options,
+                                        service::RequestContext ctx, http::Request& request) {
   const std::string_view key = requested_key(request);
   if (key.empty()) co_return fail(Code::invalid_argument, "Missing key name");
   CO_TRYV(check_exclusive_flags(request, {"cas", "acquire", "release"}));
@@ -188,7 +188,7 @@ Task<Result<http::Response>> handle_put(service::ServiceContext& services, Optio
   co_return co_await write_single(services, ctx, std::move(write));
 }
 
-Task<Result<http::Response>> handle_delete(service::ServiceContext& services, Options options,
+Task<Result<http::Response>> handle_delete(service::ServiceContext& services, ProtocolOptions options,
                                            service::RequestContext ctx, http::Request& request) {
   const std::string_view key = requested_key(request);
   CO_TRYV(check_exclusive_flags(request, {"recurse", "cas"}));
@@ -215,8 +215,8 @@ Task<Result<http::Response>> handle_delete(service::ServiceContext& services, Op
   co_return co_await write_single(services, ctx, std::move(write));
 }
 
-Task<Result<http::Response>> handle_txn(service::ServiceContext& services, Options options, service::RequestContext ctx,
-                                        http::Request& request) {
+Task<Result<http::Response>> handle_txn(service::ServiceContext& services, ProtocolOptions options,
+                                        service::RequestContext ctx, http::Request& request) {
   auto operations = parse_operations(request.body);
   if (!operations) {
     if (operations.error().code == Code::invalid_argument)
