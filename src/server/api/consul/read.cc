@@ -360,7 +360,7 @@ Task<http::Response> handle_get(service::ServiceContext& services, ServedQueryTr
   if (!consistency) return make_ready_task(error_response(consistency.error()));
   if (is_slow_read(services, served_queries, *ctx, request, *blocking) && request.try_defer_to_background())
     return make_ready_task({});
-  if (*consistency == Consistency::consistent)
+  if (consistency->linearizable)
     return catch_up_and_respond(services, served_queries, request, *std::move(ctx), *blocking);
   return respond_or_wait(services, served_queries, request, *std::move(ctx), *blocking);
 }

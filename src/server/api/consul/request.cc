@@ -102,17 +102,17 @@ Result<BlockingQuery> parse_blocking_query(const http::Request& request) {
   return blocking;
 }
 
-Result<Consistency> parse_consistency(const http::Request& request) {
+Result<service::ReadConsistency> parse_consistency(const http::Request& request) {
   const std::string limit = request.query_param("max_stale").value_or("");
   const auto max = limit.empty() ? std::optional(std::chrono::milliseconds(0)) : parse_go_duration(limit);
   if (!max) return fail(Code::invalid_argument, fmt::format("Invalid max_stale value {}", quote_for_message(limit)));
   const bool limited = max->count() != 0, stale = has_parameter(request, "stale");
-  if (!has_parameter(request, "consistent")) return Consistency::local;
+  if (!has_parameter(request, "consistent")) return service::ReadConsistency{};
   if (stale || limited)
     return fail(Code::invalid_argument, "Cannot specify ?stale with ?consistent, conflicting semantics.");
   if (has_parameter(request, "cached"))
     return fail(Code::invalid_argument, "Cannot specify ?cached with ?consistent, conflicting semantics.");
-  return Consistency::consistent;
+  return service::ReadConsistency{.linearizable = true};
 }
 
 Result<> require_default_namespace(std::string_view field, std::string_view name) {

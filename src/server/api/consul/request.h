@@ -42,13 +42,8 @@ struct BlockingQuery {
 };
 Result<BlockingQuery> parse_blocking_query(const http::Request& request);
 // Consul sends every read without ?stale to its leader. Here only reads with ?consistent contact the leader.
-enum class Consistency {
-  local,       // the data of this node
-  consistent,  // everything acknowledged by any node
-};
-// Fails with invalid_argument if ?consistent is combined with ?stale, ?max_stale or ?cached. On its own, ?max_stale
-// selects `local`.
-Result<Consistency> parse_consistency(const http::Request& request);
+// Fails with invalid_argument if it is combined with ?stale, ?max_stale or ?cached.
+Result<service::ReadConsistency> parse_consistency(const http::Request& request);
 
 // Fails with invalid_argument unless `name` is empty or "default". Namespaces and partitions are unsupported, and
 // ignoring them would mix up their keys. `field` is the parameter, header or JSON member that `name` came from.
