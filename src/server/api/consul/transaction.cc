@@ -76,9 +76,8 @@ Result<TxnOperation> parse_operation(const json::value& value) {
 // The published configs, with the changes of the previous operations.
 class Planner {
  public:
-  Planner(const view::ConfigView& view, const service::RequestContext& ctx, std::uint64_t max_bytes,
-          const InstanceIdentity& instance)
-      : view_(view), ctx_(ctx), caller_(*ctx.caller), max_bytes_(max_bytes), instance_(instance) {}
+  Planner(const view::ConfigView& view, const service::RequestContext& ctx, std::uint64_t max_bytes)
+      : view_(view), ctx_(ctx), caller_(*ctx.caller), max_bytes_(max_bytes) {}
 
   Result<> run(const TxnOperation& operation);
   TxnPlan take();
@@ -109,10 +108,8 @@ class Planner {
   const service::RequestContext& ctx_;
   const identity::Caller& caller_;
   const std::uint64_t max_bytes_;
-  const InstanceIdentity& instance_;
   std::size_t tree_config_count_ = 0;  // number of configs that get-tree and delete-tree have covered
   std::map<std::string, Entry, std::less<>> changed_;
-  std::map<std::string, ConfigAddress> addresses_;  // of the changed configs
 };
 
 TxnResult make_result(const ReleasePtr& release, const identity::Caller& caller) {
@@ -129,13 +126,13 @@ TxnResult make_result(const ReleasePtr& release, const identity::Caller& caller)
 
 Planner::Entry Planner::find(const std::string& key) const {
   if (const auto changed = changed_.find(key); changed != changed_.end()) return changed->second;
-  const ReleasePtr release = view_.find(key, instance_);
+  const ReleasePtr release = view_.find(key, ctx_.instance);
   if (!release || release->deleted) return std::nullopt;
   return make_result(release, caller_);
 }
 
 bool Planner::sees_candidate(const std::string& key) const {
-  const ReleasePtr release = changed_.contains(key) ? nullptr : view_.find(key, instance_);
+  const ReleasePtr release = changed_.contains(key) ? nullptr : view_.find(key, ctx_.instance);
   return release && release->is_candidate;
 }
 
@@ -224,10 +221,8 @@ Result<> Planner::get_tree(const TxnOperation& operation) {
        ++it) {
     if (it->second) TRYV(add_result(*it->second, true));
   }
-  const auto key_text = [](const TxnResult& item) {
-    return item.packed_release ? item.packed_release->address() : std::string_view(item.key);
-  };
-  if (plan.results.size() > sorted) std::ranges::sort(plan.results.begin() + first, plan.results.end(), {}, key_text);
+  if (plan.results.size() > sorted)
+    std::ranges::sort(plan.results.begin() + first, plan.results.end(), {}, &TxnResult::address);
   return {};
 }
 
@@ -250,7 +245,7 @@ Result<> Planner::check(const TxnOperation& operation) {
 
 Result<> Planner::set(const TxnOperation& operation) {
   TRYV(require_for_key(Permission::publish, operation.key));
-  TRY(ConfigAddress address, ConfigAddress::parse(operation.key));
+  TRYV(ConfigAddress::parse(operation.key));
   const auto before = find(operation.key);
   if (operation.verb == "cas") {
     track_read(operation.key, false);
@@ -263,14 +258,12 @@ Result<> Planner::set(const TxnOperation& operation) {
                     .flags = operation.flags,
                     .is_written_by_txn = true};
   changed_[operation.key] = updated;
-  addresses_.emplace(operation.key, std::move(address));
   return add_result(std::move(updated), false);
 }
 
 Result<> Planner::remove(const TxnOperation& operation) {
   TRYV(require_for_key(Permission::remove, operation.key));
-  auto address = ConfigAddress::parse(operation.key);
-  if (!address) return {};
+  if (!ConfigAddress::parse(operation.key)) return {};
   const auto before = find(operation.key);
   if (operation.verb == "delete-cas") {
     track_read(operation.key, false);
@@ -278,7 +271,6 @@ Result<> Planner::remove(const TxnOperation& operation) {
       return fail(Code::conflict, fmt::format("failed to delete key \"{}\", index is stale", operation.key));
   }
   changed_[operation.key] = std::nullopt;
-  addresses_.emplace(operation.key, *std::move(address));
   return {};
 }
 
@@ -288,11 +280,8 @@ Result<> Planner::remove_tree(const TxnOperation& operation) {
   for (auto it = changed_.lower_bound(operation.key); it != changed_.end() && it->first.starts_with(operation.key);
        ++it)
     it->second = std::nullopt;
-  for (const view::PackedReleasePtr& release : releases) {
-    const std::string text(release->address());
-    changed_[text] = std::nullopt;
-    addresses_.emplace(text, ConfigAddress::from_parts(split_config_address(text)));
-  }
+  for (const view::PackedReleasePtr& release : releases)
+    changed_[std::string(release->address())] = std::nullopt;
   return {};
 }
 
@@ -317,7 +306,7 @@ Result<> Planner::run(const TxnOperation& operation) {
 TxnPlan Planner::take() {
   for (auto& [text, entry] : changed_) {
     service::WriteOperation& write = plan.writes.emplace_back();
-    write.address = std::move(addresses_.at(text));
+    write.address = ConfigAddress::from_parts(split_config_address(text));
     write.is_deletion = !entry;
     if (!entry) continue;
     if (entry->value) write.content = *entry->value;
@@ -347,9 +336,8 @@ Result<std::vector<TxnOperation>> parse_operations(std::string_view body) {
 }
 
 TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view::ConfigView& view,
-                         const service::RequestContext& ctx, std::uint64_t max_value_bytes,
-                         const InstanceIdentity& instance) {
-  Planner planner(view, ctx, max_value_bytes, instance);
+                         const service::RequestContext& ctx, std::uint64_t max_value_bytes) {
+  Planner planner(view, ctx, max_value_bytes);
   for (std::size_t i = 0; i < operations.size(); ++i) {
     if (auto done = planner.run(operations[i]); !done)
       planner.plan.failures.push_back({.operation_index = i, .message = std::move(done).error().message});
@@ -386,8 +374,7 @@ service::ResponseCacheKey txn_response_cache_key(const std::vector<TxnOperation>
   key.add_version(view.load_generation());
   for (const TxnResult& result : plan.results) {
     if (result.is_candidate) key.add_parameter(result.etag);
-    key.add_version(result.packed_release ? result.packed_release->address() : std::string_view(result.key))
-        .add_version(result.modify_index);
+    key.add_version(result.address()).add_version(result.modify_index);
     key.add_version(result.etag).add_version(result.value ? "value" : "");
   }
   return key;

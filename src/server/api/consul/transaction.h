@@ -38,6 +38,8 @@ struct TxnResult {
   std::string etag{};              // of the release, unless it is `packed_release`
   // Instead of the key and the value: get-tree leaves unpacking to render_results_json().
   view::PackedReleasePtr packed_release{};
+
+  std::string_view address() const { return packed_release ? packed_release->address() : std::string_view(key); }
 };
 
 struct TxnPlan {
@@ -58,13 +60,12 @@ struct TxnPlan {
   std::uint64_t value_bytes = 0;                // of the values in the results
 };
 
-// Each operation sees the configs that `instance` gets, with the results of the previous operations. An operation that
-// the caller may not do fails before it looks at a config. The values read have at most `max_value_bytes` in total.
+// Each operation sees the configs that ctx.instance gets, with the results of the previous operations. An operation
+// that the caller may not do fails before it looks at a config. The values read have at most `max_value_bytes` in all.
 // After the trees of a transaction have covered kMaxTreeKeysPerTxn configs, another get-tree or delete-tree fails.
 inline constexpr std::size_t kMaxTreeKeysPerTxn = 10'000;
 TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view::ConfigView& view,
-                         const service::RequestContext& ctx, std::uint64_t max_value_bytes,
-                         const InstanceIdentity& instance = view::kBaselineInstance);
+                         const service::RequestContext& ctx, std::uint64_t max_value_bytes);
 
 // Renders {"Results":[{"KV":…}],"Errors":null}. May be called on any thread.
 std::string render_results_json(const std::vector<TxnResult>& results);

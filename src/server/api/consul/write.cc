@@ -89,7 +89,7 @@ void record_transaction_read(service::ServiceContext& services, const service::R
   for (const TxnResult& result : plan.results) {
     if ((result.value || result.packed_release) && (result.is_candidate || !is_large) &&
         keys.size() < service::kMaxTrackedConfigsPerPrefix)
-      keys.emplace_back(result.packed_release ? result.packed_release->address() : std::string_view(result.key));
+      keys.emplace_back(result.address());
   }
   service::record_instance_reads(services, make_requester(request, *ctx.caller, kProtocol.name, ctx.instance), keys,
                                  true);
@@ -111,9 +111,7 @@ Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, 
     // If nothing has changed, the conflict was no race, and would only recur.
     if (conflict && services.view.revision() == planned_revision) co_return fail(*std::move(conflict));
     planned_revision = services.view.revision();
-    TxnOutcome outcome{
-        .plan = plan_transaction(operations, services.view, ctx, services.limits.max_transfer_bytes, ctx.instance),
-        .change = std::nullopt};
+    TxnOutcome outcome{.plan = plan_transaction(operations, services.view, ctx, services.limits.max_transfer_bytes)};
     audit_plan(services, ctx, outcome.plan);
     if (!outcome.plan.failures.empty()) co_return outcome;
     // In Base64; reserved before the commit.
