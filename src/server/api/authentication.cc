@@ -93,13 +93,13 @@ bool requests_encrypted_values(const http::Request& request) {
 }
 
 void record_request_read(service::ServiceContext& services, const http::Request& request,
-                         const service::Requester& requester, const Release& release, ConditionalReadMode kind) {
+                         const service::Requester& requester, const Release& release) {
   // A HEAD request receives no content, and a tool that requests encrypted values is only editing it.
   if (request.method == http::Method::head || (requester.is_possibly_admin_tool && requests_encrypted_values(request)))
     return;
-  service::record_instance_read(
-      services, requester, release,
-      kind == ConditionalReadMode::infer_from_header && request.header("If-None-Match").empty());
+  // A conditional read implies that the instance already had some content.
+  const bool is_conditional = request.is_long_polling() || !request.header("If-None-Match").empty();
+  service::record_instance_read(services, requester, release, !is_conditional);
 }
 
 }  // namespace
@@ -216,21 +216,21 @@ service::Requester make_requester(const http::Request& request, const identity::
 
 void record_instance_read(service::ServiceContext& services, const http::Request& request,
                           const service::RequestContext& ctx, const Release& release, std::string_view protocol,
-                          ConditionalReadMode kind, const service::RequestedScopeNames& names) {
+                          const service::RequestedScopeNames& names) {
   if (!service::should_record_instance_read(services, service::get_requester_id(ctx),
                                             service::hash_instance(ctx.instance), release.address_text,
                                             release.revision, services.clock.wall_time()))
     return;
   service::Requester requester = make_requester(request, *ctx.caller, protocol, ctx.instance);
   if (names != service::RequestedScopeNames{}) requester.requested_names = names;
-  record_request_read(services, request, requester, release, kind);
+  record_request_read(services, request, requester, release);
 }
 
 void record_instance_read(service::ServiceContext& services, const http::Request& request,
                           const service::RequestContext& ctx, const service::ResolvedPropertySources& sources,
                           std::string_view protocol, const service::RequestedScopeNames& names) {
   for (const ReleasePtr& release : sources.releases)
-    record_instance_read(services, request, ctx, *release, protocol, ConditionalReadMode::infer_from_header, names);
+    record_instance_read(services, request, ctx, *release, protocol, names);
 }
 
 ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request& request,
@@ -270,7 +270,7 @@ ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request&
                                            release->revision, now)) {
     record_request_read(services, request,
                         make_requester(request, **caller, protocol, identify_native_instance(request, **caller)),
-                        *release, ConditionalReadMode::infer_from_header);
+                        *release);
   }
   return release;
 }

@@ -72,15 +72,9 @@ std::string requested_datacenter(const http::Request& request);
 service::Requester make_requester(const http::Request& request, const identity::Caller& caller,
                                   std::string_view protocol, InstanceIdentity instance);
 
-// Whether a read is conditional, which implies that the instance already had some content.
-enum class ConditionalReadMode : unsigned char {
-  infer_from_header,  // it is conditional if it has If-None-Match
-  conditional,
-};
 // Records that the instance in `ctx` has read `release`. Very cheap if the same read was recorded recently.
 void record_instance_read(service::ServiceContext& services, const http::Request& request,
                           const service::RequestContext& ctx, const Release& release, std::string_view protocol,
-                          ConditionalReadMode kind = ConditionalReadMode::infer_from_header,
                           const service::RequestedScopeNames& names = {});
 // Records a read of every config in a merged response.
 void record_instance_read(service::ServiceContext& services, const http::Request& request,

@@ -84,9 +84,7 @@ Task<http::Response> respond_single(service::ServiceContext& services, const ser
   auto revealed = service::reveal_release(services, ctx, std::move(release), service::Recipient::program);
   if (!revealed) return make_ready_task(error_response(revealed.error()));
   services.read_counts->add((*revealed)->address.environment);
-  record_instance_read(
-      services, request, ctx, **revealed, kProtocol.name,
-      request.is_long_polling() ? ConditionalReadMode::conditional : ConditionalReadMode::infer_from_header);
+  record_instance_read(services, request, ctx, **revealed, kProtocol.name);
   return value_response(services, request, read_options, *std::move(revealed));
 }
 

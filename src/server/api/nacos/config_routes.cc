@@ -38,8 +38,7 @@ Task<Result<http::Response>> get_config(HttpExchange& exchange) {
   ctx.instance = identify_http_instance(request, *ctx.caller);
   CO_TRY(ReleasePtr release, read_nacos_config(services, ctx, address));
   if (release)
-    record_instance_read(services, request, ctx, *release, kProtocol.name, ConditionalReadMode::infer_from_header,
-                         parameters.config_id().to_requested_names());
+    record_instance_read(services, request, ctx, *release, kProtocol.name, parameters.config_id().to_requested_names());
   http::Response response;
   if (release && version != ApiVersion::v1 && is_worth_caching(request, release->content.size())) {
     CachedBodySpec body{

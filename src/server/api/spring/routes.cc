@@ -254,7 +254,7 @@ Task<Result<http::Response>> read_file(service::ServiceContext& services, http::
   }
   CO_TRY(release, service::reveal_release(services, ctx, std::move(release), service::Recipient::program));
   services.read_counts->add(query.environment);
-  record_instance_read(services, request, ctx, *release, kProtocol.name, ConditionalReadMode::infer_from_header, names);
+  record_instance_read(services, request, ctx, *release, kProtocol.name, names);
   const std::string& content = service::reveal_content(ctx, *release);
   if (!resolve || request.header("Accept").starts_with("application/octet-stream") || !content.contains("${"))
     co_return raw_content_response(release);
