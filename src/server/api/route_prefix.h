@@ -10,33 +10,25 @@
 
 namespace cc::api {
 
-class RoutePrefix {
- public:
-  // `pattern` captures the environment, as in "/apollo/{env}".
-  static RoutePrefix from_pattern(std::string pattern) { return {std::move(pattern), {}}; }
-  static RoutePrefix for_environment(std::string environment) { return {{}, std::move(environment)}; }
+struct RoutePrefix {
+  // Set one of them. `pattern` captures the environment, as in "/apollo/{env}".
+  std::string pattern, environment;
 
   // Registers a route whose first path parameter is the environment. For GET, the handler's cost must be bounded.
   void add_route(http::Router& router, std::string_view path, http::Handler handler,
                  http::Method method = http::Method::get) const {
     const auto cost = method == http::Method::get ? http::HandlerCost::bounded : http::HandlerCost::unbounded;
-    if (!environment_.empty()) {
-      handler = [environment = environment_, handler = std::move(handler)](http::Request& request) {
+    if (!environment.empty()) {
+      handler = [environment = environment, handler = std::move(handler)](http::Request& request) {
         request.path_params.insert(request.path_params.begin(), environment);
         return handler(request);
       };
     }
     // If the configured address ends with '/', the path begins with two slashes; the original servers of these
     // protocols accept this.
-    router.add(method, pattern_ + "/" + std::string(path), handler, cost);
-    router.add(method, pattern_ + std::string(path), std::move(handler), cost);
+    router.add(method, pattern + "/" + std::string(path), handler, cost);
+    router.add(method, pattern + std::string(path), std::move(handler), cost);
   }
-
- private:
-  RoutePrefix(std::string pattern, std::string environment)
-      : pattern_(std::move(pattern)), environment_(std::move(environment)) {}
-
-  std::string pattern_, environment_;
 };
 
 }  // namespace cc::api

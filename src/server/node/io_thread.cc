@@ -205,14 +205,12 @@ Result<> IoThread::create_api_servers(std::optional<std::uint16_t> port) {
   const auto& protocols = dependencies_.settings.protocols;
   if (protocols.apollo_port != 0) {
     ProtocolListener& listener = protocol_listeners_.emplace_back();
-    api::apollo::add_routes(listener.router, services_,
-                            api::RoutePrefix::for_environment(protocols.apollo_environment));
+    api::apollo::add_routes(listener.router, services_, {.environment = protocols.apollo_environment});
     TRY(listener.server, create_api_server(protocols.apollo_port, "protocols.apollo_port", should_listen));
   }
   if (protocols.spring_port != 0) {
     ProtocolListener& listener = protocol_listeners_.emplace_back();
-    api::spring::add_routes(listener.router, services_,
-                            api::RoutePrefix::for_environment(protocols.spring_environment));
+    api::spring::add_routes(listener.router, services_, {.environment = protocols.spring_environment});
     TRY(listener.server, create_api_server(protocols.spring_port, "protocols.spring_port", should_listen));
   }
   return {};

@@ -26,7 +26,7 @@ void add_notification_routes(http::Router& router, service::ServiceContext& serv
 
 // Registers all of the above. `services` must outlive the router, and both belong to one I/O thread.
 void add_routes(http::Router& router, service::ServiceContext& services,
-                const RoutePrefix& prefix = RoutePrefix::from_pattern("/apollo/{env}"));
+                const RoutePrefix& prefix = {.pattern = "/apollo/{env}"});
 
 extern const Protocol kProtocol;
 

@@ -18,7 +18,7 @@ namespace cc::api::spring {
 
 // `services` must outlive the router; both belong to one I/O thread.
 void add_routes(http::Router& router, service::ServiceContext& services,
-                const RoutePrefix& prefix = RoutePrefix::from_pattern("/spring/{env}"));
+                const RoutePrefix& prefix = {.pattern = "/spring/{env}"});
 
 extern const Protocol kProtocol;
 
