@@ -1,13 +1,13 @@
 #include "contract/openapi.h"
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <set>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/text/lower_case.h"
 #include "base/text/text.h"
 #include "embedded/openapi_common.h"
 
@@ -149,13 +149,12 @@ json::object build_openapi_document(std::span<const OperationInfo* const> operat
   json::object paths;
   json::object named_schemas = document.at("components").at("schemas").as_object();
   for (const OperationInfo* const operation : operations) {
-    std::string path(operation->path), method(to_string(operation->method));
+    std::string path(operation->path);
     // OpenAPI has no syntax for a parameter of several segments.
     if (const auto dots = path.find("...}"); dots != std::string::npos) path.erase(dots, 3);
-    std::ranges::transform(method, method.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
     json::value& item = paths[path];
     if (!item.is_object()) item.emplace_object();
-    item.get_object()[method] = build_operation(*operation, named_schemas);
+    item.get_object()[to_ascii_lower(to_string(operation->method))] = build_operation(*operation, named_schemas);
     item = sort_by_key(item.get_object());
   }
   document["paths"] = sort_by_key(paths);

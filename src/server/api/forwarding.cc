@@ -151,10 +151,7 @@ Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& 
   CO_TRY(const http::Response response, co_await forward_to_voter(services, request));
   boost::json::object body = cc::parse_json_object_or_empty(response.body());
   if (response.status != 200) co_return fail(error_from_json(body["error"]).value_or(errors::VoterDidNotRespond{}));
-  contract::LoginResponse login;
-  CO_TRYV(contract::decode_members(contract::get_descriptor<contract::LoginResponse>(), body, &login,
-                                   contract::DecodeMode::lenient));
-  co_return login;
+  co_return contract::from_json<contract::LoginResponse>(body, contract::DecodeMode::lenient);
 }
 
 Task<std::string> handle_forwarded_request(service::ServiceContext& services, const ForwardedRequestOptions& options,

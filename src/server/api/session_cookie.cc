@@ -59,8 +59,7 @@ Result<Authorization> extract_authorization(service::ServiceContext& services, c
   const std::string_view token = find_cookie(cookies, session_cookie_name(services));
   if (token.empty()) return Authorization::from_header({});
 
-  const bool reads = request.method == http::Method::get || request.method == http::Method::head;
-  if (!reads && request.header(kConsoleHeader) != kConsole) {
+  if (!is_read_request(request) && request.header(kConsoleHeader) != kConsole) {
     auto rejection = fail(errors::ConsoleHeaderRequired{.header = kConsoleHeader, .value = kConsole});
     audit_auth_failure(services, request, rejection.error());
     return rejection;

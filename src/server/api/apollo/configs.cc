@@ -105,10 +105,6 @@ NamespaceReleases find_deletions(const service::ServiceContext& services, const 
 
 // --- building a response ---
 
-std::string quote_json(std::string_view text) {
-  return boost::json::serialize(boost::json::string_view(text));
-}
-
 // All that a body is made from.
 struct BodyInputs {
   ResponseForm form;
@@ -145,8 +141,8 @@ Task<Result<std::vector<service::FlatConfigPtr>>> load_parsed_configs(service::S
 }
 
 std::string format_namespace_members(const BodyInputs& inputs) {
-  return fmt::format(R"("appId":{},"cluster":{},"namespaceName":{})", quote_json(inputs.application),
-                     quote_json(inputs.cluster), quote_json(inputs.name));
+  return fmt::format(R"("appId":{},"cluster":{},"namespaceName":{})", boost::json::serialize(inputs.application),
+                     boost::json::serialize(inputs.cluster), boost::json::serialize(inputs.name));
 }
 
 std::string render_body(const service::RequestContext& ctx, const BodyInputs& inputs,

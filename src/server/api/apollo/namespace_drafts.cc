@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/text/lower_case.h"
 #include "base/text/text.h"
 #include "model/quote.h"
 #include "server/api/apollo/authentication.h"
@@ -26,8 +27,7 @@ namespace {
 
 // In order of preference.
 std::vector<std::string> environment_candidates(const std::string& name) {
-  std::string lowercase = name;
-  std::ranges::transform(lowercase, lowercase.begin(), to_ascii_lower);
+  const std::string lowercase = to_ascii_lower(name);
   std::vector<std::string> names{name, lowercase};
   if (lowercase == "pro") names.emplace_back("prod");
   return names;

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/text/lower_case.h"
 #include "base/text/text.h"
 #include "server/api/apollo/namespace_drafts.h"
 #include "server/api/authentication.h"
@@ -138,10 +139,9 @@ OpenApiResult release_json(const OpenApiRequest& request, ReleasePtr release) {
 }
 
 json::object namespace_json(const NamespaceAddress& address) {
-  std::string format = address.name.is_text ? address.name.name.substr(address.name.name.rfind('.') + 1) : "properties";
-  std::ranges::transform(format, format.begin(), to_ascii_lower);
+  const std::string& name = address.name.name;
   json::object out = address_json(address);
-  out["format"] = format;
+  out["format"] = address.name.is_text ? to_ascii_lower(name.substr(name.rfind('.') + 1)) : "properties";
   out["isPublic"] = address.is_public;
   return out;
 }

@@ -6,26 +6,21 @@
 
 #include <boost/json.hpp>
 
+#include "base/text/lower_case.h"
 #include "base/text/text.h"
 #include "server/api/native/errors.h"
 
 namespace cc::api::native {
 namespace {
 
-std::string trim_and_lowercase(std::string_view text) {
-  std::string out(trim(text));
-  std::ranges::transform(out, out.begin(), to_ascii_lower);
-  return out;
-}
-
 std::string request_media_type(const http::Request& request) {
   const std::string_view type = request.header("Content-Type");
-  return trim_and_lowercase(type.substr(0, type.find(';')));
+  return to_ascii_lower(trim(type.substr(0, type.find(';'))));
 }
 
 // "" if there is none.
 std::string request_charset(const http::Request& request) {
-  const std::string type = trim_and_lowercase(request.header("Content-Type"));
+  const std::string type = to_ascii_lower(trim(request.header("Content-Type")));
   constexpr std::string_view kCharset = "charset=";
   const std::size_t at = type.find(kCharset);
   if (at == std::string::npos) return {};
@@ -42,7 +37,7 @@ bool is_form(std::string_view body) {
 }
 
 Result<> check_coding(const http::Request& request) {
-  const std::string coding = trim_and_lowercase(request.header("Content-Encoding"));
+  const std::string coding = to_ascii_lower(trim(request.header("Content-Encoding")));
   if (coding.empty() || coding == "identity") return {};
   return fail(errors::BodyIsCompressed{.coding = coding});
 }

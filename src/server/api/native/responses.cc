@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <span>
 #include <utility>
 #include <vector>
@@ -23,18 +22,6 @@
 
 namespace cc::api::native {
 namespace {
-
-// Decimal digits without an allocation.
-class Digits {
- public:
-  explicit Digits(std::uint64_t number)
-      : end_(std::to_chars(digits_.data(), digits_.data() + digits_.size(), number).ptr) {}
-  operator std::string_view() const { return {digits_.data(), static_cast<std::size_t>(end_ - digits_.data())}; }
-
- private:
-  std::array<char, 20> digits_;
-  char* end_;
-};
 
 // The headers that are equal for all configs of a format, as bytes, because reads are frequent.
 std::string_view format_header_lines(ConfigFormat format) {
@@ -88,12 +75,12 @@ http::Response content_response(const http::Request& request, ReleasePtr release
   const bool not_modified = !none_match.empty() && http::matches_if_none_match(none_match, opaque);
   http::Response response(not_modified ? 304 : 200);
   response.add_header("ETag", release->etag)
-      .add_header("X-Config-Revision", Digits(release->revision))
-      .add_header("X-Config-Release", Digits(release->number));
+      .add_header("X-Config-Revision", fmt::format_int(release->revision).c_str())
+      .add_header("X-Config-Release", fmt::format_int(release->number).c_str());
   if (not_modified) return response;
   response.add_header_lines(format_header_lines(release->format));
   if (release->is_secret || release->is_revealed) response.add_header("X-Config-Secret", "true");
-  if (release->is_candidate) response.add_header("X-Config-Change", Digits(release->change_number));
+  if (release->is_candidate) response.add_header("X-Config-Change", fmt::format_int(release->change_number).c_str());
   if (service::is_content_masked(*release)) {
     response.add_header("X-Config-Masked", "true");
   } else {
@@ -109,8 +96,10 @@ http::Response config_not_found_response(const http::Request& request, std::stri
     return http::Response::error(errors::ConfigNotFound{.key = address}, request.request_id);
   http::Response response = http::Response::error(
       errors::ConfigWasDeleted{.key = address, .revision = tombstone->revision}, request.request_id);
-  response.add_header("X-Config-Revision", Digits(tombstone->revision)).add_header("X-Config-Deleted", "true");
-  if (tombstone->is_candidate) response.add_header("X-Config-Change", Digits(tombstone->change_number));
+  response.add_header("X-Config-Revision", fmt::format_int(tombstone->revision).c_str())
+      .add_header("X-Config-Deleted", "true");
+  if (tombstone->is_candidate)
+    response.add_header("X-Config-Change", fmt::format_int(tombstone->change_number).c_str());
   if (tombstone->is_secret) response.add_header("X-Config-Secret", "true");
   return response;
 }

@@ -87,13 +87,12 @@ bool is_conditional(const PropertySource& source) {
 
 // Numbers keep their digits, also those that no type of the JSON library can hold.
 void append_source(std::string& list, std::string_view name, std::span<const PropertySource> documents) {
-  const auto text = [](std::string_view raw) { return json::serialize(json::string_view(raw)); };
-  list += fmt::format(R"({}{{"name":{},"source":{{)", list.empty() ? "" : ",", text(name));
+  list += fmt::format(R"({}{{"name":{},"source":{{)", list.empty() ? "" : ",", json::serialize(name));
   bool first = true;
   for (const auto& [key, value, type] : service::merge_property_sources(documents, Spelling::spring)) {
     if (!std::exchange(first, false)) list += ',';
-    list.append(text(key)).append(":");
-    list += type == FlatValueType::number || type == FlatValueType::boolean ? value : text(value);
+    list.append(json::serialize(key)).append(":");
+    list += type == FlatValueType::number || type == FlatValueType::boolean ? value : json::serialize(value);
   }
   list += "}}";
 }

@@ -8,11 +8,13 @@
 #include "net/curl/client.h"
 #include "server/api/sso/errors.h"
 #include "server/identity/id_token.h"
+#include "server/identity/public_key.h"
 
 namespace cc::api::sso {
 namespace {
 
 namespace json = boost::json;
+using identity::get_string_member;
 using namespace std::chrono_literals;
 
 constexpr auto kMetadataTtl = 1h;               // how long the provider's metadata is cached
@@ -20,11 +22,6 @@ constexpr auto kMinJwksRefreshInterval = 1min;  // minimum interval between requ
 constexpr auto kTimeout = 10s;
 constexpr auto kFailureBackoff = 5s;  // after a failure, other logins fail immediately for this time
 constexpr std::size_t kMaxBody = 1u << 20;
-
-std::string get_string(const json::object& object, std::string_view member) {
-  const json::value* const value = object.if_contains(member);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
-}
 
 Result<std::string> fetch(const OidcOptions& options, const std::string& url, curl::Request request) {
   request.url = url;
@@ -72,13 +69,13 @@ Result<OidcClient::ProviderMetadata> OidcClient::get_metadata() {
   const auto response = fetch_json(options_, issuer + "/.well-known/openid-configuration", {});
   if (!response) return mark_unavailable(response.error());
   const json::object& found = *response;
-  if (get_string(found, "issuer") != options_.issuer) {
-    return fail(errors::ProviderHasOtherIssuer{.issuer = escape_unprintable(get_string(found, "issuer"), 200)});
+  if (get_string_member(found, "issuer") != options_.issuer) {
+    return fail(errors::ProviderHasOtherIssuer{.issuer = escape_unprintable(get_string_member(found, "issuer"), 200)});
   }
-  metadata_ = {.authorization_endpoint = get_string(found, "authorization_endpoint"),
-               .token_endpoint = get_string(found, "token_endpoint"),
-               .userinfo_endpoint = get_string(found, "userinfo_endpoint"),
-               .jwks_uri = get_string(found, "jwks_uri"),
+  metadata_ = {.authorization_endpoint = std::string(get_string_member(found, "authorization_endpoint")),
+               .token_endpoint = std::string(get_string_member(found, "token_endpoint")),
+               .userinfo_endpoint = std::string(get_string_member(found, "userinfo_endpoint")),
+               .jwks_uri = std::string(get_string_member(found, "jwks_uri")),
                .requires_secret_in_body = requires_secret_in_body(found)};
   metadata_expires_at_ = now + kMetadataTtl;
   return metadata_;
@@ -142,14 +139,15 @@ Result<json::object> OidcClient::exchange_code(const CodeExchangeRequest& exchan
     return mark_unavailable(response.error());
   }
   TRY(const json::object tokens, response);
-  TRY(json::object claims, verify_id_token(get_string(tokens, "id_token"), exchange.nonce));
+  TRY(json::object claims, verify_id_token(get_string_member(tokens, "id_token"), exchange.nonce));
 
   // Many providers return groups only from this endpoint.
-  const std::string access = get_string(tokens, "access_token");
+  const std::string access(get_string_member(tokens, "access_token"));
   if (metadata.userinfo_endpoint.empty() || access.empty()) return claims;
   TRY(const json::object user_info,
       fetch_json(options_, metadata.userinfo_endpoint, {.headers = {{"Authorization", "Bearer " + access}}}));
-  if (get_string(user_info, "sub") != get_string(claims, "sub")) return fail(errors::UserInfoOfOtherUser{});
+  if (get_string_member(user_info, "sub") != get_string_member(claims, "sub"))
+    return fail(errors::UserInfoOfOtherUser{});
   for (const auto& [name, value] : user_info) {
     // These describe one login, and UserInfo describes the account.
     if (name != "acr" && name != "amr" && !claims.contains(name)) claims.emplace(name, value);
