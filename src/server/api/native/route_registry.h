@@ -59,8 +59,9 @@ class RouteRegistry {
   RouteRegistry(http::Router& router, service::ServiceContext& services) : router_(router), services_(services) {}
 
   // Serves `operation` by calling handler(services, ctx, request), optionally with the http::Request as a fourth
-  // argument. The arguments stay valid until the handler finishes. It returns a Result, or a Task of one, that holds
-  // the operation's response, a Reply or PutResult of it, or a complete http::Response.
+  // argument. Otherwise an Empty request is left out. The arguments stay valid until the handler finishes. It returns a
+  // Result, or a Task of one, that holds the operation's response, a Reply or PutResult of it, or a complete
+  // http::Response.
   template <class Request, class Response, class Handler>
   void add_route(const contract::Operation<Request, Response>& operation, Handler handler, RouteOptions options = {}) {
     register_handler(operation, options,
@@ -94,6 +95,8 @@ class RouteRegistry {
       if constexpr (std::invocable<Handler, service::ServiceContext&, service::RequestContext&, Request,
                                    http::Request&>) {
         return handler(services, ctx, std::move(request), http_request);
+      } else if constexpr (std::same_as<Request, contract::Empty>) {
+        return handler(services, ctx);
       } else {
         return handler(services, ctx, std::move(request));
       }

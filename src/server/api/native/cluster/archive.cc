@@ -33,10 +33,7 @@ Task<Result<contract::Empty>> start_rebuild(service::ServiceContext& services, c
 }  // namespace
 
 void add_archive_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kReadArchiveStatus,
-                   [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
-                     return service::read_archive_status(services, ctx);
-                   });
+  routes.add_route(contract::kReadArchiveStatus, service::read_archive_status);
   routes.add_route(contract::kVerifyArchive, verify_archive_part);
   routes.add_route(contract::kRebuildArchive, start_rebuild);
 }

@@ -10,7 +10,7 @@ namespace cc::api::native {
 namespace {
 
 Task<Result<contract::ListBackupsResponse>> list_backups(service::ServiceContext& services,
-                                                         const service::RequestContext& ctx, contract::Empty) {
+                                                         const service::RequestContext& ctx) {
   CO_TRYV(service::authorize(services, ctx, Permission::operate, AuditAction::backup_list, "backups"));
   if (services.backups == nullptr) co_return fail(errors::BackupListMissing{});
   // An object store can be as slow as a database.

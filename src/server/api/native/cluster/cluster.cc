@@ -46,7 +46,7 @@ auto transfer_leadership(service::ServiceContext& services, const service::Reque
       {.kind = MembershipChangeKind::transfer_leadership, .node_id = transfer.target.value_or(NodeId())});
 }
 
-Result<http::Response> liveness(service::ServiceContext&, const service::RequestContext&, contract::Empty) {
+Result<http::Response> liveness(service::ServiceContext&, const service::RequestContext&) {
   return http::Response::text(200, "ok\n");
 }
 
@@ -57,8 +57,7 @@ Result<http::Response> readiness(service::ServiceContext& services, const servic
   return http::Response::text(503, *reason + "\n").add_header("Retry-After", "1");
 }
 
-Result<Reply<contract::HealthReport>> health_report(service::ServiceContext& services, const service::RequestContext&,
-                                                    contract::Empty) {
+Result<Reply<contract::HealthReport>> health_report(service::ServiceContext& services, const service::RequestContext&) {
   service::NodeHealth health = service::check_health(services);
   const char* const status = !health.serves_reads ? "failing" : health.degraded ? "degraded" : "ok";
   return Reply<contract::HealthReport>{

@@ -5,10 +5,7 @@
 namespace cc::api::native {
 
 void add_edge_copy_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kReadEdgeCopyStatus,
-                   [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
-                     return service::read_edge_copy_status(services, ctx);
-                   });
+  routes.add_route(contract::kReadEdgeCopyStatus, service::read_edge_copy_status);
 }
 
 }  // namespace cc::api::native

@@ -6,14 +6,8 @@
 namespace cc::api::native {
 
 void add_encryption_routes(RouteRegistry& routes) {
-  routes.add_route(contract::kReadEncryptionStatus,
-                   [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
-                     return service::read_encryption_status(services, ctx);
-                   });
-  routes.add_route(contract::kRotateEncryptionKey,
-                   [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
-                     return service::rotate_encryption_key(services, ctx);
-                   });
+  routes.add_route(contract::kReadEncryptionStatus, service::read_encryption_status);
+  routes.add_route(contract::kRotateEncryptionKey, service::rotate_encryption_key);
 }
 
 }  // namespace cc::api::native

@@ -10,7 +10,7 @@ namespace cc::api::native {
 namespace {
 
 Result<contract::ListNameMappingsResponse> list_mappings(service::ServiceContext& services,
-                                                         const service::RequestContext& ctx, contract::Empty) {
+                                                         const service::RequestContext& ctx) {
   TRY(const std::vector<NameMappingEntry> mappings, service::list_mappings(services, ctx));
   contract::ListNameMappingsResponse response;
   for (const NameMappingEntry& mapping : mappings)

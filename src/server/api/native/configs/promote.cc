@@ -25,10 +25,7 @@ void add_promote_routes(RouteRegistry& routes) {
   routes.add_route(
       contract::kPromoteConfigs, promote,
       {.json_limits = {.max_bytes = routes.services().limits.max_transfer_bytes, .max_values = kMaxPromotedValues}});
-  routes.add_route(contract::kReadEnvironmentKeyPatterns,
-                   [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
-                     return service::read_environment_key_patterns(services, ctx);
-                   });
+  routes.add_route(contract::kReadEnvironmentKeyPatterns, service::read_environment_key_patterns);
   routes.add_route(contract::kPutEnvironmentKeyPatterns, service::put_environment_key_patterns);
 }
 

@@ -31,7 +31,7 @@ Result<contract::ClusterIdentityProofResponse> prove(ServiceContext& services, c
   return contract::ClusterIdentityProofResponse{std::move(proof)};
 }
 
-Task<Result<contract::Empty>> log_out(ServiceContext& services, const RequestContext& ctx, contract::Empty) {
+Task<Result<contract::Empty>> log_out(ServiceContext& services, const RequestContext& ctx) {
   CO_TRYV(co_await service::log_out(services, ctx));
   co_return contract::Empty{};
 }
@@ -47,7 +47,7 @@ std::string_view caller_kind_name(identity::Caller::Kind kind) {
   }
 }
 
-Result<contract::WhoAmIResponse> who_am_i(ServiceContext& services, const RequestContext& ctx, contract::Empty) {
+Result<contract::WhoAmIResponse> who_am_i(ServiceContext& services, const RequestContext& ctx) {
   TRYV(service::require_login(services, ctx, AuditAction::whoami));
   const identity::Caller& caller = *ctx.caller;
   return contract::WhoAmIResponse{.name = caller.name,

@@ -108,7 +108,7 @@ constexpr std::array<RoleDescription, 9> kRoles{
      {Role::secrets, "Together with a role that reads: sees secret configs and encrypted values"},
      {Role::keys, "Together with another role: creates access keys with at most these permissions, and revokes them"}}};
 
-Result<contract::ListRolesResponse> list_roles(ServiceContext& services, const RequestContext& ctx, contract::Empty) {
+Result<contract::ListRolesResponse> list_roles(ServiceContext& services, const RequestContext& ctx) {
   TRYV(service::require_login(services, ctx, AuditAction::role_list));
   contract::ListRolesResponse roles;
   for (const auto& [role, description] : kRoles) {
