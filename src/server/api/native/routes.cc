@@ -21,7 +21,6 @@ void add_all_routes(http::Router& router, service::ServiceContext& services) {
   add_config_routes(routes);
   add_transaction_routes(routes);
   add_config_check_routes(routes);
-  add_compare_routes(routes);
   add_promote_routes(routes);
   add_name_mapping_routes(routes);
   add_merged_config_routes(routes);
@@ -43,8 +42,6 @@ void add_all_routes(http::Router& router, service::ServiceContext& services) {
   add_scope_routes(routes);
   add_audit_routes(routes);
   add_archive_routes(routes);
-  add_edge_copy_routes(routes);
-  add_encryption_routes(routes);
   add_metrics_routes(routes);
   add_backup_routes(routes);
   add_subscription_routes(routes);

@@ -8,7 +8,6 @@ namespace cc::api::native {
 void add_config_routes(RouteRegistry& routes);
 void add_transaction_routes(RouteRegistry& routes);
 void add_config_check_routes(RouteRegistry& routes);
-void add_compare_routes(RouteRegistry& routes);
 void add_promote_routes(RouteRegistry& routes);
 void add_name_mapping_routes(RouteRegistry& routes);
 void add_merged_config_routes(RouteRegistry& routes);
@@ -30,8 +29,6 @@ void add_access_key_routes(RouteRegistry& routes);
 void add_scope_routes(RouteRegistry& routes);
 void add_audit_routes(RouteRegistry& routes);
 void add_archive_routes(RouteRegistry& routes);
-void add_edge_copy_routes(RouteRegistry& routes);
-void add_encryption_routes(RouteRegistry& routes);
 void add_metrics_routes(RouteRegistry& routes);
 void add_backup_routes(RouteRegistry& routes);
 void add_subscription_routes(RouteRegistry& routes);

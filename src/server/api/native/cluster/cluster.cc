@@ -1,9 +1,13 @@
-// The status of the node, changes of the members, and health checks.
+// The status of the node, changes of the members, the edge copy, encryption, and health checks.
+#include "contract/cluster/encryption.h"
 #include "contract/cluster/health.h"
 #include "contract/cluster/nodes.h"
+#include "contract/cluster/projections.h"
 #include "server/api/native/routes.h"
 #include "server/service/cluster/membership.h"
 #include "server/service/cluster/status.h"
+#include "server/service/secrets/key_rotation.h"
+#include "server/service/storage/edge_copy.h"
 
 namespace cc::api::native {
 namespace {
@@ -73,6 +77,9 @@ void add_node_routes(RouteRegistry& routes) {
   routes.add_route(contract::kChangeMembership, change_node, {.forward_to_voter = true});
   routes.add_route(contract::kRemoveMember, remove_node);
   routes.add_route(contract::kTransferLeadership, transfer_leadership, {.forward_to_voter = true});
+  routes.add_route(contract::kReadEdgeCopyStatus, service::read_edge_copy_status);
+  routes.add_route(contract::kReadEncryptionStatus, service::read_encryption_status);
+  routes.add_route(contract::kRotateEncryptionKey, service::rotate_encryption_key);
   routes.add_route(contract::kLivenessProbe, liveness, {.cost = http::HandlerCost::bounded});
   routes.add_route(contract::kReadinessProbe, readiness, {.cost = http::HandlerCost::bounded});
   routes.add_route(contract::kReadHealth, health_report, {.cost = http::HandlerCost::bounded});

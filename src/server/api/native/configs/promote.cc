@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "server/api/native/routes.h"
+#include "server/service/configs/compare.h"
 #include "server/service/promotion/environment_keys.h"
 
 namespace cc::api::native {
@@ -22,6 +23,7 @@ Task<Result<Reply<contract::PromotionResponse>>> promote(service::ServiceContext
 }  // namespace
 
 void add_promote_routes(RouteRegistry& routes) {
+  routes.add_route(contract::kCompareConfigs, service::compare_scopes);
   routes.add_route(
       contract::kPromoteConfigs, promote,
       {.json_limits = {.max_bytes = routes.services().limits.max_transfer_bytes, .max_values = kMaxPromotedValues}});
