@@ -1,7 +1,6 @@
 #include "server/api/native/handler.h"
 
 #include <algorithm>
-#include <span>
 #include <utility>
 #include <vector>
 
@@ -190,7 +189,7 @@ Result<std::optional<service::ExpectedRevision>> parse_precondition(const http::
   return service::ExpectedRevision(revision);
 }
 
-Result<> validate_query_parameters(const http::Request& request, std::span<const std::string_view> allowed_names) {
+Result<> validate_query_parameters(const http::Request& request, const std::vector<std::string_view>& allowed_names) {
   const auto unknown = request.find_unknown_query_param(allowed_names);
   if (!unknown) {
     // A proxy may use another one of the duplicate parameters than this node.
@@ -199,21 +198,14 @@ Result<> validate_query_parameters(const http::Request& request, std::span<const
     return fail(errors::QueryParameterRepeated{.name = *repeated});
   }
   if (allowed_names.empty()) return fail(errors::QueryParameterUnexpected{.name = *unknown});
-  const std::string_view near = find_closest_match(*unknown, {allowed_names.begin(), allowed_names.end()});
+  const std::string_view near = find_closest_match(*unknown, allowed_names);
   if (near.empty()) return fail(errors::QueryParameterUnknown{.name = *unknown, .known = allowed_names});
   return fail(errors::QueryParameterMistyped{.name = *unknown, .near = near});
 }
 
-Result<> validate_query_parameter_names(const http::Request& request,
-                                        std::initializer_list<std::string_view> allowed_names) {
-  return validate_query_parameters(request, {allowed_names.begin(), allowed_names.size()});
-}
-
-Result<> validate_read_query_parameter_names(const http::Request& request,
-                                             std::initializer_list<std::string_view> allowed_names) {
-  std::vector<std::string_view> names(allowed_names);
-  names.insert(names.end(), {kConsistency, kMinRevision});
-  return validate_query_parameters(request, names);
+Result<> validate_read_query_parameters(const http::Request& request, std::vector<std::string_view> allowed_names) {
+  allowed_names.insert(allowed_names.end(), {kConsistency, kMinRevision});
+  return validate_query_parameters(request, allowed_names);
 }
 
 Result<service::ReadConsistency> parse_consistency(const http::Request& request) {

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <functional>
-#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <boost/json.hpp>
 
@@ -57,16 +57,12 @@ Result<ConfigAddress> parse_config_address(const http::Request& request);
 // it is larger than the limits. An empty body is an empty object.
 Result<json::object> parse_json_body(const http::Request& request, JsonLimits limits = {});
 // Fails with invalid_argument, naming the first query parameter that is repeated or not in `allowed_names`.
-Result<> validate_query_parameters(const http::Request& request, std::span<const std::string_view> allowed_names);
+Result<> validate_query_parameters(const http::Request& request, const std::vector<std::string_view>& allowed_names);
+// Also allows ?consistency=strong and ?min_revision=N, which every read accepts.
+Result<> validate_read_query_parameters(const http::Request& request, std::vector<std::string_view> allowed_names);
 // Returns the revision in If-Match, any revision for "If-Match: *", 0 for "If-None-Match: *", and nullopt if neither
 // header is present.
 Result<std::optional<service::ExpectedRevision>> parse_precondition(const http::Request& request);
-// Calls validate_query_parameters(), for routes without a declared operation.
-Result<> validate_query_parameter_names(const http::Request& request,
-                                        std::initializer_list<std::string_view> allowed_names);
-// Also allows ?consistency=strong and ?min_revision=N, which every read accepts.
-Result<> validate_read_query_parameter_names(const http::Request& request,
-                                             std::initializer_list<std::string_view> allowed_names);
 Result<service::ReadConsistency> parse_consistency(const http::Request& request);
 state::ConfigFilter to_config_filter(contract::AddressFilter filter);
 

@@ -49,9 +49,9 @@ TEST(JsonBody, RejectsBodiesWithTooManyValuesWithoutParsing) {
 TEST(Query, RejectsRepeatedParameters) {
   http::Request request;
   request.target = "/v1/users?limit=1&cursor=x";
-  EXPECT_TRUE(validate_query_parameter_names(request, {"limit", "cursor"}));
+  EXPECT_TRUE(validate_query_parameters(request, {"limit", "cursor"}));
   request.target = "/v1/users?limit=1&limit=2";
-  const auto rejection = validate_query_parameter_names(request, {"limit", "cursor"});
+  const auto rejection = validate_query_parameters(request, {"limit", "cursor"});
   ASSERT_FALSE(rejection);
   EXPECT_EQ(rejection.error().code, Code::invalid_argument);
   EXPECT_THAT(rejection.error().message, HasSubstr("limit"));

@@ -21,7 +21,7 @@ Result<std::string> authorized_probe_id(const service::ServiceContext& services,
 Task<Result<http::Response>> put_probe(service::ServiceContext& services, service::RequestContext ctx,
                                        http::Request& request) {
   CO_TRY(std::string id, authorized_probe_id(services, request));
-  CO_TRYV(native::validate_query_parameter_names(request, {}));
+  CO_TRYV(native::validate_query_parameters(request, {}));
   CO_TRYV(co_await service::write_propagation_probe(services, ctx, std::move(id)));
   co_return http::Response(204);
 }
@@ -33,7 +33,7 @@ boost::json::object projection_json(const ProjectionStatus& status) {
 Task<Result<http::Response>> get_probe(service::ServiceContext& services, service::RequestContext ctx,
                                        http::Request& request) {
   CO_TRY(std::string id, authorized_probe_id(services, request));
-  CO_TRYV(native::validate_query_parameter_names(request, {"wait"}));
+  CO_TRYV(native::validate_query_parameters(request, {"wait"}));
   CO_TRY(const auto wait, native::parse_wait_duration(request.query_param("wait").value_or("0s")));
   const SteadyTime deadline =
       wait.count() > 0 ? request.start_long_poll(services.clock.now() + wait) : services.clock.now();

@@ -128,7 +128,7 @@ std::string callback_url(const SsoRefs& sign_on, const http::Request& request) {
 }
 
 Result<LoginState> parse_login_request(const http::Request& request, Timestamp now) {
-  TRYV(native::validate_query_parameter_names(request, {"return", "port", "challenge"}));
+  TRYV(native::validate_query_parameters(request, {"return", "port", "challenge"}));
   LoginState state = make_login_state(sanitize_return_path(request.query_param("return").value_or("")), now);
   const auto challenge = request.query_param("challenge"), port = request.query_param("port");
   if (!challenge && !port) return state;
@@ -245,7 +245,7 @@ Task<Result<http::Response>> handle_callback(const SsoRefs& sign_on, service::Se
 // Responds like POST /v1/login.
 Task<Result<http::Response>> redeem_login_code(service::ServiceContext& services, service::RequestContext ctx,
                                                http::Request& request) {
-  CO_TRYV(native::validate_query_parameter_names(request, {}));
+  CO_TRYV(native::validate_query_parameters(request, {}));
   CO_TRY(const json::object body, native::parse_json_body(request));
   CO_TRY(const contract::LoginResponse login,
          co_await service::log_in_with_code(services, ctx, first_text(body, "code"), first_text(body, "verifier")));

@@ -66,7 +66,7 @@ Task<Result<http::Response>> read_with_options(service::ServiceContext& services
 
 Task<Result<http::Response>> read_by_change(service::ServiceContext& services, service::RequestContext ctx,
                                             http::Request& request) {
-  CO_TRYV(validate_read_query_parameter_names(request, {"change"}));
+  CO_TRYV(validate_read_query_parameters(request, {"change"}));
   CO_TRY(const ConfigAddress address, parse_config_address(request));
   CO_TRY(const ChangeNumber change, parse_uint(request.query_param("change").value_or(""), "change"));
   const service::Recipient recipient = identify_recipient(request, ctx.instance);
@@ -288,7 +288,7 @@ void add_config_routes(RouteRegistry& routes) {
         const bool events = accepts_event_stream(request);
         if (!events && !request.target.contains('?') && request.header(http::kAvailableDictionaryHeader).empty())
           return make_ready_task(read_now(services, request));
-        if (const auto valid = validate_read_query_parameter_names(request, {"release", "after", "wait", "change"});
+        if (const auto valid = validate_read_query_parameters(request, {"release", "after", "wait", "change"});
             !valid) {
           return make_ready_task(http::Response::error(valid.error(), request.request_id));
         }

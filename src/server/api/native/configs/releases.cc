@@ -17,12 +17,6 @@
 namespace cc::api::native {
 namespace {
 
-// Each form of the request rejects the parameters of the others.
-Result<> validate_releases_query(const http::Request& request, std::vector<std::string_view> known) {
-  known.insert(known.end(), {"consistency", "min_revision"});
-  return validate_query_parameters(request, known);
-}
-
 Task<Result<http::Response>> get_release(service::ServiceContext& services, const service::RequestContext& ctx,
                                          const ConfigAddress& address, ReleaseNumber release_number) {
   CO_TRY(const auto found, co_await service::read_release(services, ctx, address, release_number));
@@ -154,18 +148,19 @@ Task<Result<http::Response>> history_page(service::ServiceContext& services, con
   co_return response;
 }
 
+// Each form of the request rejects the parameters of the others.
 Task<Result<http::Response>> get_releases(service::ServiceContext& services, const service::RequestContext& ctx,
                                           contract::ReleasesQuery query, http::Request& request) {
   if (query.release_number) {
-    CO_TRYV(validate_releases_query(request, {"release"}));
+    CO_TRYV(validate_read_query_parameters(request, {"release"}));
     co_return co_await get_release(services, ctx, query.address, *query.release_number);
   }
   if (query.diff_range) {
-    CO_TRYV(validate_releases_query(request, {"diff", "output"}));
+    CO_TRYV(validate_read_query_parameters(request, {"diff", "output"}));
     co_return co_await get_diff(services, ctx, request, query.address, *query.diff_range,
                                 query.output_format.value_or("unified"));
   }
-  CO_TRYV(validate_releases_query(request, {"limit", "cursor"}));
+  CO_TRYV(validate_read_query_parameters(request, {"limit", "cursor"}));
   co_return co_await history_page(services, ctx, query.address, query.page);
 }
 
