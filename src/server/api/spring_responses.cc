@@ -3,6 +3,8 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
+#include "net/http/message/response_head.h"
+#include "server/api/authentication.h"
 #include "server/api/untrusted_content.h"
 
 namespace cc::api {
@@ -51,6 +53,14 @@ http::Response spring_error_response(const service::ServiceContext& services, co
                                                  {"message", error.message},
                                                  {"path", request.path()}}));
   return response;
+}
+
+Task<http::Response> run_spring_handler(const service::ServiceContext& services, const http::Request& request,
+                                        Task<Result<http::Response>> handler) {
+  auto response = co_await std::move(handler);
+  if (!response) response = spring_error_response(services, response.error(), request);
+  mark_response_if_stale(services, *response);
+  co_return *std::move(response);
 }
 
 http::Response raw_content_response(const ReleasePtr& release) {

@@ -316,14 +316,6 @@ Task<Result<http::Response>> take_report(service::ServiceContext& services, http
   co_return accept_client_report(services, request, ctx, kProtocol.name, report, followed);
 }
 
-Task<http::Response> respond(service::ServiceContext& services, http::Request& request,
-                             Task<Result<http::Response>> handler) {
-  auto response = co_await std::move(handler);
-  if (!response) response = spring_error_response(services, response.error(), request);
-  mark_response_if_stale(services, *response);
-  co_return *std::move(response);
-}
-
 }  // namespace
 
 void add_config_routes(http::Router& router, service::ServiceContext& services, const RoutePrefix& prefix) {
@@ -334,12 +326,15 @@ void add_config_routes(http::Router& router, service::ServiceContext& services, 
         std::pair("configfiles/raw", ResponseForm::raw)}) {
     prefix.add_route(router, fmt::format("/{}/{{app}}/{{cluster}}/{{namespace...}}", path),
                      [&services, selections, form](http::Request& request) {
-                       return respond(services, request, read_namespace(services, *selections, request, form));
+                       return run_spring_handler(services, request,
+                                                 read_namespace(services, *selections, request, form));
                      });
   }
   prefix.add_route(
       router, "/reports/{app}/{cluster}",
-      [&services](http::Request& request) { return respond(services, request, take_report(services, request)); },
+      [&services](http::Request& request) {
+        return run_spring_handler(services, request, take_report(services, request));
+      },
       http::Method::post);
 }
 

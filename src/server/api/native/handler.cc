@@ -74,13 +74,7 @@ Task<http::Response> run_read_action(service::ServiceContext& services, const Ro
   } else {
     result = fail(std::move(refreshed).error());
   }
-  http::Response response = result ? *std::move(result) : http::Response::error(result.error(), request.request_id);
-  mark_response_if_stale(services, response);
-  co_return response;
-}
-
-Task<http::Response> respond_with_error(Error error, http::Request& request) {
-  co_return http::Response::error(error, request.request_id);
+  co_return finish_read(services, request, std::move(result));
 }
 
 // "\"12\"", W/"12" or "12-masked" → 12. A proxy that compresses may have made the tag weak; the revision is the same.
@@ -132,7 +126,7 @@ Result<service::RequestContext> authenticate(service::ServiceContext& services, 
 http::Handler make_authenticated_handler(service::ServiceContext& services, RouteHandler route_handler) {
   return [&services, route_handler = std::move(route_handler)](http::Request& request) {
     auto ctx = authenticate(services, request);
-    if (!ctx) return respond_with_error(std::move(ctx).error(), request);
+    if (!ctx) return make_ready_task(http::Response::error(ctx.error(), request.request_id));
     if (is_read_request(request)) return run_read_action(services, route_handler, *std::move(ctx), request);
     return run_action(services, route_handler, *std::move(ctx), request);
   };
@@ -157,6 +151,13 @@ http::Handler make_anonymous_handler(service::ServiceContext& services, RouteHan
   return [&services, route_handler = std::move(route_handler)](http::Request& request) {
     return run_action(services, route_handler, make_anonymous_context(services, request), request);
   };
+}
+
+http::Response finish_read(const service::ServiceContext& services, const http::Request& request,
+                           Result<http::Response> result) {
+  http::Response response = result ? *std::move(result) : http::Response::error(result.error(), request.request_id);
+  mark_response_if_stale(services, response);
+  return response;
 }
 
 Result<ConfigAddress> parse_config_address(const http::Request& request) {

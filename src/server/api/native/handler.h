@@ -51,6 +51,10 @@ http::Handler make_write_handler(service::ServiceContext& services, RouteHandler
                                  contract::AuthPolicy auth_policy,
                                  RequestFingerprintSource fingerprint_source = RequestFingerprintSource::request);
 
+// Renders any Error, and marks the response if the node is stale.
+http::Response finish_read(const service::ServiceContext& services, const http::Request& request,
+                           Result<http::Response> result);
+
 // Requires a route whose path parameters are env, app, cluster and name, in this order.
 Result<ConfigAddress> parse_config_address(const http::Request& request);
 // Returns invalid_argument unless the body is a JSON object, sent as application/json or without a type; exhausted when

@@ -125,11 +125,8 @@ Task<Result<>> catch_up(service::ServiceContext& services, const http::Request& 
 
 Task<http::Response> catch_up_and_wait(service::ServiceContext& services, http::Request& request, WatchParams params,
                                        WatchResponseBuilder build_response, bool is_stream) {
-  if (const auto caught_up = co_await catch_up(services, request, params); !caught_up) {
-    http::Response response = http::Response::error(caught_up.error(), request.request_id);
-    mark_response_if_stale(services, response);
-    co_return response;
-  }
+  if (const auto caught_up = co_await catch_up(services, request, params); !caught_up)
+    co_return finish_read(services, request, fail(caught_up.error()));
   if (is_stream) co_return event_stream(services, std::move(params));
   co_return co_await wait_and_respond(services, request, std::move(params), build_response);
 }

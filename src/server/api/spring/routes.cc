@@ -343,22 +343,17 @@ Task<Result<http::Response>> read_path(service::ServiceContext& services, http::
   co_return co_await read_environment(services, request, query);
 }
 
-Task<http::Response> handle_request(service::ServiceContext& services, http::Request& request) {
-  auto response = co_await (is_read_request(request) ? read_path(services, request) : take_report(services, request));
-  if (!response) response = spring_error_response(services, response.error(), request);
-  mark_response_if_stale(services, *response);
-  co_return *std::move(response);
-}
-
 }  // namespace
 
 void add_routes(http::Router& router, service::ServiceContext& services, const RoutePrefix& prefix) {
+  const auto handler = [&services](http::Request& request) {
+    return run_spring_handler(services, request,
+                              is_read_request(request) ? read_path(services, request) : take_report(services, request));
+  };
   for (const char* path : {"/{file}", "/{application}/{profiles}", "/{application}/{profiles}/{label}",
                            "/{application}/{profiles}/{label}/{file...}"})
-    prefix.add_route(router, path, [&services](http::Request& request) { return handle_request(services, request); });
-  prefix.add_route(
-      router, "/reports", [&services](http::Request& request) { return handle_request(services, request); },
-      http::Method::post);
+    prefix.add_route(router, path, handler);
+  prefix.add_route(router, "/reports", handler, http::Method::post);
 }
 
 constexpr Protocol kProtocol{.name = "spring",

@@ -43,16 +43,10 @@ Result<http::Response> read_latest(service::ServiceContext& services, const serv
 }
 
 http::Response read_now(service::ServiceContext& services, const http::Request& request) {
-  http::Response response;
-  if (ReleasePtr release = find_for_fast_read(services, request)) {
-    response = content_response(request, std::move(release));
-  } else {
-    const auto ctx = authenticate(services, request);
-    auto result = ctx ? read_latest(services, *ctx, request) : fail(ctx.error());
-    response = result ? *std::move(result) : http::Response::error(result.error(), request.request_id);
-  }
-  mark_response_if_stale(services, response);
-  return response;
+  if (ReleasePtr release = find_for_fast_read(services, request))
+    return finish_read(services, request, content_response(request, std::move(release)));
+  const auto ctx = authenticate(services, request);
+  return finish_read(services, request, ctx ? read_latest(services, *ctx, request) : fail(ctx.error()));
 }
 
 Task<Result<http::Response>> read_with_options(service::ServiceContext& services, service::RequestContext ctx,

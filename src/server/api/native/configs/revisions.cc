@@ -58,12 +58,9 @@ Result<RevisionWatchParams> parse_revision_watch(service::ServiceContext& servic
   return watch_params;
 }
 
-http::Response revision_response(const service::ServiceContext& services, const http::Request& request,
-                                 const Result<contract::WatchRevisionsResponse>& revision) {
-  http::Response response = revision ? json_response(200, contract::to_json(*revision))
-                                     : http::Response::error(revision.error(), request.request_id);
-  mark_response_if_stale(services, response);
-  return response;
+Result<http::Response> revision_response(const Result<contract::WatchRevisionsResponse>& revision) {
+  TRYV(revision);
+  return json_response(200, contract::to_json(*revision));
 }
 
 // The frame of this coroutine is the memory cost of a waiting client.
@@ -74,7 +71,7 @@ Task<http::Response> wait_for_revision(service::ServiceContext& services, http::
     co_await watch.async_wait();
   const auto revision = watch.make_response();
   co_await service::await_propagation(services, services.view.revision());
-  co_return revision_response(services, request, revision);
+  co_return finish_read(services, request, revision_response(revision));
 }
 
 Task<http::Response> catch_up_with_revision(service::ServiceContext& services, http::Request& request,
@@ -83,7 +80,7 @@ Task<http::Response> catch_up_with_revision(service::ServiceContext& services, h
   if (auto caught_up =
           co_await service::await_consistency(services, watch_params.session, deadline, watch_params.consistency);
       !caught_up)
-    co_return revision_response(services, request, fail(std::move(caught_up).error()));
+    co_return finish_read(services, request, fail(std::move(caught_up).error()));
   co_return co_await wait_for_revision(services, request, std::move(watch_params.session), watch_params.after,
                                        watch_params.deadline);
 }

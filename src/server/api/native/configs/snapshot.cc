@@ -144,10 +144,7 @@ class SnapshotPoll {
 
 Task<http::Response> follow_configs(service::ServiceContext& services, http::Request& request) {
   SnapshotPoll poll(services, request);
-  Result<http::Response> result = co_await poll.run();
-  http::Response response = result ? *std::move(result) : http::Response::error(result.error(), request.request_id);
-  mark_response_if_stale(services, response);
-  co_return response;
+  co_return finish_read(services, request, co_await poll.run());
 }
 
 }  // namespace
