@@ -36,7 +36,7 @@ using service::PropertySourcesRequest;
 constexpr std::string_view kPlainJson = "application/json";
 constexpr std::string_view kVersionedJson = "application/vnd.spring-cloud.config-server.v2+json";
 
-// Must be called before admit_client().
+// Must be called before admit_query().
 service::RequestedScopeNames names_with_label(const PropertySourcesRequest& query) {
   if (query.cluster.empty()) return {};
   return {.spring_label = query.cluster, .spring_applications = fmt::to_string(fmt::join(query.applications, ","))};
@@ -53,13 +53,6 @@ Task<Result<>> admit_query(service::ServiceContext& services, service::RequestCo
   }
   CO_TRY(query.cluster, co_await resolve_label(services, ctx, query));
   co_return Result<>();
-}
-
-Task<Result<service::RequestContext>> admit_client(service::ServiceContext& services, const http::Request& request,
-                                                   PropertySourcesRequest& query) {
-  CO_TRY(service::RequestContext ctx, authenticate(services, request, extract_authorization(request)));
-  CO_TRYV(co_await admit_query(services, ctx, query));
-  co_return ctx;
 }
 
 // Returns the configs in use, and the tombstones that changes in progress put in place of others.
@@ -136,26 +129,17 @@ std::string environment_json(std::string_view applications, std::string_view pro
   return text;
 }
 
-Task<Result<http::Response>> read_environment(service::ServiceContext& services, http::Request& request,
-                                              PropertySourcesRequest query) {
+Task<Result<http::Response>> read_environment(service::ServiceContext& services, const service::RequestContext& ctx,
+                                              http::Request& request, const service::ResolvedPropertySources& found,
+                                              const std::string& label) {
   const std::string &applications = request.path_params.at(1), &profiles = request.path_params.at(2);
-  const std::string label = query.cluster;
-  const service::RequestedScopeNames names = names_with_label(query);
-  CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
-  if (service::is_property_source_lookup_expensive(services, ctx, query) && request.try_defer_to_background())
-    co_return http::Response();
-  CO_TRY(const service::ResolvedPropertySourcesPtr found,
-         co_await service::resolve_property_sources(services, ctx, query));
-  if (!service::is_fully_propagated(services))
-    co_await service::await_applications_propagated(services, query.environment, query.applications);
-  record_instance_read(services, request, ctx, *found, kProtocol.name, names);
-  const std::string version = format_version(find_followed_releases(services, ctx, *found));
+  const std::string version = format_version(find_followed_releases(services, ctx, found));
   CachedBodySpec body{.cache_key = service::ResponseCacheKey("spring environment"),
                       .quota_owner = ctx.quota_owner(),
-                      .estimated_bytes = service::estimate_merge_bytes(*found, false),
-                      .build_body = [&] { return environment_json(applications, profiles, label, version, *found); }};
+                      .estimated_bytes = service::estimate_merge_bytes(found, false),
+                      .build_body = [&] { return environment_json(applications, profiles, label, version, found); }};
   body.cache_key.add_parameter(applications).add_parameter(profiles).add_parameter(label).add_parameter(version);
-  body.cache_key.append_key(found->cache_key);
+  body.cache_key.append_key(found.cache_key);
   http::Response response(200);
   response.add_header("Content-Type", request.header("Accept").contains(kVersionedJson) ? kVersionedJson : kPlainJson);
   co_return co_await make_cached_response(services, request, std::move(response), std::move(body));
@@ -183,23 +167,15 @@ Result<std::string> render_merged_file(const PropertySources& sources, std::stri
   return format == "properties" ? format_properties(keys) : to_nested_yaml(keys);
 }
 
-Task<Result<http::Response>> read_merged(service::ServiceContext& services, http::Request& request,
-                                         PropertySourcesRequest query, std::string_view format) {
-  const service::RequestedScopeNames names = names_with_label(query);
-  CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
-  if (service::is_property_source_lookup_expensive(services, ctx, query) && request.try_defer_to_background())
-    co_return http::Response();
-  CO_TRY(const service::ResolvedPropertySourcesPtr found,
-         co_await service::resolve_property_sources(services, ctx, query));
-  if (!service::is_fully_propagated(services))
-    co_await service::await_applications_propagated(services, query.environment, query.applications);
-  record_instance_read(services, request, ctx, *found, kProtocol.name, names);
+Task<Result<http::Response>> read_merged(service::ServiceContext& services, const service::RequestContext& ctx,
+                                         http::Request& request, const service::ResolvedPropertySources& found,
+                                         std::string_view format) {
   CO_TRY(const bool resolve, should_resolve_placeholders(request));
   CachedBodySpec body{.cache_key = service::ResponseCacheKey("spring merged"),
                       .quota_owner = ctx.quota_owner(),
-                      .estimated_bytes = service::estimate_merge_bytes(*found, resolve),
-                      .build_body = [&] { return render_merged_file(found->sources, format, resolve); }};
-  body.cache_key.add_parameter(format).add_parameter(resolve ? "resolved" : "").append_key(found->cache_key);
+                      .estimated_bytes = service::estimate_merge_bytes(found, resolve),
+                      .build_body = [&] { return render_merged_file(found.sources, format, resolve); }};
+  body.cache_key.add_parameter(format).add_parameter(resolve ? "resolved" : "").append_key(found.cache_key);
   http::Response response = format == "json" ? http::Response::json(200, {}) : http::Response::text(200, {});
   co_return co_await make_cached_response(services, request, std::move(response), std::move(body));
 }
@@ -237,12 +213,10 @@ ReleasePtr find_file(const service::ServiceContext& services, const service::Req
   return nullptr;
 }
 
-Task<Result<http::Response>> read_file(service::ServiceContext& services, http::Request& request,
-                                       PropertySourcesRequest query, std::string_view file) {
-  const service::RequestedScopeNames names = names_with_label(query);
-  CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
-  if (service::is_property_source_lookup_expensive(services, ctx, query) && request.try_defer_to_background())
-    co_return http::Response();
+Task<Result<http::Response>> read_file(service::ServiceContext& services, const service::RequestContext& ctx,
+                                       http::Request& request, const PropertySourcesRequest& query,
+                                       const service::RequestedScopeNames& names) {
+  const std::string& file = request.path_params.back();
   CO_TRY(const bool resolve, should_resolve_placeholders(request));
   ReleasePtr release = find_file(services, ctx, query, file);
   if (!service::is_fully_propagated(services))
@@ -317,30 +291,34 @@ Task<Result<http::Response>> take_report(service::ServiceContext& services, http
 
 Task<Result<http::Response>> read_path(service::ServiceContext& services, http::Request& request) {
   const std::vector<std::string>& path = request.path_params;  // the environment, and one to four more segments
-  const std::string& environment = path.at(0);
-  if (path.size() == 5) {
-    const PropertySourcesRequest query = make_property_sources_request(environment, path[1], path[2], path[3]);
-    co_return co_await read_file(services, request, query, path[4]);
-  }
-  if (path.size() == 4 && request.query_param("useDefaultLabel")) {
-    const PropertySourcesRequest query = make_property_sources_request(environment, path[1], path[2], {});
-    co_return co_await read_file(services, request, query, path[3]);
-  }
-  if (path.size() < 4) {
-    if (const auto file = parse_merged_file_name(path.back())) {
-      const std::string_view label = path.size() == 3 ? std::string_view(path[1]) : std::string_view();
-      const PropertySourcesRequest query =
-          make_property_sources_request(environment, file->application, file->profiles, label);
-      co_return co_await read_merged(services, request, query, file->format);
-    }
-  }
-  if (path.size() == 2 || (path.size() == 3 && has_merged_file_extension(path[2]))) {
+  const bool is_file = path.size() == 5 || (path.size() == 4 && request.query_param("useDefaultLabel"));
+  const auto merged = path.size() < 4 ? parse_merged_file_name(path.back()) : std::nullopt;
+  PropertySourcesRequest query;
+  if (merged) {
+    query =
+        make_property_sources_request(path[0], merged->application, merged->profiles, path.size() == 3 ? path[1] : "");
+  } else if (path.size() == 2 || (path.size() == 3 && has_merged_file_extension(path[2]))) {
     co_return fail(Code::not_found,
                    fmt::format("{} has no profile. Use a path such as /shop/default or /shop-dev.yml", path.back()));
+  } else {
+    const bool has_label = path.size() == (is_file ? 5 : 4);
+    query = make_property_sources_request(path[0], path[1], path[2], has_label ? path[3] : "");
   }
-  const std::string_view label = path.size() == 4 ? std::string_view(path[3]) : std::string_view();
-  const PropertySourcesRequest query = make_property_sources_request(environment, path[1], path[2], label);
-  co_return co_await read_environment(services, request, query);
+
+  const service::RequestedScopeNames names = names_with_label(query);
+  CO_TRY(service::RequestContext ctx, authenticate(services, request, extract_authorization(request)));
+  CO_TRYV(co_await admit_query(services, ctx, query));
+  if (service::is_property_source_lookup_expensive(services, ctx, query) && request.try_defer_to_background())
+    co_return http::Response();
+  if (is_file) co_return co_await read_file(services, ctx, request, query, names);
+
+  CO_TRY(const service::ResolvedPropertySourcesPtr found,
+         co_await service::resolve_property_sources(services, ctx, query));
+  if (!service::is_fully_propagated(services))
+    co_await service::await_applications_propagated(services, query.environment, query.applications);
+  record_instance_read(services, request, ctx, *found, kProtocol.name, names);
+  if (merged) co_return co_await read_merged(services, ctx, request, *found, merged->format);
+  co_return co_await read_environment(services, ctx, request, *found, names.spring_label);
 }
 
 }  // namespace
