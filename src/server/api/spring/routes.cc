@@ -12,10 +12,11 @@
 #include "base/text/text.h"
 #include "documents/keys/nested_keys.h"
 #include "documents/keys/properties_text.h"
+#include "model/name_mappings.h"
+#include "model/quote.h"
 #include "server/api/authentication.h"
 #include "server/api/cached_response.h"
 #include "server/api/client_report.h"
-#include "server/api/spring/label.h"
 #include "server/api/spring/request.h"
 #include "server/api/spring_responses.h"
 #include "server/service/instances/instance_record.h"
@@ -23,6 +24,7 @@
 #include "server/service/reads/config_lookup.h"
 #include "server/service/reads/property_sources.h"
 #include "server/service/response_queue.h"
+#include "server/service/scopes/mappings.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api::spring {
@@ -42,7 +44,10 @@ service::RequestedScopeNames names_with_label(const PropertySourcesRequest& quer
   return {.spring_label = query.cluster, .spring_applications = fmt::to_string(fmt::join(query.applications, ","))};
 }
 
-// Replaces the label in `query` by its cluster, and sets the instance's application.
+// Sets the instance's application, and replaces the label in `query`, a Git branch in Spring's server, by the cluster
+// that it is mapped to, or else the one of the same name. "main" and "master" mean "default" unless one of the
+// applications has such a cluster. Fails with not_found if none has the cluster, so that a client with several labels
+// tries the next.
 Task<Result<>> admit_query(service::ServiceContext& services, service::RequestContext& ctx,
                            PropertySourcesRequest& query) {
   CO_TRYV(service::authorize_property_sources(services, ctx, query));
@@ -51,8 +56,15 @@ Task<Result<>> admit_query(service::ServiceContext& services, service::RequestCo
     co_return fail(Code::invalid_argument,
                    "Several labels in one request are not supported. Set spring.cloud.config.send-all-labels to false");
   }
-  CO_TRY(query.cluster, co_await resolve_label(services, ctx, query));
-  co_return Result<>();
+  const std::string label = query.cluster;
+  query.cluster = services.mappings->resolve(NameMappingKind::spring_label, label);
+  if (co_await service::is_config_cluster_served(services, ctx, query.environment, query.applications, query.cluster))
+    co_return Result<>();
+  co_return fail(Code::not_found,
+                 fmt::format("No cluster {} in {}/{}. The label of a client names a cluster, unless it is mapped: "
+                             "config-center app mapping set spring-label {} default",
+                             quote_for_message(query.cluster), query.environment, fmt::join(query.applications, ","),
+                             quote_for_message(label)));
 }
 
 // Returns the configs in use, and the tombstones that changes in progress put in place of others.
