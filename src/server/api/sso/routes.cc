@@ -30,11 +30,6 @@ namespace {
 
 namespace json = boost::json;
 
-struct SsoRefs {
-  OidcClient& provider;
-  const Options& options;
-};
-
 http::Response redirect(std::string_view to) {
   http::Response response(302);
   response.add_header("Location", to).add_header("Cache-Control", "no-store");
@@ -114,17 +109,17 @@ std::string state_cookie_name(std::string_view state) {
   return fmt::format("config-center-sso-{}", state.substr(0, 8));
 }
 
-std::string browser_base_url(const SsoRefs& sign_on, const http::Request& request) {
+std::string browser_base_url(const SsoContext& sso, const http::Request& request) {
   std::string base =
-      request.forwarding_info != nullptr ? request.forwarding_info->external_url : sign_on.options.console_url;
+      request.forwarding_info != nullptr ? request.forwarding_info->external_url : sso.options.console_url;
   if (base.empty()) base = http::resolve_external_url(request).to_string();
   while (base.ends_with('/'))
     base.pop_back();
   return base;
 }
 
-std::string callback_url(const SsoRefs& sign_on, const http::Request& request) {
-  return browser_base_url(sign_on, request) + "/v1/sso/callback";
+std::string callback_url(const SsoContext& sso, const http::Request& request) {
+  return browser_base_url(sso, request) + "/v1/sso/callback";
 }
 
 Result<LoginState> parse_login_request(const http::Request& request, Timestamp now) {
@@ -146,19 +141,19 @@ std::string acr_parameter(const Options& options) {
   return "&acr_values=" + percent_encode(fmt::to_string(fmt::join(options.required_acr, " ")));
 }
 
-Task<Result<http::Response>> handle_login(const SsoRefs& sign_on, service::ServiceContext& services,
+Task<Result<http::Response>> handle_login(SsoContext& sso, service::ServiceContext& services,
                                           service::RequestContext ctx, http::Request& request) {
   CO_TRY(const LoginState state, parse_login_request(request, services.clock.wall_time()));
   const auto endpoint = co_await service::run_on_worker(services, ctx, service::WorkKind::sso, [&](const Deadline&) {
-    return sign_on.provider.discover_authorization_endpoint();
+    return sso.oidc_client.discover_authorization_endpoint();
   });
   if (!endpoint) co_return reject_login(services, ctx, request, state, endpoint.error());
-  http::Response response = redirect(fmt::format(
-      "{}{}response_type=code&client_id={}&redirect_uri={}&scope={}&state={}&nonce={}&code_challenge={}"
-      "&code_challenge_method=S256{}",
-      *endpoint, endpoint->contains('?') ? '&' : '?', percent_encode(sign_on.provider.options().client_id),
-      percent_encode(callback_url(sign_on, request)), percent_encode(sign_on.options.scopes), state.oauth_state,
-      state.nonce, identity::compute_pkce_challenge(state.code_verifier), acr_parameter(sign_on.options)));
+  http::Response response = redirect(
+      fmt::format("{}{}response_type=code&client_id={}&redirect_uri={}&scope={}&state={}&nonce={}&code_challenge={}"
+                  "&code_challenge_method=S256{}",
+                  *endpoint, endpoint->contains('?') ? '&' : '?', percent_encode(sso.oidc_client.options().client_id),
+                  percent_encode(callback_url(sso, request)), percent_encode(sso.options.scopes), state.oauth_state,
+                  state.nonce, identity::compute_pkce_challenge(state.code_verifier), acr_parameter(sso.options)));
   // Lax: the provider redirects the browser from another site.
   response.add_header(
       "Set-Cookie",
@@ -173,29 +168,29 @@ std::string first_text(const json::object& claims, std::string_view name) {
   return texts.empty() ? std::string() : std::move(texts.front());
 }
 
-Result<service::SsoIdentity> extract_identity(const json::object& claims, const SsoRefs& sign_on,
+Result<service::SsoIdentity> extract_identity(const json::object& claims, const SsoContext& sso,
                                               const service::ServiceContext& services) {
-  TRYV(identity::check_second_factor(claims, "acr", sign_on.options.required_acr));
-  TRYV(identity::check_second_factor(claims, "amr", sign_on.options.required_amr));
+  TRYV(identity::check_second_factor(claims, "acr", sso.options.required_acr));
+  TRYV(identity::check_second_factor(claims, "amr", sso.options.required_amr));
   const bool needs_groups =
       std::ranges::any_of(services.user_directory->teams(), [](const Team& team) { return !team.groups.empty(); });
-  if (needs_groups) TRYV(identity::check_groups_claim(claims, sign_on.options.groups_claim));
-  service::SsoIdentity person{.issuer = sign_on.provider.options().issuer,
+  if (needs_groups) TRYV(identity::check_groups_claim(claims, sso.options.groups_claim));
+  service::SsoIdentity person{.issuer = sso.oidc_client.options().issuer,
                               .subject = first_text(claims, "sub"),
-                              .username = first_text(claims, sign_on.options.user_claim),
+                              .username = first_text(claims, sso.options.user_claim),
                               .display_name = first_text(claims, "name"),
-                              .groups = identity::get_claim_strings(claims, sign_on.options.groups_claim)};
+                              .groups = identity::get_claim_strings(claims, sso.options.groups_claim)};
   // Not an error: some providers leave the claim out for a user without groups.
-  if (needs_groups && identity::find_claim(claims, sign_on.options.groups_claim) == nullptr) {
+  if (needs_groups && identity::find_claim(claims, sso.options.groups_claim) == nullptr) {
     Logger("sso").warn("the provider returns no groups for a user; check the setting sso.groups_claim",
-                       {{"user", person.username}, {"claim", sign_on.options.groups_claim}});
+                       {{"user", person.username}, {"claim", sso.options.groups_claim}});
   }
   if (!person.username.empty()) return person;
-  return fail(errors::UserClaimMissing{.claim = sign_on.options.user_claim});
+  return fail(errors::UserClaimMissing{.claim = sso.options.user_claim});
 }
 
 // The console gets a session. The command line gets a code, and the browser no session.
-Task<Result<http::Response>> complete_sign_on(const SsoRefs& sign_on, service::ServiceContext& services,
+Task<Result<http::Response>> complete_sign_on(SsoContext& sso, service::ServiceContext& services,
                                               const service::RequestContext& ctx, const http::Request& request,
                                               const LoginState& state) {
   if (const auto error = request.query_param("error")) {
@@ -204,15 +199,15 @@ Task<Result<http::Response>> complete_sign_on(const SsoRefs& sign_on, service::S
   }
   const CodeExchangeRequest exchange{.code = request.query_param("code").value_or(""),
                                      .code_verifier = state.code_verifier,
-                                     .redirect_uri = callback_url(sign_on, request),
+                                     .redirect_uri = callback_url(sso, request),
                                      .nonce = state.nonce};
   const auto claims = co_await service::run_on_worker(
-      services, ctx, service::WorkKind::sso, [&](const Deadline&) { return sign_on.provider.exchange_code(exchange); });
+      services, ctx, service::WorkKind::sso, [&](const Deadline&) { return sso.oidc_client.exchange_code(exchange); });
   if (!claims) co_return fail(claims.error());
-  CO_TRY(service::SsoIdentity person, extract_identity(*claims, sign_on, services));
+  CO_TRY(service::SsoIdentity person, extract_identity(*claims, sso, services));
   if (!state.cli_challenge.empty()) {
     CO_TRY(const User user, co_await service::provision_sso_user(services, ctx, std::move(person)));
-    const identity::LoginCode code{.server_url = browser_base_url(sign_on, request),
+    const identity::LoginCode code{.server_url = browser_base_url(sso, request),
                                    .user = user.name,
                                    .token_epoch = user.token_epoch,
                                    .issued_at = services.clock.wall_time()};
@@ -227,7 +222,7 @@ Task<Result<http::Response>> complete_sign_on(const SsoRefs& sign_on, service::S
   co_return response;
 }
 
-Task<Result<http::Response>> handle_callback(const SsoRefs& sign_on, service::ServiceContext& services,
+Task<Result<http::Response>> handle_callback(SsoContext& sso, service::ServiceContext& services,
                                              service::RequestContext ctx, http::Request& request) {
   const std::string state_parameter = request.query_param("state").value_or("");
   const std::string name = state_cookie_name(state_parameter);
@@ -236,7 +231,7 @@ Task<Result<http::Response>> handle_callback(const SsoRefs& sign_on, service::Se
   if (!state && !services.previous_jwt_secret.empty())
     state = verify_login_state(cookie, services.previous_jwt_secret, services.clock.wall_time());
   if (!state || state->oauth_state != state_parameter) co_return redirect_with_error(request, "expired");
-  auto response = co_await complete_sign_on(sign_on, services, ctx, request, *state);
+  auto response = co_await complete_sign_on(sso, services, ctx, request, *state);
   if (!response) co_return reject_login(services, ctx, request, *state, response.error());
   response->add_header("Set-Cookie", fmt::format("{}=; Path={}; Max-Age=0", name, external_path(request, "/v1/sso/")));
   co_return response;
@@ -256,20 +251,19 @@ Task<Result<http::Response>> redeem_login_code(service::ServiceContext& services
 }  // namespace
 
 void add_routes(http::Router& router, service::ServiceContext& services, SsoContext& sso) {
-  const SsoRefs sign_on{sso.oidc_client, sso.options};
   services.sso_name = sso.options.display_name;
   services.sso_url = sso.options.console_url;
   const auto unavailable = [](const Error& error, const http::Request& request) {
     return redirect_with_error(request, login_error_code(error));
   };
-  router.add(
-      http::Method::get, "/v1/sso/login",
-      with_voter_forwarding(services, native::make_anonymous_handler(services, std::bind_front(handle_login, sign_on)),
-                            unavailable));
-  router.add(
-      http::Method::get, "/v1/sso/callback",
-      with_voter_forwarding(
-          services, native::make_anonymous_handler(services, std::bind_front(handle_callback, sign_on)), unavailable));
+  router.add(http::Method::get, "/v1/sso/login",
+             with_voter_forwarding(
+                 services, native::make_anonymous_handler(services, std::bind_front(handle_login, std::ref(sso))),
+                 unavailable));
+  router.add(http::Method::get, "/v1/sso/callback",
+             with_voter_forwarding(
+                 services, native::make_anonymous_handler(services, std::bind_front(handle_callback, std::ref(sso))),
+                 unavailable));
   router.add(http::Method::post, "/v1/sso/token",
              with_voter_forwarding(services, native::make_anonymous_handler(services, redeem_login_code)));
 }
