@@ -161,10 +161,6 @@ std::string render_body(const service::RequestContext& ctx, const BodyInputs& in
 
 // --- a read ---
 
-bool must_catch_up(const service::ServiceContext& services, const http::Request& request) {
-  return client_known_revision(request) > services.view.revision();
-}
-
 struct Client {
   service::SessionPtr session;
   std::string application;  // as it is spelled here
@@ -191,8 +187,8 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
   const auto& [session, application] = client;
   CO_TRY(service::RequestContext ctx, authorize_client(services, request, session, environment, application));
   // A client that was notified at another site and then receives the old content retries only after minutes.
-  if (must_catch_up(services, request)) {
-    static_cast<void>(co_await service::await_client_revision(services, session, client_known_revision(request)));
+  if (const Revision known = client_known_revision(request); known > services.view.revision()) {
+    static_cast<void>(co_await service::await_client_revision(services, session, known));
     CO_TRY(ctx, authorize_client(services, request, session, environment, application));
   }
 
@@ -244,11 +240,8 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
   if (form == ResponseForm::incremental && !inputs.is_text) {
     const std::string client_release_key = request.query_param("releaseKey").value_or("");
     const std::string members = fmt::format(R"({},"releaseKey":"{}")", format_namespace_members(inputs), release_key);
-    std::optional<CachedBodySpec> changes = co_await build_incremental_body(services, inputs.served,
-                                                                            {.quota_owner = ctx.quota_owner(),
-                                                                             .instance = ctx.instance,
-                                                                             .release_key = client_release_key,
-                                                                             .common_json_members = members});
+    std::optional<CachedBodySpec> changes =
+        co_await build_incremental_body(services, ctx, inputs.served, client_release_key, members);
     if (changes) co_return co_await make_cached_response(services, request, std::move(response), *std::move(changes));
   }
   service::ResponseCacheKey key = make_cache_key(inputs);

@@ -162,18 +162,19 @@ std::string make_incremental_release_key(const NamespaceReleases& served_release
 }
 
 Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceContext& services,
+                                                           const service::RequestContext& ctx,
                                                            const NamespaceReleases& served_releases,
-                                                           const IncrementalSyncRequest& request) {
+                                                           std::string_view client_release_key,
+                                                           const std::string& common_json_members) {
   const std::vector<ReleasePtr> releases = existing_releases(served_releases);
   std::size_t size = 0;
   for (const ReleasePtr& release : releases) {
     if (!service::can_send_as_delta(services, *release)) co_return std::nullopt;
     size += release->content.size();
   }
-  if (size < service::kMinDeltaContentBytes || request.release_key.size() > kMaxReleaseKeyLength)
-    co_return std::nullopt;
+  if (size < service::kMinDeltaContentBytes || client_release_key.size() > kMaxReleaseKeyLength) co_return std::nullopt;
   const std::vector<BaseCandidate> candidates =
-      resolve_bases_in_view(services, request.instance, base_candidates(split(request.release_key, '+'), releases));
+      resolve_bases_in_view(services, ctx.instance, base_candidates(split(client_release_key, '+'), releases));
   if (candidates.empty()) co_return std::nullopt;
 
   const service::ResponseCacheKey key = make_comparison_key(candidates, served_releases);
@@ -182,19 +183,18 @@ Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceConte
     if (std::ranges::any_of(bases, std::logical_not())) return service::CachedResponse{};
     return compare_namespaces(bases, releases);
   };
-  const auto cached = co_await service::get_or_build_response(services, request.quota_owner, key,
+  const auto cached = co_await service::get_or_build_response(services, ctx.quota_owner(), key,
                                                               service::kLargeResponseThresholdBytes, build);
   if (!cached || (*cached)->bytes.empty()) co_return std::nullopt;
 
-  CachedBodySpec body{
-      .cache_key = service::ResponseCacheKey("apollo changes"),
-      .quota_owner = request.quota_owner,
-      .estimated_bytes = (*cached)->bytes.size(),
-      .build_body = [common_json_members = std::string(request.common_json_members), changes = *cached] {
-        return fmt::format(R"({{{},"configSyncType":"IncrementalSync","configurationChanges":{}}})",
-                           common_json_members, changes->bytes);
-      }};
-  body.cache_key.add_parameter(request.common_json_members).append_key(key);
+  CachedBodySpec body{.cache_key = service::ResponseCacheKey("apollo changes"),
+                      .quota_owner = ctx.quota_owner(),
+                      .estimated_bytes = (*cached)->bytes.size(),
+                      .build_body = [common_json_members, changes = *cached] {
+                        return fmt::format(R"({{{},"configSyncType":"IncrementalSync","configurationChanges":{}}})",
+                                           common_json_members, changes->bytes);
+                      }};
+  body.cache_key.add_parameter(common_json_members).append_key(key);
   co_return body;
 }
 

@@ -18,18 +18,14 @@ namespace cc::api::apollo {
 // receives.
 std::string make_incremental_release_key(const NamespaceReleases& served_releases);
 
-struct IncrementalSyncRequest {
-  identity::QuotaOwner quota_owner;  // whose quota the request uses
-  const InstanceIdentity& instance;
-  std::string_view release_key;          // as sent by the client
-  std::string_view common_json_members;  // present in every response: "appId":"shop",…
-};
-
 // Returns a body with the changes that bring the client to `served_releases`. Returns nullopt if its base is unknown or
 // a delta is not worthwhile, in which case all keys must be sent.
 // Requires that the caller may read `served_releases`, and that the namespace consists of keys rather than a text.
+// `common_json_members` are present in every response: "appId":"shop",…
 Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceContext& services,
+                                                           const service::RequestContext& ctx,
                                                            const NamespaceReleases& served_releases,
-                                                           const IncrementalSyncRequest& request);
+                                                           std::string_view client_release_key,
+                                                           const std::string& common_json_members);
 
 }  // namespace cc::api::apollo

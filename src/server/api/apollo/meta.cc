@@ -28,16 +28,12 @@ http::Response config_services_response(const http::Request& request) {
 
 }  // namespace
 
-void add_meta_routes(http::Router& router, const RoutePrefix& prefix) {
+void add_routes(http::Router& router, service::ServiceContext& services, const RoutePrefix& prefix) {
   for (const char* path : {"/services/config", "/services/config/", "/incremental/services/config"})
     prefix.add_route(router, path,
                      [](http::Request& request) { return make_ready_task(config_services_response(request)); });
   for (const char* other : {"/services/admin", "/services/meta"})
     prefix.add_route(router, other, [](http::Request&) { return make_ready_task(http::Response::json(200, "[]")); });
-}
-
-void add_routes(http::Router& router, service::ServiceContext& services, const RoutePrefix& prefix) {
-  add_meta_routes(router, prefix);
   add_config_routes(router, services, prefix);
   add_notification_routes(router, services, prefix);
 }

@@ -20,11 +20,10 @@
 
 namespace cc::api::apollo {
 
-void add_meta_routes(http::Router& router, const RoutePrefix& prefix);
 void add_config_routes(http::Router& router, service::ServiceContext& services, const RoutePrefix& prefix);
 void add_notification_routes(http::Router& router, service::ServiceContext& services, const RoutePrefix& prefix);
 
-// Registers all of the above. `services` must outlive the router, and both belong to one I/O thread.
+// Registers all these paths. `services` must outlive the router, and both belong to one I/O thread.
 void add_routes(http::Router& router, service::ServiceContext& services,
                 const RoutePrefix& prefix = {.pattern = "/apollo/{env}"});
 
