@@ -72,10 +72,6 @@ std::string make_session_cookie(const service::ServiceContext& services, const h
   return format_cookie(session_cookie_name(services), request, token, lifetime);
 }
 
-std::string make_expired_session_cookie(const service::ServiceContext& services, const http::Request& request) {
-  return format_cookie(session_cookie_name(services), request, "", std::chrono::seconds(0));
-}
-
 std::string_view extract_device_token(const service::ServiceContext& services, const http::Request& request) {
   return find_cookie(request.header("Cookie"), device_cookie_name(services));
 }

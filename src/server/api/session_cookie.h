@@ -42,7 +42,6 @@ std::string_view find_cookie(std::string_view cookies, std::string_view name);
 // These return Set-Cookie values. The cookie is Secure if the client used TLS to reach this node or its proxy.
 std::string make_session_cookie(const service::ServiceContext& services, const http::Request& request,
                                 std::string_view token, std::chrono::seconds lifetime);
-std::string make_expired_session_cookie(const service::ServiceContext& services, const http::Request& request);
 
 // The device token that a login stores in the browser (server/identity/device_token.h), in a cookie that stays after
 // the logout.

@@ -129,10 +129,6 @@ void set_idempotent_replay_header(http::Response& response, bool replayed) {
   if (replayed) response.add_header("X-Config-Repeated", "true");
 }
 
-std::uint64_t content_size_unless_masked(const Release& release) {
-  return service::is_content_masked(release) ? 0 : release.content.size();
-}
-
 contract::WatchEvent to_watch_event(const Release& release) {
   return {.address = release.address_text,
           .revision = release.revision,
@@ -141,7 +137,7 @@ contract::WatchEvent to_watch_event(const Release& release) {
           .secret = release.is_secret,
           .md5 = release.md5,
           .sha256 = release.sha256,
-          .size = content_size_unless_masked(release),
+          .size = service::is_content_masked(release) ? 0 : release.content.size(),
           .deleted = release.deleted,
           .change = release.is_candidate ? release.change_number : 0};
 }

@@ -31,6 +31,4 @@ contract::WatchEvent to_watch_event(const Release& release);
 // Sets X-Config-Repeated if the result is that of an earlier request.
 void set_idempotent_replay_header(http::Response& response, bool replayed);
 
-std::uint64_t content_size_unless_masked(const Release& release);  // size of the content; 0 if it is masked
-
 }  // namespace cc::api::native

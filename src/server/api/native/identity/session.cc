@@ -91,7 +91,8 @@ Task<Result<Reply<contract::Empty>>> end_session(ServiceContext& services, const
   CO_TRY(RequestContext ctx, authenticate_or_anonymous(services, request));
   ctx.freshness = anonymous.freshness;
   if (ctx.caller->kind != identity::Caller::Kind::anonymous) CO_TRYV(co_await service::log_out(services, ctx));
-  co_return Reply{contract::Empty{}, {.headers = {{"Set-Cookie", make_expired_session_cookie(services, request)}}}};
+  const std::string expired = make_session_cookie(services, request, "", std::chrono::seconds(0));
+  co_return Reply{contract::Empty{}, {.headers = {{"Set-Cookie", expired}}}};
 }
 
 }  // namespace
