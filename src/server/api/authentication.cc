@@ -128,11 +128,9 @@ void audit_auth_failure(service::ServiceContext& services, const http::Request& 
 
 service::RequestContext make_unauthenticated_context(const service::ServiceContext& services,
                                                      const http::Request& request) {
-  return {.caller = nullptr,
-          .client_ip = request.remote_address,
+  return {.client_ip = request.remote_address,
           .request_id = request.request_id,
           .deadline = services.clock.now() + services.request_timeout,
-          .session = nullptr,
           .forwarded_by = request.forwarding_info != nullptr ? request.forwarding_info->server_name : std::string(),
           .secret_accesses = &request.secret_access_log};
 }

@@ -156,8 +156,7 @@ Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& 
 
 Task<std::string> handle_forwarded_request(service::ServiceContext& services, const ForwardedRequestOptions& options,
                                            std::string observer_name, std::string encoded_request) {
-  http::ForwardingInfo origin{
-      .server_name = std::move(observer_name), .is_tls = false, .channel_binding = {}, .external_url = {}};
+  http::ForwardingInfo origin{.server_name = std::move(observer_name)};
   http::Request request;
   request.forwarding_info = &origin;
   request.resource_usage = &options.resource_usage;

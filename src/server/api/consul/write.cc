@@ -122,11 +122,9 @@ Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, 
     }
     for (service::WriteOperation& write : outcome.plan.writes)
       write.allow_empty = allows_empty(options, request);
-    auto change = co_await service::commit_transaction(services, ctx,
-                                                       {.writes = std::move(outcome.plan.writes),
-                                                        .comment = "",
-                                                        .read_set = outcome.plan.read_set,
-                                                        .via_compat_protocol = true});
+    auto change = co_await service::commit_transaction(
+        services, ctx,
+        {.writes = std::move(outcome.plan.writes), .read_set = outcome.plan.read_set, .via_compat_protocol = true});
     if (change) {
       outcome.change = *std::move(change);
       co_return outcome;

@@ -213,12 +213,7 @@ Task<Result<>> remove_config(service::ServiceContext& services, const service::R
                              const ConfigAddress& address) {
   service::Transaction transaction;
   transaction.via_compat_protocol = true;
-  transaction.writes.push_back({.address = address,
-                                .is_deletion = true,
-                                .content = {},
-                                .format = {},
-                                .consul_flags = {},
-                                .expected_revision = {}});
+  transaction.writes.push_back({.address = address, .is_deletion = true});
   CO_TRYV(co_await service::commit_transaction(services, ctx, std::move(transaction)));
   co_return Result<>{};
 }

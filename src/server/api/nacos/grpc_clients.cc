@@ -280,12 +280,9 @@ Result<service::SessionPtr> GrpcClient::open_client_session(std::string_view aut
 
 Task<Result<service::RequestContext>> GrpcClient::authenticate_client(Credential credential, std::string_view request) {
   service::ServiceContext& services = registry_.services_;
-  service::RequestContext ctx{.caller = nullptr,
-                              .client_ip = peer_.remote_address(),
+  service::RequestContext ctx{.client_ip = peer_.remote_address(),
                               .request_id = random_id(),
                               .deadline = services.clock.now() + services.request_timeout,
-                              .session = nullptr,
-                              .idempotency_key = {},
                               .instance = instance_,
                               .forwarded_by = forwarded_by_};
   std::string authorization = std::move(credential.authorization);

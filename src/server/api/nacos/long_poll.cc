@@ -40,8 +40,6 @@ Result<Poll> prepare_poll(service::ServiceContext& services, http::Request& requ
   TRY(service::RequestContext ctx, authenticate(services, request, authorization));
   Poll poll{.session = ctx.session,
             .instance = identify_http_instance(request, *ctx.caller),
-            .listened = {},
-            .watch_keys = {},
             .wait = parse_poll_timeout(request),
             .mappings = services.mappings,
             .secret_access = ctx.secret_accesses};

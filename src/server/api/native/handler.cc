@@ -225,8 +225,7 @@ state::ConfigFilter to_config_filter(contract::AddressFilter filter) {
   return {.environment = std::move(filter.environment),
           .application = std::move(filter.application),
           .cluster = std::move(filter.cluster),
-          .name_prefix = std::move(filter.name_prefix),
-          .search_text = {}};
+          .name_prefix = std::move(filter.name_prefix)};
 }
 
 void set_result_source_header(archive::ResultSource source, http::Response& response) {

@@ -103,7 +103,6 @@ Result<WatchParams> parse_watch_query(service::ServiceContext& services, const h
   TRY(const service::ReadConsistency consistency, parse_consistency(request));
   WatchParams watch_params{.session = std::move(ctx.session),
                            .instance = ctx.instance,
-                           .watch_keys = {},
                            .deadline = services.clock.now() + wait,
                            .consistency = consistency,
                            .is_long_poll = wait.count() != 0};
@@ -259,8 +258,7 @@ Task<Result<Page<contract::ConfigInfo>>> list_configs(service::ServiceContext& s
   filter.search_text = std::move(search.search_text);
   CO_TRY(filter.search_target, parse_search_target(search.search_in));
   CO_TRY(auto found, co_await service::list_configs(services, ctx, std::move(filter), std::move(search.page)));
-  Page<contract::ConfigInfo> page{.items = {},
-                                  .next_cursor = std::move(found.next_cursor),
+  Page<contract::ConfigInfo> page{.next_cursor = std::move(found.next_cursor),
                                   .unscanned_count = found.unscanned_count,
                                   .secrets_skipped = found.secrets_skipped};
   page.items.reserve(found.items.size());

@@ -46,8 +46,7 @@ Result<RevisionWatchParams> parse_revision_watch(service::ServiceContext& servic
   contract::WatchRevisionsRequest params;
   TRYV(decode_request(contract::kWatchRevisions, request, {}, &params, ctx));
   TRYV(service::require_login(services, ctx, AuditAction::revision_watch));
-  RevisionWatchParams watch_params{
-      .session = std::move(ctx.session), .deadline = services.clock.now(), .consistency = {}};
+  RevisionWatchParams watch_params{.session = std::move(ctx.session), .deadline = services.clock.now()};
   watch_params.after = params.after_revision.value_or(0);
   if (params.wait_timeout) {
     if (!params.after_revision) return fail(errors::WaitWithoutAfter{});

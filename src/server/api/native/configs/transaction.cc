@@ -13,7 +13,7 @@ namespace {
 Task<Result<Reply<contract::CommitResponse>>> handle_write_configs(service::ServiceContext& services,
                                                                    const service::RequestContext& ctx,
                                                                    contract::WriteConfigsRequest writes) {
-  service::Transaction transaction{.writes = {}, .comment = std::move(writes.comment), .read_set = {}};
+  service::Transaction transaction{.comment = std::move(writes.comment)};
   for (contract::ConfigWrite& write : writes.configs) {
     if (write.remove &&
         ctx.caller->has_permission(Permission::read, write.address.environment, write.address.application)) {
@@ -25,7 +25,6 @@ Task<Result<Reply<contract::CommitResponse>>> handle_write_configs(service::Serv
                                   .is_deletion = write.remove,
                                   .content = std::move(write.content).value_or(""),
                                   .format = write.format,
-                                  .consul_flags = {},
                                   .expected_revision = write.if_match,
                                   .draft_revision = write.draft_revision,
                                   .allow_empty = write.allow_empty.value_or(false)});

@@ -42,7 +42,6 @@ std::vector<std::string> printable_names(std::vector<std::string> names) {
 contract::ImportResponse to_import_response(const service::ImportResult& result, bool is_migration) {
   contract::ImportResponse response{
       .revision = result.revision,
-      .published = {},
       .deleted = printable_names(result.deleted_addresses),
       .skipped_files = printable_names(result.ignored_files),
       .imported_as_text = printable_names(result.imported_as_text),

@@ -32,7 +32,6 @@ Result<WatchParams> parse_watch_body(service::ServiceContext& services, const ht
   TRY(const service::ReadConsistency consistency, parse_consistency(request));
   WatchParams watch_params{.session = std::move(ctx.session),
                            .instance = ctx.instance,
-                           .watch_keys = {},
                            .deadline = services.clock.now() + wait,
                            .consistency = consistency,
                            .is_long_poll = wait.count() != 0};
