@@ -115,15 +115,9 @@ bool is_read_request(const http::Request& request) {
 }
 
 void audit_auth_failure(service::ServiceContext& services, const http::Request& request, const Error& error) {
-  services.audit_writer.record({.time = services.clock.wall_time(),
-                                .actor = "anonymous",
-                                .client_ip = request.remote_address,
-                                .request_id = request.request_id,
-                                .action = std::string(to_string(AuditAction::authenticate)),
-                                .target = fmt::format("{} {}", http::to_string(request.method), request.route_pattern),
-                                .outcome = std::string(to_string(error.code)),
-                                .message = error.message},
-                               "", request.forwarding_info != nullptr ? request.forwarding_info->server_name : "");
+  service::record_audit(services, make_unauthenticated_context(services, request), "anonymous",
+                        AuditAction::authenticate,
+                        fmt::format("{} {}", http::to_string(request.method), request.route_pattern), &error);
 }
 
 service::RequestContext make_unauthenticated_context(const service::ServiceContext& services,

@@ -265,15 +265,9 @@ Result<service::SessionPtr> GrpcClient::open_client_session(std::string_view aut
   auto session = services.sessions.get_or_create(services.user_directory, authorization, peer_.remote_address(),
                                                  services.clock.wall_time());
   if (session) return session;
-  services.audit_writer.record({.time = services.clock.wall_time(),
-                                .actor = "anonymous",
-                                .client_ip = peer_.remote_address(),
-                                .request_id = random_id(),
-                                .action = std::string(to_string(AuditAction::authenticate)),
-                                .target = fmt::format("gRPC {}", request),
-                                .outcome = std::string(to_string(session.error().code)),
-                                .message = session.error().message},
-                               "", forwarded_by_);
+  service::record_audit(services,
+                        {.client_ip = peer_.remote_address(), .request_id = random_id(), .forwarded_by = forwarded_by_},
+                        "anonymous", AuditAction::authenticate, fmt::format("gRPC {}", request), &session.error());
   TRYV(services.sessions.check_anonymous_rate_limit(peer_.remote_address(), services.clock.now()));
   return session;
 }
