@@ -75,7 +75,7 @@ RecordDescriptor describe(TypeTag<Precondition>);
 // Builds headers that require `expected_revision`. 0 requires that the object does not exist; nullopt requires nothing.
 Precondition make_precondition(std::optional<Revision> expected_revision);
 
-// The parameters that clients can send to an operation with kConsistency. Empty ones are omitted.
+// The parameters that clients can send to an operation with kAcceptsConsistency. Empty ones are omitted.
 struct ReadConsistency {
   std::string consistency, min_revision;
 };

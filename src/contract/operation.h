@@ -24,11 +24,12 @@ struct RawResponse {};
 
 // Standard parameters that an operation accepts besides its request fields. Each implies certain statuses and headers.
 enum OperationFeatures : unsigned {
-  kAcceptsConsistency = 1U << 0,      // ?consistency= and ?min_revision=
+  kAcceptsConsistency = 1U << 0,      // ?consistency= and ?min_revision=; implied by an authenticated GET or HEAD
   kAcceptsDryRun = 1U << 1,           // ?dry_run=true only checks the change: 204, or its error
   kAcceptsIdempotencyKey = 1U << 2,   // the header Idempotency-Key
   kAcceptsEmergencyHeader = 1U << 3,  // the header X-Config-Emergency
   kAcceptsPipelineHeader = 1U << 4,   // the header X-Config-Pipeline
+  kRejectsConsistency = 1U << 5,      // keeps a read from implying kAcceptsConsistency
   kMutation = kAcceptsDryRun | kAcceptsIdempotencyKey,
 };
 
@@ -79,6 +80,8 @@ struct OperationInfo {
   // Set by Operation.
   const RecordDescriptor& (*request_descriptor)() = nullptr;
   const Codec& (*response_codec)() = nullptr;  // null for Empty and RawResponse
+
+  constexpr bool is_read() const { return method == Method::get || method == Method::head; }
 };
 
 template <class RequestType, class ResponseType>
@@ -87,6 +90,7 @@ struct Operation : OperationInfo {
   using Response = ResponseType;
 
   constexpr Operation(const OperationInfo& info) : OperationInfo(info) {
+    if (is_read() && auth != AuthPolicy::none && (features & kRejectsConsistency) == 0) features |= kAcceptsConsistency;
     request_descriptor = get_descriptor<Request>;
     if constexpr (!std::same_as<Response, Empty> && !std::same_as<Response, RawResponse>)
       response_codec = default_codec<Response>;
@@ -95,8 +99,7 @@ struct Operation : OperationInfo {
 
 // Returns true if a node must catch up before it handles the operation.
 constexpr bool requires_up_to_date_node(const OperationInfo& operation) {
-  return operation.method != Method::get && operation.method != Method::head &&
-         operation.stale_policy == StaleNodePolicy::wait;
+  return !operation.is_read() && operation.stale_policy == StaleNodePolicy::wait;
 }
 
 // Returns true if the request has at least one body member.

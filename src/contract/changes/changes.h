@@ -258,7 +258,6 @@ inline constexpr Operation<ListChangesRequest, Page<ChangeResponse>> kListChange
      .tag = "Changes",
      .summary = "List changes, the most recently updated first",
      .description = "A page has at most 100 items. Changes that only the archive has are not listed.",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The changes that the caller may read"}}}}};
 
 inline constexpr Operation<OpenChangeRequest, ChangeResponse> kOpenChange{
@@ -291,7 +290,6 @@ inline constexpr Operation<ReadChangeRequest, ChangeResponse> kReadChange{
      .id = "readChange",
      .tag = "Changes",
      .summary = "Read a change with its differences, timeline, instances and possible actions",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The change"}}}}};
 
 inline constexpr Operation<UpdateChangeRequest, ChangeResponse> kUpdateChange{

@@ -37,7 +37,6 @@ inline constexpr Operation<Empty, ListBackupsResponse> kListBackups{
      .id = "listBackups",
      .tag = "Node",
      .summary = "List the backups, and the time of the next one",
-     .features = kAcceptsConsistency,
      .responses = {{{200,
                      "The backups in the storage that is configured on this node, latest first; those of other "
                      "clusters and of copies follow"}}}}};

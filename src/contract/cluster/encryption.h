@@ -41,7 +41,6 @@ inline constexpr Operation<Empty, EncryptionStatus> kReadEncryptionStatus{
      .summary = "Show the encryption of secret configs",
      .description = "Counts what each key encrypts, in the state and in the archive. Available only on voters. "
                     "Requires `operate`.",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The encryption of secret configs"}}}}};
 
 inline constexpr Operation<Empty, EncryptionStatus> kRotateEncryptionKey{

@@ -151,7 +151,6 @@ inline constexpr Operation<ListInstancesRequest, InstancePage> kListInstances{
      .id = "listInstances",
      .tag = "Configs",
      .summary = "List the programs that read configs, with their releases and states",
-     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200,
                      "The programs that wait at any node, or have read within 15 minutes, for configs that the "
@@ -162,7 +161,6 @@ inline constexpr Operation<InstanceCountsRequest, InstanceCountsResponse> kCount
      .id = "countInstances",
      .tag = "Configs",
      .summary = "Count the instances of a config, by release, application and state",
-     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The numbers for all nodes; none if the caller may not read the config"}}}}};
 

@@ -51,7 +51,6 @@ inline constexpr Operation<MetricsRequest, MetricSamples> kReadRecentMetrics{
      .summary = "Read metrics of the nodes for charts of the last hour",
      .description = "For several nodes, requests, errors and watchers are sums. disk_free_bytes is the lowest value of "
                     "a node, and the other series have the highest.",
-     .features = kAcceptsConsistency,
      .responses = {{{200,
                      "For each series one sample every step_seconds, oldest first; null if nothing was measured"}}},
      .extra_statuses = {404}}};

@@ -108,7 +108,6 @@ inline constexpr Operation<NodeStatusRequest, NodeStatus> kReadNodeStatus{
      .id = "readCluster",
      .tag = "Node",
      .summary = "Show the state of this node and its cluster",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The node"}}}}};
 
 inline constexpr Operation<AddMemberRequest, ClusterStatus> kAddMember{

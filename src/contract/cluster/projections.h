@@ -43,6 +43,7 @@ inline constexpr Operation<Empty, ProjectionStatus> kReadArchiveStatus{
      .id = "readArchive",
      .tag = "Node",
      .summary = "Show the state of the archive",
+     .features = kRejectsConsistency,
      .responses = {{{200, "The state as seen by this node"}}},
      .extra_statuses = {404},
      .excluded_statuses = {403, 504}}};
@@ -53,6 +54,7 @@ inline constexpr Operation<VerifyArchiveRequest, VerifyArchiveResponse> kVerifyA
      .tag = "Node",
      .summary = "Compare a part of the node's data with the archive",
      .description = "Requires `operate`. Each request compares one part; continue with the end of the previous one.",
+     .features = kRejectsConsistency,
      .responses = {{{200, "The compared data, and a description of each difference"}}},
      .extra_statuses = {404}}};
 
@@ -71,7 +73,6 @@ inline constexpr Operation<Empty, ProjectionStatus> kReadEdgeCopyStatus{
      .id = "readEdge",
      .tag = "Node",
      .summary = "Show the state of the copy in Redis",
-     .features = kAcceptsConsistency,
      .responses = {{{200,
                      "The state of the copy",
                      {},

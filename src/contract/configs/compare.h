@@ -76,7 +76,6 @@ inline constexpr Operation<CompareRequest, CompareResponse> kCompareConfigs{
          "Keys are compared with their types; their order, comments and layout are ignored. List items and documents "
          "are paired by their identity. XML and text are compared by lines. Values of "
          "secret configs are masked; without permission to see them, the response does not show whether they differ.",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The differences"}}},
      .extra_statuses = {404}}};
 

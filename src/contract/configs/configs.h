@@ -69,7 +69,6 @@ inline constexpr Operation<ListConfigsRequest, Page<ConfigInfo>> kListConfigs{
      .id = "listConfigs",
      .tag = "Configs",
      .summary = "List and search published configs",
-     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The configs that the caller may read, by address"}}}}};
 
@@ -100,7 +99,6 @@ inline constexpr Operation<ReadConfigRequest, RawResponse> kReadConfig{
                     "deletion, is newer than the revision after; otherwise when this happens, or with 304 after the "
                     "time. These two parameters cannot be combined with release. An event stream contains a comment "
                     "line every 15 seconds, which keeps the connection alive.",
-     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{.status = 200,
                      .description =
@@ -124,7 +122,6 @@ inline constexpr Operation<ReadConfigRequest, Empty> kHeadConfig{
      .id = "readConfigHead",
      .tag = "Configs",
      .summary = "Same as GET, without the content",
-     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The config is published",
                      "ETag X-Config-Revision X-Config-Release X-Config-Format X-Config-Secret X-Config-Masked "
@@ -234,7 +231,6 @@ inline constexpr Operation<ReadMergedConfigRequest, ReadMergedConfigResponse> kR
                     "of the application over those of the shared application (security.shared_application). A config "
                     "that is missing in the cluster is taken from the cluster default. Lists are not merged: the first "
                     "source that has one provides all of it.",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The keys and values"}}},
      .excluded_statuses = {404}}};
 

@@ -24,7 +24,6 @@ inline constexpr Operation<ListDraftsRequest, Page<Draft>> kListDrafts{
      .id = "listDrafts",
      .tag = "Drafts",
      .summary = "List drafts",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The drafts that the caller may read, by address"}}}}};
 
 struct ReadDraftRequest {
@@ -43,7 +42,6 @@ inline constexpr Operation<ReadDraftRequest, RawResponse> kReadDraft{
      .id = "readDraft",
      .tag = "Drafts",
      .summary = "Read the draft of a config",
-     .features = kAcceptsConsistency,
      .responses = {{{.status = 200,
                      .description = "The content as it was saved",
                      .header_names = kDraftResponseHeaders,
@@ -58,7 +56,6 @@ inline constexpr Operation<ReadDraftRequest, Empty> kHeadDraft{
      .id = "readDraftHead",
      .tag = "Drafts",
      .summary = "Same as GET, without the content",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The draft exists", kDraftResponseHeaders}, kDraftNotModifiedResponse}}}};
 
 struct SaveDraftRequest {

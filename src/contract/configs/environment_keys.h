@@ -32,7 +32,6 @@ inline constexpr Operation<Empty, EnvironmentKeyPatternsResponse> kReadEnvironme
      .description = "Addresses, credentials and secrets are recognised without patterns. In patterns, `*` matches any "
                     "text, and `!` excludes keys. The last matching pattern decides; those of an "
                     "application come after those for all applications. Upper and lower case, `-` and `_` are ignored.",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The patterns, of the applications that the caller may read"}}}}};
 
 inline constexpr Operation<PutEnvironmentKeyPatternsRequest, EnvironmentKeyPatternsResponse> kPutEnvironmentKeyPatterns{

@@ -110,7 +110,6 @@ inline constexpr Operation<ExplainKeyRequest, ExplainKeyResponse> kExplainKey{
                     "namespace as for a client of Apollo. Placeholders are not replaced. The request does not count as "
                     "a read of an instance. Without key, it lists all keys, with the inherited values beside the "
                     "application's own.",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The explanation, even if the key has no value"}}},
      .excluded_statuses = {404}}};
 
@@ -140,7 +139,6 @@ inline constexpr Operation<BlameRequest, BlameResponse> kBlameConfig{
      .description = "A line with one value belongs to the release that changed this value: moving the line or editing "
                     "its comment does not count. Other lines are compared as text. A secret config requires the "
                     "permission reveal.",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The releases, and their lines"}}}}};
 
 }  // namespace cc::contract

@@ -97,7 +97,6 @@ inline constexpr Operation<EnvironmentRef, RawResponse> kExportEnvironment{
      .id = "exportEnvironment",
      .tag = "Moving",
      .summary = "Export an environment",
-     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200,
                      "A zip with the published configs that the caller may read, as <application>/<cluster>/<name>. "
@@ -112,7 +111,6 @@ inline constexpr Operation<ExportApplicationRequest, RawResponse> kExportApplica
      .id = "exportApplication",
      .tag = "Moving",
      .summary = "Export an application in an environment",
-     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200,
                      "A zip with the published configs that the caller may read, as <cluster>/<name>. Its file "

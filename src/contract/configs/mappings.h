@@ -72,7 +72,6 @@ inline constexpr Operation<Empty, ListNameMappingsResponse> kListNameMappings{
      .summary = "List the mappings of names",
      .description = "Mappings to scopes and configs in which the caller may read nothing are omitted. A caller who may "
                     "edit drafts gets all mappings of dataIds, because an import needs them.",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "All mappings, by kind and name"}}}}};
 
 inline constexpr Operation<NameMappingEntry, PutNameMappingResponse> kPutNameMapping{

@@ -34,7 +34,6 @@ inline constexpr Operation<ListMigratedConfigsRequest, Page<MigratedConfig>> kLi
      .id = "listMigratedConfigs",
      .tag = "Moving",
      .summary = "List the configs that came from other products",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "Those whose drafts the caller may read, by address"}}},
      .excluded_statuses = {404}}};
 
@@ -43,7 +42,6 @@ inline constexpr Operation<ListImportMarksRequest, Page<ImportCheckpoint>> kList
      .id = "listImportMarks",
      .tag = "Moving",
      .summary = "List the finished steps of migrations",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The marks, by name"}}}}};
 
 inline constexpr Operation<PutImportMarksRequest, Empty> kPutImportMarks{

@@ -111,7 +111,6 @@ inline constexpr Operation<ReleasesQuery, RawResponse> kReadReleases{
      .id = "readReleases",
      .tag = "Releases",
      .summary = "Read the history of a config, one of its releases, or the differences between two",
-     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses =
          {{{.status = 200,
@@ -161,7 +160,6 @@ inline constexpr Operation<WatchRevisionsRequest, WatchRevisionsResponse> kWatch
      .id = "watchRevisions",
      .tag = "Watching",
      .summary = "Wait for the next commit of any kind",
-     .features = kAcceptsConsistency,
      .responses = {{{200,
                      "The latest revision of this node, as soon as it is newer than after, also for changes of drafts, "
                      "users and access keys. On timeout: the value of after"}}},
@@ -172,7 +170,6 @@ inline constexpr Operation<ReadRevisionRequest, RevisionChanges> kReadRevision{
      .id = "readRevision",
      .tag = "Releases",
      .summary = "List the configs changed by a commit",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The changed configs, with their previous releases"}}}}};
 
 inline constexpr Operation<RollbackRevisionRequest, CommitResponse> kRollBackRevision{

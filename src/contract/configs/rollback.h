@@ -70,7 +70,6 @@ inline constexpr Operation<RollbackTarget, RollbackPreview> kPreviewRollback{
      .tag = "Releases",
      .summary = "Preview which keys would change if you roll back a change or go back to a time",
      .description = "404 if a part of the history that it needs is no longer kept.",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The differences, and whether the rollback would be refused"}}},
      .extra_statuses = {404, 412}}};
 

@@ -59,7 +59,6 @@ inline constexpr Operation<PageRequest, Page<AccessKeyResponse>> kListAccessKeys
      .id = "listKeys",
      .tag = "Identity",
      .summary = "List access keys",
-     .features = kAcceptsConsistency,
      .responses = {{{200,
                      "The access keys, by ID. Administrators and auditors see those in their scope; users with the "
                      "role keys see their own"}}}}};

@@ -39,7 +39,6 @@ inline constexpr Operation<AccessReportQuery, Page<AccessReportEntry>> kReadAcce
      .id = "reportAccess",
      .tag = "Identity",
      .summary = "List who can read, reveal and publish the configs of an application, and why",
-     .features = kAcceptsConsistency,
      .responses = {{{200,
                      "The enabled users, then the valid access keys, with a role in those environments for which the "
                      "caller has the permission inspect"}}}}};

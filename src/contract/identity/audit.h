@@ -38,7 +38,6 @@ inline constexpr Operation<AuditQuery, Page<AuditRecord>> kListAuditRecords{
      .summary = "Search the audit log",
      .description = "Each change, login and refused request is recorded. With the permission for one environment or "
                     "application only, use a target within it: prod/ or prod/order-service/.",
-     .features = kAcceptsConsistency,
      .responses =
          {{{200,
             "Latest first. With Accept: application/x-ndjson: all records, one per line, without limit and cursor.",

@@ -35,6 +35,7 @@ inline constexpr Operation<LdapCheckRequest, LdapCheckResponse> kCheckLdap{
      .tag = "Identity",
      .summary = "Check the LDAP login of a person, without the password",
      .description = "Tries each server of the directory, finds the person and the groups, and changes nothing.",
+     .features = kRejectsConsistency,
      .responses = {{{200, "The steps, even if one failed"}}}}};
 
 }  // namespace cc::contract

@@ -79,7 +79,6 @@ inline constexpr Operation<Empty, WhoAmIResponse> kWhoAmI{
      .id = "whoAmI",
      .tag = "Identity",
      .summary = "Show the current user or access key",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The user or access key, and its roles"}}},
      .excluded_statuses = {403}}};
 

@@ -32,7 +32,6 @@ inline constexpr Operation<Empty, ListRolesResponse> kListRoles{
      .id = "listRoles",
      .tag = "Identity",
      .summary = "List roles",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "All roles with their permissions"}}},
      .excluded_statuses = {403}}};
 

@@ -69,7 +69,6 @@ inline constexpr Operation<PageRequest, Page<TeamResponse>> kListTeams{
      .tag = "Identity",
      .summary = "List teams",
      .description = kTeamVisibilityDescription,
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The teams that the caller may see, by name"}}},
      .excluded_statuses = {403}}};
 
@@ -78,7 +77,6 @@ inline constexpr Operation<TeamRef, TeamResponse> kReadTeam{{.path = "/v1/teams/
                                                              .tag = "Identity",
                                                              .summary = "Read a team",
                                                              .description = kTeamVisibilityDescription,
-                                                             .features = kAcceptsConsistency,
                                                              .responses = {{{200, "The team"}}}}};
 
 inline constexpr Operation<PutTeamRequest, TeamResponse> kPutTeam{

@@ -65,7 +65,6 @@ inline constexpr Operation<PageRequest, Page<UserResponse>> kListUsers{{.path = 
                                                                         .tag = "Identity",
                                                                         .summary = "List users",
                                                                         .description = kRoleVisibilityDescription,
-                                                                        .features = kAcceptsConsistency,
                                                                         .responses = {{{200, "All users, by name"}}}}};
 
 inline constexpr Operation<UserRef, UserResponse> kReadUser{{.path = "/v1/users/{name}",
@@ -73,7 +72,6 @@ inline constexpr Operation<UserRef, UserResponse> kReadUser{{.path = "/v1/users/
                                                              .tag = "Identity",
                                                              .summary = "Read a user",
                                                              .description = kRoleVisibilityDescription,
-                                                             .features = kAcceptsConsistency,
                                                              .responses = {{{200, "The user"}}}}};
 
 inline constexpr Operation<PutUserRequest, UserResponse> kPutUser{

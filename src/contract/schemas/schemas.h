@@ -84,7 +84,6 @@ inline constexpr Operation<PageRequest, Page<SchemaInfo>> kListSchemas{
      .id = "listSchemas",
      .tag = "Configs",
      .summary = "List the JSON Schemas for configs, by pattern",
-     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The schemas of scopes in which the caller may read configs"}}}}};
 
@@ -95,7 +94,6 @@ inline constexpr Operation<ReadSchemaRequest, RawResponse> kReadSchema{
      .summary = "Read the schema of a pattern, or the combined schema of a config",
      .description = "A pattern is the address of a config in which * matches any characters except '/': "
                     "*/shop/*/application.yaml.",
-     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The schema as it was saved", "ETag", {}, kSchemaOpenApiContent},
                     {304, "The client has the current schema", "ETag"}}}}};

@@ -34,7 +34,6 @@ inline constexpr Operation<PageRequest, Page<Application>> kListApplications{
      .id = "listApplications",
      .tag = "Scopes",
      .summary = "List applications",
-     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200,
                      "The applications in which the caller may read at least one config, by name. A page can be "
@@ -45,7 +44,6 @@ inline constexpr Operation<ApplicationRef, Application> kReadApplication{{.path 
                                                                           .id = "readApplication",
                                                                           .tag = "Scopes",
                                                                           .summary = "Read an application",
-                                                                          .features = kAcceptsConsistency,
                                                                           .auth = AuthPolicy::allow_anonymous_read,
                                                                           .responses = {{{200, "The application"}}}}};
 
@@ -124,7 +122,6 @@ inline constexpr Operation<ListConfigClustersRequest, Page<ConfigCluster>> kList
      .id = "listClusters",
      .tag = "Scopes",
      .summary = "List clusters",
-     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The clusters that the caller may read"}}},
      .excluded_statuses = {403}}};

@@ -47,7 +47,6 @@ inline constexpr Operation<PageRequest, Page<EnvironmentResponse>> kListEnvironm
      .id = "listEnvironments",
      .tag = "Scopes",
      .summary = "List environments",
-     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses =
          {{{200, "The environments in which the caller may read at least one config, sorted by order, then by name"}}},
@@ -58,7 +57,6 @@ inline constexpr Operation<EnvironmentRef, EnvironmentResponse> kReadEnvironment
      .id = "readEnvironment",
      .tag = "Scopes",
      .summary = "Read an environment",
-     .features = kAcceptsConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The environment"}}}}};
 

@@ -81,7 +81,6 @@ inline constexpr Operation<PageRequest, Page<SubscriptionResponse>> kListSubscri
      .id = "listSubscriptions",
      .tag = "Notifications",
      .summary = "List subscriptions",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The subscriptions that the caller may manage, by name"}}}}};
 
 inline constexpr Operation<SubscriptionRef, SubscriptionResponse> kReadSubscription{
@@ -89,7 +88,6 @@ inline constexpr Operation<SubscriptionRef, SubscriptionResponse> kReadSubscript
      .id = "readSubscription",
      .tag = "Notifications",
      .summary = "Read a subscription",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "The subscription"}}}}};
 
 inline constexpr Operation<PutSubscriptionRequest, PutSubscriptionResponse> kPutSubscription{
@@ -131,7 +129,6 @@ inline constexpr Operation<ListDeliveriesRequest, Page<NotificationDelivery>> kL
      .id = "listDeliveries",
      .tag = "Notifications",
      .summary = "List the messages of a subscription",
-     .features = kAcceptsConsistency,
      .responses = {{{200, "Latest first: several hundred delivered and several hundred failed messages"}}}}};
 
 inline constexpr Operation<RetryDeliveriesRequest, DeleteResponse> kRetryDeliveries{
