@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "contract/changes/errors.h"

@@ -1,7 +1,6 @@
 // Health checks. They need no login.
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>

@@ -1,8 +1,6 @@
 // The source of a content in responses.
 #pragma once
 
-#include <string>
-
 #include "contract/record.h"
 #include "model/release_provenance.h"
 

@@ -13,7 +13,6 @@
 #include "server/api/apollo/request.h"
 #include "server/api/authentication.h"
 #include "server/identity/signed_request.h"
-#include "server/service/audit/audit_writer.h"
 #include "server/service/authorization.h"
 #include "server/service/run_on_worker.h"
 

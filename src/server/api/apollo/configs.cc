@@ -1,6 +1,5 @@
 // Reads namespaces, and takes reports about them.
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <memory>
 #include <utility>

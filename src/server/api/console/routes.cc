@@ -9,7 +9,6 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/replace_all.h"
-#include "base/text/text.h"
 #include "net/http/message/compression.h"
 #include "net/http/proxy/external_url.h"
 #include "server/api/authentication.h"

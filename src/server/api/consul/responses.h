@@ -3,7 +3,6 @@
 
 #include <any>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>

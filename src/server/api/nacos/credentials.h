@@ -1,7 +1,6 @@
 // The credential of a request, for HTTP and gRPC: a token, or a user name and a password in each request.
 #pragma once
 
-#include <cstddef>
 #include <map>
 #include <string>
 #include <string_view>

@@ -1,7 +1,6 @@
 // Issues a token for a user name and password, or for any user name and an access key. Most clients send them in the
 // query: targets below /nacos are not written to logs or audit records.
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <string>
 #include <utility>

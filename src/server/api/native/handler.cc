@@ -1,16 +1,11 @@
 #include "server/api/native/handler.h"
 
-#include <algorithm>
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
-#include "contract/errors.h"
 #include "model/changes/overlay.h"
 #include "model/encrypted_content.h"
-#include "model/quote.h"
 #include "net/http/message/etag.h"
 #include "server/api/errors.h"
 #include "server/api/forwarding.h"

@@ -1,21 +1,15 @@
 #include "server/api/native/responses.h"
 
-#include <algorithm>
 #include <array>
-#include <span>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
-#include "base/text/text.h"
 #include "model/errors.h"
 #include "model/formats.h"
 #include "net/http/message/etag.h"
 #include "server/api/gray_releases_header.h"
-#include "server/api/native/errors.h"
-#include "server/api/native/handler.h"
 #include "server/api/untrusted_content.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/state/errors.h"

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"

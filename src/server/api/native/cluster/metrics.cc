@@ -1,7 +1,6 @@
 // Data for the charts of the last hour.
 #include "contract/cluster/metrics.h"
 
-#include <algorithm>
 #include <cmath>
 
 #include "server/api/native/routes.h"

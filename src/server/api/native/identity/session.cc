@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "contract/identity/login.h"
-#include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/api/session_cookie.h"
 #include "server/service/access/login.h"
