@@ -16,7 +16,6 @@
 #include "server/archive/errors.h"
 #include "server/archive/logger.h"
 #include "server/archive/mismatches.h"
-#include "server/archive/primary_connection.h"
 #include "server/archive/queries.h"
 #include "server/archive/server_monitor.h"
 #include "store/state/feed/stall_detector.h"
@@ -62,9 +61,10 @@ struct Archive::Impl {
     }
   };
 
-  Impl(PoolOptions options, const Path& state_file, EventNotifier& commit_notifier, const Clock& clock_)
+  Impl(std::vector<Endpoint> endpoints, const ArchiveOptions& options, const Path& state_file,
+       EventNotifier& commit_notifier, const Clock& clock_)
       : clock(clock_),
-        pool(std::move(options), clock_),
+        pool(std::move(endpoints), options, clock_),
         feed(state_file),
         servers(pool, clock_,
                 [this] {
@@ -196,12 +196,8 @@ Archive::~Archive() = default;
 Result<std::unique_ptr<Archive>> Archive::open(const ArchiveOptions& options, const Path& state_file,
                                                EventNotifier& commit_notifier, const Clock& clock) {
   TRY(auto servers, parse_endpoints(options.hosts, options.port));
-  PoolOptions pool{.servers = std::move(servers),
-                   .connect_options = make_connect_options(options),
-                   .max_connections = options.pool_size,
-                   .max_connection_lifetime = options.max_connection_lifetime};
   return std::unique_ptr<Archive>(
-      new Archive(std::make_unique<Impl>(std::move(pool), state_file, commit_notifier, clock)));
+      new Archive(std::make_unique<Impl>(std::move(servers), options, state_file, commit_notifier, clock)));
 }
 
 void Archive::run_writer(const std::stop_token& stop) {

@@ -43,12 +43,13 @@ constexpr std::string_view kLongTimeouts =
     "SET LOCAL statement_timeout = 0";
 constexpr int kMinVersionWithTransactionTimeout = 170000;  // the first version of PostgreSQL that has this setting
 
-std::string build_connection_string(const Endpoint& server, const ConnectOptions& options) {
+std::string build_connection_string(const Endpoint& server, const ArchiveOptions& options,
+                                    std::chrono::seconds timeout) {
   std::string conninfo = fmt::format(
       "host={} port={} user={} dbname={} sslmode={} application_name=config-center client_encoding=UTF8 "
       "connect_timeout={} tcp_user_timeout=5000 keepalives_idle=5 keepalives_interval=2 keepalives_count=3",
       quote_libpq_value(server.host), server.port, quote_libpq_value(options.username),
-      quote_libpq_value(options.database), quote_libpq_value(options.ssl_mode), options.connect_timeout_seconds);
+      quote_libpq_value(options.database), quote_libpq_value(options.ssl_mode), timeout.count());
   if (!options.ca_file.empty()) conninfo += " sslrootcert=" + quote_libpq_value(options.ca_file);
   if (!options.password.empty()) conninfo += " password=" + quote_libpq_value(options.password);
   return conninfo;
@@ -87,8 +88,8 @@ Result<std::vector<Endpoint>> parse_endpoints(std::string_view hosts, std::uint1
   return servers;
 }
 
-Connection::Connection(const Endpoint& server, const ConnectOptions& options)
-    : connection_(build_connection_string(server, options)) {
+Connection::Connection(const Endpoint& server, const ArchiveOptions& options, std::chrono::seconds timeout)
+    : connection_(build_connection_string(server, options, timeout)) {
 #if PQXX_VERSION_MAJOR < 7
   // Otherwise libpqxx reconnects by itself, and a transaction would continue on another connection. Deprecated since
   // version 7, which no longer reconnects.
@@ -208,7 +209,6 @@ Error exception_to_error(const std::exception& exception, const std::string& ser
   };
   if (dynamic_cast<const std::bad_alloc*>(&exception) != nullptr)
     return errors::DatabaseConnectionNoMemory{.server = server_name};
-  if (const auto* full = dynamic_cast<const PoolExhaustedError*>(&exception)) return full->error;
   if (dynamic_cast<const pqxx::broken_connection*>(&exception) != nullptr) {
     const std::string_view message = exception.what();
     if (message.contains("authentication failed") || message.contains("no password supplied"))

@@ -15,6 +15,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
+#include "server/archive/archive.h"
 #include "server/archive/socket_watchdog.h"
 
 namespace cc::archive {
@@ -29,13 +30,6 @@ struct Endpoint {
 // Parses a list such as "db1,db2:5433,[::1]:5432". Fails with invalid_argument if a host is empty or invalid.
 Result<std::vector<Endpoint>> parse_endpoints(std::string_view hosts, std::uint16_t default_port);
 
-struct ConnectOptions {
-  std::string username, password, database;
-  std::string ssl_mode = "prefer";  // as in libpq
-  std::string ca_file;              // a file, or empty
-  int connect_timeout_seconds = 2;
-};
-
 // The deadline for operations on a connection. After it, or when they are cancelled, the connection is closed.
 struct CancellableDeadline {
   SteadyTime expires_at;
@@ -48,8 +42,9 @@ using QueryParams = std::vector<std::string>;
 // So a pooler may run each transaction on another connection to the server.
 class Connection {
  public:
-  // Blocks while connecting, by default for at most two seconds. Throws on failure.
-  Connection(const Endpoint& server, const ConnectOptions& options);
+  // Blocks while connecting, for at most `timeout`. Throws on failure.
+  Connection(const Endpoint& server, const ArchiveOptions& options,
+             std::chrono::seconds timeout = std::chrono::seconds(2));
 
   // Runs one statement, in the open transaction or in its own. `params` are $1, $2, … Names without a schema are those
   // of the schema config_center.
@@ -93,11 +88,6 @@ class ArrayLiteralBuilder {
 
 // PostgreSQL accepts neither NUL nor invalid UTF-8: such characters are escaped.
 std::string escape_invalid_text(std::string_view text);
-
-struct PoolExhaustedError : std::runtime_error {
-  explicit PoolExhaustedError(Error cause) : std::runtime_error(cause.message), error(std::move(cause)) {}
-  Error error;
-};
 
 // Converts an error of PostgreSQL or the network to an Error, with advice.
 Error exception_to_error(const std::exception& exception, const std::string& server_name);

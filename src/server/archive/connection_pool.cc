@@ -8,33 +8,16 @@
 
 namespace cc::archive {
 
-ConnectionPool::ConnectionPool(PoolOptions options, const Clock& clock)
-    : options_(std::move(options)), clock_(clock), watchdog_(clock) {}
-
-ConnectionPool::~ConnectionPool() = default;
-
-ConnectionPool::Lease ConnectionPool::acquire(std::size_t server_index, const CancellableDeadline& deadline) {
-  std::unique_ptr<Connection> connection = reserve_slot(server_index, deadline);
-  if (!connection) {
-    try {
-      connection = std::make_unique<Connection>(options_.servers[server_index], options_.connect_options);
-    } catch (...) {
-      release(server_index, nullptr);
-      throw;
-    }
-  }
-  return {*this, server_index, std::move(connection), deadline};
-}
+ConnectionPool::ConnectionPool(std::vector<Endpoint> servers, ArchiveOptions options, const Clock& clock)
+    : servers_(std::move(servers)), options_(std::move(options)), clock_(clock), watchdog_(clock) {}
 
 // Returns null if a new connection may be opened.
-std::unique_ptr<Connection> ConnectionPool::reserve_slot(std::size_t server_index,
-                                                         const CancellableDeadline& deadline) {
+Result<std::unique_ptr<Connection>> ConnectionPool::reserve_slot(std::size_t server_index,
+                                                                 const CancellableDeadline& deadline) {
   MutexLock lock(mutex_);
-  const auto has_capacity = [&]() REQUIRES(mutex_) { return in_use_count_ < options_.max_connections; };
+  const auto has_capacity = [&]() REQUIRES(mutex_) { return in_use_count_ < options_.pool_size; };
   const bool found = released_.wait_for(lock, deadline.stop_token, deadline.expires_at - clock_.now(), has_capacity);
-  if (!found) {
-    throw PoolExhaustedError(errors::DatabasePoolExhausted{.size = options_.max_connections});
-  }
+  if (!found) return fail(errors::DatabasePoolExhausted{.size = options_.pool_size});
   ++in_use_count_;
   const SteadyTime now = clock_.now();
   std::erase_if(idle_connections_, [&](const IdleConnection& idle) {
@@ -46,8 +29,7 @@ std::unique_ptr<Connection> ConnectionPool::reserve_slot(std::size_t server_inde
     idle_connections_.erase(idle);
     return connection;
   }
-  if (in_use_count_ + idle_connections_.size() > options_.max_connections)
-    idle_connections_.erase(idle_connections_.begin());
+  if (in_use_count_ + idle_connections_.size() > options_.pool_size) idle_connections_.erase(idle_connections_.begin());
   ++connect_count_;
   return nullptr;
 }
@@ -67,18 +49,6 @@ ConnectionPool::Stats ConnectionPool::stats() const {
   return {.open_connections = idle_connections_.size() + in_use_count_,
           .connections_in_use = in_use_count_,
           .connect_count = connect_count_};
-}
-
-ConnectionPool::Lease::Lease(ConnectionPool& pool, std::size_t server_index, std::unique_ptr<Connection> connection,
-                             const CancellableDeadline& deadline)
-    : pool_(pool), server_index_(server_index), connection_(std::move(connection)) {
-  watchdog_guard_.emplace(pool.watchdog_, connection_->socket_fd(), deadline.expires_at, deadline.stop_token);
-}
-
-ConnectionPool::Lease::~Lease() {
-  watchdog_guard_.reset();
-  if (!reusable_) connection_.reset();
-  pool_.release(server_index_, std::move(connection_));
 }
 
 }  // namespace cc::archive

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -16,28 +15,15 @@
 
 namespace cc::archive {
 
-struct PoolOptions {
-  std::vector<Endpoint> servers;
-  ConnectOptions connect_options;
-  std::size_t max_connections = 8;  // for all servers together
-  std::chrono::milliseconds max_connection_lifetime{std::chrono::minutes(30)};
-};
-
 // Thread-safe.
 class ConnectionPool {
  public:
-  ConnectionPool(PoolOptions options, const Clock& clock);
-  ~ConnectionPool();
+  ConnectionPool(std::vector<Endpoint> servers, ArchiveOptions options, const Clock& clock);
 
-  const std::vector<Endpoint>& servers() const { return options_.servers; }
+  const std::vector<Endpoint>& servers() const { return servers_; }
 
-  // A Lease gives exclusive use of one connection, which is closed if the deadline passes. Uncommitted changes are
-  // rolled back when the lease ends. acquire() blocks until a connection is free. It throws PoolExhaustedError at the
-  // deadline, and propagates exceptions from connecting.
-  class Lease;
-  Lease acquire(std::size_t server_index, const CancellableDeadline& deadline);
-
-  // Runs `operation(connection)`, which returns a Result. Exceptions become Errors.
+  // Waits for a free connection, and runs `operation(connection)`, which returns a Result. Exceptions become Errors.
+  // The connection is closed, and so its transaction rolled back, if the operation fails or the deadline passes.
   template <class Operation>
   auto with_connection(std::size_t server_index, const CancellableDeadline& deadline, const Operation& operation)
       -> decltype(operation(std::declval<Connection&>()));
@@ -53,10 +39,11 @@ class ConnectionPool {
     std::size_t server_index;
     std::unique_ptr<Connection> connection;
   };
-  std::unique_ptr<Connection> reserve_slot(std::size_t server_index, const CancellableDeadline& deadline);
+  Result<std::unique_ptr<Connection>> reserve_slot(std::size_t server_index, const CancellableDeadline& deadline);
   void release(std::size_t server_index, std::unique_ptr<Connection> connection);
 
-  PoolOptions options_;
+  const std::vector<Endpoint> servers_;
+  const ArchiveOptions options_;
   const Clock& clock_;
   SocketWatchdog watchdog_;
   mutable Mutex mutex_;
@@ -66,35 +53,18 @@ class ConnectionPool {
   std::uint64_t connect_count_ GUARDED_BY(mutex_) = 0;
 };
 
-class ConnectionPool::Lease {
- public:
-  Lease(ConnectionPool& pool, std::size_t server_index, std::unique_ptr<Connection> connection,
-        const CancellableDeadline& deadline);
-  Lease(const Lease&) = delete;
-  Lease& operator=(const Lease&) = delete;
-  ~Lease();
-  Connection& operator*() const { return *connection_; }
-  Connection* operator->() const { return connection_.get(); }
-  void mark_reusable() { reusable_ = true; }  // no open transaction: the connection can be reused
-
- private:
-  ConnectionPool& pool_;
-  std::size_t server_index_;
-  std::unique_ptr<Connection> connection_;
-  std::optional<SocketWatchdog::Guard> watchdog_guard_;  // must end before the connection
-  bool reusable_ = false;
-};
-
 template <class Operation>
 auto ConnectionPool::with_connection(std::size_t server_index, const CancellableDeadline& deadline,
                                      const Operation& operation) -> decltype(operation(std::declval<Connection&>())) {
   const std::string server_name = servers()[server_index].to_string();
-  auto result = catch_postgres_errors(server_name, [&]() -> decltype(operation(std::declval<Connection&>())) {
-    Lease lease = acquire(server_index, deadline);
-    auto operation_result = operation(*lease);
-    if (operation_result) lease.mark_reusable();
-    return operation_result;
+  TRY(std::unique_ptr<Connection> connection, reserve_slot(server_index, deadline));
+  auto result = catch_postgres_errors(server_name, [&] {
+    if (!connection) connection = std::make_unique<Connection>(servers_[server_index], options_);
+    const SocketWatchdog::Guard watch(watchdog_, connection->socket_fd(), deadline.expires_at, deadline.stop_token);
+    return operation(*connection);
   });
+  if (!result) connection.reset();
+  release(server_index, std::move(connection));
   // libpq would blame the server for the connection that the watchdog has closed.
   if (!result && result.error().code == Code::unavailable && clock_.now() >= deadline.expires_at)
     return fail(errors::DatabaseTimedOut{.server = server_name});

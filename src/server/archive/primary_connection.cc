@@ -4,26 +4,17 @@
 
 namespace cc::archive {
 
-ConnectOptions make_connect_options(const ArchiveOptions& options) {
-  return {.username = options.username,
-          .password = options.password,
-          .database = options.database,
-          .ssl_mode = options.ssl_mode,
-          .ca_file = options.ca_file};
-}
-
 Result<PrimaryConnection> PrimaryConnection::connect(const ArchiveOptions& options, const Clock& clock,
                                                      const CancellableDeadline& deadline) {
   TRY(const auto servers, parse_endpoints(options.hosts, options.port));
   PrimaryConnection out;
   out.watchdog_ = std::make_unique<SocketWatchdog>(clock);
-  ConnectOptions connect_options = make_connect_options(options);
-  connect_options.connect_timeout_seconds = 10;  // a backup runs at idle priority, and may need longer
+  constexpr std::chrono::seconds kConnectTimeout{10};  // a backup runs at idle priority, and may need longer
   std::vector<Error> errors;
   for (const Endpoint& server : servers) {
     const auto is_primary = catch_postgres_errors(server.to_string(), [&]() -> Result<> {
       out.server_ = server;
-      out.connection_ = std::make_unique<Connection>(server, connect_options);
+      out.connection_ = std::make_unique<Connection>(server, options, kConnectTimeout);
       return out.with_connection(deadline, [&](Connection& connection) -> Result<> {
         connection.begin_without_timeout();
         const bool replica = connection.execute("SELECT pg_is_in_recovery()")[0][0].as<bool>();

@@ -11,8 +11,6 @@
 
 namespace cc::archive {
 
-ConnectOptions make_connect_options(const ArchiveOptions& options);
-
 class PrimaryConnection {
  public:
   // Fails with unavailable, listing each server's error, if none is a primary.
