@@ -109,13 +109,9 @@ struct Archive::Impl {
     return measurement_;
   }
 
-  std::optional<state::FeedPosition> archived_position() const {
-    const LagMeasurement last_measurement = measurement();
-    for (const ServerState& server : servers.server_states()) {
-      if (server.reachable && server.is_primary && last_measurement.is_same_cluster(server.position))
-        return server.position->complete_up_to;
-    }
-    return std::nullopt;
+  Result<state::FeedHead> read_head(const Deadline& deadline) {
+    const MutexLock lock(feed_mutex);
+    return feed.read_head(deadline);
   }
 
   // The position of an archive that ends at `feed_position`.
@@ -205,7 +201,12 @@ void Archive::run_writer(const std::stop_token& stop) {
 }
 
 std::optional<state::FeedPosition> Archive::position() const {
-  return impl_->archived_position();
+  const Impl::LagMeasurement measurement = impl_->measurement();
+  for (const ServerState& server : impl_->servers.server_states()) {
+    if (server.reachable && server.is_primary && measurement.is_same_cluster(server.position))
+      return server.position->complete_up_to;
+  }
+  return std::nullopt;
 }
 
 ProjectionStatus Archive::status(Revision local_revision) const {
@@ -382,9 +383,7 @@ Result<Archive::VerifyResult> Archive::verify_batch(const state::FeedPosition& a
                                .audit_id = std::min(local.end_position.audit_id, position->complete_up_to.audit_id)},
         .archive_position = position->complete_up_to,
         .release_count = local.releases.size(),
-        .audit_record_count = local.audit_records.size(),
-        .mismatches = {},
-        .done = false};
+        .audit_record_count = local.audit_records.size()};
     result.done = result.batch_end_position == position->complete_up_to || local.is_caught_up();
     result.mismatches = find_mismatches(
         local.releases, query_release_range(connection, after.release_id, result.batch_end_position.release_id));
@@ -416,11 +415,7 @@ Result<Archive::VerifyResult> Archive::verify_batch(const state::FeedPosition& a
 Result<> Archive::for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor,
                                           bool require_caught_up, const Deadline& deadline) {
   TRY(const std::size_t server, impl_->servers.find_primary_index({}));
-  state::FeedHead local;
-  {
-    const MutexLock lock(impl_->feed_mutex);
-    TRY(local, impl_->feed.read_head(deadline));
-  }
+  TRY(const state::FeedHead local, impl_->read_head(deadline));
   const SteadyTime give_up_at = impl_->make_deadline(deadline).expires_at;
   for (bool is_ready = false; !is_ready;) {
     TRY(const auto position,
@@ -460,11 +455,7 @@ Result<> Archive::request_rebuild(const Deadline& deadline) {
   return impl_->pool.with_connection(server, limit, [&](Connection& connection) -> Result<> {
     const auto position = read_archive_position(connection);
     if (!position) return fail(errors::ArchiveNotCreated{});
-    state::FeedHead latest;
-    {
-      const MutexLock lock(impl_->feed_mutex);
-      TRY(latest, impl_->feed.read_head(deadline));
-    }
+    TRY(const state::FeedHead latest, impl_->read_head(deadline));
     connection.begin();
     const QueryParams last{std::to_string(latest.position.release_id), std::to_string(latest.position.audit_id)};
     connection.execute(

@@ -92,12 +92,11 @@ Result<> ArchiveWriter::migrate_schema(std::size_t server_index, const std::stop
   const auto with_connection = [&](std::chrono::seconds timeout, const auto& operation) {
     return pool_.with_connection(server_index, {.expires_at = clock_.now() + timeout, .stop_token = stop}, operation);
   };
-  TRY(const bool needed,
-      with_connection(kBatchTimeout, [](Connection& connection) { return needs_migration(connection); }));
-  if (!needed) return {};
+  TRY(const std::uint64_t version, with_connection(kBatchTimeout, &read_schema_version));
+  if (version == latest_schema_version()) return {};
   kLog.info("creating or migrating the tables of the archive; with many records, this takes some minutes",
             {{"server", pool_.servers()[server_index].to_string()}});
-  return with_connection(kMigrationTimeout, [](Connection& connection) { return apply_schema_migrations(connection); });
+  return with_connection(kMigrationTimeout, &apply_schema_migrations);
 }
 
 Result<> ArchiveWriter::write_loop(const std::stop_token& stop) {
@@ -174,7 +173,12 @@ Result<ArchiveWriter::BatchResult> ArchiveWriter::write_batch(std::size_t server
   limits.include_stopped_edits = true;
   TRY(const state::FeedBatch batch, feed_.read_batch(position.complete_up_to, limits, {}));
   latest_release_id_ = batch.head_position.release_id;
-  TRYV(check_archive_not_ahead(position, batch));
+  if (is_behind(batch.head_position, position.complete_up_to)) {
+    return fail(errors::ArchiveAhead{.release = position.complete_up_to.release_id,
+                                     .audit = position.complete_up_to.audit_id,
+                                     .own_release = batch.head_position.release_id,
+                                     .own_audit = batch.head_position.audit_id});
+  }
   if (!batch.releases.empty() || !batch.audit_records.empty() || batch.hierarchy) {
     const CancellableDeadline deadline{.expires_at = clock_.now() + kBatchTimeout, .stop_token = stop};
     const auto written = pool_.with_connection(server_index, deadline,
@@ -194,18 +198,11 @@ Result<ArchiveWriter::BatchResult> ArchiveWriter::write_batch(std::size_t server
     if (!*written) return BatchResult::position_changed;
     position = **written;
     hierarchy_written_ = true;
-    record_batch();
+    const MutexLock lock(mutex_);
+    ++status_.batch_count;
   }
   record_position(position);
   return batch.is_caught_up() ? BatchResult::caught_up : BatchResult::has_more;
-}
-
-Result<> ArchiveWriter::check_archive_not_ahead(const ArchivePosition& position, const state::FeedBatch& batch) const {
-  if (!is_behind(batch.head_position, position.complete_up_to)) return {};
-  return fail(errors::ArchiveAhead{.release = position.complete_up_to.release_id,
-                                   .audit = position.complete_up_to.audit_id,
-                                   .own_release = batch.head_position.release_id,
-                                   .own_audit = batch.head_position.audit_id});
 }
 
 // Called while there is nothing to write. Returns whether the archive is unchanged: a rebuild may have been
@@ -225,11 +222,6 @@ void ArchiveWriter::record_position(const ArchivePosition& position) {
   const MutexLock lock(mutex_);
   status_.position = position;
   status_.last_error.clear();
-}
-
-void ArchiveWriter::record_batch() {
-  const MutexLock lock(mutex_);
-  ++status_.batch_count;
 }
 
 }  // namespace cc::archive

@@ -43,11 +43,9 @@ class ArchiveWriter {
   Result<> migrate_schema(std::size_t server_index, const std::stop_token& stop);
   Result<ArchivePosition> start_writing(Connection& connection);
   Result<BatchResult> write_batch(std::size_t server_index, ArchivePosition& position, const std::stop_token& stop);
-  Result<> check_archive_not_ahead(const ArchivePosition& position, const state::FeedBatch& batch) const;
   Result<bool> is_archive_unchanged(std::size_t server_index, const ArchivePosition& position,
                                     const std::stop_token& stop);
   void record_position(const ArchivePosition& position);
-  void record_batch();
 
   ConnectionPool& pool_;
   ServerMonitor& server_monitor_;

@@ -26,14 +26,14 @@ constexpr auto kArchivedClusters = state::make_partial_table<ConfigCluster>(
     column("revision", &ConfigCluster::revision), column("created", &ConfigCluster::created_at));
 
 // Removes rows that are written again during a rebuild.
-template <class Items, class Id>
-void delete_rewritten_rows(Connection& connection, const std::string& table, const Items& items, std::uint64_t written,
-                           const Id& get_id) {
+template <class Items>
+void delete_rewritten_rows(Connection& connection, const std::string& table, const Items& items,
+                           std::uint64_t written) {
   ArrayLiteralBuilder ids;
   bool any = false;
   for (const auto& item : items) {
-    if (get_id(item) > written) continue;
-    ids.add(std::uint64_t{get_id(item)});
+    if (item.id > written) continue;
+    ids.add(item.id);
     any = true;
   }
   if (any) connection.execute("DELETE FROM " + table + " WHERE id = ANY($1::bigint[])", {ids.finish()});
@@ -136,14 +136,12 @@ std::optional<ArchivePosition> BatchWriter::write(Connection& connection, const 
   }
   ensure_partitions(connection, batch.audit_records);
   if (!batch.releases.empty()) {
-    delete_rewritten_rows(connection, "release", batch.releases, expected_position.high_water_mark.release_id,
-                          [](const auto& entry) { return entry.id; });
+    delete_rewritten_rows(connection, "release", batch.releases, expected_position.high_water_mark.release_id);
     insert_releases(connection, batch.releases);
     put_configs(connection, batch.releases);
   }
   if (!batch.audit_records.empty()) {
-    delete_rewritten_rows(connection, "audit", batch.audit_records, expected_position.high_water_mark.audit_id,
-                          [](const auto& entry) { return entry.id; });
+    delete_rewritten_rows(connection, "audit", batch.audit_records, expected_position.high_water_mark.audit_id);
     insert_audits(connection, batch.audit_records);
   }
   if (!batch.stopped_edits.empty()) put_stopped_edits(connection, batch.stopped_edits);

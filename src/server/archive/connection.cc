@@ -172,14 +172,9 @@ void ArrayLiteralBuilder::add(std::uint64_t number) {
 }
 
 void ArrayLiteralBuilder::add_bytes(std::string_view bytes) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
   add_separator();
   text_ += R"("\\x)";
-  for (const char c : bytes) {
-    const auto byte = static_cast<unsigned char>(c);
-    text_ += kDigits[byte >> 4];
-    text_ += kDigits[byte & 15];
-  }
+  text_ += to_hex(bytes);
   text_ += '"';
 }
 

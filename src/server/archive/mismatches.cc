@@ -42,13 +42,6 @@ class FieldComparer {
   std::string text_;
 };
 
-std::uint64_t record_id(const state::FeedRelease& record) {
-  return record.id;
-}
-std::uint64_t record_id(const AuditRecord& record) {
-  return record.id;
-}
-
 std::string describe(const state::FeedRelease& record) {
   return fmt::format("row {} ({} release {}{})", record.id, record.release->address_text, record.release->number,
                      record.release->deleted ? ", deleted" : "");
@@ -84,9 +77,9 @@ std::vector<std::string> compare_all(const std::vector<T>& local, const std::vec
   std::vector<std::string> found;
   auto other = archived.begin();
   for (const T& record : local) {
-    while (other != archived.end() && record_id(*other) < record_id(record))
+    while (other != archived.end() && other->id < record.id)
       ++other;
-    if (other == archived.end() || record_id(*other) != record_id(record)) {
+    if (other == archived.end() || other->id != record.id) {
       found.push_back(describe(record) + " is not in the archive");
       continue;
     }
@@ -94,7 +87,7 @@ std::vector<std::string> compare_all(const std::vector<T>& local, const std::vec
       found.push_back(fmt::format("{}: {}", describe(record), text));
   }
   for (std::size_t i = 1; i < archived.size(); ++i) {
-    if (record_id(archived[i]) == record_id(archived[i - 1]))
+    if (archived[i].id == archived[i - 1].id)
       found.push_back(describe(archived[i]) + " is in the archive more than once");
   }
   return found;

@@ -2,6 +2,7 @@
 
 #include <memory>
 
+#include <boost/algorithm/hex.hpp>
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
@@ -27,15 +28,6 @@ ReleaseInfo read_release_info(const pqxx::row& row) {
   return info;
 }
 
-std::string from_hex(std::string_view text) {
-  const auto digit = [](char c) { return static_cast<unsigned>(c <= '9' ? c - '0' : c - 'a' + 10); };
-  std::string bytes;
-  bytes.reserve(text.size() / 2);
-  for (std::size_t i = 0; i + 1 < text.size(); i += 2)
-    bytes += static_cast<char>(digit(text[i]) << 4 | digit(text[i + 1]));
-  return bytes;
-}
-
 // The row has the columns of `table`, the key, and the content as hex digits.
 std::shared_ptr<Release> read_release(const auto& table, const pqxx::row& row) {
   auto release = std::make_shared<Release>();
@@ -43,7 +35,7 @@ std::shared_ptr<Release> read_release(const auto& table, const pqxx::row& row) {
   release->address_text = row["key"].as<std::string>();
   release->address = ConfigAddress::from_parts(split_config_address(release->address_text));
   release->etag = fmt::format("\"{}\"", release->revision);
-  release->content = from_hex(row["content"].c_str());
+  release->content = boost::algorithm::unhex(row["content"].as<std::string>());
   return release;
 }
 
@@ -169,7 +161,8 @@ std::optional<std::vector<EncryptedItem>> query_next_encrypted_items(Connection&
     cursor.key = cursor.encryption_context = row[0].as<std::string>();
     cursor.number = row[1].as<std::uint64_t>();
     if (cursor.kind == EncryptedItem::Kind::edit) cursor.name = row[3].as<std::string>();
-    if (const std::string_view hex = row[2].c_str(); !hex.empty()) found.emplace_back(cursor).bytes = from_hex(hex);
+    if (const auto hex = row[2].as<std::string>(); !hex.empty())
+      found.emplace_back(cursor).bytes = boost::algorithm::unhex(hex);
   }
   return found;
 }

@@ -35,11 +35,6 @@ Result<> check_schema_supported(std::uint64_t version) {
   return fail(errors::ArchiveSchemaNewer{.version = version, .known = latest_schema_version()});
 }
 
-Result<bool> needs_migration(Connection& connection) {
-  TRY(const std::uint64_t found, read_schema_version(connection));
-  return found != latest_schema_version();
-}
-
 Result<> apply_schema_migrations(Connection& connection) {
   TRY(const std::uint64_t before, read_schema_version(connection));
   if (before == latest_schema_version()) return {};

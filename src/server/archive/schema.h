@@ -16,8 +16,6 @@ namespace cc::archive {
 // Creates or migrates the schema in one transaction. Several nodes may call it concurrently. Fails with unavailable if
 // a newer version of the product wrote the schema.
 Result<> apply_schema_migrations(Connection& connection);
-// Whether apply_schema_migrations() would change something. Same errors as apply_schema_migrations().
-Result<bool> needs_migration(Connection& connection);
 // The current version, 0 if there is no schema. Same errors as apply_schema_migrations().
 Result<std::uint64_t> read_schema_version(Connection& connection);
 
@@ -46,9 +44,7 @@ struct ArchivePosition {
   state::FeedPosition complete_up_to;   // the archive is complete up to here
   state::FeedPosition high_water_mark;  // the latest position ever: greater than `complete_up_to` during a rebuild
   Revision revision = 0;                // complete up to this revision
-  bool is_rebuilding() const {
-    return complete_up_to.release_id < high_water_mark.release_id || complete_up_to.audit_id < high_water_mark.audit_id;
-  }
+  bool is_rebuilding() const { return is_behind(complete_up_to, high_water_mark); }
 };
 // Returns nullopt until a node has created the archive.
 std::optional<ArchivePosition> read_archive_position(Connection& connection);

@@ -16,8 +16,7 @@ constexpr std::chrono::seconds kServerTimeout{2};
 
 // Also true during a rebuild.
 bool has_reached(const ServerState& state, const state::FeedPosition& min_position) {
-  return state.reachable && state.position && state.position->high_water_mark.release_id >= min_position.release_id &&
-         state.position->high_water_mark.audit_id >= min_position.audit_id;
+  return state.reachable && state.position && !is_behind(state.position->high_water_mark, min_position);
 }
 
 }  // namespace
