@@ -26,8 +26,6 @@ ServerMonitor::ServerMonitor(ConnectionPool& pool, const Clock& clock, std::func
   thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
 }
 
-ServerMonitor::~ServerMonitor() = default;
-
 std::vector<ServerState> ServerMonitor::server_states() const {
   const MutexLock lock(mutex_);
   return states_;

@@ -27,7 +27,6 @@ class ServerMonitor {
  public:
   // `on_checked` runs on the background thread after each round. `pool` and `clock` must outlive this object.
   ServerMonitor(ConnectionPool& pool, const Clock& clock, std::function<void()> on_checked);
-  ~ServerMonitor();
 
   std::vector<ServerState> server_states() const;
 

@@ -13,8 +13,6 @@ namespace cc::archive {
 SocketWatchdog::SocketWatchdog(const Clock& clock)
     : clock_(clock), thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
-SocketWatchdog::~SocketWatchdog() = default;
-
 std::uint64_t SocketWatchdog::add(WatchedSocket entry) {
   std::uint64_t id = 0;
   {

@@ -17,7 +17,6 @@ namespace cc::archive {
 class SocketWatchdog {
  public:
   explicit SocketWatchdog(const Clock& clock);
-  ~SocketWatchdog();
 
   // Watches a socket for the guard's lifetime. Destroy the guard before closing the socket, or the watchdog could shut
   // down a reused descriptor.

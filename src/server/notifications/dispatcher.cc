@@ -87,7 +87,6 @@ Dispatcher::Dispatcher(Options options, Dependencies dependencies, const Clock& 
       clock_(clock),
       max_runs_(max_concurrent_delivery_jobs(max_open_files())),
       feed_(dependencies_.state_file, kFeedConnections) {}
-Dispatcher::~Dispatcher() = default;
 
 Dispatcher::Stats Dispatcher::stats() const {
   return {.delivered_count = delivered_count_,

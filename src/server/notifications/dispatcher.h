@@ -71,7 +71,6 @@ class Dispatcher {
   };
   // `clock` and the commit notifier must outlive the dispatcher.
   Dispatcher(Options options, Dependencies dependencies, const Clock& clock);
-  ~Dispatcher();
 
   // Blocks the calling thread until about a second after `stop` is requested. Errors are logged and retried.
   void run(const std::stop_token& stop);

@@ -29,8 +29,6 @@ EdgeCopyMonitor::EdgeCopyMonitor(ConnectOptions options, KeyBuilder key_builder,
       missing_since_(clock.wall_time()),
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
-EdgeCopyMonitor::~EdgeCopyMonitor() = default;
-
 void EdgeCopyMonitor::run(const std::stop_token& stop) {
   set_thread_name("cc-edge-watch");
   for (; !stop.stop_requested(); interruptible_sleep(kMonitorInterval, stop)) {

@@ -21,7 +21,6 @@ class EdgeCopyMonitor {
   // Starts immediately. Arguments passed by reference must outlive this object.
   EdgeCopyMonitor(ConnectOptions options, KeyBuilder key_builder, const Path& state_file, StatusTracker& status_tracker,
                   const Clock& clock);
-  ~EdgeCopyMonitor();  // stops soon, and joins the thread
 
  private:
   void run(const std::stop_token& stop);

@@ -45,8 +45,6 @@ SharedCounters::SharedCounters(ConnectOptions options, KeyBuilder key_builder,
       clock_(clock),
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
-SharedCounters::~SharedCounters() = default;
-
 void SharedCounters::increment_counter(const std::string& name, std::uint64_t amount, milliseconds ttl,
                                        bool fixed_window, std::function<void(std::uint64_t)> on_total) {
   const MutexLock lock(mutex_);

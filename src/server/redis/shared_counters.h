@@ -45,7 +45,6 @@ class SharedCounters {
   // Starts the sync thread. `clock` must outlive this object.
   SharedCounters(ConnectOptions options, KeyBuilder key_builder, std::vector<BroadcastTopicOptions> topics,
                  Callbacks callbacks, const Clock& clock);
-  ~SharedCounters();  // stops soon, and joins the thread
 
   // Adds `amount` to a counter; an amount of 0 resets it. The counter expires `ttl` after the last increment or, with
   // `fixed_window`, after the first. If the sync succeeds, `on_total` receives the total across all nodes, on the sync
