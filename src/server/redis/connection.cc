@@ -24,13 +24,6 @@ using std::chrono::milliseconds;
 // The interval in which a waiting thread checks for a request to stop.
 constexpr milliseconds kStopPollInterval{50};
 
-struct ContextDeleter {
-  void operator()(redisContext* context) const { redisFree(context); }
-};
-struct ReplyDeleter {
-  void operator()(void* reply) const { freeReplyObject(reply); }
-};
-
 Reply to_reply(const redisReply& from) {
   Reply reply;
   switch (from.type) {
@@ -66,7 +59,7 @@ struct Connection::Impl {
   HostAndPort address;
   CancellableTimeout timeout;
   TlsOptions tls;
-  std::unique_ptr<redisContext, ContextDeleter> context{};
+  std::unique_ptr<redisContext, decltype(&redisFree)> context{nullptr, &redisFree};
   std::optional<RedisSocket> stream{};
   std::string output{};        // commands that were added and not sent
   std::size_t pending = 0;     // queued commands without a reply yet
@@ -177,7 +170,7 @@ struct Connection::Impl {
     for (void* next = nullptr; replies.size() < pending; next = nullptr) {
       if (redisGetReplyFromReader(context.get(), &next) != REDIS_OK) return connection_error();
       if (next == nullptr) return {};
-      const std::unique_ptr<void, ReplyDeleter> reply(next);
+      const std::unique_ptr<void, decltype(&freeReplyObject)> reply(next, &freeReplyObject);
       replies.push_back(to_reply(*static_cast<redisReply*>(next)));
     }
     return {};

@@ -45,7 +45,7 @@ void EdgeCopyWriter::run(const std::stop_token& stop, std::uint64_t raft_term) {
     const auto result = write_loop(stop, raft_term);
     if (stop.stop_requested()) break;
     if (status_tracker_.write_count() != writes) backoff.reset();
-    const Error error = result ? Error(errors::EdgeCopyWriterStopped{}) : result.error();
+    const Error& error = result.error();
     status_tracker_.update([](ProjectionStatus& status) { ++status.error_count; });
     if (status_tracker_.update_write_error(error.message)) {
       if (error.code == Code::permission_denied) {
@@ -98,14 +98,9 @@ Result<> EdgeCopyWriter::write_loop(const std::stop_token& stop, std::uint64_t r
   return {};
 }
 
+// Sets position_ to the position from which writing continues.
 Result<> EdgeCopyWriter::refresh_position(Connection& redis, const std::stop_token& stop, std::uint64_t raft_term) {
   TRY(const OptionalEdgeCopyPosition stored_position, read_position(redis, key_builder_));
-  return reconcile_position(redis, stored_position, stop, raft_term);
-}
-
-// Sets position_ to the position from which writing continues.
-Result<> EdgeCopyWriter::reconcile_position(Connection& redis, const OptionalEdgeCopyPosition& stored_position,
-                                            const std::stop_token& stop, std::uint64_t raft_term) {
   if (stored_position && stored_position == position_) return {};
   const Deadline deadline(clock_, clock_.now() + kFeedReadTimeout, stop);
   TRY(const EdgeCopyPosition state, read_local_position(feed_, deadline));

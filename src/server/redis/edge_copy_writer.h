@@ -44,12 +44,10 @@ class EdgeCopyWriter {
   void run(const std::stop_token& stop, std::uint64_t raft_term);
 
  private:
-  // Returns after an error of the connection or of the data.
+  // Returns after an error of the connection or of the data, and succeeds only after a stop request.
   Result<> write_loop(const std::stop_token& stop, std::uint64_t raft_term);
   Result<> wait_for_cluster_init(const std::stop_token& stop);
   Result<> refresh_position(Connection& redis, const std::stop_token& stop, std::uint64_t raft_term);
-  Result<> reconcile_position(Connection& redis, const OptionalEdgeCopyPosition& stored_position,
-                              const std::stop_token& stop, std::uint64_t raft_term);
   Result<bool> matches_local_history(const EdgeCopyPosition& stored_position, const Deadline& deadline);
   // Returns whether there was something to write; then position_ is the new position.
   Result<bool> write_next_batch(Connection& redis, const std::stop_token& stop, std::uint64_t raft_term);

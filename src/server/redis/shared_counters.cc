@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/async/backoff.h"
+#include "base/async/interruptible_sleep.h"
 #include "base/mutex.h"
 #include "base/system/thread_name.h"
 #include "base/text/text.h"
@@ -26,12 +27,6 @@ constexpr std::size_t kMaxPending = 10'000;
 
 std::int64_t to_epoch_ms(Timestamp time) {
   return time.time_since_epoch().count();
-}
-
-void pause(const std::stop_token& stop) {
-  Mutex mutex;  // only for the wait
-  MutexLock lock(mutex);
-  StoppableCondVar().wait_for(lock, stop, kCounterSyncInterval, [] { return false; });
 }
 
 }  // namespace
@@ -65,15 +60,14 @@ void SharedCounters::broadcast(Broadcast message) {
 void SharedCounters::run(const std::stop_token& stop) {
   set_thread_name("cc-edge-count");
   Backoff backoff;
-  for (; !stop.stop_requested(); pause(stop)) {
+  for (bool was_failing = false; !stop.stop_requested(); interruptible_sleep(kCounterSyncInterval, stop)) {
     if (callbacks_.on_before_sync) callbacks_.on_before_sync();
     const auto synced = sync(stop);
     if (stop.stop_requested()) return;
-    const std::string error = synced ? "" : synced.error().message;
-    if (error.empty() && !error_.empty()) kLog.info("shared counters work again");
-    if (!error.empty() && error_.empty())
-      kLog.warn("Redis is not available: each node uses its own counters", {{"reason", error}});
-    error_ = error;
+    if (synced && was_failing) kLog.info("shared counters work again");
+    if (!synced && !was_failing)
+      kLog.warn("Redis is not available: each node uses its own counters", {{"reason", synced.error().message}});
+    was_failing = !synced;
     if (synced) {
       backoff.reset();
     } else {

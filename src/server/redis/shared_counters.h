@@ -83,7 +83,6 @@ class SharedCounters {
 
   // Used only by the thread.
   std::optional<Connection> redis_;
-  std::string error_;
   struct ListCursor {
     std::string min_score = "-inf";  // the time of the first announcement to read
     std::set<std::string> members;   // members at the last exchange

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <string>
+#include <utility>
 
 #include "base/mutex.h"
 #include "model/projection_status.h"
@@ -25,13 +26,13 @@ class StatusTracker {
     mutator(status_);
   }
   // "" for no error. Returns whether the message has changed, so that each message is logged once.
-  bool update_write_error(std::string error) {
+  bool update_write_error(const std::string& error) {
     const MutexLock lock(mutex_);
-    return replace_error(write_error_, std::move(error));
+    return std::exchange(write_error_, error) != error;
   }
-  bool update_read_error(std::string error) {
+  bool update_read_error(const std::string& error) {
     const MutexLock lock(mutex_);
-    return replace_error(read_error_, std::move(error));
+    return std::exchange(read_error_, error) != error;
   }
 
   // Called after a write that is complete up to this revision. Results of a check that began before it are ignored.
@@ -56,12 +57,6 @@ class StatusTracker {
   }
 
  private:
-  static bool replace_error(std::string& error, std::string new_error) {
-    if (error == new_error) return false;
-    error = std::move(new_error);
-    return true;
-  }
-
   mutable Mutex mutex_;
   ProjectionStatus status_ GUARDED_BY(mutex_);
   std::string write_error_ GUARDED_BY(mutex_);
