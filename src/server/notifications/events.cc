@@ -6,14 +6,17 @@
 
 #include <boost/json.hpp>
 
+#include "base/error_json.h"
 #include "model/audit_action.h"
 #include "model/quote.h"
+#include "server/identity/public_key.h"
 #include "server/notifications/errors.h"
 
 namespace cc::notifications {
 namespace {
 
 namespace json = boost::json;
+using identity::get_string_member;
 
 constexpr std::string_view kAll = "all", kEmergency = "emergency";
 
@@ -60,20 +63,9 @@ constexpr auto kActions = std::to_array<ActionGroup>({
     {"encryption.", "operation"},
 });
 
-json::object parse_details(const std::string& text) {
-  boost::system::error_code parse_error;
-  json::value value = text.empty() ? json::value() : json::parse(text, parse_error);
-  return !parse_error && value.is_object() ? std::move(value.get_object()) : json::object();
-}
-
-std::string get_string(const json::object& object, std::string_view member) {
-  const json::value* const found = object.if_contains(member);
-  return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
-}
-
 // Returns the applications of an access key.
 std::set<std::string> parse_event_applications(const std::string& details_json) {
-  const json::object details = parse_details(details_json);
+  const json::object details = parse_json_object_or_empty(details_json);
   const json::value* const list = details.if_contains("applications");
   if (list == nullptr) return {};
   auto names = json::try_value_to<std::set<std::string>>(*list);
@@ -87,8 +79,10 @@ struct EventScope {
 
 // From the members of the changed object.
 EventScope scope_from_details(const AuditRecord& record) {
-  const json::object details = parse_details(record.after_json.empty() ? record.before_json : record.after_json);
-  return {.environment = get_string(details, "environment"), .application = get_string(details, "application")};
+  const json::object details =
+      parse_json_object_or_empty(record.after_json.empty() ? record.before_json : record.after_json);
+  return {.environment = std::string(get_string_member(details, "environment")),
+          .application = std::string(get_string_member(details, "application"))};
 }
 
 EventScope event_scope(const AuditRecord& record, std::string_view group) {
@@ -111,14 +105,15 @@ EventScope event_scope(const AuditRecord& record, std::string_view group) {
 bool is_team_scoped(const AuditRecord& record, std::string_view group) {
   if (group != "access" && group != "key-expiry" && group != "subscription") return false;
   return record.action == AuditAction::team_rules ||
-         parse_details(record.after_json.empty() ? record.before_json : record.after_json).contains("team");
+         parse_json_object_or_empty(record.after_json.empty() ? record.before_json : record.after_json)
+             .contains("team");
 }
 
 bool is_in_scope(const Subscription& subscription, const AuditRecord& record, std::string_view group) {
   if (!subscription.team.empty()) {
     // The record of a deleted or transferred application names the team that no longer has it.
     const auto names_team = [&](const std::string& details) {
-      return get_string(parse_details(details), "team") == subscription.team;
+      return get_string_member(parse_json_object_or_empty(details), "team") == subscription.team;
     };
     if ((is_team_scoped(record, group) || record.action.starts_with("application.")) &&
         (names_team(record.before_json) || names_team(record.after_json))) {
@@ -161,7 +156,7 @@ bool is_planned_step(const AuditRecord& record) {
 
 // The other records with this action are about a pending change that could not be published.
 bool reports_harm(const AuditRecord& record) {
-  return record.action == AuditAction::change_fail && parse_details(record.after_json).contains("stop");
+  return record.action == AuditAction::change_fail && parse_json_object_or_empty(record.after_json).contains("stop");
 }
 
 }  // namespace
@@ -199,15 +194,17 @@ std::string_view find_event_group(std::string_view action) {
 
 EmergencyInfo parse_emergency_info(const AuditRecord& record) {
   if (!record.after_json.contains("\"emergency\"")) return {};
-  const json::object details = parse_details(record.after_json);
+  const json::object details = parse_json_object_or_empty(record.after_json);
   const json::value* const mark = details.if_contains("emergency");
   if (mark == nullptr || (mark->is_bool() && !mark->get_bool())) return {};
   return {.is_emergency = true,
-          .reason = mark->is_string() ? std::string(mark->get_string()) : get_string(details, "reason")};
+          .reason =
+              mark->is_string() ? std::string(mark->get_string()) : std::string(get_string_member(details, "reason"))};
 }
 
 bool weakens_protection_rules(const AuditRecord& record) {
-  return record.after_json.contains(R"("weakened":)") && parse_details(record.after_json).contains("weakened");
+  return record.after_json.contains(R"("weakened":)") &&
+         parse_json_object_or_empty(record.after_json).contains("weakened");
 }
 
 bool creates_release(const AuditRecord& record) {

@@ -6,9 +6,12 @@
 #include <utility>
 
 #include <boost/json.hpp>
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/error_json.h"
+#include "base/text/replace_all.h"
 #include "base/text/text.h"
 #include "server/notifications/detail_lines.h"
 
@@ -34,8 +37,7 @@ std::string render_within_limit(MessageText text, std::size_t max_bytes, Notific
   const std::size_t total = text.entries.size();
   for (std::size_t count = total - 1; out.size() > max_bytes && count > 0; --count) {
     text.entries.resize(count);
-    text.entries.push_back(
-        {.headline = format_omitted_count(total - count, language), .comment = {}, .details = {}, .url = {}});
+    text.entries.push_back({.headline = format_omitted_count(total - count, language)});
     out = render(text);
   }
   return out;
@@ -43,19 +45,8 @@ std::string render_within_limit(MessageText text, std::size_t max_bytes, Notific
 
 // Escapes the special characters of Slack's mrkdwn.
 std::string escape_slack(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    if (c == '&') {
-      out += "&amp;";
-    } else if (c == '<') {
-      out += "&lt;";
-    } else if (c == '>') {
-      out += "&gt;";
-    } else {
-      out += c;
-    }
-  }
-  return out;
+  const std::string without_entities = replace_all(text, "&", "&amp;");
+  return replace_all(replace_all(without_entities, "<", "&lt;"), ">", "&gt;");
 }
 
 // For robots whose Markdown has no escapes: replaces characters that would create a link, a tag or a mention.
@@ -66,18 +57,9 @@ std::string sanitize_markdown(std::string_view text) {
     out = text.front() == '+' ? "＋" : "－";
     text.remove_prefix(1);
   }
-  for (const char c : text) {
-    if (c == '<') {
-      out += "＜";
-    } else if (c == '[') {
-      out += "［";
-    } else if (c == '`') {
-      out += '\'';
-    } else {
-      out += c;
-    }
-  }
-  return out;
+  out += replace_all(text, "<", "＜");
+  out = replace_all(out, "[", "［");
+  return replace_all(out, "`", "'");
 }
 
 // Markdown for DingTalk and WeCom.
@@ -122,26 +104,15 @@ std::string encode_mail_header(std::string_view text) {
 
 // RFC 5322: "Thu, 24 Dec 2026 06:00:00 +0000".
 std::string mail_date(Timestamp now) {
-  const auto seconds = std::chrono::floor<std::chrono::seconds>(now);
-  const auto day = std::chrono::floor<std::chrono::days>(seconds);
-  const std::chrono::year_month_day date(day);
-  const std::chrono::hh_mm_ss time(seconds - day);
-  constexpr std::array kDays{"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
-  constexpr std::array kMonths{"Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
-  return fmt::format("{}, {:02} {} {} {:02}:{:02}:{:02} +0000", kDays.at(std::chrono::weekday(day).c_encoding()),
-                     static_cast<unsigned>(date.day()), kMonths.at(static_cast<unsigned>(date.month()) - 1),
-                     static_cast<int>(date.year()), time.hours().count(), time.minutes().count(),
-                     time.seconds().count());
+  return fmt::format("{:%a, %d %b %Y %H:%M:%S} +0000", fmt::gmtime(std::chrono::system_clock::to_time_t(now)));
 }
 
 // The result code in the body of a response; 0 means success.
 std::optional<std::int64_t> parse_result_code(const std::string& body,
                                               std::initializer_list<std::string_view> members) {
-  boost::system::error_code parse_error;
-  const json::value response = json::parse(body, parse_error);
-  if (parse_error || !response.is_object()) return std::nullopt;
+  const json::object response = parse_json_object_or_empty(body);
   for (const std::string_view member : members) {
-    const json::value* const code = response.get_object().if_contains(member);
+    const json::value* const code = response.if_contains(member);
     if (code != nullptr && code->is_int64()) return code->get_int64();
   }
   return std::nullopt;
@@ -258,8 +229,7 @@ std::string render_ms_teams_body(const MessageText& text, NotificationLanguage l
 std::string render_dingtalk_body(const MessageText& text, NotificationLanguage language) {
   constexpr std::size_t kMax = 15'000;
   return render_within_limit(text, kMax, language, [](const MessageText& message) {
-    const std::string markdown =
-        fmt::format("#### {}\n\n{}", sanitize_markdown("config-center"), render_markdown(message, "\n\n"));
+    const std::string markdown = fmt::format("#### config-center\n\n{}", render_markdown(message, "\n\n"));
     return json::serialize(json::object{{"msgtype", "markdown"},
                                         {"markdown", json::object{{"title", message.title}, {"text", markdown}}}});
   });

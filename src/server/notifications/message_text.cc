@@ -8,9 +8,11 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/text/replace_all.h"
 #include "base/text/text.h"
 #include "model/audit_action.h"
 #include "model/roles.h"
+#include "server/identity/public_key.h"
 #include "server/notifications/detail_lines.h"
 #include "server/notifications/public_details.h"
 
@@ -184,27 +186,13 @@ int headline_rank(const AuditEvent& change) {
   return 2;
 }
 
-// Removes the member, and returns its text; "" if there is none.
-std::string take_text(boost::json::object& details, std::string_view member) {
-  const boost::json::value* const found = details.if_contains(member);
-  std::string text = found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
-  details.stable_erase(member);
-  return text;
-}
-
-// The leader's reasons name instances. Anybody can choose such a name, and chats and mail programs make links of URLs.
-std::string defang_links(std::string text) {
-  for (std::size_t at = text.find("://"); at != std::string::npos; at = text.find("://", at))
-    text.replace(at, 1, "：");
-  return text;
-}
-
 // The texts of people and guards, the most important one first.
-std::vector<std::string> take_remarks(const AuditEvent& change, boost::json::object& details, bool chinese) {
+std::vector<std::string> collect_remarks(const AuditEvent& change, const boost::json::object& details, bool chinese) {
   std::vector<std::string> remarks;
   const auto add = [&](const std::string& text) {
     std::string line = to_single_line(text, kMaxComment);
-    if (change.record.actor == "system") line = defang_links(std::move(line));
+    // The leader's reasons name instances, whose names anybody can choose. Chats and mail programs make links of URLs.
+    if (change.record.actor == "system") line = replace_all(line, "://", "：//");
     if (!line.empty() && std::ranges::find(remarks, line) == remarks.end()) remarks.push_back(std::move(line));
   };
   add(change.comment);
@@ -214,7 +202,7 @@ std::vector<std::string> take_remarks(const AuditEvent& change, boost::json::obj
     add(stop->kind == Stop::Kind::manual ? stop->text : format_message(MessageArg(describe_stop(*stop)), language));
   }
   for (const std::string_view member : {"text", "why", "reason", "comment"})
-    add(take_text(details, member));
+    add(std::string(identity::get_string_member(details, member)));
   add(change.emergency.reason);
   return remarks;
 }
@@ -224,14 +212,14 @@ MessageEntry build_entry(std::span<const AuditEvent> commit, NotificationLanguag
                          std::string_view console_url) {
   const bool chinese = language == NotificationLanguage::chinese;
   const AuditEvent& main = *std::ranges::min_element(commit, {}, headline_rank);
-  boost::json::object details = filter_public_details(main.record.action, main.record.after_json);
+  const boost::json::object details = filter_public_details(main.record.action, main.record.after_json);
   MessageEntry entry{
       .headline = fmt::format("{} {}", describe_actor(main.record.actor, chinese), describe_action(main, language)),
       .url = build_console_link(main.record, console_url)};
   if (main.emergency.is_emergency) entry.headline.insert(0, chinese ? "【紧急】" : "EMERGENCY: ");
-  if (const std::string title = take_text(details, "title"); !title.empty() && main.record_count == 1)
+  if (const std::string title(identity::get_string_member(details, "title")); !title.empty() && main.record_count == 1)
     entry.headline += (chinese ? "：" : ": ") + to_single_line(title);
-  entry.details = take_remarks(main, details, chinese);
+  entry.details = collect_remarks(main, details, chinese);
   if (!entry.details.empty()) {
     entry.comment = std::move(entry.details.front());
     entry.details.erase(entry.details.begin());

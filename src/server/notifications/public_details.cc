@@ -5,6 +5,7 @@
 
 #include <boost/json.hpp>
 
+#include "base/error_json.h"
 #include "model/audit_action.h"
 
 namespace cc::notifications {
@@ -80,11 +81,8 @@ bool is_public(std::string_view action, std::string_view member) {
 
 boost::json::object filter_public_details(std::string_view action, const std::string& details_json) {
   boost::json::object filtered;
-  if (details_json.empty() || action.starts_with("draft.")) return filtered;
-  boost::system::error_code parse_error;
-  const boost::json::value parsed = boost::json::parse(details_json, parse_error);
-  if (parse_error || !parsed.is_object()) return filtered;
-  for (const auto& member : parsed.get_object()) {
+  if (action.starts_with("draft.")) return filtered;
+  for (const auto& member : parse_json_object_or_empty(details_json)) {
     const boost::json::value& value = member.value();
     if (value.is_bool() || value.is_number() || is_public(action, member.key())) filtered[member.key()] = value;
   }
