@@ -8,6 +8,7 @@
 
 #include "base/async/check_stop.h"
 #include "base/system/errors.h"
+#include "base/system/unique_fd.h"
 #include "server/backup/errors.h"
 
 namespace cc::backup {
@@ -44,18 +45,16 @@ class LocalStorage final : public Storage {
   Result<std::string> read_range(const std::string& name, std::uint64_t offset, std::size_t size) override {
     TRYV(check_not_stopped(stop_));
     const Path file = path_ / name;
-    const int fd = ::open(file.c_str(), O_RDONLY | O_CLOEXEC);
-    if (fd < 0) return file_error<errors::BackupFileNotOpened>(file, {errno, std::generic_category()});
+    const UniqueFd fd(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
+    if (fd.get() < 0) return file_error<errors::BackupFileNotOpened>(file, {errno, std::generic_category()});
     std::string out(size, '\0');
     std::size_t total = 0;
     ssize_t count = 1;
     while (total < size && count > 0) {
-      count = ::pread(fd, out.data() + total, size - total, static_cast<off_t>(offset + total));
+      count = ::pread(fd.get(), out.data() + total, size - total, static_cast<off_t>(offset + total));
       if (count > 0) total += static_cast<std::size_t>(count);
     }
-    const std::error_code error(errno, std::generic_category());
-    ::close(fd);
-    if (count < 0) return file_error<errors::BackupFileNotRead>(file, error);
+    if (count < 0) return file_error<errors::BackupFileNotRead>(file, {errno, std::generic_category()});
     out.resize(total);
     return out;
   }

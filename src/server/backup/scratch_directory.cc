@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
-#include <unistd.h>
 
 #include "base/crypto/crypto.h"
 #include "server/backup/errors.h"
@@ -14,11 +13,9 @@ namespace {
 constexpr std::string_view kPrefix = "config-center-backup-";
 
 // Locks the directory until the descriptor is closed; -1 if another process has locked it.
-int try_lock_directory(const Path& directory) {
-  const int fd = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (fd >= 0 && ::flock(fd, LOCK_EX | LOCK_NB) == 0) return fd;
-  if (fd >= 0) ::close(fd);
-  return -1;
+UniqueFd try_lock_directory(const Path& directory) {
+  UniqueFd fd(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  return fd.get() >= 0 && ::flock(fd.get(), LOCK_EX | LOCK_NB) == 0 ? std::move(fd) : UniqueFd();
 }
 
 }  // namespace
@@ -27,10 +24,8 @@ void for_each_abandoned_scratch_dir(const Path& parent, const std::function<void
   std::error_code error;
   for (std::filesystem::directory_iterator it(parent, error), end; !error && it != end; it.increment(error)) {
     if (!it->path().filename().string().starts_with(kPrefix)) continue;
-    const int lock_fd = try_lock_directory(it->path());
-    if (lock_fd < 0) continue;
-    callback(it->path());
-    ::close(lock_fd);
+    const UniqueFd lock = try_lock_directory(it->path());
+    if (lock.get() >= 0) callback(it->path());
   }
 }
 
@@ -41,17 +36,16 @@ Result<ScratchDirectory> ScratchDirectory::create(const Path& parent) {
   });
   Path path = parent / (std::string(kPrefix) + to_hex(random_bytes(6)));
   TRYV(make_directories(path, 0700));
-  const int lock_fd = try_lock_directory(path);
-  if (lock_fd < 0) return fail(errors::BackupDirectoryLocked{.directory = path.string()});
-  return ScratchDirectory(std::move(path), lock_fd);
+  UniqueFd lock = try_lock_directory(path);
+  if (lock.get() < 0) return fail(errors::BackupDirectoryLocked{.directory = path.string()});
+  return ScratchDirectory(std::move(path), std::move(lock));
 }
 
 ScratchDirectory::~ScratchDirectory() {
-  if (lock_fd_ < 0) return;
+  if (lock_.get() < 0) return;
   std::error_code ignored;
   std::filesystem::remove_all(path_, ignored);
   std::filesystem::remove(path_.parent_path(), ignored);  // only if it is empty
-  ::close(lock_fd_);
 }
 
 }  // namespace cc::backup

@@ -7,6 +7,7 @@
 
 #include "base/result.h"
 #include "base/system/file.h"
+#include "base/system/unique_fd.h"
 
 namespace cc::backup {
 
@@ -19,7 +20,7 @@ class ScratchDirectory {
   static Result<ScratchDirectory> create(const Path& parent);
   ~ScratchDirectory();
   ScratchDirectory(ScratchDirectory&& other) noexcept
-      : path_(std::exchange(other.path_, {})), lock_fd_(std::exchange(other.lock_fd_, -1)) {}
+      : path_(std::exchange(other.path_, {})), lock_(std::move(other.lock_)) {}
   ScratchDirectory& operator=(ScratchDirectory&&) = delete;
 
   const Path& path() const { return path_; }
@@ -28,9 +29,9 @@ class ScratchDirectory {
   Path backup_file() const { return path_ / "packed"; }
 
  private:
-  ScratchDirectory(Path path, int lock_fd) : path_(std::move(path)), lock_fd_(lock_fd) {}
+  ScratchDirectory(Path path, UniqueFd lock) : path_(std::move(path)), lock_(std::move(lock)) {}
   Path path_;
-  int lock_fd_;  // lock of the directory, which shows that it is in use
+  UniqueFd lock_;  // lock of the directory, which shows that it is in use
 };
 
 }  // namespace cc::backup

@@ -51,7 +51,7 @@ Result<DataDirectory> DataDirectory::open(const Path& path, std::chrono::millise
   const Path file = path / "lock";
   const int fd = ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
   if (fd < 0) return fail(errors::DataDirectoryNotWritable{.directory = path.string(), .cause = errno_message()});
-  DataDirectory directory(path, fd);
+  DataDirectory directory(path, UniqueFd(fd));
   if (!try_lock_file(fd, lock_timeout)) {
     if (errno != EWOULDBLOCK) {
       return fail(errors::DataDirectoryLockFailed{.file = file.string(), .cause = errno_message()});
@@ -64,10 +64,6 @@ Result<DataDirectory> DataDirectory::open(const Path& path, std::chrono::millise
   // The file is only used for the message above, so a full disk must not prevent the start.
   if (::ftruncate(fd, 0) != 0 || ::pwrite(fd, pid.data(), pid.size(), 0) < 0) errno = 0;
   return directory;
-}
-
-DataDirectory::~DataDirectory() {
-  if (lock_fd_ >= 0) ::close(lock_fd_);
 }
 
 }  // namespace cc::node

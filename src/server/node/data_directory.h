@@ -7,6 +7,7 @@
 
 #include "base/result.h"
 #include "base/system/file.h"
+#include "base/system/unique_fd.h"
 
 namespace cc::node {
 
@@ -21,17 +22,13 @@ class DataDirectory {
   // process, such as one that was just killed, holds the lock, and then fails with conflict, naming its PID. Fails with
   // unavailable if the directory cannot be created or written.
   static Result<DataDirectory> open(const Path& path, std::chrono::milliseconds lock_timeout = {});
-  ~DataDirectory();
-  DataDirectory(DataDirectory&& other) noexcept
-      : path_(std::move(other.path_)), lock_fd_(std::exchange(other.lock_fd_, -1)) {}
-  DataDirectory& operator=(DataDirectory&&) = delete;
 
   const Path& path() const { return path_; }
 
  private:
-  DataDirectory(Path path, int lock_fd) : path_(std::move(path)), lock_fd_(lock_fd) {}
+  DataDirectory(Path path, UniqueFd lock) : path_(std::move(path)), lock_(std::move(lock)) {}
   Path path_;
-  int lock_fd_;
+  UniqueFd lock_;
 };
 
 }  // namespace cc::node
