@@ -1,8 +1,6 @@
 #include "server/backup/storage.h"
 
-#include <array>
-#include <optional>
-
+#include <boost/algorithm/string.hpp>
 #include <fmt/format.h>
 
 #include "base/text/text.h"
@@ -17,22 +15,10 @@
 namespace cc::backup {
 namespace {
 
-// Splits the text at spaces.
-std::vector<std::string> split_whitespace(std::string_view text) {
-  std::vector<std::string> out;
-  std::string word;
-  for (const char c : fmt::format("{} ", text)) {
-    if (std::string_view(" \t\r\n").contains(c)) {
-      if (!word.empty()) out.push_back(std::exchange(word, {}));
-    } else {
-      word.push_back(c);
-    }
-  }
-  return out;
-}
-
 Result<S3SigningKey> parse_signing_key(const StorageOptions& options) {
-  const std::vector<std::string> fields = split_whitespace(options.credentials);
+  std::vector<std::string> fields;
+  boost::split(fields, options.credentials, boost::is_any_of(" \t\r\n"));
+  std::erase(fields, "");
   if (fields.size() != 2 && fields.size() != 3) return fail(errors::S3CredentialsInvalid{});
   return S3SigningKey{.access_key_id = fields[0],
                       .secret_access_key = fields[1],
@@ -40,51 +26,46 @@ Result<S3SigningKey> parse_signing_key(const StorageOptions& options) {
                       .region = options.region};
 }
 
-Result<std::shared_ptr<Storage>> open_s3(const StorageOptions& options, S3Options store_options, const Clock& clock) {
-  TRY(store_options.bucket, parse_bucket_path(options.path));
-  store_options.pod_identity = find_pod_identity(options);
-  store_options.signing_key.region = options.region;
-  if (!store_options.pod_identity) {
-    TRY(store_options.signing_key, parse_signing_key(options));
+Result<std::shared_ptr<Storage>> open_s3(const StorageOptions& options, const StoreOptions& store, S3Options s3,
+                                         const Clock& clock) {
+  s3.signing_key.region = options.region;
+  if (!store.pod_identity) {
+    TRY(s3.signing_key, parse_signing_key(options));
   }
   const bool has_endpoint = !options.endpoint.empty();
-  TRY(store_options.endpoint,
+  TRY(s3.endpoint,
       parse_endpoint(has_endpoint ? options.endpoint : fmt::format("https://s3.{}.amazonaws.com", options.region)));
-  if (!store_options.endpoint.path.empty()) return fail(errors::S3EndpointHasPath{.endpoint = options.endpoint});
-  store_options.use_virtual_host =
+  if (!s3.endpoint.path.empty()) return fail(errors::S3EndpointHasPath{.endpoint = options.endpoint});
+  s3.use_virtual_host =
       options.addressing_style == "virtual" || (options.addressing_style == "automatic" && !has_endpoint);
-  return make_s3_storage(std::move(store_options), clock);
+  return make_s3_storage(store, std::move(s3), clock);
 }
 
-Result<std::shared_ptr<Storage>> open_azure(const StorageOptions& options, HttpClient::Options http,
+Result<std::shared_ptr<Storage>> open_azure(const StorageOptions& options, const StoreOptions& store,
                                             const Clock& clock) {
-  AzureOptions store_options{.http_options = std::move(http), .pod_identity = find_pod_identity(options)};
-  TRY(store_options.container, parse_bucket_path(options.path));
-  if (store_options.pod_identity) {
+  AzureAccount account;
+  if (store.pod_identity) {
     if (options.endpoint.empty()) return fail(errors::AzureIdentityNeedsEndpoint{});
-    TRY(store_options.account.endpoint, parse_endpoint(options.endpoint));
-    store_options.account.name = extract_azure_account_name(store_options.account.endpoint);
+    TRY(account.endpoint, parse_endpoint(options.endpoint));
+    account.name = extract_azure_account_name(account.endpoint);
   } else {
-    TRY(store_options.account, parse_azure_connection_string(options.credentials, options.endpoint));
+    TRY(account, parse_azure_connection_string(options.credentials, options.endpoint));
   }
-  return make_azure_storage(std::move(store_options), clock);
+  return make_azure_storage(store, std::move(account), clock);
 }
 
-Result<std::shared_ptr<Storage>> open_gcs(const StorageOptions& options, HttpClient::Options http, const Clock& clock) {
-  const std::optional<PodIdentity> pod_identity = find_pod_identity(options);
-  if (!pod_identity && !trim(options.credentials).starts_with('{')) {
-    StorageOptions as_s3 = options;
-    if (as_s3.endpoint.empty()) as_s3.endpoint = kDefaultGcsEndpoint;
-    as_s3.region = "auto";
-    return open_s3(as_s3, {.display_scheme = "gs", .http_options = std::move(http)}, clock);
+Result<std::shared_ptr<Storage>> open_gcs(StorageOptions options, const StoreOptions& store, const Clock& clock) {
+  if (options.endpoint.empty()) options.endpoint = kDefaultGcsEndpoint;
+  if (!store.pod_identity && !trim(options.credentials).starts_with('{')) {
+    options.region = "auto";
+    return open_s3(options, store, {.display_scheme = "gs"}, clock);
   }
-  GcsOptions store_options{.http_options = std::move(http), .pod_identity = pod_identity};
-  TRY(store_options.bucket, parse_bucket_path(options.path));
-  if (!pod_identity) {
-    TRY(store_options.account, parse_service_account(options.credentials));
+  GcsServiceAccount account;
+  if (!store.pod_identity) {
+    TRY(account, parse_service_account(options.credentials));
   }
-  TRY(store_options.endpoint, parse_endpoint(options.endpoint.empty() ? kDefaultGcsEndpoint : options.endpoint));
-  return make_gcs_storage(std::move(store_options), clock);
+  TRY(Endpoint endpoint, parse_endpoint(options.endpoint));
+  return make_gcs_storage(store, std::move(account), std::move(endpoint), clock);
 }
 
 }  // namespace
@@ -93,12 +74,16 @@ Result<std::shared_ptr<Storage>> open_storage(const StorageOptions& options, con
                                               const std::stop_token& stop) {
   StorageOptions normalized = options;
   TRY(normalized.credentials, normalize_credentials(options.type, options.credentials));
-  const HttpClient::Options http{.ca_file = normalized.ca_file, .timeout = normalized.timeout, .stop = stop};
-  if (normalized.type == "s3") return open_s3(normalized, {.http_options = http}, clock);
-  if (normalized.type == "azure") return open_azure(normalized, http, clock);
-  if (normalized.type == "gcs") return open_gcs(normalized, http, clock);
-  if (normalized.type == "local") return make_local_storage(normalized.path, stop);
-  return fail(errors::StorageTypeUnknown{.type = normalized.type});
+  if (options.type == "local") return make_local_storage(options.path, stop);
+  if (options.type != "s3" && options.type != "azure" && options.type != "gcs")
+    return fail(errors::StorageTypeUnknown{.type = options.type});
+  TRY(BucketPath bucket, parse_bucket_path(options.path));
+  const StoreOptions store{.bucket = std::move(bucket),
+                           .http = {.ca_file = options.ca_file, .timeout = options.timeout, .stop = stop},
+                           .pod_identity = find_pod_identity(normalized)};
+  if (options.type == "s3") return open_s3(normalized, store, {}, clock);
+  if (options.type == "azure") return open_azure(normalized, store, clock);
+  return open_gcs(normalized, store, clock);
 }
 
 }  // namespace cc::backup

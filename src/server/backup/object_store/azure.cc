@@ -1,7 +1,6 @@
 #include "server/backup/object_store/azure.h"
 
 #include <map>
-#include <optional>
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -20,48 +19,31 @@ namespace {
 constexpr const char* kVersion = "2021-06-08";
 constexpr std::uint64_t kMaxBlocks = 50'000;
 
-using Query = std::vector<std::pair<std::string, std::string>>;
-
-struct AzureOperation {
-  std::string method = "GET";
-  std::string blob = {};  // empty for the container itself
-  Query query = {};
-  Headers headers = {};
-  std::string_view body = {};
-};
-
 bool has_md5_mismatch(const HttpResponse& response, std::string_view expected) {
   const std::string_view reported = response.header("content-md5");
   return response.is_success() && !reported.empty() && reported != expected;
 }
 
-class AzureStorage final : public Storage {
+class AzureStorage final : public ObjectStorage {
  public:
-  AzureStorage(AzureOptions options, const Clock& clock)
-      : options_(std::move(options)), http_(options_.http_options), clock_(clock) {
-    if (options_.pod_identity) pod_credentials_.emplace(*options_.pod_identity, options_.http_options, clock);
-  }
-
-  std::string location(const std::string& name) const override {
-    return fmt::format("azure://{}/{}/{}{}", options_.account.name, options_.container.name,
-                       options_.container.key_prefix, name);
-  }
+  AzureStorage(const StoreOptions& store, AzureAccount account, const Clock& clock)
+      : ObjectStorage(fmt::format("azure://{}/", account.name), "x-ms-range", store, clock),
+        account_(std::move(account)) {}
 
   Result<std::vector<FileInfo>> list_files() override {
     std::vector<FileInfo> files;
     std::string next;
     do {
-      Query query{
-          {"restype", "container"}, {"comp", "list"}, {"prefix", options_.container.key_prefix}, {"delimiter", "/"}};
+      Query query{{"restype", "container"}, {"comp", "list"}, {"prefix", bucket_.key_prefix}, {"delimiter", "/"}};
       if (!next.empty()) query.emplace_back("marker", next);
       TRY(const HttpResponse response, send({.query = std::move(query)}));
       if (!response.is_success()) return http_response_error(response, errors::StoreListing{.location = location("")});
       pugi::xml_document document;
       const bool read = document.load_buffer(response.body.data(), response.body.size());
       const pugi::xml_node result = document.child("EnumerationResults");
-      if (!read || !result) return fail(errors::StoreNotAzure{.url = options_.account.endpoint.url()});
+      if (!read || !result) return fail(errors::StoreNotAzure{.url = account_.endpoint.url()});
       for (const pugi::xml_node blob : result.child("Blobs").children("Blob")) {
-        const std::string_view name = strip_bucket_prefix(options_.container, blob.child_value("Name"));
+        const std::string_view name = strip_bucket_prefix(bucket_, blob.child_value("Name"));
         TRY(const std::uint64_t bytes,
             parse_uint(blob.child("Properties").child_value("Content-Length"), "Content-Length"));
         if (!name.empty()) files.push_back({.name = std::string(name), .size_bytes = bytes});
@@ -71,49 +53,21 @@ class AzureStorage final : public Storage {
     return files;
   }
 
-  Result<std::string> read_range(const std::string& name, std::uint64_t offset, std::size_t size) override {
-    const auto make_request = [&](std::string range) {
-      return make_authorized_request({.blob = object_key(name), .headers = {{"x-ms-range", std::move(range)}}});
-    };
-    TRY(HttpResponse response, http_.get_range(make_request, offset, size));
-    if (response.status == 416) return std::string();
-    if (!response.is_success()) return http_response_error(response, location(name));
-    return std::move(response.body);
-  }
-
-  Result<> put_file(const std::string& name, const Path& source_file, const ProgressCallback& on_progress) override {
-    return upload_file(*this, name, source_file, on_progress,
-                       [&](std::uint64_t bytes) { return put_in_blocks(name, source_file, bytes, on_progress); });
-  }
-
   Result<> put_text(const std::string& name, const std::string& text) override {
     return put_body(name, {.method = "PUT",
-                           .blob = object_key(name),
+                           .key = object_key(name),
                            .headers = {{"x-ms-blob-type", "BlockBlob"}, {"content-type", "application/octet-stream"}},
                            .body = text});
   }
 
-  Result<> remove(const std::string& name) override {
-    TRY(const HttpResponse response, send({.method = "DELETE", .blob = object_key(name)}));
-    if (!response.is_success() && response.status != 404)
-      return http_response_error(response, errors::StoreRemoval{.location = location(name)});
-    return {};
-  }
-
-  Result<> remove_stale_uploads() override { return {}; }  // the store deletes unfinished uploads itself
-
  private:
-  std::string object_key(const std::string& name) const { return options_.container.key_prefix + name; }
-
-  Result<HttpRequest> make_authorized_request(const AzureOperation& operation) {
-    const AzureAccount& account = options_.account;
-    AzureRequest request{
-        .method = operation.method,
-        .path = fmt::format("{}/{}{}{}", account.endpoint.path, percent_encode(options_.container.name),
-                            operation.blob.empty() ? "" : "/", percent_encode(operation.blob, true)),
-        .query = operation.query,
-        .headers = operation.headers,
-        .body_bytes = operation.body.size()};
+  Result<HttpRequest> make_authorized_request(const Operation& operation) override {
+    AzureRequest request{.method = operation.method,
+                         .path = fmt::format("{}/{}{}{}", account_.endpoint.path, percent_encode(bucket_.name),
+                                             operation.key.empty() ? "" : "/", percent_encode(operation.key, true)),
+                         .query = operation.query,
+                         .headers = operation.headers,
+                         .body_bytes = operation.body.size()};
     const auto now = std::chrono::floor<std::chrono::seconds>(clock_.wall_time());
     request.headers.emplace_back("x-ms-date", fmt::format("{:%a, %d %b %Y %H:%M:%S} GMT", now));
     request.headers.emplace_back("x-ms-version", kVersion);
@@ -121,25 +75,21 @@ class AzureStorage final : public Storage {
     if (pod_credentials_) {
       TRY(const TemporaryCredentials credentials, pod_credentials_->get_credentials());
       request.headers.emplace_back("authorization", "Bearer " + credentials.token);
-    } else if (account.shared_key.empty()) {
-      query += (query.empty() ? "" : "&") + account.sas_token;
+    } else if (account_.shared_key.empty()) {
+      query += (query.empty() ? "" : "&") + account_.sas_token;
     } else {
       request.headers.emplace_back("authorization",
-                                   build_azure_authorization_header(request, account.name, account.shared_key));
+                                   build_azure_authorization_header(request, account_.name, account_.shared_key));
     }
     return HttpRequest{.method = operation.method,
-                       .url = fmt::format("{}://{}{}{}{}", account.endpoint.scheme, account.endpoint.authority,
+                       .url = fmt::format("{}://{}{}{}{}", account_.endpoint.scheme, account_.endpoint.authority,
                                           request.path, query.empty() ? "" : "?", query),
                        .headers = std::move(request.headers),
                        .body = operation.body};
   }
 
-  Result<HttpResponse> send(const AzureOperation& operation, const HttpClient::RetryPredicate& should_retry = {}) {
-    return http_.send([&] { return make_authorized_request(operation); }, should_retry);
-  }
-
   // Sends the body's MD5, which the store verifies and returns.
-  Result<> put_body(const std::string& name, AzureOperation operation) {
+  Result<> put_body(const std::string& name, Operation operation) {
     const std::string checksum = to_base64(md5(operation.body));
     operation.headers.emplace_back("content-md5", checksum);
     TRY(const HttpResponse response, send(operation, [&](const HttpResponse& reply) {
@@ -151,8 +101,8 @@ class AzureStorage final : public Storage {
     return fail(errors::UploadChecksumStaysWrong{.location = location(name)});
   }
 
-  Result<> put_in_blocks(const std::string& name, const Path& from, std::uint64_t bytes,
-                         const ProgressCallback& on_progress) {
+  Result<> put_multipart(const std::string& name, const Path& from, std::uint64_t bytes,
+                         const ProgressCallback& on_progress) override {
     std::string list;
     // Unique for this upload, so that concurrent uploads of the same name do not interfere.
     const std::string id = to_hex(random_bytes(8));
@@ -161,7 +111,7 @@ class AzureStorage final : public Storage {
                             [&](std::uint64_t offset, std::string_view part) -> Result<> {
                               const std::string block = to_base64(fmt::format("{}-{:08}", id, count++));
                               TRYV(put_body(name, {.method = "PUT",
-                                                   .blob = object_key(name),
+                                                   .key = object_key(name),
                                                    .query = {{"comp", "block"}, {"blockid", block}},
                                                    .body = part}));
                               list += fmt::format("<Latest>{}</Latest>", block);
@@ -169,18 +119,15 @@ class AzureStorage final : public Storage {
                               return {};
                             }));
     const std::string body = fmt::format("<?xml version=\"1.0\" encoding=\"utf-8\"?><BlockList>{}</BlockList>", list);
-    TRYV(put_body(name, {.method = "PUT", .blob = object_key(name), .query = {{"comp", "blocklist"}}, .body = body}));
-    TRY(const HttpResponse head, send({.method = "HEAD", .blob = object_key(name)}));
+    TRYV(put_body(name, {.method = "PUT", .key = object_key(name), .query = {{"comp", "blocklist"}}, .body = body}));
+    TRY(const HttpResponse head, send({.method = "HEAD", .key = object_key(name)}));
     if (!head.is_success()) return http_response_error(head, location(name));
     if (head.header("content-length") == std::to_string(bytes)) return {};
     TRYV(remove(name));
     return fail(errors::UploadChecksumStaysWrong{.location = location(name)});
   }
 
-  const AzureOptions options_;
-  HttpClient http_;
-  const Clock& clock_;
-  std::optional<PodCredentialsProvider> pod_credentials_;
+  const AzureAccount account_;
 };
 
 }  // namespace
@@ -211,8 +158,8 @@ Result<AzureAccount> parse_azure_connection_string(std::string_view text, std::s
   return out;
 }
 
-std::shared_ptr<Storage> make_azure_storage(AzureOptions options, const Clock& clock) {
-  return std::make_shared<AzureStorage>(std::move(options), clock);
+std::shared_ptr<Storage> make_azure_storage(const StoreOptions& store, AzureAccount account, const Clock& clock) {
+  return std::make_shared<AzureStorage>(store, std::move(account), clock);
 }
 
 }  // namespace cc::backup

@@ -2,16 +2,11 @@
 #pragma once
 
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 
-#include "base/clock.h"
 #include "base/result.h"
-#include "server/backup/object_store/bucket.h"
-#include "server/backup/object_store/http_client.h"
-#include "server/backup/object_store/pod_identity.h"
-#include "server/backup/storage.h"
+#include "server/backup/object_store/object_storage.h"
 
 namespace cc::backup {
 
@@ -27,14 +22,8 @@ std::string extract_azure_account_name(const Endpoint& endpoint);
 // "BlobEndpoint=…;SharedAccessSignature=…". `endpoint_override`: replaces the endpoint in it unless empty.
 Result<AzureAccount> parse_azure_connection_string(std::string_view text, std::string_view endpoint_override);
 
-struct AzureOptions {
-  AzureAccount account;
-  BucketPath container;
-  HttpClient::Options http_options;
-  std::optional<PodIdentity> pod_identity{};  // if set, `account` has no key or SAS token
-};
 // Large files are uploaded in blocks, which become visible when their list is committed. The store deletes uncommitted
-// blocks after a week.
-std::shared_ptr<Storage> make_azure_storage(AzureOptions options, const Clock& clock);
+// blocks after a week. With the identity of a pod, `account` has no key or SAS token.
+std::shared_ptr<Storage> make_azure_storage(const StoreOptions& store, AzureAccount account, const Clock& clock);
 
 }  // namespace cc::backup

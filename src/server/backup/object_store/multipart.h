@@ -9,8 +9,6 @@
 
 #include "base/result.h"
 #include "base/system/file.h"
-#include "server/backup/errors.h"
-#include "server/backup/storage.h"
 
 namespace cc::backup {
 
@@ -20,21 +18,6 @@ inline constexpr std::uint64_t kMinPartBytes = 8u << 20;
 inline std::uint64_t compute_part_size(std::uint64_t file_bytes, std::uint64_t max_parts) {
   const std::uint64_t min_size = (file_bytes + max_parts - 1) / max_parts;
   return std::max(kMinPartBytes, (min_size + kMinPartBytes - 1) / kMinPartBytes * kMinPartBytes);
-}
-
-// Uploads a file in one request if it is not larger than one part. For a larger file, calls `upload_multipart` with its
-// size.
-inline Result<> upload_file(Storage& storage, const std::string& name, const Path& source,
-                            const ProgressCallback& on_progress,
-                            const std::function<Result<>(std::uint64_t file_bytes)>& upload_multipart) {
-  std::error_code error;
-  const std::uint64_t file_bytes = std::filesystem::file_size(source, error);
-  if (error) return fail(errors::BackupFileNotRead{.file = source.string(), .cause = error.message()});
-  if (file_bytes > kMinPartBytes) return upload_multipart(file_bytes);
-  TRY(const std::string content, read_file(source));
-  TRYV(storage.put_text(name, content));
-  if (on_progress) on_progress(file_bytes, file_bytes);
-  return {};
 }
 
 // Calls `callback` for each part, with its offset. All parts except the last have this size.

@@ -18,16 +18,6 @@ constexpr std::uint64_t kMaxParts = 10'000;
 constexpr std::chrono::hours kAbandonedUploadAge{24};
 constexpr std::size_t kMd5HexLength = 32;
 
-using Query = std::vector<std::pair<std::string, std::string>>;
-
-struct S3Operation {
-  std::string method = "GET";
-  std::string key = {};  // key of an object; empty for the bucket itself
-  Query query = {};
-  Headers headers = {};
-  std::string_view body = {};
-};
-
 // The ETag if it is an MD5. It is none if the store encrypts objects with its own key.
 std::string_view reported_md5(const HttpResponse& response) {
   std::string_view tag = response.header("etag");
@@ -76,31 +66,26 @@ std::optional<Timestamp> upload_start_time(std::string_view initiated, std::stri
   return named ? std::optional(*named) : std::nullopt;
 }
 
-class S3Storage final : public Storage {
+class S3Storage final : public ObjectStorage {
  public:
-  S3Storage(S3Options options, const Clock& clock)
-      : options_(std::move(options)), http_(options_.http_options), clock_(clock) {
-    if (options_.pod_identity) pod_credentials_.emplace(*options_.pod_identity, options_.http_options, clock);
-    authority_ = options_.use_virtual_host ? options_.bucket.name + "." + options_.endpoint.authority
-                                           : options_.endpoint.authority;
-  }
-
-  std::string location(const std::string& name) const override {
-    return fmt::format("{}://{}/{}{}", options_.display_scheme, options_.bucket.name, options_.bucket.key_prefix, name);
+  S3Storage(const StoreOptions& store, S3Options options, const Clock& clock)
+      : ObjectStorage(options.display_scheme + "://", "range", store, clock), options_(std::move(options)) {
+    authority_ =
+        options_.use_virtual_host ? bucket_.name + "." + options_.endpoint.authority : options_.endpoint.authority;
   }
 
   Result<std::vector<FileInfo>> list_files() override {
     std::vector<FileInfo> files;
     std::string next;
     do {
-      Query query{{"list-type", "2"}, {"prefix", options_.bucket.key_prefix}, {"delimiter", "/"}};
+      Query query{{"list-type", "2"}, {"prefix", bucket_.key_prefix}, {"delimiter", "/"}};
       if (!next.empty()) query.emplace_back("continuation-token", next);
       TRY(const HttpResponse response, send({.query = std::move(query)}));
-      if (!response.is_success()) return s3_error(response, errors::StoreListing{.location = location("")});
+      if (!response.is_success()) return response_error(response, errors::StoreListing{.location = location("")});
       pugi::xml_document document;
       TRY(const pugi::xml_node result, parse_xml_root(document, response, "ListBucketResult"));
       for (const pugi::xml_node object : result.children("Contents")) {
-        const std::string_view name = strip_bucket_prefix(options_.bucket, object.child_value("Key"));
+        const std::string_view name = strip_bucket_prefix(bucket_, object.child_value("Key"));
         TRY(const std::uint64_t bytes, parse_uint(object.child_value("Size"), "Size"));
         if (!name.empty()) files.push_back({.name = std::string(name), .size_bytes = bytes});
       }
@@ -109,47 +94,25 @@ class S3Storage final : public Storage {
     return files;
   }
 
-  Result<std::string> read_range(const std::string& name, std::uint64_t offset, std::size_t size) override {
-    const auto make_request = [&](std::string range) {
-      return make_signed_request({.key = object_key(name), .headers = {{"range", std::move(range)}}});
-    };
-    TRY(HttpResponse response, http_.get_range(make_request, offset, size));
-    if (response.status == 416) return std::string();
-    if (!response.is_success()) return s3_error(response, location(name));
-    return std::move(response.body);
-  }
-
-  Result<> put_file(const std::string& name, const Path& source_file, const ProgressCallback& on_progress) override {
-    return upload_file(*this, name, source_file, on_progress,
-                       [&](std::uint64_t bytes) { return put_multipart(name, source_file, bytes, on_progress); });
-  }
-
   Result<> put_text(const std::string& name, const std::string& text) override {
     const std::string checksum = md5(text);
     TRY(const HttpResponse response, send_body({.method = "PUT", .key = object_key(name), .body = text}, checksum));
-    if (!response.is_success()) return s3_error(response, location(name));
+    if (!response.is_success()) return response_error(response, location(name));
     if (!has_etag_mismatch(response, to_hex(checksum))) return {};
     TRYV(remove(name));
     return fail(errors::UploadChecksumStaysWrong{.location = location(name)});
   }
 
-  Result<> remove(const std::string& name) override {
-    TRY(const HttpResponse response, send({.method = "DELETE", .key = object_key(name)}));
-    if (!response.is_success() && response.status != 404)
-      return s3_error(response, errors::StoreRemoval{.location = location(name)});
-    return {};
-  }
-
   Result<> remove_stale_uploads() override {
-    TRY(const HttpResponse response, send({.query = {{"uploads", ""}, {"prefix", options_.bucket.key_prefix}}}));
+    TRY(const HttpResponse response, send({.query = {{"uploads", ""}, {"prefix", bucket_.key_prefix}}}));
     // rclone responds with NoSuchUpload until the bucket has had one.
     if (response.status == 501 || (response.status == 404 && response.body.contains("NoSuchUpload"))) return {};
-    if (!response.is_success()) return s3_error(response, errors::StoreUploadListing{.location = location("")});
+    if (!response.is_success()) return response_error(response, errors::StoreUploadListing{.location = location("")});
     pugi::xml_document document;
     TRY(const pugi::xml_node result, parse_xml_root(document, response, "ListMultipartUploadsResult"));
     for (const pugi::xml_node upload : result.children("Upload")) {
       const std::string key = upload.child_value("Key");
-      const std::string_view name = strip_bucket_prefix(options_.bucket, key);
+      const std::string_view name = strip_bucket_prefix(bucket_, key);
       const auto started = upload_start_time(upload.child_value("Initiated"), name);
       if (name.empty() || !started || *started + kAbandonedUploadAge > clock_.wall_time()) continue;
       TRYV(abort(key, upload.child_value("UploadId")));
@@ -158,8 +121,6 @@ class S3Storage final : public Storage {
   }
 
  private:
-  std::string object_key(const std::string& name) const { return options_.bucket.key_prefix + name; }
-
   Result<S3SigningKey> current_key() {
     if (!pod_credentials_) return options_.signing_key;
     TRY(const TemporaryCredentials credentials, pod_credentials_->get_credentials());
@@ -169,15 +130,14 @@ class S3Storage final : public Storage {
                         .region = options_.signing_key.region};
   }
 
-  Result<HttpRequest> make_signed_request(const S3Operation& operation) {
+  Result<HttpRequest> make_authorized_request(const Operation& operation) override {
     TRY(const S3SigningKey key, current_key());
     const Timestamp now = clock_.wall_time();
-    SignableRequest to_sign{
-        .method = operation.method,
-        .path = options_.use_virtual_host ? "/" : fmt::format("/{}/", percent_encode(options_.bucket.name)),
-        .query = operation.query,
-        .headers = operation.headers,
-        .payload_sha256 = sha256_hex(operation.body)};
+    SignableRequest to_sign{.method = operation.method,
+                            .path = options_.use_virtual_host ? "/" : fmt::format("/{}/", percent_encode(bucket_.name)),
+                            .query = operation.query,
+                            .headers = operation.headers,
+                            .payload_sha256 = sha256_hex(operation.body)};
     if (operation.key.empty() && !options_.use_virtual_host) to_sign.path.pop_back();
     to_sign.path += percent_encode(operation.key, true);
     to_sign.headers.insert(
@@ -194,11 +154,8 @@ class S3Storage final : public Storage {
     return request;
   }
 
-  Result<HttpResponse> send(const S3Operation& operation, const HttpClient::RetryPredicate& should_retry = {}) {
-    return http_.send([&] { return make_signed_request(operation); }, should_retry);
-  }
   // Sends the body's MD5, which the store verifies and returns.
-  Result<HttpResponse> send_body(S3Operation operation, const std::string& checksum) {
+  Result<HttpResponse> send_body(Operation operation, const std::string& checksum) {
     const std::string hex = to_hex(checksum);
     operation.headers.emplace_back("content-md5", to_base64(checksum));
     return send(operation, [&](const HttpResponse& response) {
@@ -207,10 +164,10 @@ class S3Storage final : public Storage {
   }
 
   Result<> put_multipart(const std::string& name, const Path& from, std::uint64_t bytes,
-                         const ProgressCallback& on_progress) {
+                         const ProgressCallback& on_progress) override {
     const std::string key = object_key(name);
     TRY(const HttpResponse started, send({.method = "POST", .key = key, .query = {{"uploads", ""}}}));
-    if (!started.is_success()) return s3_error(started, location(name));
+    if (!started.is_success()) return response_error(started, location(name));
     pugi::xml_document document;
     document.load_buffer(started.body.data(), started.body.size());
     // Stores differ in the name of the root element.
@@ -238,7 +195,7 @@ class S3Storage final : public Storage {
                          .query = {{"partNumber", std::to_string(++count)}, {"uploadId", upload}},
                          .body = part},
                         checksum));
-          if (!response.is_success()) return s3_error(response, location(name));
+          if (!response.is_success()) return response_error(response, location(name));
           if (has_etag_mismatch(response, to_hex(checksum)))
             return fail(errors::UploadChecksumStaysWrong{.location = location(name)});
           checksums += checksum;
@@ -254,8 +211,8 @@ class S3Storage final : public Storage {
         send({.method = "POST", .key = object_key(name), .query = {{"uploadId", upload}}, .body = list},
              has_error_body));
     // If the response to the first attempt was lost, the upload no longer exists.
-    if (!completed.is_success() && completed.status != 404) return s3_error(completed, location(name));
-    if (has_error_body(completed)) return s3_error(completed, location(name));
+    if (!completed.is_success() && completed.status != 404) return response_error(completed, location(name));
+    if (has_error_body(completed)) return response_error(completed, location(name));
     return verify_upload(name, from, bytes, fmt::format("{}-{}", md5_hex(checksums), count));
   }
 
@@ -263,7 +220,7 @@ class S3Storage final : public Storage {
   Result<> verify_upload(const std::string& name, const Path& from, std::uint64_t bytes,
                          std::string_view multipart_etag) {
     TRY(const HttpResponse response, send({.method = "HEAD", .key = object_key(name)}));
-    if (!response.is_success()) return s3_error(response, location(name));
+    if (!response.is_success()) return response_error(response, location(name));
     bool differs = has_etag_mismatch(response, multipart_etag);
     if (differs) {
       TRY(const std::string file_md5, compute_file_md5(from));
@@ -277,7 +234,7 @@ class S3Storage final : public Storage {
   Result<> abort(const std::string& key, const std::string& upload) {
     TRY(const HttpResponse response, send({.method = "DELETE", .key = key, .query = {{"uploadId", upload}}}));
     if (!response.is_success() && response.status != 404)
-      return s3_error(response, errors::StoreUploadRemoval{.location = location("")});
+      return response_error(response, errors::StoreUploadRemoval{.location = location("")});
     return {};
   }
 
@@ -290,7 +247,7 @@ class S3Storage final : public Storage {
   }
   std::unexpected<Error> not_s3_error() const { return fail(errors::StoreNotS3{.url = options_.endpoint.url()}); }
 
-  std::unexpected<Error> s3_error(const HttpResponse& response, const MessageArg& subject) const {
+  std::unexpected<Error> response_error(const HttpResponse& response, const MessageArg& subject) const override {
     auto error = http_response_error(response, subject);
     const std::string_view region = response.header("x-amz-bucket-region");
     if (region.empty() || region == options_.signing_key.region) return error;
@@ -298,16 +255,13 @@ class S3Storage final : public Storage {
   }
 
   const S3Options options_;
-  HttpClient http_;
-  const Clock& clock_;
-  std::optional<PodCredentialsProvider> pod_credentials_;
   std::string authority_;
 };
 
 }  // namespace
 
-std::shared_ptr<Storage> make_s3_storage(S3Options options, const Clock& clock) {
-  return std::make_shared<S3Storage>(std::move(options), clock);
+std::shared_ptr<Storage> make_s3_storage(const StoreOptions& store, S3Options options, const Clock& clock) {
+  return std::make_shared<S3Storage>(store, std::move(options), clock);
 }
 
 }  // namespace cc::backup
