@@ -20,11 +20,6 @@ std::string marker_name(std::string_view name, std::string_view suffix) {
   return fmt::format("{}{}", name, suffix);
 }
 
-// Records the size of the verified file and the time. The size shows whether the file was replaced since.
-std::string format_marker(std::uint64_t bytes, Timestamp time) {
-  return fmt::format("{} {}\n", bytes, format_timestamp(time));
-}
-
 // Whether the error concerns only this file. Then the other files are still listed.
 bool is_file_error(const Error& error) {
   return error.code != Code::unavailable && error.code != Code::timeout;
@@ -49,6 +44,12 @@ Result<std::uint64_t> stored_file_size(const StorageFileRef& file) {
   const auto found = std::ranges::find(files, file.name, &FileInfo::name);
   if (found == files.end()) return fail(errors::BackupFileNotFound{.file = file.location()});
   return found->size_bytes;
+}
+
+// Records the size of the verified file and the time. The size shows whether the file was replaced since.
+Result<> write_marker(const StorageFileRef& file, std::string_view suffix, Timestamp now) {
+  TRY(const std::uint64_t bytes, stored_file_size(file));
+  return file.storage->put_text(marker_name(file.name, suffix), fmt::format("{} {}\n", bytes, format_timestamp(now)));
 }
 
 }  // namespace
@@ -113,14 +114,12 @@ void filter_by_timeline(std::vector<StoredBackup>& backups, const state::Timelin
 }
 
 Result<> mark_verified(const StorageFileRef& file, Timestamp now) {
-  TRY(const std::uint64_t bytes, stored_file_size(file));
-  return file.storage->put_text(marker_name(file.name, kVerifiedSuffix), format_marker(bytes, now));
+  return write_marker(file, kVerifiedSuffix, now);
 }
 
 Result<> mark_restore_tested(const StorageFileRef& file, Timestamp now) {
   TRYV(mark_verified(file, now));
-  TRY(const std::uint64_t bytes, stored_file_size(file));
-  return file.storage->put_text(marker_name(file.name, kRestoredSuffix), format_marker(bytes, now));
+  return write_marker(file, kRestoredSuffix, now);
 }
 
 Result<std::uint64_t> download_backup(const StorageFileRef& file, const Path& destination,

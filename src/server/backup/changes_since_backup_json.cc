@@ -29,7 +29,7 @@ std::string base64_member(const json::object& object, std::string_view name) {
 }
 
 template <class Container>
-void read_strings(const json::object& object, std::string_view name, Container& out) {
+void read_container(const json::object& object, std::string_view name, Container& out) {
   out = json::value_to<Container>(object.at(name));
 }
 
@@ -85,13 +85,11 @@ state::AccessControlSnapshot read_access(const json::object& object) {
     access.access_keys_by_id[string_member(key, "id")] = {.encrypted_key = base64_member(key, "sealed"),
                                                           .encoded_applications = string_member(key, "applications")};
   }
-  read_strings(object, "subscriptions", access.subscription_hashes);
-  read_strings(object, "anonymous_read", access.anonymous_read_scopes);
-  read_strings(object, "shared_secrets", access.shared_secret_scopes);
-  for (const json::value& item : object.at("closed").as_array())
-    access.closed_changes.insert(item.to_number<std::uint64_t>());
-  for (const json::value& item : object.at("sent_back").as_array())
-    access.sent_back_changes.insert(item.to_number<std::uint64_t>());
+  read_container(object, "subscriptions", access.subscription_hashes);
+  read_container(object, "anonymous_read", access.anonymous_read_scopes);
+  read_container(object, "shared_secrets", access.shared_secret_scopes);
+  read_container(object, "closed", access.closed_changes);
+  read_container(object, "sent_back", access.sent_back_changes);
   access.wrapped_keyring = base64_member(object, "keyring");
   return access;
 }
@@ -158,8 +156,8 @@ state::PolicySnapshot read_policy(const json::object& object) {
     read_change_rules(item.as_object(), environment.name, environment);
     environment.production = item.at("production").as_bool();
     environment.anonymous_read = item.as_object().contains("anonymous_read");
-    read_strings(item.as_object(), "refuse_warnings", environment.refuse_warnings);
-    read_strings(item.as_object(), "exempt", environment.exempt_applications);
+    read_container(item.as_object(), "refuse_warnings", environment.refuse_warnings);
+    read_container(item.as_object(), "exempt", environment.exempt_applications);
   }
   for (const auto& team : object.at("teams").as_object()) {
     std::vector<TeamRules>& team_rules = policy.rules_by_team[std::string(team.key())];
@@ -171,10 +169,10 @@ state::PolicySnapshot read_policy(const json::object& object) {
   for (const auto& item : object.at("applications").as_object()) {
     auto& application = policy.applications[std::string(item.key())];
     application.team = string_member(item.value().as_object(), "team");
-    read_strings(item.value().as_object(), "config_teams", application.config_teams);
-    read_strings(item.value().as_object(), "parsers", application.parsers);
+    read_container(item.value().as_object(), "config_teams", application.config_teams);
+    read_container(item.value().as_object(), "parsers", application.parsers);
   }
-  read_strings(object, "schemas", policy.schemas_by_pattern);
+  read_container(object, "schemas", policy.schemas_by_pattern);
   return policy;
 }
 
@@ -218,8 +216,8 @@ state::ChangesSinceBackup read_changes(const json::object& object) {
                                     .release_number_floor = uint_member(object, "version_floor"),
                                     .access_snapshot = read_access(object.at("access").as_object()),
                                     .policy_snapshot = read_policy(object.at("policy").as_object())};
-  read_strings(object, "secret_configs", changes.secret_configs);
-  read_strings(object, "secret_drafts", changes.secret_drafts);
+  read_container(object, "secret_configs", changes.secret_configs);
+  read_container(object, "secret_drafts", changes.secret_drafts);
   if (const json::value* const member = object.if_contains("forgotten"); member != nullptr && !member->is_null()) {
     const json::object& purged = member->as_object();
     changes.purge_watermark = {uint_member(purged, "release"), uint_member(purged, "revision"),

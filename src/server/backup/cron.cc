@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <optional>
 #include <vector>
 
 #include <absl/time/civil_time.h>
 #include <absl/time/time.h>
 
+#include "base/text/lower_case.h"
 #include "base/text/text.h"
 #include "server/backup/errors.h"
 
@@ -41,8 +41,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kAliases 
                                                                                     {"@annually", "0 0 1 1 *"}}};
 
 std::optional<unsigned> parse_cron_value(const Field& field, std::string_view text) {
-  std::string lower(text);
-  std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  const std::string lower = to_ascii_lower(text);
   if (const auto named = std::ranges::find(field.names, lower); named != field.names.end()) {
     return field.min + static_cast<unsigned>(named - field.names.begin());
   }
@@ -82,10 +81,6 @@ Result<std::vector<unsigned>> parse_cron_field(const Field& field, std::string_v
     return fail(errors::CronFieldInvalid{.text = part, .field = field.name, .least = field.min, .max = field.max});
   }
   return values;
-}
-
-Timestamp to_timestamp(absl::Time time) {
-  return Timestamp(std::chrono::milliseconds(absl::ToUnixMillis(time)));
 }
 
 }  // namespace
@@ -185,7 +180,7 @@ Result<Timestamp> CronSchedule::next_run_time(Timestamp after) const {
       }
       if (earliest && at.kind == absl::TimeZone::TimeInfo::UNIQUE) break;  // all later candidates are later
     }
-    if (earliest) return to_timestamp(*earliest);
+    if (earliest) return Timestamp(std::chrono::milliseconds(absl::ToUnixMillis(*earliest)));
   }
   return fail(errors::CronNeverDue{.text = expression_});
 }

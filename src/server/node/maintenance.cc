@@ -38,16 +38,9 @@ std::optional<Timestamp> modification_time(const Path& path) {
 
 std::uint64_t disk_usage(const Path& path) {
   std::error_code error;
-  if (!std::filesystem::is_directory(path, error)) {
-    const auto size = std::filesystem::file_size(path, error);
-    return error ? 0 : size;
-  }
-  std::uint64_t bytes = 0;
-  for (std::filesystem::recursive_directory_iterator it(path, error), end; !error && it != end; it.increment(error)) {
-    std::error_code ignored;
-    if (it->is_regular_file(ignored)) bytes += it->file_size(ignored);
-  }
-  return bytes;
+  if (std::filesystem::is_directory(path, error)) return directory_size_bytes(path);
+  const auto size = std::filesystem::file_size(path, error);
+  return error ? 0 : size;
 }
 
 // How long the data have been set aside. Measured by the cluster clock, since the clock of this machine may be wrong

@@ -63,11 +63,8 @@ Result<> create_backup(Session& session, const BackupOptions& options) {
   TRYV(node::flush_state_file_if_running(settings.data_dir));
   BackupProgressBar progress(tr("backing up")), uploading(tr("storing"));
   if (settings.backup.priority == "idle") set_thread_idle_priority();  // requests of clients have priority
-  auto created =
-      options.file.empty()
-          ? node::create_backup_in_storage(settings, !options.unencrypted, SystemClock(), progress.make_callback(),
-                                           uploading.make_callback())
-          : node::create_backup(settings, options.file, !options.unencrypted, SystemClock(), progress.make_callback());
+  auto created = node::create_backup(settings, options.file, !options.unencrypted, SystemClock(),
+                                     progress.make_callback(), uploading.make_callback());
   if (!created) return fail(std::move(created).error());
   const auto& history = created->manifest.archive;
   if (history && !history->position_read_error.empty())

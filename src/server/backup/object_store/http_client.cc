@@ -65,14 +65,11 @@ std::string parse_xml_error_message(const std::string& body) {
 std::string parse_json_error_message(const std::string& body) {
   boost::system::error_code parse_error;
   const auto parsed = boost::json::parse(body, parse_error);
-  if (parse_error || !parsed.is_object()) return {};
-  if (const auto* description = parsed.get_object().if_contains("error_description");
-      description && description->is_string())
-    return std::string(description->get_string());
-  const auto* error = parsed.get_object().if_contains("error");
-  if (error == nullptr || !error->is_object()) return {};
-  const auto* message = error->get_object().if_contains("message");
-  return message != nullptr && message->is_string() ? std::string(message->get_string()) : std::string();
+  for (const char* pointer : {"/error_description", "/error/message"}) {
+    const boost::json::value* const message = parsed.find_pointer(pointer, parse_error);
+    if (message != nullptr && message->is_string()) return std::string(message->get_string());
+  }
+  return {};
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <pugixml.hpp>
 
+#include "base/error_json.h"
 #include "base/system/file.h"
 #include "base/text/text.h"
 #include "server/backup/errors.h"
@@ -70,12 +71,8 @@ std::optional<PodIdentity> google_identity() {
       .credentials_url = fmt::format("http://{}/computeMetadata/v1/instance/service-accounts/default/token", host)};
 }
 
-bool is_local_endpoint(PodIdentity::Kind kind) {
-  return kind == PodIdentity::Kind::aws_agent || kind == PodIdentity::Kind::google;
-}
-
 HttpClient::Options identity_http_options(HttpClient::Options http, PodIdentity::Kind kind) {
-  http.bypass_proxy = is_local_endpoint(kind);
+  http.bypass_proxy = kind == PodIdentity::Kind::aws_agent || kind == PodIdentity::Kind::google;  // they are local
   return http;
 }
 
@@ -91,10 +88,9 @@ TemporaryCredentials parse_credentials(const std::string& body, PodIdentity::Kin
             .token = credentials.child_value("SessionToken"),
             .expires_at = parse_timestamp(credentials.child_value("Expiration")).value_or(now)};
   }
-  boost::system::error_code parse_error;
-  const boost::json::value parsed = boost::json::parse(body, parse_error);
+  const boost::json::object parsed = parse_json_object_or_empty(body);
   const auto text = [&](std::string_view name) {
-    const boost::json::value* const found = parsed.is_object() ? parsed.get_object().if_contains(name) : nullptr;
+    const boost::json::value* const found = parsed.if_contains(name);
     if (found == nullptr) return std::string();
     return found->is_string() ? std::string(found->get_string()) : boost::json::serialize(*found);
   };
@@ -104,9 +100,7 @@ TemporaryCredentials parse_credentials(const std::string& body, PodIdentity::Kin
             .token = text("Token"),
             .expires_at = parse_timestamp(text("Expiration")).value_or(now)};
   }
-  return {.access_key_id = {},
-          .secret_access_key = {},
-          .token = text("access_token"),
+  return {.token = text("access_token"),
           .expires_at = now + parse_duration(text("expires_in") + "s").value_or(std::chrono::milliseconds(0))};
 }
 

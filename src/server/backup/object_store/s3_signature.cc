@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/text/lower_case.h"
 #include "base/text/text.h"
 
 namespace cc::backup {
@@ -29,8 +30,7 @@ Fields canonical_headers(const Fields& headers) {
   Fields out;
   out.reserve(headers.size());
   for (const auto& [name, value] : headers) {
-    std::string lower_name = name;
-    std::ranges::transform(lower_name, lower_name.begin(), &to_ascii_lower);
+    std::string lower_name = to_ascii_lower(name);
     const auto same = std::ranges::find(out, lower_name, [](const auto& header) { return header.first; });
     if (same != out.end()) {
       same->second += "," + collapse_spaces(value);

@@ -53,13 +53,6 @@ Result<> check_directory_owner(const Path& directory) {
                                          .user = owner != nullptr ? owner->pw_name : std::to_string(info.st_uid)});
 }
 
-Result<std::string> select_backup_key(const Settings& settings, bool encrypt) {
-  if (!encrypt) return std::string();
-  TRY(std::string key, load_encryption_key(settings));
-  if (!key.empty()) return key;
-  return fail(errors::BackupEncryptionNeedsKey{});
-}
-
 // A node without configured secrets generates them. The restored data are encrypted with the key of this command, so
 // the node must use the same key.
 Result<> persist_encryption_key(const Settings& settings) {
@@ -245,19 +238,13 @@ Path generated_encryption_key_path(const Settings& settings) {
 }
 
 Result<backup::CreateBackupResult> create_backup(const Settings& settings, const Path& destination, bool encrypt,
-                                                 const Clock& clock, const backup::ProgressCallback& on_progress) {
+                                                 const Clock& clock, const backup::ProgressCallback& on_progress,
+                                                 const backup::ProgressCallback& on_upload_progress) {
   TRY(const Path state, find_state_file(settings));
   TRY(const backup::CreateBackupOptions source, make_backup_options(settings, state, clock));
-  TRY(const std::string key, select_backup_key(settings, encrypt));
-  return backup::create_backup(source, destination, key, clock.wall_time(), on_progress);
-}
-
-Result<backup::CreateBackupResult> create_backup_in_storage(const Settings& settings, bool encrypt, const Clock& clock,
-                                                            const backup::ProgressCallback& on_progress,
-                                                            const backup::ProgressCallback& on_upload_progress) {
-  TRY(const Path state, find_state_file(settings));
-  TRY(const backup::CreateBackupOptions source, make_backup_options(settings, state, clock));
-  TRY(const std::string key, select_backup_key(settings, encrypt));
+  TRY(const std::string key, encrypt ? load_encryption_key(settings) : std::string());
+  if (encrypt && key.empty()) return fail(errors::BackupEncryptionNeedsKey{});
+  if (!destination.empty()) return backup::create_backup(source, destination, key, clock.wall_time(), on_progress);
   TRY(const auto storage, open_backup_storage(settings));
   return backup::create_backup(source, storage, key, clock.wall_time(), on_progress, on_upload_progress);
 }

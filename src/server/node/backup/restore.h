@@ -34,14 +34,11 @@ Result<std::string> find_backup_encryption_key(const Settings& settings, const b
 // configured or derived from raft.secret.
 Path generated_encryption_key_path(const Settings& settings);
 
-// Backs up the state in the node's data directory; see backup::create_backup(). Fails with not_found if there is no
-// state.
+// Backs up the state in the node's data directory; see backup::create_backup(). An empty `destination` is the
+// configured storage. Fails with not_found if there is no state.
 Result<backup::CreateBackupResult> create_backup(const Settings& settings, const Path& destination, bool encrypt,
-                                                 const Clock& clock, const backup::ProgressCallback& on_progress = {});
-// Creates a backup in the configured storage.
-Result<backup::CreateBackupResult> create_backup_in_storage(const Settings& settings, bool encrypt, const Clock& clock,
-                                                            const backup::ProgressCallback& on_progress = {},
-                                                            const backup::ProgressCallback& on_upload_progress = {});
+                                                 const Clock& clock, const backup::ProgressCallback& on_progress = {},
+                                                 const backup::ProgressCallback& on_upload_progress = {});
 
 // The changes in the node's state that the backup lacks. A restore would lose them. Password hashes in
 // the result are encrypted, because it is written to a file.

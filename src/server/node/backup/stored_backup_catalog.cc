@@ -30,12 +30,9 @@ void sort_current_timeline_first(std::vector<backup::StoredBackup>& backups, con
   if (!file) return;
   const auto local_timeline = state::read_timeline_from_file(*file);
   if (!local_timeline) return;
-  std::vector<backup::StoredBackup> local, others;
-  for (backup::StoredBackup& stored : backups)
-    (stored.manifest && backup::is_in_timeline_history(*local_timeline, *stored.manifest) ? local : others)
-        .push_back(std::move(stored));
-  std::ranges::move(others, std::back_inserter(local));
-  backups = std::move(local);
+  std::ranges::stable_partition(backups, [&](const backup::StoredBackup& stored) {
+    return stored.manifest && backup::is_in_timeline_history(*local_timeline, *stored.manifest);
+  });
 }
 
 Result<contract::ListBackupsResponse> StoredBackupCatalog::list_backups() {
