@@ -33,6 +33,8 @@
 #include "server/node/leader/changes/stepper.h"
 #include "server/node/leader/history_retention.h"
 #include "server/node/raft_future.h"
+#include "server/notifications/options.h"
+#include "server/service/cluster/recent_metrics.h"
 #include "server/service/instances/instance_queries.h"
 #include "server/service/test_node.h"
 #include "store/state/sqlite/database.h"
@@ -477,26 +479,25 @@ class CheckedNode::Impl {
                                    service::WorkerPools::kPasswordHashThreads};
   http::ResourceUsage usage_;
   const node::IoThreadDependencies dependencies_{.settings = settings_,
-                                                 .clock = clock_,
-                                                 .log = *log_,
-                                                 .queries = queries_,
-                                                 .workers = workers_,
-                                                 .response_cache = response_cache_,
-                                                 .lockout = lockout_,
-                                                 .password_checker = passwords_,
-                                                 .login_queue = login_queue_,
-                                                 .audit = *audit_,
-                                                 .archive = nullptr,
+                                                 .services = {.clock = clock_,
+                                                              .log = *log_,
+                                                              .queries = queries_,
+                                                              .workers = workers_,
+                                                              .response_cache = response_cache_,
+                                                              .lockout = lockout_,
+                                                              .password_checker = passwords_,
+                                                              .login_queue = login_queue_,
+                                                              .audit_writer = *audit_,
+                                                              .instances = &instances_,
+                                                              .recent_metrics = &recent_metrics_,
+                                                              .backups = &backups_,
+                                                              .notification_options = &notifications_},
                                                  .resource_usage = usage_,
                                                  .tls = nullptr,
                                                  .get_not_ready_reason = [] { return LocalizedMessage(); },
                                                  .rate_limiters = rate_limiters_,
-                                                 .instances = instances_,
                                                  .access_key_usage = key_usage_,
                                                  .health_check_tracker = health_checks_,
-                                                 .recent_metrics = recent_metrics_,
-                                                 .backup_catalog = backups_,
-                                                 .notification_options = notifications_,
                                                  .preemption_deadline = preemption_deadline_};
   node::IoThread thread_{dependencies_};
   api::nacos::GrpcClientRegistry nacos_clients_{services()};

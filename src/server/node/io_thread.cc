@@ -76,24 +76,7 @@ IoThread::IoThread(const IoThreadDependencies& dependencies)
                  .has_ldap = !dependencies.settings.ldap.servers.empty(),
                  .allow_local_passwords = dependencies.settings.security.local_passwords,
                  .is_development = !dependencies.settings.is_production()},
-                {.clock = dependencies.clock,
-                 .log = dependencies.log,
-                 .queries = dependencies.queries,
-                 .workers = dependencies.workers,
-                 .response_cache = dependencies.response_cache,
-                 .lockout = dependencies.lockout,
-                 .password_checker = dependencies.password_checker,
-                 .login_queue = dependencies.login_queue,
-                 .audit_writer = dependencies.audit,
-                 .archive = dependencies.archive,
-                 .edge_copy = dependencies.edge_copy,
-                 .instances = &dependencies.instances,
-                 .recent_metrics = &dependencies.recent_metrics,
-                 .backups = &dependencies.backup_catalog,
-                 .notification_options = &dependencies.notification_options,
-                 .has_retired_encryption_keys = dependencies.has_retired_encryption_keys,
-                 .ldap = dependencies.ldap,
-                 .ldap_login_queue = dependencies.ldap_login_queue},
+                dependencies.services,
                 io_,
                 view_,
                 service::make_user_directory({}, make_auth_policy(dependencies.settings))} {
@@ -141,7 +124,7 @@ void IoThread::join() {
 }
 
 void IoThread::record_health_check(const http::Request& request) const {
-  dependencies_.health_check_tracker.record(request, dependencies_.clock.now());
+  dependencies_.health_check_tracker.record(request, services_.clock.now());
 }
 
 Result<> IoThread::admit_request(const http::Request& request) {
@@ -183,7 +166,7 @@ Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t 
           [this, should_listen](std::string_view route, http::Method method, unsigned status,
                                 std::optional<std::chrono::nanoseconds> elapsed) {
             request_stats_.record(route, http::to_string(method), status, elapsed);
-            const SteadyTime now = dependencies_.clock.now();
+            const SteadyTime now = services_.clock.now();
             if (elapsed) preemption_policy_.record_request(now, *elapsed);
             if (should_listen) preemption_policy_.apply_to_current_thread(now);
           },
@@ -194,9 +177,9 @@ Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t 
       .on_health_probe = std::bind_front(&IoThread::record_health_check, this)};
   if (!should_listen)
     return http::Server::create_background_server(io_, std::move(options), not_ready_router_,
-                                                  dependencies_.resource_usage, dependencies_.clock);
+                                                  dependencies_.resource_usage, services_.clock);
   return http::Server::listen(io_, std::move(options), not_ready_router_, dependencies_.resource_usage,
-                              dependencies_.clock);
+                              services_.clock);
 }
 
 Result<> IoThread::create_api_servers(std::optional<std::uint16_t> port) {
@@ -230,7 +213,7 @@ Result<> IoThread::init_as_background_worker(unsigned io_thread_count) {
   return create_api_servers(std::nullopt);
 }
 
-Result<std::uint16_t> IoThread::listen_nacos(std::uint16_t port, std::string_view port_setting_name) {
+Result<std::uint16_t> IoThread::listen_nacos(std::uint16_t port) {
   const Settings& settings = dependencies_.settings;
   TRY(auto trusts_proxy, make_proxy_matcher(settings));
   nacos_clients_.emplace(services_);
@@ -239,14 +222,14 @@ Result<std::uint16_t> IoThread::listen_nacos(std::uint16_t port, std::string_vie
           io_,
           {.host = settings.server.host,
            .port = port,
-           .port_setting_name = port_setting_name,
+           .port_setting_name = "protocols.nacos_grpc_port",
            .unary_methods = {"/Request/request"},
            .streaming_methods = {"/BiRequestStream/requestBiStream"},
            .limits = {.receive_timeout = settings.server.timeout, .write_timeout = settings.server.timeout},
            .tls = dependencies_.tls,
            .is_trusted_proxy = std::move(trusts_proxy),
            .make_service = [this](grpc::Peer& peer) { return nacos_clients_->accept_client(peer); }},
-          dependencies_.resource_usage, dependencies_.clock));
+          dependencies_.resource_usage, services_.clock));
   return nacos_server_->port();
 }
 
@@ -264,11 +247,8 @@ Result<std::uint16_t> IoThread::listen_metrics(const std::function<void(http::Ro
       .host = monitoring.host.empty() ? dependencies_.settings.server.host : monitoring.host,
       .port = monitoring.prometheus_port,
       .port_setting_name = "monitoring.prometheus_port",
-      .limits = {},
       .compression_enabled = true,
       .tls = monitoring.tls ? dependencies_.tls : nullptr,
-      .admit_large_body = {},
-      .on_response = {},
       .health_probe_paths = {"/livez", "/readyz"},
       .on_health_probe = std::bind_front(&IoThread::record_health_check, this)};
   for (IoThread* const thread : {this, &background_thread}) {
@@ -276,9 +256,9 @@ Result<std::uint16_t> IoThread::listen_metrics(const std::function<void(http::Ro
     for (const std::string& path : options.health_probe_paths)
       thread->add_metrics_probe_route(path);
   }
-  TRY(metrics_server_, http::Server::listen(io_, options, metrics_router_, resource_usage, dependencies_.clock));
+  TRY(metrics_server_, http::Server::listen(io_, options, metrics_router_, resource_usage, services_.clock));
   background_thread.metrics_server_ = http::Server::create_background_server(
-      background_thread.io_, options, background_thread.metrics_router_, resource_usage, dependencies_.clock);
+      background_thread.io_, options, background_thread.metrics_router_, resource_usage, services_.clock);
   metrics_server_->set_background_servers(*background_thread.metrics_server_, *background_thread.metrics_server_);
   return metrics_server_->port();
 }
@@ -298,8 +278,7 @@ Result<> IoThread::check_health(HealthProbe probe) {
 }
 
 void IoThread::spawn_task(std::string_view name, Task<> task) {
-  if (!tasks_) tasks_.emplace(io_.get_executor());
-  tasks_->spawn(name, std::move(task));
+  tasks_.spawn(name, std::move(task));
 }
 
 template <class T, class Start>
@@ -332,7 +311,7 @@ void IoThread::post_forwarded_request(const NodeId& observer, std::string reques
                                       consensus::Log::ResponseCallback respond) {
   asio::post(io_, [this, from = observer.text(), request = std::move(request), respond = std::move(respond)]() mutable {
     constexpr std::size_t kMaxTasks = 16'384;
-    if (!serving_ || shutdown_tasks_ || (tasks_ && tasks_->size() >= kMaxTasks))
+    if (!serving_ || shutdown_tasks_ || tasks_.size() >= kMaxTasks)
       return respond(fail(errors::NodeNotReady{}, std::string(consensus::kNotAppliedErrorDetails)));
     spawn_task("request of an observer",
                handle_forwarded_request(std::move(from), std::move(request), std::move(respond)));
@@ -363,9 +342,9 @@ Task<> IoThread::handle_forwarded_request(std::string observer, std::string requ
 // lack its own last changes. Clients without a load balancer do not check /readyz, and most ignore X-Config-Stale.
 Task<> IoThread::accept_when_caught_up() {
   constexpr std::chrono::milliseconds kMaxWait{2000}, kInterval{10};
-  const SteadyTime deadline = dependencies_.clock.now() + kMaxWait;
+  const SteadyTime deadline = services_.clock.now() + kMaxWait;
   asio::steady_timer timer(io_);
-  while (serving_ && services_.raft_cluster->status().catching_up && dependencies_.clock.now() < deadline) {
+  while (serving_ && services_.raft_cluster->status().catching_up && services_.clock.now() < deadline) {
     timer.expires_after(kInterval);
     co_await timer.async_wait(asio::as_tuple(asio::deferred));
     if (shutdown_tasks_) co_return;
@@ -388,7 +367,7 @@ void IoThread::start() {
 
 void IoThread::post_state_update(StateUpdatePtr update, std::function<void()> on_handled) {
   asio::post(io_, [this, update = std::move(update), on_handled = std::move(on_handled),
-                   committed_at = dependencies_.clock.now()] {
+                   committed_at = services_.clock.now()] {
     apply_state_update(*update, committed_at);
     if (on_handled) on_handled();
   });
@@ -424,7 +403,7 @@ void IoThread::apply_state_update(const StateUpdate& update, SteadyTime committe
   if (!update.probe_ids.empty()) services_.recent_probes.add(update.probe_ids);
   // The woken watchers are already in this thread's queue, so the handler posted here runs after they have responded.
   if (view_.waiter_count() < waiting)
-    asio::post(io_, [this, committed_at] { watch_latency_.observe(dependencies_.clock.now() - committed_at); });
+    asio::post(io_, [this, committed_at] { watch_latency_.observe(services_.clock.now() - committed_at); });
   if (update.cluster_id.empty()) return;
   services_.cluster_id = update.cluster_id;
   serving_ = true;
@@ -480,10 +459,8 @@ void IoThread::stop(SteadyTime deadline, std::function<void()> on_stopped) {
         co_await server->stop(until);
       if (self.nacos_server_) co_await self.nacos_server_->stop(until);
       if (self.metrics_server_) co_await self.metrics_server_->stop(until);
-      if (self.tasks_) {
-        self.tasks_->cancel();
-        co_await self.tasks_->join();
-      }
+      self.tasks_.cancel();
+      co_await self.tasks_.join();
       done();
     }(*this, deadline, on_stopped));
   });

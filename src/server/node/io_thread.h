@@ -28,11 +28,8 @@
 #include "server/node/settings/settings.h"
 #include "server/node/state_machine.h"
 #include "server/node/thread_preemption_policy.h"
-#include "server/notifications/options.h"
 #include "server/service/access/key_usage.h"
-#include "server/service/cluster/recent_metrics.h"
 #include "server/service/context.h"
-#include "server/service/storage/backup_catalog.h"
 #include "store/view/config_view.h"
 
 namespace cc::log {
@@ -46,32 +43,15 @@ identity::AuthPolicy make_auth_policy(const Settings& settings);
 // Objects that the I/O threads of a node share. They must outlive the threads.
 struct IoThreadDependencies {
   const Settings& settings;
-  const Clock& clock;
-  consensus::Log& log;
-  const state::Queries& queries;
-  service::WorkerPools& workers;
-  service::ResponseCache& response_cache;
-  identity::LoginLockout& lockout;
-  identity::PasswordChecker& password_checker;
-  service::LoginQueue& login_queue;
-  service::AuditWriter& audit;
-  archive::Archive* archive;  // null without an archive
+  service::SharedDependencies services;
   http::ResourceUsage& resource_usage;
   std::shared_ptr<http::TlsContext> tls;
   std::function<LocalizedMessage()> get_not_ready_reason;  // the reason why there is no cluster yet; thread-safe
-  const redis::EdgeCopy* edge_copy = nullptr;              // null without Redis
   service::RateLimiterRegistry& rate_limiters;
-  service::InstanceRegistry& instances;
   service::AccessKeyUsageTracker& access_key_usage;
   api::probe::HealthCheckTracker& health_check_tracker;
-  const service::RecentMetrics& recent_metrics;
-  service::BackupCatalog& backup_catalog;
   api::sso::SsoContext* sso = nullptr;  // null without single sign-on
-  const notifications::Options& notification_options;
-  std::function<bool()> has_retired_encryption_keys{};
   ThreadPreemptionPolicy::SharedDeadline& preemption_deadline;
-  ldap::Client* ldap = nullptr;  // null without LDAP
-  service::LoginQueue* ldap_login_queue = nullptr;
 };
 
 class IoThread {
@@ -86,7 +66,7 @@ class IoThread {
   // Call it instead of listen() to make this a background thread that serves `io_thread_count` I/O threads.
   Result<> init_as_background_worker(unsigned io_thread_count);
   // Opens the listening socket for the gRPC clients of Nacos. Port 0 takes a free one. Call it before start().
-  Result<std::uint16_t> listen_nacos(std::uint16_t port, std::string_view port_setting_name);
+  Result<std::uint16_t> listen_nacos(std::uint16_t port);
   // Opens the listening socket for metrics. This thread serves /livez and /readyz there, so that they do not wait
   // behind expensive requests, while `background_thread` serves the routes from `add_routes`. Call it before start(),
   // for one I/O thread only.
@@ -178,7 +158,8 @@ class IoThread {
   std::list<ProtocolListener> protocol_listeners_;
   std::optional<api::nacos::GrpcClientRegistry> nacos_clients_;  // must outlive nacos_server_
   std::unique_ptr<grpc::Server> nacos_server_;                   // null if Nacos is disabled
-  std::optional<TaskGroup> tasks_, shutdown_tasks_;
+  TaskGroup tasks_{io_.get_executor()};
+  std::optional<TaskGroup> shutdown_tasks_;
   std::thread thread_;
 };
 

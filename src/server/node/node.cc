@@ -59,6 +59,7 @@
 #include "server/service/access/login_queue.h"
 #include "server/service/audit/audit_writer.h"
 #include "server/service/cluster/fan_out.h"
+#include "server/service/cluster/recent_metrics.h"
 #include "server/service/cluster/status.h"
 #include "store/state/sqlite/corruption_listener.h"
 
@@ -341,16 +342,24 @@ Result<> Node::Impl::listen() {
   if (ldap_config) ldap = std::make_unique<ldap::Client>(*ldap_config, clock);
   dependencies.emplace(IoThreadDependencies{
       .settings = settings,
-      .clock = clock,
-      .log = *log,
-      .queries = *queries,
-      .workers = workers,
-      .response_cache = response_cache,
-      .lockout = lockout,
-      .password_checker = passwords,
-      .login_queue = login_queue,
-      .audit = *audit,
-      .archive = archive.get(),
+      .services = {.clock = clock,
+                   .log = *log,
+                   .queries = *queries,
+                   .workers = workers,
+                   .response_cache = response_cache,
+                   .lockout = lockout,
+                   .password_checker = passwords,
+                   .login_queue = login_queue,
+                   .audit_writer = *audit,
+                   .archive = archive.get(),
+                   .edge_copy = edge.get(),
+                   .instances = &instances,
+                   .recent_metrics = &recent_metrics,
+                   .backups = &*backup_list,
+                   .notification_options = &notifications->options(),
+                   .has_retired_encryption_keys = [this] { return keyring_monitor->has_retired_keys(); },
+                   .ldap = ldap.get(),
+                   .ldap_login_queue = &ldap_logins},
       .resource_usage = usage,
       .tls = std::move(tls),
       .get_not_ready_reason =
@@ -358,19 +367,11 @@ Result<> Node::Impl::listen() {
             return node::not_ready_reason(
                 log->status(), settings.raft.join && (!requested_membership(settings) || settings.raft.peers.empty()));
           },
-      .edge_copy = edge.get(),
       .rate_limiters = rate_limiters,
-      .instances = instances,
       .access_key_usage = key_usage,
       .health_check_tracker = health_checkers,
-      .recent_metrics = recent_metrics,
-      .backup_catalog = *backup_list,
       .sso = sso.get(),
-      .notification_options = notifications->options(),
-      .has_retired_encryption_keys = [this] { return keyring_monitor->has_retired_keys(); },
-      .preemption_deadline = preemption_deadline,
-      .ldap = ldap.get(),
-      .ldap_login_queue = &ldap_logins});
+      .preemption_deadline = preemption_deadline});
   const unsigned background_count = std::max(settings.server.workers / kIoThreadsPerBackgroundThread, 1u);
   for (unsigned i = 0; i < 2 * background_count; ++i)  // the second half is for the reads of applications
     TRYV(threads.emplace_back(std::make_unique<IoThread>(*dependencies))
@@ -399,8 +400,7 @@ Result<> Node::Impl::listen_nacos() {
     Result<std::uint16_t> bound_port =
         desired_port > kMaxPort
             ? fail(errors::NacosGrpcPortOutOfRange{.port = settings.server.port, .offset = kGrpcPortOffset})
-            : thread->listen_nacos(static_cast<std::uint16_t>(nacos_port == 0 ? desired_port : nacos_port),
-                                   "protocols.nacos_grpc_port");
+            : thread->listen_nacos(static_cast<std::uint16_t>(nacos_port == 0 ? desired_port : nacos_port));
     if (!bound_port && configured_port == 0 && nacos_port == 0) {
       kLog.warn("cannot serve clients of Nacos 2 and 3", {{"reason", bound_port.error()}});
       return {};
