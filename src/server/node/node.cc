@@ -222,12 +222,12 @@ struct Node::Impl {
   Mutex cluster_mutex;
   std::string current_cluster_id GUARDED_BY(cluster_mutex);  // its id, after the I/O threads have received it
   bool has_served_before = false;                            // it had a state or a log at its start
-  bool stopped = false;
-  std::jthread maintenance_thread;                // ends before the objects that it uses
-  std::jthread admission_thread;                  // likewise
-  std::jthread keyring_thread;                    // likewise
-  std::jthread index_thread;                      // likewise
-  std::unique_ptr<ControlSocket> control_socket;  // likewise; null if it could not be created
+  bool is_running = false;                                   // the I/O threads
+  std::jthread maintenance_thread;                           // ends before the objects that it uses
+  std::jthread admission_thread;                             // likewise
+  std::jthread keyring_thread;                               // likewise
+  std::jthread index_thread;                                 // likewise
+  std::unique_ptr<ControlSocket> control_socket;             // likewise; null if it could not be created
 };
 
 Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state_from_peers) {
@@ -445,6 +445,7 @@ Result<> Node::Impl::start_serving() {
   threads.front()->spawn_task("metrics", run_metrics_sampler(metrics_sources(), recent_metrics, clock));
   for (const auto& thread : threads)
     thread->start();
+  is_running = true;
   log->set_forward_handler([this](const NodeId& from, std::string request, consensus::Log::ResponseCallback respond) {
     threads.front()->post_forwarded_request(from, std::move(request), std::move(respond));  // a background thread
   });
@@ -548,17 +549,15 @@ void Node::Impl::run_create_cluster_job(const std::stop_token& stop) {
 }
 
 void Node::Impl::stop() {
-  if (std::exchange(stopped, true)) return;
+  if (!std::exchange(is_running, false)) return;
   if (alert_sender) alert_sender->stop_evaluating();
-  if (log) log->set_forward_handler(nullptr);
-  if (!threads.empty() && dependencies) {
-    std::latch all_stopped(static_cast<std::ptrdiff_t>(threads.size()));
-    const SteadyTime deadline = clock.now() + settings.server.stop_timeout;
-    for (const auto& thread : threads)
-      thread->stop(deadline, [&all_stopped] { all_stopped.count_down(); });
-    all_stopped.wait();
-  }
-  if (audit) audit->flush();
+  log->set_forward_handler(nullptr);
+  std::latch all_stopped(static_cast<std::ptrdiff_t>(threads.size()));
+  const SteadyTime deadline = clock.now() + settings.server.stop_timeout;
+  for (const auto& thread : threads)
+    thread->stop(deadline, [&all_stopped] { all_stopped.count_down(); });
+  all_stopped.wait();
+  audit->flush();
 }
 
 Node::Node(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -568,14 +567,10 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataDirectory data_
                                           Callbacks callbacks, const std::stop_token& stop,
                                           bool fetch_state_from_peers) {
   auto impl = std::make_unique<Impl>(std::move(settings), std::move(data_dir), clock, std::move(callbacks));
-  const auto abort_start = [&](Error error) {
-    impl->stopped = true;  // no I/O thread is running yet
-    return fail(std::move(error));
-  };
-  if (auto opened = impl->open(stop, fetch_state_from_peers); !opened) return abort_start(std::move(opened).error());
+  TRYV(impl->open(stop, fetch_state_from_peers));
   // Opens the sockets before a cluster is created: a node that cannot serve must not create one.
-  if (auto listening = impl->listen(); !listening) return abort_start(std::move(listening).error());
-  if (auto started = impl->start_serving(); !started) return abort_start(std::move(started).error());
+  TRYV(impl->listen());
+  TRYV(impl->start_serving());
   TRYV(impl->start_alerting());
   impl->jobs.add("create the cluster", [node = impl.get()](const std::stop_token& stop, consensus::Term) {
     node->run_create_cluster_job(stop);

@@ -142,6 +142,14 @@ void reload(Node& node, const SettingSources& sources) {
   kLog.warn("reloaded the log level and the TLS files", {{"level", settings->log.level}});
 }
 
+// Replaces an earlier callback of the timer.
+void call_after(boost::asio::steady_timer& timer, std::chrono::milliseconds delay, std::function<void()> callback) {
+  timer.expires_after(delay);
+  timer.async_wait([callback = std::move(callback)](const boost::system::error_code& error) {
+    if (!error) callback();
+  });
+}
+
 // Runs on the main thread while a node runs: handles signals and the events of the node.
 class NodeRunner {
  public:
@@ -346,10 +354,9 @@ void NodeRunner::drain() {
   const auto duration = node_->start_drain();
   if (duration.count() == 0) return stop();
   kLog.info("still serving requests until load balancers have noticed the stop", {{"drain_ms", duration.count()}});
-  drain_timer_.expires_after(duration);
-  drain_timer_.async_wait([this](const boost::system::error_code& error) {
+  call_after(drain_timer_, duration, [this] {
     // It may lead again: another node that stops at the same time hands over, too.
-    if (!error) transfer_leadership_then(&NodeRunner::stop);
+    transfer_leadership_then(&NodeRunner::stop);
   });
 }
 
@@ -364,17 +371,12 @@ void NodeRunner::watch_tls_files() {
       kLog.error(kTlsReloadFailedMessage, {{"reason", result.error()}});
     }
   }
-  tls_timer_.expires_after(TlsFileWatcher::kPollInterval);
-  tls_timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) watch_tls_files();
-  });
+  call_after(tls_timer_, TlsFileWatcher::kPollInterval, [this] { watch_tls_files(); });
 }
 
 void NodeRunner::report_status_to_systemd() {
   constexpr std::chrono::seconds kInterval{5};
-  status_timer_.expires_after(kInterval);
-  status_timer_.async_wait([this](const boost::system::error_code& error) {
-    if (error) return;
+  call_after(status_timer_, kInterval, [this] {
     const std::string problem = node_->unhealthy_reason();
     if (std::exchange(reported_problem_, problem) != problem)
       notify_systemd("STATUS=" + problem.substr(0, problem.find('\n')));
@@ -416,10 +418,7 @@ void NodeRunner::warn_about_certificates() {
     if (const auto warning = certificate_expiry_warning(certificate, clock_.wall_time()))
       kLog.warn(format_message(*warning, MessageLanguage::english));
   }
-  certificate_timer_.expires_after(std::chrono::days(1));
-  certificate_timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error) warn_about_certificates();
-  });
+  call_after(certificate_timer_, std::chrono::days(1), [this] { warn_about_certificates(); });
 }
 
 void NodeRunner::warn_about_host_names() {
@@ -435,9 +434,8 @@ void NodeRunner::log_missing_nodes() {
                                            {"address", format_host_and_port(settings_.server.host, node_->port())},
                                            {"metrics_port", node_->metrics_port()}});
   }
-  not_ready_timer_.expires_after(kLogInterval);
-  not_ready_timer_.async_wait([this](const boost::system::error_code& error) {
-    if (!error && node_->cluster_id().empty()) log_missing_nodes();
+  call_after(not_ready_timer_, kLogInterval, [this] {
+    if (node_->cluster_id().empty()) log_missing_nodes();
   });
 }
 
@@ -477,46 +475,45 @@ void use_batch_scheduling() {
     kLog.debug("using the default scheduling policy: SCHED_BATCH is not permitted");
 }
 
+Result<> run_until_stopped(const SettingSources& sources, const ServingCallback& on_serving) {
+  TRY(Settings settings, load_settings(sources));
+  configure_logging(settings);
+  TRYV(validate_settings(settings));
+  for (const Error& warning : collect_secret_file_warnings(settings))
+    kLog.warn(warning.message);
+  TRY(const bool decrypted, await_vault(settings));
+  if (!decrypted) return {};
+  use_batch_scheduling();
+  // Locks the directory before any access. A process that was just killed may not have ended yet.
+  constexpr std::chrono::seconds kTimeout{3};
+  TRY(DataDirectory data_dir, DataDirectory::open(settings.data_dir, kTimeout));
+  if (create_or_release_disk_reserve(data_dir.path(), settings.server.min_free_disk)) {
+    kLog.error("the disk is full: the node has released its reserve to start, and serves configs; free some space",
+               {{"data_dir", data_dir.path().string()}});
+  }
+  TRYV(generate_missing_secrets(settings));
+  reserve_file_descriptors(settings);
+  warn_if_even_cluster_size(settings);
+  for (const MessageArg& warning : collect_security_warnings(settings))
+    kLog.warn(format_message(warning, MessageLanguage::english));
+
+  const SystemClock clock;
+  TRYV(NodeRunner(settings, sources, clock, on_serving).run(std::move(data_dir)));
+  kLog.info("stopped");
+  return {};
+}
+
 }  // namespace
 
 Result<int> run_server(const SettingSources& sources, const ServingCallback& on_serving) {
   std::signal(SIGPIPE, SIG_IGN);
   ::umask(0077);  // files of the node are not readable for other users
   forward_library_logs();
-  const auto report_failure = [](const Error& error) -> Result<int> {
-    if (!is_json_log_format() || !kLog.is_enabled(LogLevel::error)) return fail(error);
-    kLog.error("cannot serve", {{"reason", error}});
-    return error.code == Code::invalid_argument ? 2 : 1;
-  };
-  auto settings = load_settings(sources);
-  if (!settings) return report_failure(settings.error());
-  configure_logging(*settings);
-  if (auto valid = validate_settings(*settings); !valid) return report_failure(valid.error());
-  for (const Error& warning : collect_secret_file_warnings(*settings))
-    kLog.warn(warning.message);
-  const Result<bool> decrypted = await_vault(*settings);
-  if (!decrypted) return report_failure(decrypted.error());
-  if (!*decrypted) return 0;
-  use_batch_scheduling();
-  // Locks the directory before any access. A process that was just killed may not have ended yet.
-  constexpr std::chrono::seconds kTimeout{3};
-  auto data_dir = DataDirectory::open(settings->data_dir, kTimeout);
-  if (!data_dir) return report_failure(data_dir.error());
-  if (create_or_release_disk_reserve(data_dir->path(), settings->server.min_free_disk)) {
-    kLog.error("the disk is full: the node has released its reserve to start, and serves configs; free some space",
-               {{"data_dir", data_dir->path().string()}});
-  }
-  if (auto complete = generate_missing_secrets(*settings); !complete) return report_failure(complete.error());
-  reserve_file_descriptors(*settings);
-  warn_if_even_cluster_size(*settings);
-  for (const MessageArg& warning : collect_security_warnings(*settings))
-    kLog.warn(format_message(warning, MessageLanguage::english));
-
-  const SystemClock clock;
-  if (auto result = NodeRunner(*settings, sources, clock, on_serving).run(*std::move(data_dir)); !result)
-    return report_failure(result.error());
-  kLog.info("stopped");
-  return 0;
+  const Result<> result = run_until_stopped(sources, on_serving);
+  if (result) return 0;
+  if (!is_json_log_format() || !kLog.is_enabled(LogLevel::error)) return fail(result.error());
+  kLog.error("cannot serve", {{"reason", result.error()}});
+  return result.error().code == Code::invalid_argument ? 2 : 1;
 }
 
 }  // namespace cc::node
