@@ -69,41 +69,6 @@ Result<std::string> receive_packet(int socket) {
   return message;
 }
 
-struct ControlContext {
-  consensus::Log& log;
-  const StateMachine& state_machine;
-  const Clock& clock;
-  const HealthCheckHandler& check_health;
-  uid_t peer_uid;
-};
-
-Result<> handle_password_reset(const ControlContext& context, std::string_view user, std::string_view password,
-                               const std::stop_token& stop) {
-  TRYV(identity::validate_password_strength(password));
-  log::Command command = make_system_command(context.clock.wall_time());
-  command.set_client_ip(fmt::format("local user {}", context.peer_uid));
-  log::SetPassword& set_password = *command.mutable_set_password();
-  set_password.set_name(std::string(user));
-  set_password.set_reset(true);
-  TRY(const std::string hash, identity::hash_password(std::string(password)));
-  const encryption::KeyringPtr keyring = context.state_machine.keyring();
-  if (!keyring) return fail(errors::EncryptionNotReady{});
-  command.set_encryption_key_id(keyring->latest_key_id());
-  set_password.set_password_hash(keyring->encrypt(password_encryption_context(user), hash));
-  TRYV(propose_and_wait(context.log, command.SerializeAsString(), kControlCommitTimeout, stop));
-  kLog.warn("a password was reset locally, without a login", {{"user", user}, {"by_uid", context.peer_uid}});
-  return {};
-}
-
-Result<> handle_control_request(const ControlContext& context, std::string_view request, const std::stop_token& stop) {
-  if (request == kFlush) return context.log.flush(kControlCommitTimeout);
-  if (request.starts_with(kHealth) && request.size() == kHealth.size() + 1)
-    return context.check_health(static_cast<HealthProbe>(request.back()));
-  const auto parts = split(request, '\0');
-  if (parts.size() != 3 || parts[0] != kResetPassword) return fail(errors::ControlRequestUnknown{});
-  return handle_password_reset(context, parts[1], parts[2], stop);
-}
-
 }  // namespace
 
 Result<std::unique_ptr<ControlSocket>> ControlSocket::open(const Path& data_dir, consensus::Log& log,
@@ -143,6 +108,30 @@ ControlSocket::~ControlSocket() {
   std::filesystem::remove(socket_path_, ignored);
 }
 
+Result<> ControlSocket::handle_request(std::string_view request, uid_t peer_uid, const std::stop_token& stop) {
+  if (request == kFlush) return log_.flush(kControlCommitTimeout);
+  if (request.starts_with(kHealth) && request.size() == kHealth.size() + 1)
+    return check_health_(static_cast<HealthProbe>(request.back()));
+  const auto parts = split(request, '\0');
+  if (parts.size() != 3 || parts[0] != kResetPassword) return fail(errors::ControlRequestUnknown{});
+
+  const std::string_view user = parts[1], password = parts[2];
+  TRYV(identity::validate_password_strength(password));
+  log::Command command = make_system_command(clock_.wall_time());
+  command.set_client_ip(fmt::format("local user {}", peer_uid));
+  log::SetPassword& set_password = *command.mutable_set_password();
+  set_password.set_name(std::string(user));
+  set_password.set_reset(true);
+  TRY(const std::string hash, identity::hash_password(std::string(password)));
+  const encryption::KeyringPtr keyring = state_machine_.keyring();
+  if (!keyring) return fail(errors::EncryptionNotReady{});
+  command.set_encryption_key_id(keyring->latest_key_id());
+  set_password.set_password_hash(keyring->encrypt(password_encryption_context(user), hash));
+  TRYV(propose_and_wait(log_, command.SerializeAsString(), kControlCommitTimeout, stop));
+  kLog.warn("a password was reset locally, without a login", {{"user", user}, {"by_uid", peer_uid}});
+  return {};
+}
+
 void ControlSocket::run(const std::stop_token& stop) {
   set_thread_name("cc-control");
   while (!stop.stop_requested()) {
@@ -158,12 +147,7 @@ void ControlSocket::run(const std::stop_token& stop) {
     set_timeouts(connection.get(), kControlSendTimeout, kControlSendTimeout);
     const auto request = receive_packet(connection.get());
     if (!request) continue;
-    const auto result = handle_control_request({.log = log_,
-                                                .state_machine = state_machine_,
-                                                .clock = clock_,
-                                                .check_health = check_health_,
-                                                .peer_uid = peer.uid},
-                                               *request, stop);
+    const auto result = handle_request(*request, peer.uid, stop);
     const std::string response = result ? "ok" : boost::json::serialize(error_to_json(result.error()));
     ::send(connection.get(), response.data(), response.size(), MSG_NOSIGNAL);
   }

@@ -6,10 +6,13 @@
 // resets are audited.
 #pragma once
 
+#include <sys/types.h>
+
 #include <functional>
 #include <memory>
 #include <stop_token>
 #include <string>
+#include <string_view>
 #include <thread>
 
 #include "base/clock.h"
@@ -43,6 +46,7 @@ class ControlSocket {
   ControlSocket(int socket_fd, Path socket_path, consensus::Log& log, const StateMachine& state_machine,
                 const Clock& clock, HealthCheckHandler check_health);
   void run(const std::stop_token& stop);
+  Result<> handle_request(std::string_view request, uid_t peer_uid, const std::stop_token& stop);
 
   const int socket_fd_;
   const Path socket_path_;
