@@ -11,28 +11,26 @@ namespace {
 constexpr std::chrono::milliseconds kVersionPollInterval{500};
 constexpr std::chrono::seconds kVersionUpgradeTimeout{10};
 
-Result<> propose_cluster_version(std::uint64_t version, consensus::Log& log, const Clock& clock,
-                                 const std::stop_token& stop) {
+Result<> propose_cluster_version(std::uint64_t version, const LeaderJobContext& context, const std::stop_token& stop) {
   log::Command command;
-  command.set_time_ms(clock.wall_time().time_since_epoch().count());
+  command.set_time_ms(context.clock.wall_time().time_since_epoch().count());
   command.set_actor("system");
   command.mutable_raise_version()->set_version(static_cast<std::uint32_t>(version));
   RaftFuture<std::string> future;
-  log.propose(command.SerializeAsString(), kVersionUpgradeTimeout, future.make_completion_callback());
+  context.log.propose(command.SerializeAsString(), kVersionUpgradeTimeout, future.make_completion_callback());
   TRYV(future.get(stop));
   return {};
 }
 
 }  // namespace
 
-void upgrade_cluster_version(consensus::Log& log, const Clock& clock,
-                             const std::function<std::string()>& get_cluster_id, const std::stop_token& stop) {
+void upgrade_cluster_version(const LeaderJobContext& context, const std::stop_token& stop) {
   while (!stop.stop_requested()) {
-    const consensus::Status status = log.status();
+    const consensus::Status status = context.log.status();
     if (status.command_versions.active >= status.command_versions.max_supported) return;
     if (const std::uint64_t next = status.max_common_command_version;
-        next > status.command_versions.active && !get_cluster_id().empty()) {
-      if (const auto raised = propose_cluster_version(next, log, clock, stop); raised) {
+        next > status.command_versions.active && !context.get_cluster_id().empty()) {
+      if (const auto raised = propose_cluster_version(next, context, stop); raised) {
         kLog.info("all nodes support newer commands: raised the command version of the cluster",
                   {{"version", next}, {"before", status.command_versions.active}});
       } else if (!stop.stop_requested()) {

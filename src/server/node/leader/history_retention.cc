@@ -15,7 +15,7 @@ using std::chrono::milliseconds;
 
 constexpr std::size_t kPurgeBatchSize = 1000;  // limited, since applying the command blocks the log thread
 constexpr std::chrono::seconds kRetentionTimeout{10};
-constexpr std::chrono::minutes kClusterClockInterval{10};
+constexpr milliseconds kPurgeInterval{2'000}, kClusterClockInterval = std::chrono::minutes(10);
 
 // The cluster clock: the last value in the state plus the time that this leader has measured since.
 class ElapsedTimeTracker {
@@ -42,14 +42,14 @@ class ElapsedTimeTracker {
 };
 
 // Returns whether there is more to delete. `cursor`: the key at which it continues with the configs.
-Result<bool> purge_batch(const HistoryRetentionDependencies& dependencies, ElapsedTimeTracker& elapsed,
-                         std::string& cursor, const std::stop_token& stop) {
-  const Timestamp now = dependencies.clock.wall_time();
-  TRY(auto expired, dependencies.queries.find_purge_candidates(dependencies.policy, now, kPurgeBatchSize, cursor));
+Result<bool> purge_batch(const LeaderJobContext& context, const state::Queries::RetentionPolicy& policy,
+                         ElapsedTimeTracker& elapsed, std::string& cursor, const std::stop_token& stop) {
+  const Timestamp now = context.clock.wall_time();
+  TRY(auto expired, context.queries.find_purge_candidates(policy, now, kPurgeBatchSize, cursor));
   cursor = expired.next_start_address;
-  state::ArchiveProgress archived{.enabled = dependencies.archive != nullptr};
+  state::ArchiveProgress archived{.enabled = context.archive != nullptr};
   if (archived.enabled) {
-    const auto position = dependencies.archive->position();
+    const auto position = context.archive->position();
     archived.last_release_id = position ? position->release_id : expired.archive_progress.last_release_id;
     archived.last_audit_id = position ? position->audit_id : expired.archive_progress.last_audit_id;
     // The database may have been lost after everything was archived. Then the node writes the archive again.
@@ -65,11 +65,10 @@ Result<bool> purge_batch(const HistoryRetentionDependencies& dependencies, Elaps
   if (is_empty && archived == expired.archive_progress && !clock_update) return false;
 
   log::Command command = make_purge_command(expired, archived, now);
-  command.mutable_purge_history()->set_outcome_ttl_ms(
-      static_cast<std::uint64_t>(dependencies.policy.history_ttl.count()));
+  command.mutable_purge_history()->set_outcome_ttl_ms(static_cast<std::uint64_t>(policy.history_ttl.count()));
   if (clock_update) command.mutable_purge_history()->set_elapsed_ms(static_cast<std::uint64_t>(clock_update->count()));
   RaftFuture<std::string> future;
-  dependencies.log.propose(command.SerializeAsString(), kRetentionTimeout, future.make_completion_callback());
+  context.log.propose(command.SerializeAsString(), kRetentionTimeout, future.make_completion_callback());
   TRYV(future.get(stop));
   if (clock_update) elapsed.mark_stored(*clock_update);
   return !is_empty;
@@ -86,29 +85,29 @@ log::Command make_purge_command(const state::Queries::PurgeCandidates& expired, 
   operation.set_archive_enabled(archived.enabled);
   operation.set_archived_release(archived.last_release_id);
   operation.set_archived_audit(archived.last_audit_id);
-  for (const std::uint64_t id : expired.release_ids)
-    operation.add_releases(id);
-  for (const std::uint64_t id : expired.tombstone_ids)
-    operation.add_tombstones(id);
-  for (const std::uint64_t number : expired.change_numbers)
-    operation.add_changes(number);
+  operation.mutable_releases()->Add(expired.release_ids.begin(), expired.release_ids.end());
+  operation.mutable_tombstones()->Add(expired.tombstone_ids.begin(), expired.tombstone_ids.end());
+  operation.mutable_changes()->Add(expired.change_numbers.begin(), expired.change_numbers.end());
   operation.set_max_audit_id(expired.max_audit_id);
-  for (const std::string& token : expired.revoked_token_ids)
-    operation.add_tokens(token);
-  for (const std::string& key : expired.access_key_ids)
-    operation.add_access_keys(key);
+  operation.mutable_tokens()->Add(expired.revoked_token_ids.begin(), expired.revoked_token_ids.end());
+  operation.mutable_access_keys()->Add(expired.access_key_ids.begin(), expired.access_key_ids.end());
   return command;
 }
 
-void run_history_retention(const HistoryRetentionDependencies& dependencies, const std::stop_token& stop) {
-  const milliseconds max = kClusterClockInterval;
-  const milliseconds min_age = std::min(dependencies.policy.audit_ttl, dependencies.policy.history_ttl);
-  ElapsedTimeTracker elapsed(dependencies.clock, std::clamp(min_age / 50, std::min(dependencies.interval, max), max));
+void run_history_retention(const LeaderJobContext& context, const std::stop_token& stop) {
+  const Settings& settings = context.settings;
+  const state::Queries::RetentionPolicy policy{
+      .max_releases_per_config = settings.history.releases,
+      .audit_ttl = settings.history.audit,
+      .history_ttl = settings.history.age,
+      .revoked_token_ttl = std::max<milliseconds>(settings.security.jwt_expiration, std::chrono::hours(24))};
+  const milliseconds min_age = std::min(policy.audit_ttl, policy.history_ttl);
+  ElapsedTimeTracker elapsed(context.clock, std::clamp(min_age / 50, kPurgeInterval, kClusterClockInterval));
   std::string cursor;
   while (!stop.stop_requested()) {
-    const auto more = purge_batch(dependencies, elapsed, cursor, stop);
+    const auto more = purge_batch(context, policy, elapsed, cursor, stop);
     if (!more && !stop.stop_requested()) kLog.warn("cannot delete old history; retrying", {{"reason", more.error()}});
-    interruptible_sleep(more && *more ? milliseconds(100) : dependencies.interval, stop);
+    interruptible_sleep(more && *more ? milliseconds(100) : kPurgeInterval, stop);
   }
 }
 

@@ -2,25 +2,14 @@
 // the log.
 #pragma once
 
-#include <chrono>
 #include <stop_token>
 
 #include "base/clock.h"
-#include "server/archive/archive.h"
-#include "store/consensus/log.h"
+#include "server/node/leader/job_list.h"
 #include "store/proto/command.pb.h"
 #include "store/state/queries/queries.h"
 
 namespace cc::node {
-
-struct HistoryRetentionDependencies {
-  consensus::Log& log;
-  const state::Queries& queries;
-  const archive::Archive* archive;  // null without an archive
-  const Clock& clock;
-  state::Queries::RetentionPolicy policy;
-  std::chrono::milliseconds interval{2'000};
-};
 
 // Returns the command that deletes `expired`, and stores the position of the archive.
 log::Command make_purge_command(const state::Queries::PurgeCandidates& expired, const state::ArchiveProgress& archived,
@@ -29,6 +18,6 @@ log::Command make_purge_command(const state::Queries::PurgeCandidates& expired, 
 // Periodically, until a stop is requested: stores the position of the archive in the state, and deletes history that
 // is older than the retention and was archived at the previous run. The age is measured by the cluster clock
 // (store/state/cluster_clock.h), which this job advances.
-void run_history_retention(const HistoryRetentionDependencies& dependencies, const std::stop_token& stop);
+void run_history_retention(const LeaderJobContext& context, const std::stop_token& stop);
 
 }  // namespace cc::node

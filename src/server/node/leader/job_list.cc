@@ -25,6 +25,11 @@
 namespace cc::node {
 namespace {
 
+LeaderJobRunner::Job make_job(void (*run)(const LeaderJobContext&, const std::stop_token&),
+                              const LeaderJobContext& context) {
+  return [run, context](const std::stop_token& stop, consensus::Term) { run(context, stop); };
+}
+
 void add_change_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
   const auto query_instances = [sources = context.fan_out_sources](const service::ConfigsToQuery& configs) {
     return service::query_config_instances(sources, configs);
@@ -32,9 +37,7 @@ void add_change_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
   const auto query_changed_configs = [sources = context.fan_out_sources] {
     return service::query_recently_changed_configs(sources);
   };
-  jobs.add("pending changes", [context](const std::stop_token& stop, consensus::Term) {
-    run_pending_changes({.queries = context.queries, .clock = context.clock, .io_thread = context.io_thread}, stop);
-  });
+  jobs.add("pending changes", make_job(run_pending_changes, context));
   jobs.add("steps of changes", [=](const std::stop_token& stop, consensus::Term) {
     const auto query_guard = [&](const Change& change) {
       const encryption::KeyringPtr keyring = context.get_keyring();
@@ -92,15 +95,10 @@ void add_change_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
 }  // namespace
 
 void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
-  jobs.add("maintain the keyring",
-           [context](const std::stop_token& stop, consensus::Term) { run_keyring_maintenance(context, stop); });
-  jobs.add("store the keys of tokens",
-           [context](const std::stop_token& stop, consensus::Term) { sync_token_public_keys(context, stop); });
-  jobs.add("name a new timeline",
-           [context](const std::stop_token& stop, consensus::Term) { assign_timeline_id(context, stop); });
-  jobs.add("raise the version of the cluster", [context](const std::stop_token& stop, consensus::Term) {
-    upgrade_cluster_version(context.log, context.clock, context.get_cluster_id, stop);
-  });
+  jobs.add("maintain the keyring", make_job(run_keyring_maintenance, context));
+  jobs.add("store the keys of tokens", make_job(sync_token_public_keys, context));
+  jobs.add("name a new timeline", make_job(assign_timeline_id, context));
+  jobs.add("raise the version of the cluster", make_job(upgrade_cluster_version, context));
   if (archive::Archive* archive = context.archive) {
     jobs.add("write the archive", [archive](const std::stop_token& stop, consensus::Term) {
       set_thread_background_priority();
@@ -114,18 +112,7 @@ void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
       backups->run(stop);
     });
   }
-  jobs.add("forget history", [context](const std::stop_token& stop, consensus::Term) {
-    run_history_retention({.log = context.log,
-                           .queries = context.queries,
-                           .archive = context.archive,
-                           .clock = context.clock,
-                           .policy = {.max_releases_per_config = context.settings.history.releases,
-                                      .audit_ttl = context.settings.history.audit,
-                                      .history_ttl = context.settings.history.age,
-                                      .revoked_token_ttl = std::max<std::chrono::milliseconds>(
-                                          context.settings.security.jwt_expiration, std::chrono::hours(24))}},
-                          stop);
-  });
+  jobs.add("forget history", make_job(run_history_retention, context));
   add_change_jobs(jobs, context);
   jobs.add("watch access keys", [context](const std::stop_token& stop, consensus::Term) {
     const auto query_last_used = [&](const std::vector<std::string>& ids) {
@@ -142,17 +129,7 @@ void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
   jobs.add("expire unconfirmed accounts", [context](const std::stop_token& stop, consensus::Term) {
     run_account_expiry({.log = context.log, .queries = context.queries, .clock = context.clock}, stop);
   });
-  if (context.ldap != nullptr) {
-    jobs.add("check the users of the directory", [context](const std::stop_token& stop, consensus::Term) {
-      run_ldap_user_sync({.client = *context.ldap,
-                          .log = context.log,
-                          .queries = context.queries,
-                          .clock = context.clock,
-                          .interval = context.settings.ldap.check_interval,
-                          .is_sync_failing = context.node_stats.is_ldap_sync_failing},
-                         stop);
-    });
-  }
+  if (context.ldap != nullptr) jobs.add("check the users of the directory", make_job(run_ldap_user_sync, context));
   if (context.settings.notifications.enabled) {
     jobs.add("notifications",
              [sender = &context.notification_dispatcher](const std::stop_token& stop, consensus::Term) {

@@ -20,14 +20,13 @@ namespace {
 
 class LdapUserSync {
  public:
-  LdapUserSync(const LdapSyncDependencies& dependencies, std::stop_token stop)
-      : dependencies_(dependencies), stop_(std::move(stop)) {}
+  LdapUserSync(const LeaderJobContext& context, std::stop_token stop) : context_(context), stop_(std::move(stop)) {}
 
   // Departed users are handled first, at one search for hundreds of users. Groups take searches for each user, so that
   // work is suspended at `next_round`. A slow directory thus never delays disabling someone.
   Result<> run_round(SteadyTime next_round) {
     has_skipped_ = false;
-    TRY(std::vector<User> users, dependencies_.queries.list_users());
+    TRY(std::vector<User> users, context_.queries.list_users());
     std::erase_if(users, [](const User& user) {
       return !ldap::is_ldap_account(user.external_account) || (user.disabled && !user.disabled_by_directory);
     });
@@ -36,8 +35,8 @@ class LdapUserSync {
     accounts.reserve(users.size());
     for (const User& user : users)
       accounts.push_back(user.external_account);
-    const Deadline until_stopped(dependencies_.clock, SteadyTime::max(), stop_);
-    return dependencies_.client.with_searcher(until_stopped, [&](const ldap::UserSearcher& people) -> Result<> {
+    const Deadline until_stopped(context_.clock, SteadyTime::max(), stop_);
+    return context_.ldap->with_searcher(until_stopped, [&](const ldap::UserSearcher& people) -> Result<> {
       TRY(const Accounts found, people.find_by_account_ids(accounts));
       for (User& user : users)
         disable_if_inactive(user, found);
@@ -55,10 +54,9 @@ class LdapUserSync {
   bool propose(log::PutUser put_user) {
     if (stop_.stop_requested()) return false;
     const std::string user = put_user.name();
-    log::Command command = make_system_command(dependencies_.clock.wall_time());
+    log::Command command = make_system_command(context_.clock.wall_time());
     *command.mutable_put_user() = std::move(put_user);
-    const auto result =
-        propose_and_wait(dependencies_.log, command.SerializeAsString(), std::chrono::seconds(10), stop_);
+    const auto result = propose_and_wait(context_.log, command.SerializeAsString(), std::chrono::seconds(10), stop_);
     if (!result && result.error().code != Code::conflict && !stop_.stop_requested()) {
       has_skipped_ = true;
       kLog.warn("cannot change a user of the directory; retrying", {{"user", user}, {"reason", result.error()}});
@@ -106,7 +104,7 @@ class LdapUserSync {
       if (groups) {
         if (auto change = service::make_ldap_user_update(user, {.user = person->second, .groups = *groups})) {
           propose(*std::move(change));
-        } else if (dependencies_.clock.wall_time() - user.confirmed_at >= kAccountConfirmationInterval) {
+        } else if (context_.clock.wall_time() - user.confirmed_at >= kAccountConfirmationInterval) {
           confirm(user);
         }
       } else if (groups.error().is<errors::LdapNoResponse>() || groups.error().is<errors::LdapTooSlow>()) {
@@ -116,12 +114,12 @@ class LdapUserSync {
         kLog.warn("cannot read the groups of a user; they stay as they are",
                   {{"user", user.name}, {"reason", groups.error()}});
       }
-      if (dependencies_.clock.now() >= next_round) break;
+      if (context_.clock.now() >= next_round) break;
     }
     return {};
   }
 
-  const LdapSyncDependencies& dependencies_;
+  const LeaderJobContext& context_;
   const std::stop_token stop_;
   std::string last_updated_;  // the name of a user
   bool has_skipped_ = false;
@@ -129,12 +127,12 @@ class LdapUserSync {
 
 }  // namespace
 
-void run_ldap_user_sync(const LdapSyncDependencies& dependencies, const std::stop_token& stop) {
-  LdapUserSync sync(dependencies, stop);
+void run_ldap_user_sync(const LeaderJobContext& context, const std::stop_token& stop) {
+  LdapUserSync sync(context, stop);
   while (!stop.stop_requested()) {
-    const SteadyTime next_round = dependencies.clock.now() + dependencies.interval;
+    const SteadyTime next_round = context.clock.now() + context.settings.ldap.check_interval;
     const Result<> result = sync.run_round(next_round);
-    dependencies.is_sync_failing = !result || sync.has_skipped();
+    context.node_stats.is_ldap_sync_failing = !result || sync.has_skipped();
     if (result) {
       kLog.debug("checked the users of the directory");
     } else if (!stop.stop_requested()) {
@@ -142,10 +140,10 @@ void run_ldap_user_sync(const LdapSyncDependencies& dependencies, const std::sto
                 {{"reason", result.error()}});
     }
     // A directory that needs all the time still gets a pause.
-    const auto remaining = std::chrono::duration_cast<std::chrono::milliseconds>(next_round - dependencies.clock.now());
-    interruptible_sleep(std::max(remaining, dependencies.interval / 10), stop);
+    const auto remaining = std::chrono::duration_cast<std::chrono::milliseconds>(next_round - context.clock.now());
+    interruptible_sleep(std::max(remaining, context.settings.ldap.check_interval / 10), stop);
   }
-  dependencies.is_sync_failing = false;  // the next leader reports it
+  context.node_stats.is_ldap_sync_failing = false;  // the next leader reports it
 }
 
 }  // namespace cc::node

@@ -5,26 +5,14 @@
 // round, but never re-enables a user whom an administrator has disabled.
 #pragma once
 
-#include <atomic>
-#include <chrono>
 #include <stop_token>
 
-#include "base/clock.h"
-#include "server/ldap/client.h"
-#include "store/consensus/log.h"
-#include "store/state/queries/queries.h"
+#include "server/node/leader/job_list.h"
 
 namespace cc::node {
 
-struct LdapSyncDependencies {
-  ldap::Client& client;
-  consensus::Log& log;
-  const state::Queries& queries;
-  const Clock& clock;
-  std::chrono::milliseconds interval;  // the setting ldap.check_interval
-  std::atomic<bool>& is_sync_failing;  // set if the last round failed; cleared when the job ends
-};
-// Runs until a stop is requested.
-void run_ldap_user_sync(const LdapSyncDependencies& dependencies, const std::stop_token& stop);
+// Runs until a stop is requested. Sets NodeStats::is_ldap_sync_failing while the last round has failed.
+// requires: context.ldap
+void run_ldap_user_sync(const LeaderJobContext& context, const std::stop_token& stop);
 
 }  // namespace cc::node

@@ -9,13 +9,13 @@ namespace {
 
 constexpr std::chrono::milliseconds kDueChangePollInterval = std::chrono::seconds(1);
 
-Result<> publish_due_changes(const PendingChangeDependencies& dependencies, const std::stop_token& stop) {
-  TRY(const auto due, dependencies.queries.list_due_changes(dependencies.clock.wall_time()));
+Result<> publish_due_changes(const LeaderJobContext& context, const std::stop_token& stop) {
+  TRY(const auto due, context.queries.list_due_changes(context.clock.wall_time()));
   // One that keeps failing must not block the others.
   Result<> outcome;
   for (const state::DueChange& change : due) {
     RaftFuture<void> result;
-    dependencies.io_thread.publish_due_change(change.number, result.make_completion_callback());
+    context.io_thread.publish_due_change(change.number, result.make_completion_callback());
     if (Result<> published = result.get(stop); !published) outcome = std::move(published);
     if (stop.stop_requested()) break;
   }
@@ -24,9 +24,9 @@ Result<> publish_due_changes(const PendingChangeDependencies& dependencies, cons
 
 }  // namespace
 
-void run_pending_changes(const PendingChangeDependencies& dependencies, const std::stop_token& stop) {
+void run_pending_changes(const LeaderJobContext& context, const std::stop_token& stop) {
   while (!stop.stop_requested()) {
-    if (const auto result = publish_due_changes(dependencies, stop); !result && !stop.stop_requested())
+    if (const auto result = publish_due_changes(context, stop); !result && !stop.stop_requested())
       kLog.warn("pending changes could not be published; retrying", {{"reason", result.error()}});
     interruptible_sleep(kDueChangePollInterval, stop);
   }

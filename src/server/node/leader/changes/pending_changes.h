@@ -3,18 +3,11 @@
 
 #include <stop_token>
 
-#include "base/clock.h"
-#include "server/node/io_thread.h"
-#include "store/state/queries/queries.h"
+#include "server/node/leader/job_list.h"
 
 namespace cc::node {
 
-struct PendingChangeDependencies {
-  const state::Queries& queries;
-  const Clock& clock;
-  IoThread& io_thread;  // publishes them
-};
 // Runs until a stop is requested.
-void run_pending_changes(const PendingChangeDependencies& dependencies, const std::stop_token& stop);
+void run_pending_changes(const LeaderJobContext& context, const std::stop_token& stop);
 
 }  // namespace cc::node
