@@ -26,32 +26,39 @@ Result<> parse_setting_value(std::chrono::milliseconds& out, std::string_view te
   return {};
 }
 
-std::string format_setting_value(const std::string& value) {
-  return value;
-}
-std::string format_setting_value(const Path& value) {
-  return value.string();
-}
-std::string format_setting_value(const NodeId& value) {
-  return value.text();
-}
-std::string format_setting_value(bool value) {
-  return value ? "true" : "false";
-}
-std::string format_setting_value(std::chrono::milliseconds value) {
-  return format_duration(value);
+SettingDescriptor make_size_setting(std::string_view name, std::string_view default_value, std::string_view description,
+                                    SettingAccessor<std::uint64_t> accessor) {
+  SettingDescriptor setting{.name = name, .default_value = default_value, .description = description};
+  setting.set = [accessor](Settings& s, std::string_view text) -> Result<> {
+    TRY(accessor(s), parse_byte_size(text));
+    return {};
+  };
+  setting.get = [accessor](const Settings& s) {
+    const std::uint64_t value = accessor(const_cast<Settings&>(s));
+    for (const auto& [unit, size] :
+         {std::pair("GiB", 1u << 30), std::pair("MiB", 1u << 20), std::pair("KiB", 1u << 10)}) {
+      if (value >= size && value % size == 0) return fmt::format("{}{}", value / size, unit);
+    }
+    return std::to_string(value);
+  };
+  return setting;
 }
 
-Result<> parse_size_setting(std::uint64_t& out, std::string_view text) {
-  TRY(out, parse_byte_size(text));
-  return {};
+SettingDescriptor make_secret_setting(std::string_view name, std::string_view description,
+                                      SettingAccessor<std::string> accessor) {
+  SettingDescriptor setting = make_setting(name, "", description, accessor);
+  setting.is_secret = true;
+  return setting;
 }
-std::string format_size_setting(std::uint64_t value) {
-  for (const auto& [unit, size] :
-       {std::pair("GiB", 1u << 30), std::pair("MiB", 1u << 20), std::pair("KiB", 1u << 10)}) {
-    if (value >= size && value % size == 0) return fmt::format("{}{}", value / size, unit);
-  }
-  return std::to_string(value);
+
+SettingDescriptor make_choice_setting(std::string_view name, std::string_view default_value,
+                                      std::string_view description, SettingAccessor<std::string> accessor,
+                                      std::vector<std::string_view> choices) {
+  const auto check = [choices = std::move(choices)](std::string_view text) -> Result<> {
+    if (std::ranges::find(choices, text) != choices.end()) return {};
+    return fail(errors::SettingNotAChoice{.text = text, .choices = choices});
+  };
+  return with_validator(make_setting(name, default_value, description, accessor), check);
 }
 
 SettingDescriptor as_advanced(SettingDescriptor setting) {
@@ -66,15 +73,6 @@ SettingDescriptor with_env_alias(SettingDescriptor setting, std::string_view var
 
 SettingDescriptor with_default_description(SettingDescriptor setting, std::string_view default_description) {
   setting.default_description = default_description;
-  return setting;
-}
-
-SettingDescriptor with_validator(SettingDescriptor setting, std::function<Result<>(std::string_view)> validator) {
-  setting.set = [set = std::move(setting.set), validator = std::move(validator)](Settings& s,
-                                                                                 std::string_view text) -> Result<> {
-    TRYV(validator(text));
-    return set(s, text);
-  };
   return setting;
 }
 

@@ -9,8 +9,11 @@
 #include <limits>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
+
+#include <fmt/format.h>
 
 #include "base/result.h"
 #include "base/system/file.h"
@@ -37,23 +40,26 @@ Result<> parse_setting_value(T& out, std::string_view text) {
   return {};
 }
 
-std::string format_setting_value(const std::string& value);
-std::string format_setting_value(const Path& value);
-std::string format_setting_value(const NodeId& value);
-std::string format_setting_value(bool value);
-std::string format_setting_value(std::chrono::milliseconds value);
-template <std::unsigned_integral T>
-std::string format_setting_value(T value) {
-  return std::to_string(value);
+inline std::string format_setting_value(const Path& value) {
+  return value.string();
+}
+inline std::string format_setting_value(const NodeId& value) {
+  return value.text();
+}
+inline std::string format_setting_value(std::chrono::milliseconds value) {
+  return format_duration(value);
+}
+std::string format_setting_value(const auto& value) {
+  return fmt::to_string(value);
 }
 
-// A size in bytes, formatted with the largest unit that divides it.
-Result<> parse_size_setting(std::uint64_t& out, std::string_view text);
-std::string format_size_setting(std::uint64_t value);
+// Returns the member that holds a setting.
+template <class T>
+using SettingAccessor = T& (*)(Settings&);
 
-template <class Accessor>
+template <class T>
 SettingDescriptor make_setting(std::string_view name, std::string_view default_value, std::string_view description,
-                               Accessor accessor) {
+                               SettingAccessor<T> accessor) {
   return {.name = name,
           .default_value = default_value,
           .description = description,
@@ -61,35 +67,36 @@ SettingDescriptor make_setting(std::string_view name, std::string_view default_v
           .get = [accessor](const Settings& s) { return format_setting_value(accessor(const_cast<Settings&>(s))); }};
 }
 
-template <class Accessor>
+// A size in bytes, formatted with the largest unit that divides it.
 SettingDescriptor make_size_setting(std::string_view name, std::string_view default_value, std::string_view description,
-                                    Accessor accessor) {
-  return {.name = name,
-          .default_value = default_value,
-          .description = description,
-          .set = [accessor](Settings& s, std::string_view text) { return parse_size_setting(accessor(s), text); },
-          .get = [accessor](const Settings& s) { return format_size_setting(accessor(const_cast<Settings&>(s))); }};
-}
+                                    SettingAccessor<std::uint64_t> accessor);
 
-template <class Accessor>
-SettingDescriptor make_secret_setting(std::string_view name, std::string_view description, Accessor accessor) {
-  SettingDescriptor setting = make_setting(name, "", description, accessor);
-  setting.is_secret = true;
-  return setting;
-}
+SettingDescriptor make_secret_setting(std::string_view name, std::string_view description,
+                                      SettingAccessor<std::string> accessor);
+SettingDescriptor make_choice_setting(std::string_view name, std::string_view default_value,
+                                      std::string_view description, SettingAccessor<std::string> accessor,
+                                      std::vector<std::string_view> choices);
 
 SettingDescriptor as_advanced(SettingDescriptor setting);
 SettingDescriptor with_env_alias(SettingDescriptor setting, std::string_view variable);
 SettingDescriptor with_default_description(SettingDescriptor setting, std::string_view default_description);
-// Additionally rejects the values that `validator` rejects.
-SettingDescriptor with_validator(SettingDescriptor setting, std::function<Result<>(std::string_view)> validator);
+// Additionally rejects the values for which `validator` returns an error. It may be a parser.
+SettingDescriptor with_validator(SettingDescriptor setting, auto validator) {
+  setting.set = [set = std::move(setting.set), validator](Settings& s, std::string_view text) -> Result<> {
+    TRYV(validator(text));
+    return set(s, text);
+  };
+  return setting;
+}
+
 // Rejects an empty value, so that an unset variable or a name without a value is not silently misinterpreted.
 SettingDescriptor with_non_empty_check(SettingDescriptor setting, const LocalizedMessage& hint);
 
 // Declares a setting that rejects values outside [min, max].
-template <class Accessor, class T>
+template <class T>
 SettingDescriptor make_range_setting(std::string_view name, std::string_view default_value,
-                                     std::string_view description, Accessor accessor, T min, T max) {
+                                     std::string_view description, SettingAccessor<T> accessor,
+                                     std::type_identity_t<T> min, std::type_identity_t<T> max) {
   SettingDescriptor setting = make_setting(name, default_value, description, accessor);
   setting.set = [accessor, min, max](Settings& s, std::string_view text) -> Result<> {
     TRYV(parse_setting_value(accessor(s), text));
@@ -97,21 +104,6 @@ SettingDescriptor make_range_setting(std::string_view name, std::string_view def
       return fail(errors::SettingOutOfRange{
           .value = text, .least = format_setting_value(min), .max = format_setting_value(max)});
     }
-    return {};
-  };
-  return setting;
-}
-
-template <class Accessor>
-SettingDescriptor make_choice_setting(std::string_view name, std::string_view default_value,
-                                      std::string_view description, Accessor accessor,
-                                      std::vector<std::string_view> choices) {
-  SettingDescriptor setting = make_setting(name, default_value, description, accessor);
-  setting.set = [accessor, choices = std::move(choices)](Settings& s, std::string_view text) -> Result<> {
-    if (std::ranges::find(choices, text) == choices.end()) {
-      return fail(errors::SettingNotAChoice{.text = text, .choices = choices});
-    }
-    accessor(s) = text;
     return {};
   };
   return setting;

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cctype>
 #include <chrono>
+#include <functional>
 
 #include "base/log.h"
 #include "base/system/resources.h"
@@ -23,18 +24,11 @@
 namespace cc::node {
 namespace {
 
-using std::chrono::milliseconds;
-
 // A list of addresses, which may be empty.
 Result<> check_addresses(std::string_view text) {
   if (trim(text).empty()) return {};
   for (const std::string_view endpoint : split(text, ','))
     TRYV(validate_host_port(trim(endpoint)));
-  return {};
-}
-
-Result<> check_nacos_namespaces(std::string_view text) {
-  TRYV(parse_mappings(NameMappingKind::nacos_namespace, text));
   return {};
 }
 
@@ -56,11 +50,6 @@ Result<> check_mail_sender(std::string_view text) {
   return fail(errors::SettingNotAMailAddress{});
 }
 
-Result<> check_ldap_servers(std::string_view text) {
-  TRYV(ldap::parse_servers(text));
-  return {};
-}
-
 Result<> check_ldap_dn(std::string_view text) {
   if (!text.empty()) TRYV(ldap::normalize_dn(text));
   return {};
@@ -80,7 +69,6 @@ Result<> check_ldap_attribute(std::string_view text) {
 std::vector<SettingDescriptor> make_table() {
   using namespace std::chrono_literals;
   static const std::string cores = std::to_string(default_thread_count());
-  constexpr std::uint16_t kAnyPort = 0, kMaxPort = 65535;
   return {
       with_env_alias(
           make_choice_setting("app_env", "development",
@@ -110,24 +98,23 @@ std::vector<SettingDescriptor> make_table() {
                        "address to listen on; \"::\" for all addresses, 0.0.0.0 for all IPv4 addresses",
                        AT(server.host)),
           errors::GiveServerHost{}),
-      make_range_setting("server.port", "8848", "HTTP API port; 0 picks a free port", AT(server.port), kAnyPort,
-                         kMaxPort),
+      make_setting("server.port", "8848", "HTTP API port; 0 picks a free port", AT(server.port)),
       with_default_description(make_range_setting("server.workers", cores,
                                                   "number of I/O threads; the default respects CPU and memory limits",
-                                                  AT(server.workers), 1u, 256u),
+                                                  AT(server.workers), 1, 256),
                                "cores"),
       make_range_setting(
           "server.max_connections", "100000",
           "maximum number of connections, capped by the open file limit; beyond it, idle connections are closed",
-          AT(server.max_connections), std::uint64_t{1}, std::uint64_t{10'000'000}),
+          AT(server.max_connections), 1, 10'000'000),
       make_range_setting("server.timeout", "30s", "request timeout, not counting the time a watch spends waiting",
-                         AT(server.timeout), milliseconds(100ms), milliseconds(10min)),
+                         AT(server.timeout), 100ms, 10min),
       make_range_setting("server.stop_timeout", "10s", "how long to wait for in-flight requests during shutdown",
-                         AT(server.stop_timeout), milliseconds(0ms), milliseconds(10min)),
+                         AT(server.stop_timeout), 0ms, 10min),
       make_range_setting("server.drain", "2s",
                          "how long a stopping node keeps serving after /readyz returns 503. Unless set, 5s in "
                          "Kubernetes, and 0s for a single node",
-                         AT(server.drain), milliseconds(0ms), milliseconds(10min)),
+                         AT(server.drain), 0ms, 10min),
       make_size_setting("server.max_content", "1MiB", "maximum size of a config", AT(server.max_content)),
       make_size_setting(
           "server.max_body", "8MiB",
@@ -142,28 +129,22 @@ std::vector<SettingDescriptor> make_table() {
                         AT(server.min_free_disk)),
       as_advanced(make_range_setting("server.header_timeout", "10s",
                                      "how long a client has to send the request headers", AT(server.header_timeout),
-                                     milliseconds(100ms), milliseconds(10min))),
+                                     100ms, 10min)),
       as_advanced(make_range_setting("server.idle_timeout", "5m", "close connections that have been idle this long",
-                                     AT(server.idle_timeout), milliseconds(1s), milliseconds(24h))),
+                                     AT(server.idle_timeout), 1s, 24h)),
       with_validator(make_setting("server.trusted_proxies", "",
                                   "proxies that are trusted to report the client address, such as 10.0.0.5,10.1.0.0/16",
                                   AT(server.trusted_proxies)),
-                     [](std::string_view text) -> Result<> {
-                       TRYV(identity::IpRanges::parse(text));
-                       return {};
-                     }),
+                     identity::IpRanges::parse),
       with_validator(make_setting("server.url", "",
                                   "external URL for Apollo clients, single sign-on and links in notifications, such as "
                                   "https://example.com/config",
                                   AT(server.url)),
-                     [](std::string_view text) -> Result<> {
-                       TRYV(http::parse_external_url(text));
-                       return {};
-                     }),
+                     http::parse_external_url),
       make_range_setting(
           "server.max_wait", "45s",
           "maximum time a request waits for a change, in any protocol; keep it below your proxy's timeout",
-          AT(server.max_wait), milliseconds(1s), milliseconds(5min)),
+          AT(server.max_wait), 1s, 5min),
       make_setting("server.tls.certificate_file", "",
                    "PEM certificate chain; set it with key_file to serve the API over HTTPS",
                    AT(server.tls_certificate_file)),
@@ -185,8 +166,7 @@ std::vector<SettingDescriptor> make_table() {
               "no archive",
               AT(database.host)),
           archive::validate_hosts),
-      make_range_setting("database.port", "5432", "port for hosts that do not specify one", AT(database.port), kAnyPort,
-                         kMaxPort),
+      make_setting("database.port", "5432", "port for hosts that do not specify one", AT(database.port)),
       make_setting("database.username", "", "PostgreSQL user name", AT(database.username)),
       make_secret_setting("database.password", "PostgreSQL password", AT(database.password)),
       make_setting("database.database", "", "database name", AT(database.database)),
@@ -195,29 +175,29 @@ std::vector<SettingDescriptor> make_table() {
       make_setting("database.root_certificate", "", "PEM CA certificates for verify-ca and verify-full",
                    AT(database.root_certificate)),
       make_range_setting("database.pool_size", "8", "maximum number of connections from this node, across all hosts",
-                         AT(database.pool_size), 1u, 1000u),
-      make_range_setting("database.max_lifetime", "30m", "maximum age of a connection", AT(database.max_lifetime),
-                         milliseconds(1s), milliseconds(24h * 365)),
+                         AT(database.pool_size), 1, 1000),
+      make_range_setting("database.max_lifetime", "30m", "maximum age of a connection", AT(database.max_lifetime), 1s,
+                         24h * 365),
 
       make_range_setting("history.releases", "100000",
                          "how many releases a node keeps per config; with an archive, only archived history is removed",
-                         AT(history.releases), std::uint64_t{1}, std::uint64_t{1'000'000'000}),
+                         AT(history.releases), 1, 1'000'000'000),
       make_range_setting(
           "history.age", "730d",
           "how long a node keeps replaced releases, deleted configs, ended changes and revoked access keys",
-          AT(history.age), milliseconds(1s), milliseconds(24h * 36500)),
+          AT(history.age), 1s, 24h * 36500),
       make_range_setting("history.audit", "3650d",
                          "how long a node keeps audit records, up to a million changes and 100,000 refused requests",
-                         AT(history.audit), milliseconds(1s), milliseconds(24h * 36500)),
+                         AT(history.audit), 1s, 24h * 36500),
 
       make_setting("cache.host", "",
                    "Redis primary host; not needed with cache.sentinels. If neither is set, there is no edge copy",
                    AT(cache.host)),
-      make_range_setting("cache.port", "6379", "Redis port", AT(cache.port), kAnyPort, kMaxPort),
+      make_setting("cache.port", "6379", "Redis port", AT(cache.port)),
       make_setting("cache.username", "", "Redis ACL user; empty: the default user", AT(cache.username)),
       make_secret_setting("cache.password", "Redis password; empty: none", AT(cache.password)),
       make_range_setting("cache.pool_size", "8", "has no effect: a node opens at most three connections to the primary",
-                         AT(cache.pool_size), 3u, 1000u),
+                         AT(cache.pool_size), 3, 1000),
       with_non_empty_check(
           make_setting("cache.key_prefix", "config-center:",
                        "prefix for all keys and the channel; must be unique to each cluster", AT(cache.key_prefix)),
@@ -291,12 +271,12 @@ std::vector<SettingDescriptor> make_table() {
                    AT(raft.tls_ca_file)),
       make_range_setting("raft.election_timeout", "1s",
                          "elect a new leader after this long without contact with the current one",
-                         AT(raft.election_timeout), milliseconds(50ms), milliseconds(1min)),
+                         AT(raft.election_timeout), 50ms, 1min),
       make_range_setting("raft.heartbeat_interval", "100ms", "how often a leader sends heartbeats",
-                         AT(raft.heartbeat_interval), milliseconds(10ms), milliseconds(10s)),
+                         AT(raft.heartbeat_interval), 10ms, 10s),
       as_advanced(make_range_setting("raft.snapshot_entries", "0",
                                      "compact the log into a snapshot after this many entries; 0: compact by size only",
-                                     AT(raft.snapshot_entries), 0u, 10'000'000u)),
+                                     AT(raft.snapshot_entries), 0, 10'000'000)),
       as_advanced(make_size_setting(
           "raft.copied_state", "256MiB",
           "copy the state at each log compaction if it is no larger than this, so that the node can restore it on its "
@@ -310,7 +290,7 @@ std::vector<SettingDescriptor> make_table() {
                           AT(security.previous_jwt_secret)),
       make_range_setting("security.jwt_expiration", "24h",
                          "how long a login is valid; the console renews password logins for up to 7 times this long",
-                         AT(security.jwt_expiration), milliseconds(1s), milliseconds(24h * 365)),
+                         AT(security.jwt_expiration), 1s, 24h * 365),
       make_secret_setting("security.encryption_key",
                           "encrypts secret configs, drafts and backups; at least 32 bytes, the same on all voters. "
                           "Each observer has its own",
@@ -329,10 +309,7 @@ std::vector<SettingDescriptor> make_table() {
               "security.anonymous_hosts", "",
               "additional host names that anonymous clients can use, such as config.example.com or .example.com",
               AT(security.anonymous_hosts)),
-          [](std::string_view text) -> Result<> {
-            TRYV(identity::parse_allowed_hosts(text));
-            return {};
-          }),
+          identity::parse_allowed_hosts),
       as_advanced(make_setting(
           "security.shared_application", "application",
           "application whose configs are readable with any access key and are also sent to Apollo and Spring "
@@ -343,9 +320,9 @@ std::vector<SettingDescriptor> make_table() {
                    AT(security.local_passwords)),
       make_range_setting("security.login_failures", "5",
                          "number of failed logins per user and address before a lockout", AT(security.login_failures),
-                         1u, 1000u),
+                         1, 1000),
       make_range_setting("security.login_lock", "10m", "maximum lockout, which doubles with each failed login",
-                         AT(security.login_lock), milliseconds(1s), milliseconds(24h)),
+                         AT(security.login_lock), 1s, 24h),
 
       with_validator(make_setting("vault.url", "",
                                   "URL of the Vault that decrypts security and raft secrets that start with vault:v",
@@ -389,7 +366,7 @@ std::vector<SettingDescriptor> make_table() {
               "comma-separated directory servers for login: ldaps://HOST, or ldap://HOST with StartTLS; empty: "
               "off. See docs/operators/ldap.md",
               AT(ldap.servers)),
-          check_ldap_servers),
+          ldap::parse_servers),
       make_choice_setting("ldap.preset", "openldap", "default filters and attributes: openldap or active-directory",
                           AT(ldap.preset), {"openldap", "active-directory"}),
       with_validator(make_setting("ldap.base", "", "base DN for user searches", AT(ldap.base)), check_ldap_dn),
@@ -430,49 +407,43 @@ std::vector<SettingDescriptor> make_table() {
               AT(ldap.group_filter)),
           check_ldap_filter)),
       as_advanced(make_range_setting("ldap.timeout", "10s", "timeout for one login, across all servers",
-                                     AT(ldap.timeout), milliseconds(100), milliseconds(60'000))),
+                                     AT(ldap.timeout), 100ms, 1min)),
       as_advanced(make_range_setting("ldap.check_interval", "2m",
                                      "how often the leader checks for departed users and group changes",
-                                     AT(ldap.check_interval), milliseconds(100), milliseconds(240'000))),
+                                     AT(ldap.check_interval), 100ms, 4min)),
 
       with_validator(make_setting("workloads.issuers", "",
                                   "issuers whose tokens can replace access keys: kubernetes, github, gitlab, or "
                                   "mappings with name and issuer",
                                   AT(workloads.issuers)),
-                     [](std::string_view text) -> Result<> {
-                       TRYV(parse_issuers(text));
-                       return {};
-                     }),
+                     parse_issuers),
       with_validator(make_setting("workloads.audiences", "config-center",
                                   "audiences accepted in workload tokens; add the URLs that your CI jobs use",
                                   AT(workloads.audiences)),
-                     [](std::string_view text) -> Result<> {
-                       TRYV(parse_audiences(text));
-                       return {};
-                     }),
+                     parse_audiences),
 
       make_range_setting("limits.requests_per_user", "0",
                          "requests per second for each user, and for each team's or application's access keys in an "
                          "environment; 0: unlimited",
-                         AT(limits.requests_per_user), std::uint64_t{0}, std::uint64_t{1'000'000}),
+                         AT(limits.requests_per_user), 0, 1'000'000),
       make_range_setting(
           "limits.requests_per_address", "0",
           "like limits.requests_per_user, but per IP address; behind a load balancer, set server.trusted_proxies. "
           "0: unlimited",
-          AT(limits.requests_per_address), std::uint64_t{0}, std::uint64_t{1'000'000}),
+          AT(limits.requests_per_address), 0, 1'000'000),
 
       make_setting("protocols.apollo", "true", "serve Apollo clients at /apollo/ENVIRONMENT on server.port",
                    AT(protocols.apollo)),
-      make_range_setting("protocols.apollo_port", "0",
-                         "additional port for Apollo clients that accept a host and port but not a path; 0: none",
-                         AT(protocols.apollo_port), std::uint16_t{0}, kMaxPort),
+      make_setting("protocols.apollo_port", "0",
+                   "additional port for Apollo clients that accept a host and port but not a path; 0: none",
+                   AT(protocols.apollo_port)),
       make_setting("protocols.apollo_environment", "", "environment to serve on the additional port",
                    AT(protocols.apollo_environment)),
       make_setting("protocols.spring", "true",
                    "serve Spring Cloud Config clients at /spring/ENVIRONMENT on server.port", AT(protocols.spring)),
-      make_range_setting("protocols.spring_port", "0",
-                         "additional port for Spring Cloud Config clients that do not use a path; 0: none",
-                         AT(protocols.spring_port), std::uint16_t{0}, kMaxPort),
+      make_setting("protocols.spring_port", "0",
+                   "additional port for Spring Cloud Config clients that do not use a path; 0: none",
+                   AT(protocols.spring_port)),
       make_setting("protocols.spring_environment", "", "environment to serve on the additional port",
                    AT(protocols.spring_environment)),
       make_setting("protocols.consul", "true", "serve the Consul KV API at /v1/kv and /v1/txn on server.port",
@@ -482,22 +453,21 @@ std::vector<SettingDescriptor> make_table() {
                                AT(protocols.consul_allow_empty))),
       make_setting("protocols.nacos", "true", "serve Nacos clients at /nacos on server.port, and over gRPC",
                    AT(protocols.nacos)),
-      make_range_setting("protocols.nacos_grpc_port", "0",
-                         "gRPC port for Nacos clients; 0: server.port + 1000, as clients expect",
-                         AT(protocols.nacos_grpc_port), kAnyPort, kMaxPort),
+      make_setting("protocols.nacos_grpc_port", "0",
+                   "gRPC port for Nacos clients; 0: server.port + 1000, as clients expect",
+                   AT(protocols.nacos_grpc_port)),
       as_advanced(with_validator(
           make_setting(
               "protocols.nacos_namespaces", "public=dev",
               "Nacos namespace mappings for a new cluster, such as public=dev, 7f3a=prod. To change them later, "
               "use config-center app mapping",
               AT(protocols.nacos_namespaces)),
-          check_nacos_namespaces)),
+          std::bind_front(parse_mappings, NameMappingKind::nacos_namespace))),
 
       make_setting("monitoring.enabled", "true", "serve metrics", AT(monitoring.enabled)),
       make_setting("monitoring.host", "", "address to serve metrics on; empty: server.host", AT(monitoring.host)),
-      make_range_setting("monitoring.prometheus_port", "8849",
-                         "port for metrics, /livez and /readyz; 0 picks a free port", AT(monitoring.prometheus_port),
-                         kAnyPort, kMaxPort),
+      make_setting("monitoring.prometheus_port", "8849", "port for metrics, /livez and /readyz; 0 picks a free port",
+                   AT(monitoring.prometheus_port)),
       make_setting("monitoring.tls", "false", "serve metrics over HTTPS, using the server.tls certificate",
                    AT(monitoring.tls)),
       make_setting("monitoring.metrics_path", "/metrics", "URL path to serve metrics at", AT(monitoring.metrics_path)),
@@ -516,7 +486,7 @@ std::vector<SettingDescriptor> make_table() {
           AT(notifications.receivers), {"public", "private", "any"}),
       as_advanced(make_range_setting("notifications.give_up_after", "3d",
                                      "how long to retry a message before dropping it and marking it as failed",
-                                     AT(notifications.give_up_after), milliseconds(1s), milliseconds(24h * 30))),
+                                     AT(notifications.give_up_after), 1s, 24h * 30)),
       make_setting("notifications.ca_file", "",
                    "PEM CA certificates for receivers; empty: the system's CA certificates", AT(notifications.ca_file)),
       make_setting(
@@ -567,7 +537,7 @@ std::vector<SettingDescriptor> make_table() {
                    "temp_dir; 0s: never",
                    AT(backup.restored_every)),
       make_range_setting("backup.retention.max_backups", "7", "maximum number of backups to keep",
-                         AT(backup.max_backups), 1u, 100'000u),
+                         AT(backup.max_backups), 1, 100'000),
       make_setting("backup.retention.max_age", "30d", "maximum age of backups", AT(backup.max_age)),
       make_choice_setting(
           "backup.storage.type", "local",
@@ -592,7 +562,7 @@ std::vector<SettingDescriptor> make_table() {
                    "PEM CA certificates for the endpoint; empty: the system's CA certificates", AT(backup.ca_file)),
       as_advanced(make_range_setting("backup.storage.timeout", "30s",
                                      "retry an object store request that makes no progress for this long",
-                                     AT(backup.timeout), milliseconds(1s), milliseconds(10min))),
+                                     AT(backup.timeout), 1s, 10min)),
 
       with_validator(make_setting("maintenance.schedule.cron", "0 4 * * sun",
                                   "schedule for data directory maintenance, in cron syntax", AT(maintenance.cron)),
