@@ -1,6 +1,7 @@
 // Collects the values for one scrape, and renders them in the Prometheus text format. Not thread-safe.
 #pragma once
 
+#include <concepts>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -22,6 +23,9 @@ class ExpositionBuilder {
 
   // Aborts the process unless the metric catalog declares `name` with exactly these labels, in this order.
   void add(std::string_view name, double value, const Labels& labels = {});
+  void add(std::string_view name, std::integral auto value, const Labels& labels = {}) {
+    add(name, static_cast<double>(value), labels);
+  }
   void add(std::string_view name, const Histogram::Snapshot& snapshot, const Labels& labels = {});
   std::string render() const;
 

@@ -48,9 +48,6 @@ monitoring::AlertingConfig with_runbooks(monitoring::AlertingConfig rules, const
 
 // The operator configures the webhooks, so their addresses are not checked.
 const notifications::OutboundOptions kWebhookOptions{.address_policy = notifications::AddressPolicy::unchecked,
-                                                     .ca_file = {},
-                                                     .proxy = {},
-                                                     .no_proxy = {},
                                                      .timeout = kWebhookTimeout};
 
 using WebhookResult = Result<notifications::OutboundResponse>;

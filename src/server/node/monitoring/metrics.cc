@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <array>
-#include <fstream>
 #include <map>
 #include <sstream>
 
@@ -71,7 +70,7 @@ void add_process(monitoring::ExpositionBuilder& page) {
   page.add("process_open_fds", count_open_files());
   rlimit limit{};
   ::getrlimit(RLIMIT_NOFILE, &limit);
-  page.add("process_max_fds", static_cast<double>(limit.rlim_cur));
+  page.add("process_max_fds", limit.rlim_cur);
 }
 
 void add_log(monitoring::ExpositionBuilder& page, const consensus::Status& status) {
@@ -82,19 +81,18 @@ void add_log(monitoring::ExpositionBuilder& page, const consensus::Status& statu
   for (const Role role : {Role::unavailable, Role::follower, Role::candidate, Role::leader}) {
     page.add("config_center_raft_role", role == current_role ? 1 : 0, {{"role", std::string(to_string(role))}});
   }
-  const auto gauge = [&](std::string_view name, auto value) { page.add(name, static_cast<double>(value)); };
-  gauge("config_center_raft_has_leader", status.leader_id.empty() ? 0 : 1);
-  gauge("config_center_raft_term", status.term);
-  gauge("config_center_raft_commit_index", status.commit_index);
-  gauge("config_center_raft_applied_index", status.applied_index);
-  gauge("config_center_raft_last_index", status.last_index);
-  gauge("config_center_raft_snapshot_index", status.snapshot_index);
-  gauge("config_center_raft_elections_total", status.election_count);
-  gauge("config_center_raft_snapshots_total", status.snapshots_taken);
-  gauge("config_center_proposals_total", status.proposal_count);
-  gauge("config_center_proposals_failed_total", status.failed_proposal_count);
-  gauge("config_center_proposals_pending", status.pending_proposal_count);
-  gauge("config_center_log_trouble", !status.error.empty());
+  page.add("config_center_raft_has_leader", status.leader_id.empty() ? 0 : 1);
+  page.add("config_center_raft_term", status.term);
+  page.add("config_center_raft_commit_index", status.commit_index);
+  page.add("config_center_raft_applied_index", status.applied_index);
+  page.add("config_center_raft_last_index", status.last_index);
+  page.add("config_center_raft_snapshot_index", status.snapshot_index);
+  page.add("config_center_raft_elections_total", status.election_count);
+  page.add("config_center_raft_snapshots_total", status.snapshots_taken);
+  page.add("config_center_proposals_total", status.proposal_count);
+  page.add("config_center_proposals_failed_total", status.failed_proposal_count);
+  page.add("config_center_proposals_pending", status.pending_proposal_count);
+  page.add("config_center_log_trouble", !status.error.empty());
   using Kind = consensus::PendingWork::Kind;
   for (const Kind kind : {Kind::write, Kind::apply, Kind::commit}) {
     const bool is_oldest = status.oldest_pending_work && status.oldest_pending_work->kind == kind;
@@ -102,12 +100,12 @@ void add_log(monitoring::ExpositionBuilder& page, const consensus::Status& statu
              is_oldest ? std::chrono::duration<double>(status.oldest_pending_work->age).count() : 0.0,
              {{"kind", std::string(to_string(kind))}});
   }
-  gauge("config_center_stalled", status.stalled);
-  gauge("config_center_slow", status.slow);
-  gauge("config_center_left_behind", status.left_behind);
-  gauge("config_center_state_differing_nodes", status.diverged_members.size());
-  gauge("config_center_log_bytes", status.log_bytes);
-  gauge("config_center_raft_snapshot_bytes", status.snapshot_bytes);
+  page.add("config_center_stalled", status.stalled);
+  page.add("config_center_slow", status.slow);
+  page.add("config_center_left_behind", status.left_behind);
+  page.add("config_center_state_differing_nodes", status.diverged_members.size());
+  page.add("config_center_log_bytes", status.log_bytes);
+  page.add("config_center_raft_snapshot_bytes", status.snapshot_bytes);
 }
 
 void add_cluster(monitoring::ExpositionBuilder& page, const consensus::Status& status, bool stale) {
@@ -116,24 +114,22 @@ void add_cluster(monitoring::ExpositionBuilder& page, const consensus::Status& s
   const auto clock = std::ranges::find(status.clock_skews, status.node_id, &consensus::ClockSkew::node);
   page.add("config_center_clock_ahead_seconds",
            clock == status.clock_skews.end() ? 0.0 : std::chrono::duration<double>(clock->offset).count());
-  page.add("config_center_raft_leader_id", static_cast<double>(status.leader_id.to_number_or_zero()));
+  page.add("config_center_raft_leader_id", status.leader_id.to_number_or_zero());
   if (!status.leader_id.empty()) page.add("config_center_raft_leader", 1, {{"leader", status.leader_id.text()}});
   for (const MemberType membership : {MemberType::voter, MemberType::observer, MemberType::joining}) {
     const auto count = std::ranges::count(status.members, membership, &consensus::Status::MemberStatus::type);
-    page.add("config_center_raft_members", static_cast<double>(count),
-             {{"membership", std::string(to_string(membership))}});
+    page.add("config_center_raft_members", count, {{"membership", std::string(to_string(membership))}});
   }
   if (!service::has_member_progress(status)) return;
   const auto voters = std::ranges::count_if(status.members, [&](const auto& server) {
     return server.type == MemberType::voter && (server.reachable || server.id == status.node_id);
   });
-  page.add("config_center_raft_voters_reachable", static_cast<double>(voters));
+  page.add("config_center_raft_voters_reachable", voters);
   for (const auto& server : status.members) {
     if (server.id == status.node_id) continue;
     const std::string peer = server.id.text();
     page.add("config_center_raft_peer_reachable", server.reachable ? 1 : 0, {{"peer", peer}});
-    page.add("config_center_raft_peer_lag",
-             static_cast<double>(status.last_index - std::min(status.last_index, server.match_index)),
+    page.add("config_center_raft_peer_lag", status.last_index - std::min(status.last_index, server.match_index),
              {{"peer", peer}});
   }
 }
@@ -148,7 +144,7 @@ void add_requests(monitoring::ExpositionBuilder& page, const std::vector<std::un
   }
   for (const auto& [key, count] : counts) {
     const auto& [route, method, status] = key;
-    page.add("config_center_http_requests_total", static_cast<double>(count),
+    page.add("config_center_http_requests_total", count,
              {{"route", route}, {"method", method}, {"status", std::to_string(status)}});
   }
   for (const auto& [route, sample] : latencies)
@@ -157,19 +153,19 @@ void add_requests(monitoring::ExpositionBuilder& page, const std::vector<std::un
 }
 
 void add_response_cache(monitoring::ExpositionBuilder& page, const service::ResponseCache::Stats& cache) {
-  page.add("config_center_answer_cache_hits_total", static_cast<double>(cache.hits));
-  page.add("config_center_answer_cache_misses_total", static_cast<double>(cache.misses));
-  page.add("config_center_answer_cache_evictions_total", static_cast<double>(cache.evictions));
-  page.add("config_center_answer_cache_bytes", static_cast<double>(cache.used_bytes));
-  page.add("config_center_answer_cache_max_bytes", static_cast<double>(cache.max_bytes));
+  page.add("config_center_answer_cache_hits_total", cache.hits);
+  page.add("config_center_answer_cache_misses_total", cache.misses);
+  page.add("config_center_answer_cache_evictions_total", cache.evictions);
+  page.add("config_center_answer_cache_bytes", cache.used_bytes);
+  page.add("config_center_answer_cache_max_bytes", cache.max_bytes);
 }
 
 void add_counters(monitoring::ExpositionBuilder& page, const NodeStats& counters) {
   page.add("config_center_commit_duration_seconds", counters.commit_latency.snapshot());
   page.add("config_center_apply_duration_seconds", counters.apply_latency.snapshot());
   page.add("config_center_log_write_duration_seconds", counters.write_latency.snapshot());
-  page.add("config_center_applied_commands_total", static_cast<double>(counters.applied_command_count.load()));
-  page.add("config_center_failed_commands_total", static_cast<double>(counters.failed_command_count.load()));
+  page.add("config_center_applied_commands_total", counters.applied_command_count.load());
+  page.add("config_center_failed_commands_total", counters.failed_command_count.load());
 }
 
 // Adds the changes that have ended since the last call. The query runs without the lock, which the log thread needs.
@@ -199,7 +195,7 @@ void add_instances(monitoring::ExpositionBuilder& page, NodeStats& stats) {
                                     {"refused", counts.refused},
                                     {"lost", counts.lost},
                                     {"unknown", counts.unknown}})
-    page.add("config_center_instances", static_cast<double>(count), {{"state", name}});
+    page.add("config_center_instances", count, {{"state", name}});
 }
 
 // Each environment is exported from the start: Prometheus shows no increase for a series that begins with a value
@@ -216,26 +212,23 @@ void add_environments(monitoring::ExpositionBuilder& page, const MetricsSources&
   state::ChangeCounts changes = update_change_counts(sources);
   for (const Environment& environment : sources.queries.list_environments().value_or(std::vector<Environment>())) {
     for (const char* const outcome : {"published", "stopped", "rolled_back", "closed"}) {
-      page.add("config_center_changes_total", static_cast<double>(changes.ended[{environment.name, outcome}]),
+      page.add("config_center_changes_total", changes.ended[{environment.name, outcome}],
                {{"environment", environment.name}, {"outcome", outcome}});
     }
     for (const char* const name : {"open", "rolling_out", "paused", "baking", "failing"}) {
-      page.add("config_center_changes", static_cast<double>(changes.active[{environment.name, name}]),
+      page.add("config_center_changes", changes.active[{environment.name, name}],
                {{"environment", environment.name}, {"state", name}});
     }
-    page.add("config_center_reads_total", static_cast<double>(reads[environment.name]),
-             {{"environment", environment.name}});
-    page.add("config_center_publishes_total", static_cast<double>(publishes[environment.name]),
-             {{"environment", environment.name}});
-    page.add("config_center_deletes_total", static_cast<double>(deletes[environment.name]),
-             {{"environment", environment.name}});
+    page.add("config_center_reads_total", reads[environment.name], {{"environment", environment.name}});
+    page.add("config_center_publishes_total", publishes[environment.name], {{"environment", environment.name}});
+    page.add("config_center_deletes_total", deletes[environment.name], {{"environment", environment.name}});
   }
 }
 
 // `name`: the name of the projection.
 void add_projection(monitoring::ExpositionBuilder& page, std::string_view name, const ProjectionStatus& status) {
   const auto add = [&](std::string_view suffix, auto value) {
-    page.add(fmt::format("config_center_{}_{}", name, suffix), static_cast<double>(value));
+    page.add(fmt::format("config_center_{}_{}", name, suffix), value);
   };
   add("up", status.error.empty());
   add("revision", status.revision);
@@ -249,10 +242,9 @@ void add_projection(monitoring::ExpositionBuilder& page, std::string_view name, 
 
 void add_archive(monitoring::ExpositionBuilder& page, const ProjectionStatus& status) {
   add_projection(page, "archive", status);
-  const auto gauge = [&](std::string_view name, auto value) { page.add(name, static_cast<double>(value)); };
-  gauge("config_center_archive_writing", status.is_writer);
-  gauge("config_center_archive_connections", status.connections.open);
-  gauge("config_center_archive_connections_in_use", status.connections.in_use);
+  page.add("config_center_archive_writing", status.is_writer);
+  page.add("config_center_archive_connections", status.connections.open);
+  page.add("config_center_archive_connections_in_use", status.connections.in_use);
 }
 
 // Unix time; 0 for never.
@@ -262,12 +254,12 @@ double to_unix_seconds(const std::optional<Timestamp>& time) {
 
 void add_maintenance(monitoring::ExpositionBuilder& page, const MaintenanceScheduler::Status& status) {
   page.add("config_center_maintenance_last_success_timestamp_seconds", to_unix_seconds(status.last_success_at));
-  page.add("config_center_maintenance_success_total", static_cast<double>(status.success_count));
-  page.add("config_center_maintenance_failures_total", static_cast<double>(status.failure_count));
+  page.add("config_center_maintenance_success_total", status.success_count);
+  page.add("config_center_maintenance_failures_total", status.failure_count);
 }
 
 void add_backups(monitoring::ExpositionBuilder& page, const BackupScheduler::Status& status) {
-  const auto add = [&](std::string_view suffix, double value) {
+  const auto add = [&](std::string_view suffix, auto value) {
     page.add(fmt::format("config_center_backup_{}", suffix), value);
   };
   // No sample for what has not happened: 0 would be a backup of 1970.
@@ -276,33 +268,24 @@ void add_backups(monitoring::ExpositionBuilder& page, const BackupScheduler::Sta
   if (status.last_verified_at) add("last_verified_timestamp_seconds", to_unix_seconds(status.last_verified_at));
   if (status.last_restore_test_failure_at)
     add("last_restore_failure_timestamp_seconds", to_unix_seconds(status.last_restore_test_failure_at));
-  if (status.last_size_bytes != 0) add("last_bytes", static_cast<double>(status.last_size_bytes));
+  if (status.last_size_bytes != 0) add("last_bytes", status.last_size_bytes);
   if (status.success_count != 0)
     add("last_duration_seconds", std::chrono::duration<double>(status.last_duration).count());
-  add("success_total", static_cast<double>(status.success_count));
-  add("failures_total", static_cast<double>(status.failure_count));
+  add("success_total", status.success_count);
+  add("failures_total", status.failure_count);
 }
 
 void add_notifications(monitoring::ExpositionBuilder& page, const notifications::Dispatcher::Stats& status) {
-  page.add("config_center_notifications_delivered_total", static_cast<double>(status.delivered_count));
-  page.add("config_center_notifications_refused_total", static_cast<double>(status.failed_attempt_count));
-  page.add("config_center_notifications_given_up_total", static_cast<double>(status.abandoned_count));
-  page.add("config_center_notifications_failing_receivers", static_cast<double>(status.failing_receiver_count));
+  page.add("config_center_notifications_delivered_total", status.delivered_count);
+  page.add("config_center_notifications_refused_total", status.failed_attempt_count);
+  page.add("config_center_notifications_given_up_total", status.abandoned_count);
+  page.add("config_center_notifications_failing_receivers", status.failing_receiver_count);
 }
 
 void add_disk(monitoring::ExpositionBuilder& page, const Path& directory) {
-  std::uint64_t state_bytes = 0;
-  for (const char* name : {"state.db", "state.db-wal"}) {
-    std::error_code error;
-    const auto size = std::filesystem::file_size(directory / name, error);
-    if (!error) state_bytes += size;
-  }
-  page.add("config_center_state_bytes", static_cast<double>(state_bytes));
-  const Timestamp replaced = last_quarantine_time(directory).value_or(Timestamp{});
-  page.add("config_center_state_replaced_timestamp_seconds",
-           static_cast<double>(replaced.time_since_epoch().count()) / 1000);
-  if (const auto free = free_disk_bytes(directory))
-    page.add("config_center_disk_free_bytes", static_cast<double>(*free));
+  page.add("config_center_state_bytes", state_size_bytes(directory));
+  page.add("config_center_state_replaced_timestamp_seconds", to_unix_seconds(last_quarantine_time(directory)));
+  if (const auto free = free_disk_bytes(directory)) page.add("config_center_disk_free_bytes", *free);
 }
 
 void add_security(monitoring::ExpositionBuilder& page, const MetricsSources& sources) {
@@ -311,24 +294,24 @@ void add_security(monitoring::ExpositionBuilder& page, const MetricsSources& sou
   for (const std::string_view outcome : {std::string_view("done"), to_string(Code::unauthenticated)})
     counts.logins_by_outcome.try_emplace(std::string(outcome));
   for (const auto& [outcome, count] : counts.logins_by_outcome)
-    page.add("config_center_logins_total", static_cast<double>(count), {{"outcome", outcome}});
-  page.add("config_center_permission_denials_total", static_cast<double>(counts.denial_count));
+    page.add("config_center_logins_total", count, {{"outcome", outcome}});
+  page.add("config_center_permission_denials_total", counts.denial_count);
   const Timestamp now = sources.clock.wall_time();
   const auto expiring = std::ranges::count_if(
       sources.queries.list_access_key_times(now).value_or(std::vector<state::AccessKeyTimes>()),
       [&](const state::AccessKeyTimes& key) { return is_expiring_soon(key.created_at, key.expires_at, now); });
-  page.add("config_center_access_keys_expiring", static_cast<double>(expiring));
+  page.add("config_center_access_keys_expiring", expiring);
   page.add("config_center_ldap_check_failing", sources.node_stats.is_ldap_sync_failing ? 1 : 0);
   const service::AuditWriter::Status audit = sources.audit.status();
-  page.add("config_center_audit_backlog_records", static_cast<double>(audit.backlog_records));
+  page.add("config_center_audit_backlog_records", audit.backlog_records);
   page.add("config_center_audit_blocked", audit.is_disk_failing ? 1 : 0, {{"at", "disk"}});
   page.add("config_center_audit_blocked", audit.is_log_lagging ? 1 : 0, {{"at", "cluster"}});
   if (sources.audit_file_writer != nullptr)
     page.add("config_center_audit_blocked", sources.audit_file_writer->is_failing() ? 1 : 0, {{"at", "audit_file"}});
   const auto add_certificate = [&](std::string_view use, std::optional<Timestamp> expires) {
     if (!expires) return;
-    page.add("config_center_tls_certificate_expiry_timestamp_seconds",
-             static_cast<double>(expires->time_since_epoch().count()) / 1000, {{"use", std::string(use)}});
+    page.add("config_center_tls_certificate_expiry_timestamp_seconds", to_unix_seconds(expires),
+             {{"use", std::string(use)}});
   };
   if (sources.tls != nullptr) add_certificate("clients", sources.tls->expires_at());
   add_certificate("nodes", sources.log.certificate_expiry());
@@ -339,20 +322,17 @@ std::string render_metrics(const MetricsSources& sources, std::size_t watchers, 
   monitoring::ExpositionBuilder page;
   page.add("config_center_info", 1, {{"version", CC_VERSION}, {"node_id", sources.settings.raft.node_id.text()}});
   if (sources.log.status().role == consensus::Role::leader) add_instances(page, sources.node_stats);
-  page.add("config_center_watchers", static_cast<double>(watchers));
-  page.add("config_center_configs", static_cast<double>(stats.config_count));
-  page.add("config_center_unloadable_configs", static_cast<double>(stats.unloadable_count));
-  page.add("config_center_config_bytes", static_cast<double>(stats.content_bytes));
-  page.add("config_center_index_lag", static_cast<double>(sources.node_stats.search_index_lag.load()));
-  page.add("config_center_revision", static_cast<double>(stats.revision));
-  page.add("config_center_http_connections", static_cast<double>(sources.resource_usage.connection_count.load()));
-  page.add("config_center_http_connections_max", static_cast<double>(sources.resource_usage.max_connections));
-  page.add("config_center_http_body_bytes",
-           static_cast<double>(sources.resource_usage.request_memory.used_bytes.load()));
-  page.add("config_center_http_answer_bytes",
-           static_cast<double>(sources.resource_usage.response_memory.used_bytes.load()));
-  page.add("config_center_http_answer_max_bytes",
-           static_cast<double>(sources.resource_usage.response_memory.max_bytes));
+  page.add("config_center_watchers", watchers);
+  page.add("config_center_configs", stats.config_count);
+  page.add("config_center_unloadable_configs", stats.unloadable_count);
+  page.add("config_center_config_bytes", stats.content_bytes);
+  page.add("config_center_index_lag", sources.node_stats.search_index_lag.load());
+  page.add("config_center_revision", stats.revision);
+  page.add("config_center_http_connections", sources.resource_usage.connection_count.load());
+  page.add("config_center_http_connections_max", sources.resource_usage.max_connections);
+  page.add("config_center_http_body_bytes", sources.resource_usage.request_memory.used_bytes.load());
+  page.add("config_center_http_answer_bytes", sources.resource_usage.response_memory.used_bytes.load());
+  page.add("config_center_http_answer_max_bytes", sources.resource_usage.response_memory.max_bytes);
   add_response_cache(page, sources.response_cache.stats());
   add_requests(page, sources.io_threads);
   add_counters(page, sources.node_stats);
@@ -362,7 +342,7 @@ std::string render_metrics(const MetricsSources& sources, std::size_t watchers, 
   add_log(page, status);
   add_cluster(page, status, sources.log.is_local_read_stale());
   add_disk(page, sources.settings.data_dir);
-  page.add("config_center_disk_free_min_bytes", static_cast<double>(sources.settings.server.min_free_disk));
+  page.add("config_center_disk_free_min_bytes", sources.settings.server.min_free_disk);
   add_security(page, sources);
   if (sources.edge_copy != nullptr) add_projection(page, "edge", sources.edge_copy->status());
   if (sources.backup_scheduler != nullptr) add_backups(page, sources.backup_scheduler->status());
@@ -386,6 +366,16 @@ Task<http::Response> scrape(MetricsSources sources) {
 }
 
 }  // namespace
+
+std::uint64_t state_size_bytes(const Path& data_dir) {
+  std::uint64_t bytes = 0;
+  for (const char* name : {"state.db", "state.db-wal"}) {
+    std::error_code error;
+    const auto size = std::filesystem::file_size(data_dir / name, error);
+    if (!error) bytes += size;
+  }
+  return bytes;
+}
 
 std::string collect_metrics(const MetricsSources& sources) {
   std::size_t watchers = 0;

@@ -39,6 +39,8 @@ struct MetricsSources {
   const AuditFileWriter* audit_file_writer = nullptr;  // null without log.audit_file
 };
 
+std::uint64_t state_size_bytes(const Path& data_dir);  // with its write-ahead log
+
 // Renders the page. Blocks until every I/O thread has responded, so they must be running, and none of them may call it.
 std::string collect_metrics(const MetricsSources& sources);
 

@@ -31,16 +31,6 @@ double resident_bytes() {
   return resident * static_cast<double>(::sysconf(_SC_PAGESIZE));
 }
 
-std::uint64_t state_bytes(const Path& directory) {
-  std::uint64_t bytes = 0;
-  for (const char* name : {"state.db", "state.db-wal"}) {
-    std::error_code error;
-    const auto size = std::filesystem::file_size(directory / name, error);
-    if (!error) bytes += size;
-  }
-  return bytes;
-}
-
 Totals collect_totals(const MetricsSources& sources, std::size_t watchers) {
   Totals totals{.watchers = static_cast<double>(watchers), .memory = resident_bytes()};
   std::map<monitoring::RequestStats::RouteMethodStatus, std::uint64_t> counts;
@@ -61,7 +51,7 @@ Totals collect_totals(const MetricsSources& sources, std::size_t watchers) {
   }
   const consensus::Status log = sources.log.status();
   const Path& directory = sources.settings.data_dir;
-  totals.disk_used = static_cast<double>(state_bytes(directory) + log.log_bytes + log.snapshot_bytes);
+  totals.disk_used = static_cast<double>(state_size_bytes(directory) + log.log_bytes + log.snapshot_bytes);
   if (const auto free = free_disk_bytes(directory)) totals.disk_free = static_cast<double>(*free);
   return totals;
 }
