@@ -258,20 +258,13 @@ Result<Manifest> read_manifest_entry(TarReader& tar) {
   return Manifest::decode(text);
 }
 
-using ChunkCallback = std::function<Result<>(std::string_view chunk)>;
-
-Result<> discard_chunk(std::string_view) {
-  return {};
-}
-
-// Reads the whole file, and passes each chunk of the state and of the dump, if any, to the callbacks.
-Result<Manifest> read_all(const StorageFileRef& file, std::string_view encryption_key,
-                          const ChunkCallback& on_state_chunk, const ChunkCallback& on_dump_chunk,
-                          const ProgressCallback& on_progress) {
+// Reads the whole file, and writes the state and the dump, if any, to the files that are not null.
+Result<Manifest> read_all(const StorageFileRef& file, std::string_view encryption_key, FileWriter* state_file,
+                          FileWriter* dump_file, const ProgressCallback& on_progress) {
   TRY(const auto tar, open_tar(file, encryption_key));
   TRY(Manifest manifest, read_manifest_entry(*tar));
   std::uint64_t done = 0;
-  const auto read_entry = [&](const char* name, const ChunkCallback& callback) -> Result<FileChecksum> {
+  const auto read_entry = [&](const char* name, FileWriter* destination) -> Result<FileChecksum> {
     TRYV(tar->next_entry(name));
     Sha256 hash;
     FileChecksum out;
@@ -280,7 +273,7 @@ Result<Manifest> read_all(const StorageFileRef& file, std::string_view encryptio
       if (chunk.empty()) break;
       hash.update(chunk);
       out.bytes += chunk.size();
-      TRYV(callback(chunk));
+      if (destination != nullptr) TRYV(destination->write(chunk));
       done += chunk.size();
       if (on_progress) on_progress(done, payload_bytes(manifest));
       throttle_background_work();
@@ -288,11 +281,11 @@ Result<Manifest> read_all(const StorageFileRef& file, std::string_view encryptio
     out.sha256 = to_hex(hash.finish());
     return out;
   };
-  TRY(const FileChecksum state, read_entry(kStateEntry, on_state_chunk));
+  TRY(const FileChecksum state, read_entry(kStateEntry, state_file));
   if (state.bytes != manifest.state_bytes || state.sha256 != manifest.state_sha256)
     return corruption_error(file.location(), errors::CorruptionState{});
   if (const auto& history = manifest.archive; history && history->has_dump()) {
-    TRY(const FileChecksum dump, read_entry(kDumpEntry, on_dump_chunk));
+    TRY(const FileChecksum dump, read_entry(kDumpEntry, dump_file));
     if (dump.bytes != history->dump_bytes || dump.sha256 != history->dump_sha256)
       return corruption_error(file.location(), errors::CorruptionDump{});
   }
@@ -360,16 +353,13 @@ Result<> require_archive_dump(const Manifest& manifest, const std::string& backu
 Result<Manifest> extract_backup(const StorageFileRef& file, std::string_view encryption_key, const Path& state_file,
                                 const ProgressCallback& on_progress, const Path& archive_dump_file) {
   TRY(FileWriter state, FileWriter::create(state_file, 0600));
-  const ChunkCallback on_state_chunk = [&](std::string_view chunk) { return state.write(chunk); };
   if (archive_dump_file.empty()) {
-    TRY(Manifest manifest, read_all(file, encryption_key, on_state_chunk, discard_chunk, on_progress));
+    TRY(Manifest manifest, read_all(file, encryption_key, &state, nullptr, on_progress));
     TRYV(state.finish());
     return manifest;
   }
   TRY(FileWriter dump_file, FileWriter::create(archive_dump_file, 0600));
-  TRY(Manifest manifest, read_all(
-                             file, encryption_key, on_state_chunk,
-                             [&](std::string_view chunk) { return dump_file.write(chunk); }, on_progress));
+  TRY(Manifest manifest, read_all(file, encryption_key, &state, &dump_file, on_progress));
   TRYV(require_archive_dump(manifest, file.location()));
   TRYV(state.finish());
   TRYV(dump_file.finish());
@@ -379,9 +369,7 @@ Result<Manifest> extract_backup(const StorageFileRef& file, std::string_view enc
 Result<Manifest> extract_archive_dump(const StorageFileRef& file, std::string_view encryption_key,
                                       const Path& dump_file, const ProgressCallback& on_progress) {
   TRY(FileWriter out, FileWriter::create(dump_file, 0600));
-  TRY(Manifest manifest,
-      read_all(
-          file, encryption_key, discard_chunk, [&](std::string_view chunk) { return out.write(chunk); }, on_progress));
+  TRY(Manifest manifest, read_all(file, encryption_key, nullptr, &out, on_progress));
   TRYV(require_archive_dump(manifest, file.location()));
   TRYV(out.finish());
   return manifest;
@@ -459,7 +447,7 @@ Result<> load_like_a_node(const Path& state_file, std::string_view encryption_ke
 Result<Manifest> verify_backup(const StorageFileRef& file, std::string_view encryption_key, VerifyLevel level,
                                const Path& scratch_dir, const ProgressCallback& on_progress,
                                const ArchiveDumpVerifier& dump_verifier, const std::stop_token& stop) {
-  if (level == VerifyLevel::checksums) return read_all(file, encryption_key, discard_chunk, discard_chunk, on_progress);
+  if (level == VerifyLevel::checksums) return read_all(file, encryption_key, nullptr, nullptr, on_progress);
   TRY(const ScratchDirectory temp, ScratchDirectory::create(scratch_dir));
   TRY(const Manifest header, read_manifest(file, encryption_key));
   const bool reads_dump = dump_verifier && header.archive && header.archive->has_dump();
