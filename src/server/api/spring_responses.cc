@@ -8,34 +8,6 @@
 #include "server/api/untrusted_content.h"
 
 namespace cc::api {
-namespace {
-
-std::string_view reason_phrase(unsigned status) {
-  switch (status) {
-    case 400:
-      return "Bad Request";
-    case 401:
-      return "Unauthorized";
-    case 403:
-      return "Forbidden";
-    case 404:
-      return "Not Found";
-    case 412:
-      return "Precondition Failed";
-    case 413:
-      return "Payload Too Large";
-    case 429:
-      return "Too Many Requests";
-    case 503:
-      return "Service Unavailable";
-    case 504:
-      return "Gateway Timeout";
-    default:
-      return "Internal Server Error";
-  }
-}
-
-}  // namespace
 
 http::Response make_empty_content_response(ConfigFormat format) {
   http::Response response(200);
@@ -49,7 +21,7 @@ http::Response spring_error_response(const service::ServiceContext& services, co
   response.set_body(
       boost::json::serialize(boost::json::object{{"timestamp", format_timestamp(services.clock.wall_time())},
                                                  {"status", response.status},
-                                                 {"error", reason_phrase(response.status)},
+                                                 {"error", http::reason_phrase(response.status)},
                                                  {"message", error.message},
                                                  {"path", request.path()}}));
   return response;
