@@ -28,7 +28,9 @@ function(cc_unit_tests target name tier)
   foreach(number RANGE 1 ${processes})
     math(EXPR index "${number} - 1")
     cc_test(unit/${name}/${number} unit ${tier} COMMAND ${target} --gtest_brief=1 --gtest_filter=-Privileged*)
-    set_tests_properties(unit/${name}/${number} PROPERTIES ENVIRONMENT "GTEST_TOTAL_SHARDS=${processes};GTEST_SHARD_INDEX=${index}")
+    # Test machines are on UTC, where code that mistakes local time for UTC would pass.
+    set_tests_properties(unit/${name}/${number} PROPERTIES
+      ENVIRONMENT "TZ=Asia/Kolkata;GTEST_TOTAL_SHARDS=${processes};GTEST_SHARD_INDEX=${index}")
   endforeach()
   if(tests MATCHES "\\(Privileged")
     cc_test(unit/${name}/privileged unit ci COMMAND ${target} --gtest_brief=1 --gtest_filter=Privileged*)

@@ -68,7 +68,7 @@ class AzureStorage final : public ObjectStorage {
                          .query = operation.query,
                          .headers = operation.headers,
                          .body_bytes = operation.body.size()};
-    const auto now = std::chrono::floor<std::chrono::seconds>(clock_.wall_time());
+    const std::tm now = fmt::gmtime(std::chrono::system_clock::to_time_t(clock_.wall_time()));
     request.headers.emplace_back("x-ms-date", fmt::format("{:%a, %d %b %Y %H:%M:%S} GMT", now));
     request.headers.emplace_back("x-ms-version", kVersion);
     std::string query = encode_canonical_query(operation.query);

@@ -72,7 +72,8 @@ std::string build_canonical_request(const SignableRequest& request) {
 }
 
 std::string format_amz_date(Timestamp time) {
-  return fmt::format("{:%Y%m%dT%H%M%SZ}", std::chrono::floor<std::chrono::seconds>(time));
+  // fmt 9 would format a time point in the local time zone.
+  return fmt::format("{:%Y%m%dT%H%M%SZ}", fmt::gmtime(std::chrono::system_clock::to_time_t(time)));
 }
 
 std::string build_s3_authorization_header(const S3SigningKey& key, const SignableRequest& request, Timestamp time) {
