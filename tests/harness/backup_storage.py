@@ -8,7 +8,7 @@ import pytest
 from harness.client import log_in
 from harness.command import Command
 from harness.faulty_proxy import FaultyProxy
-from harness.node import Node
+from harness.node import SERVER_TIME_ZONE, Node
 from harness.object_stores import BUCKET, FakeAzure, FakeGcs, Swift
 
 
@@ -59,7 +59,7 @@ class BackupStorage:
             for name, value in {"path": f"{BUCKET}/{prefix}", **store.settings(proxy.port), **kwargs}.items()
         }
         self.variables = {f"CONFIG_CENTER_{name.upper()}": value for name, value in self.settings.items()}
-        self.data, self.cli = data, Command(home, DATA_DIR=str(data), **self.variables)
+        self.data, self.cli = data, Command(home, DATA_DIR=str(data), TZ=SERVER_TIME_ZONE, **self.variables)
 
     def names(self):
         """Of the objects that the store has below the prefix."""

@@ -17,7 +17,7 @@ TIME_SCALE = (
     5 if SANITIZER else 1
 )  # factor of times that a test may use up: timeouts of nodes and clients, pauses, durations
 KILL_WITH_PARENT = ["setpriv", "--pdeathsig", "KILL", "--"]  # with the thread that starts it, to be exact
-NODE_TIME_ZONE = "Asia/Kolkata"  # on UTC, code that mistakes local time for UTC would pass
+SERVER_TIME_ZONE = "Asia/Kolkata"  # on UTC, code that mistakes local time for UTC would pass
 ADMIN_PASSWORD = "correct horse battery staple"
 IDLE_SCHEDULE = (
     f"TZ=UTC 0 {(time.gmtime().tm_hour + 12) % 24} * * *"  # a daily schedule that is not due while a test runs
@@ -116,7 +116,7 @@ class Node:
                 stdout=output,
                 stderr=log,
                 cwd=self.directory,
-                env=environment(self.directory, **{"TZ": NODE_TIME_ZONE, **variables, **self.variables}),
+                env=environment(self.directory, **{"TZ": SERVER_TIME_ZONE, **variables, **self.variables}),
                 pass_fds=pass_fds,
             )
         Node.running.append(self)

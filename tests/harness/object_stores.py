@@ -3,6 +3,7 @@ OpenStack Swift for S3, the Azure SDK for a shared key, google-auth for service 
 Google are in backends.py."""
 
 import base64
+import email.utils
 import hashlib
 import http.server
 import json
@@ -150,6 +151,8 @@ class FakeAzure(InMemoryStore):
         return {"type": "azure", "credentials": f"AccountName={self.ACCOUNT};AccountKey={self.KEY};{endpoint}"}
 
     def _is_known(self, handler, query):
+        if abs(email.utils.parsedate_to_datetime(handler.headers["x-ms-date"]).timestamp() - time.time()) > 15 * 60:
+            return False
         if handler.headers["Authorization"] == f"Bearer {self.BEARER}":
             return True
         url = f"http://{handler.headers['Host']}{handler.path}"
