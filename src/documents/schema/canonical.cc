@@ -2,11 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstdlib>
 #include <vector>
 
 #include <fmt/format.h>
-
-#include "base/text/parse_exactly.h"
 
 namespace cc::schema {
 namespace {
@@ -79,8 +78,8 @@ void append(std::string& out, const DocumentNode& node) {
 
 std::optional<double> to_number(const DocumentNode& node) {
   if (node.kind != NodeKind::number) return std::nullopt;
-  // It also reads "NaN" and "Infinity": see Scalar::value.
-  return parse_exactly<double>(node.value).value_or(node.value.starts_with('-') ? -HUGE_VAL : HUGE_VAL);
+  // It reads "NaN" and "Infinity" too (see Scalar::value), and rounds what a double cannot hold to infinity or zero.
+  return std::strtod(std::string(node.value).c_str(), nullptr);
 }
 
 bool is_integer(const DocumentNode& node, double parsed_value) {

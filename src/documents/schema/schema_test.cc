@@ -70,6 +70,12 @@ TEST(Schema, ReportsEachProblemWithPositionAndRequirement) {
   EXPECT_THAT(problem_messages(kServer, "server:\n  port: 80\n"), IsEmpty());
 }
 
+TEST(Schema, ComparesNumbersBeyondTheRangeOfADouble) {
+  constexpr std::string_view kBounded = R"({"properties": {"a": {"minimum": -1, "maximum": 1}}})";
+  EXPECT_THAT(problem_messages(kBounded, "a: 1.0e-999\n"), IsEmpty());
+  EXPECT_THAT(problem_messages(kBounded, "a: 1.0e+999\n"), testing::SizeIs(1));
+}
+
 TEST(Schema, AppliesEquallyToEachFormat) {
   EXPECT_THAT(problem_messages(kServer, R"({"server": {"port": "80"}})", ConfigFormat::json),
               ElementsAre(violation_at(1, 21, port_not_integer(), "\"80\"")));
