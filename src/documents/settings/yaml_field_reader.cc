@@ -238,7 +238,8 @@ void YamlFieldReader::read(std::string_view name, std::optional<double>& out) {
   std::string text;
   if (!read_scalar(name, text)) return;
   const std::optional<double> number = parse_exactly<double>(text);
-  number&& std::isfinite(*number) ? void(out = number) : add_error(name, errors::FieldNotNumber{.text = text});
+  if (!number || !std::isfinite(*number)) return add_error(name, errors::FieldNotNumber{.text = text});
+  out = number;
 }
 
 void YamlFieldReader::read(std::string_view name, std::chrono::milliseconds& out) {
