@@ -7,8 +7,8 @@ set(names_base asio_impl async/deadline check clock compression crypto/certifica
 set(names_model encrypted_content noun quote types)
 set(names_documents formats/document formats/format formats/format_check formats/format_env formats/format_json
   formats/format_properties formats/format_toml formats/format_yaml formats/scalars keys/env_keys keys/flat_keys
-  keys/key_positions keys/nested_keys keys/properties_text merge/merge_order merge/merged_document merge/source_selection
-  settings/yaml_field_reader)
+  keys/key_patterns keys/key_positions keys/nested_keys keys/properties_text merge/merge_order merge/merged_document
+  merge/source_selection settings/yaml_field_reader)
 set(names_contract cluster/instances codec common configs/configs configs/publish_response configs/watch operation
   record)
 set(names_api_client call delta_read failover token_source watch)
