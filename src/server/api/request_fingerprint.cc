@@ -29,7 +29,6 @@ std::uint64_t compute_request_fingerprint(const http::Request& request, std::str
 
 void set_request_fingerprints(service::RequestContext& ctx, const service::ServiceSettings& settings,
                               const http::Request& request) {
-  if (ctx.idempotency_key.empty()) return;  // Nothing can repeat the request.
   ctx.request_fingerprint = compute_request_fingerprint(request, settings.jwt_secret);
   if (!settings.previous_jwt_secret.empty())
     ctx.previous_request_fingerprint = compute_request_fingerprint(request, settings.previous_jwt_secret);
