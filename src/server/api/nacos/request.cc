@@ -98,7 +98,7 @@ std::optional<std::string> multipart_to_query(std::string_view content_type, std
   return query;
 }
 
-RequestParameters::RequestParameters(http::Request& request) : request_(request) {
+RequestParameters::RequestParameters(const http::Request& request) : request_(request) {
   const auto parse = [this](std::string_view text) {
     auto fields = http::parse_form(text, kMaxFormFields);
     if (!fields)
@@ -116,9 +116,6 @@ RequestParameters::RequestParameters(http::Request& request) : request_(request)
         "The multipart form is invalid or incomplete: send it as curl -F does, or send "
         "application/x-www-form-urlencoded";
   }
-  // Other requests may be deferred, and are then parsed again. With a key, the body is needed for the fingerprint.
-  if (request.method == http::Method::post && request.header("Idempotency-Key").empty())
-    std::string().swap(request.body);
 }
 
 Result<> RequestParameters::validate() const {

@@ -16,11 +16,10 @@
 
 namespace cc::api::nacos {
 
-// Parameters from the query and from a form, which one request may combine. Takes the body of a POST; the request
-// must outlive it.
+// Parameters from the query and from a form, which one request may combine. The request must outlive it.
 class RequestParameters {
  public:
-  explicit RequestParameters(http::Request& request);
+  explicit RequestParameters(const http::Request& request);
 
   // Fails with invalid_argument if the form is malformed or not UTF-8. The router has checked the query and headers.
   Result<> validate() const;
