@@ -4,6 +4,8 @@ import base64
 import json
 import signal
 
+import pytest
+
 from harness.client import Client, log_in
 from harness.cluster.cluster import SECRETS
 from harness.cluster.publishing import publish
@@ -118,6 +120,35 @@ def test_follower_reports_the_backup_in_its_directory_after_a_restart(make_clust
     node.restart()
     wait_until(lambda: node.metrics().get("config_center_backup_last_bytes") == created["bytes"], "it is reported")
     assert node.metrics()["config_center_backup_last_success_timestamp_seconds"] > 0
+
+
+@pytest.mark.parametrize("difference", ["option", "comparison"])
+def test_nodes_that_are_restored_from_one_backup_in_different_ways_do_not_serve(make_cluster, tmp_path, difference):
+    cluster = make_cluster()
+    command, file = restore_command(cluster, tmp_path), tmp_path / "one.ccbackup"
+    publish(cluster, 1, "then")
+    cluster.wait_converged()
+    command("backup", "create", file, "--data-dir", cluster[1].data)
+    publish(cluster, 1, "lost")
+    cluster.wait_converged()
+    for node in cluster:
+        node.stop()
+
+    for number in cluster.nodes:
+        if difference == "comparison":
+            comparison = command.json("backup", "compare", file, "--data-dir", cluster[number].data)
+            restore_stopped_nodes(command, cluster, file, [number], comparison, tmp_path)
+        elif number == 3:
+            cluster[3].wipe()
+            restore(command, cluster, 3, file, "--nothing-newer")
+        else:
+            restore(command, cluster, number, file, "--replace")
+    for node in cluster:
+        node.start(wait=False)
+    wait_until(lambda: has_reason(cluster[3].log(), "nodes_restored_differently"), "the node says why")
+    for node in cluster:
+        node.signal(signal.SIGTERM)
+        node.wait_for_exit()
 
 
 def test_nodes_that_are_restored_from_different_backups_do_not_serve(make_cluster, tmp_path):

@@ -426,9 +426,9 @@ class Log {
   // Creates a log for a stopped node that starts with a snapshot at `last_entry`. `snapshot_file` is a file written by
   // the state machine, and is moved into the directory. Fails with `already_exists` if there is a log.
   //
-  // All initial members must do this with the same `backup_name` and `last_entry`, or they reject each other. With
+  // All initial members must do this with the same `restore_id` and `last_entry`, or they reject each other. With
   // Options::restore_from_backup only this node does, and it is the sole voter until the others have caught up.
-  static Result<> create_from_snapshot(const Options& options, const Path& snapshot_file, std::string_view backup_name,
+  static Result<> create_from_snapshot(const Options& options, const Path& snapshot_file, std::string_view restore_id,
                                        const EntryId& last_entry);
 
  private:

@@ -27,9 +27,9 @@ class FileSnapshot final : public StateMachine::Snapshot {
 
 }  // namespace
 
-Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot_file, std::string_view backup_name,
+Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot_file, std::string_view restore_id,
                                    const EntryId& last_entry) {
-  MemberList initial_members = initial_members_from_backup(options, backup_name, last_entry);
+  MemberList initial_members = initial_members_from_backup(options, restore_id, last_entry);
   if (initial_members.empty()) return fail(errors::RestoreOnJoiningNode{});
   const Member* const self = options.restore_from_backup ? nullptr : initial_members.find_by_node_id(options.node_id);
   TRY(const LogDirectory directory,

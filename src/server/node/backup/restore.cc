@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <array>
 #include <functional>
+#include <utility>
 #include <vector>
 
 #include <pwd.h>
@@ -192,6 +193,10 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
   TRY(out.has_dropped_passwords, check_keyring(keys, state));
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
   const consensus::Index index = out.applied_position.applied_index;
+  // Everything that decides the restored state. Nodes with different states must not form a cluster.
+  const std::string restore_id =
+      fmt::format("{} {} {} {}", options.backup_name, std::to_underlying(request.later_changes),
+                  request.changes_since_backup.compared_at.time_since_epoch().count(), out.applied_position.revision);
   // The index doubles as the term. It exceeds every term of the old log, which had fewer terms than entries, and fewer
   // entries than this.
   TRYV(consensus::Log::create_from_snapshot({.directory = directory / "raft",
@@ -201,7 +206,7 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
                                              .join_existing = settings.raft.join,
                                              .restore_from_backup = request.peers_will_join,
                                              .stop_token = request.stop},
-                                            state, options.backup_name, {.term = index, .index = index}));
+                                            state, restore_id, {.term = index, .index = index}));
   return out;
 }
 

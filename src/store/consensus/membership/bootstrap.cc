@@ -87,12 +87,12 @@ BootstrapStatus evaluate_bootstrap(const Options& options, MemberId self,
   return out;
 }
 
-MemberList initial_members_from_backup(const Options& options, std::string_view backup_name,
+MemberList initial_members_from_backup(const Options& options, std::string_view restore_id,
                                        const Log::EntryId& last_entry) {
   const std::vector<Peer> initial_members = initial_peers(options);
   MemberList members;
   for (const Peer& peer : initial_members) {
-    const std::string name = fmt::format("{} {} {} {} {}", backup_name, last_entry.term, last_entry.index,
+    const std::string name = fmt::format("{} {} {} {} {}", restore_id, last_entry.term, last_entry.index,
                                          format_members(initial_members), peer.id);
     members.items.push_back(
         {.member_id = make_placeholder_member_id(hash64(name)), .address = peer.address, .node_id = peer.id});

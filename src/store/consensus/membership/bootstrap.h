@@ -35,8 +35,8 @@ BootstrapStatus evaluate_bootstrap(const Options& options, MemberId self,
                                    const std::map<NodeId, NodeInfo>& known_peers);
 
 // Returns the initial members of a cluster restored from a backup. Their IDs are derived from all arguments but the
-// local node, so nodes that restore the same backup compute the same ones without communicating.
-MemberList initial_members_from_backup(const Options& options, std::string_view backup_name,
+// local node, so nodes that restore in the same way compute the same ones without communicating.
+MemberList initial_members_from_backup(const Options& options, std::string_view restore_id,
                                        const Log::EntryId& last_entry);
 
 }  // namespace cc::consensus
