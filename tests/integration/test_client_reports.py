@@ -227,3 +227,14 @@ def test_a_refresh_that_fails_is_a_refusal(node, admin, app, key, address):
         assert (stop["kind"], stop["instances"]) == ("refused", ["127.0.0.1"])
         wait_until(lambda: find_instance(admin, address)["state"] != "refused", "the next refresh works")
         service.shutdown()
+
+
+@pytest.mark.parametrize(
+    ("name", "readers"), [("application-default.yaml", 1), ("application-other.yaml", 0), ("application.txt", 0)]
+)
+def test_a_spring_report_counts_only_for_new_configs_that_its_sender_would_read(node, admin, app, key, name, readers):
+    reader = Spring(node, app, key)
+    version = reader.read()
+    reader.report(received=version, applied=version, members={"process": {"id": "1", "healthy": True}})
+    change = start_gray(admin, f"dev/{app}/default/{name}", "retries: 0\n", percent=100)
+    assert read(admin, change)["instances"]["total"] == readers

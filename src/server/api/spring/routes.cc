@@ -295,6 +295,9 @@ Task<Result<http::Response>> take_report(service::ServiceContext& services, http
     followed.push_back(resolve_versions(config, std::move(addresses), [](std::string_view version) {
       return parse_uint(version, "version").value_or(0);
     }));
+    followed.back().merged_profiles = query.profiles;
+    for (const ReleasePtr& release : releases)
+      followed.back().merged_names.push_back(release->address.name);
   }
   co_return accept_client_report(services, request, ctx, kProtocol.name, report, followed);
 }

@@ -405,21 +405,21 @@ std::chrono::seconds record_client_report(ServiceContext& services, const Reques
   };
   using enum ReportedApplyState;
   std::vector<Config> configs;
-  std::vector<std::string_view> missing;
+  std::vector<std::pair<std::string_view, const FollowedConfigs*>> missing;
   // A program that is stuck at a config of its own says nothing about a shared config that changes later.
   Revision stuck_since = std::numeric_limits<Revision>::max();
-  for (const auto& [addresses, received, in_use] : followed) {
-    for (const std::string& address : addresses) {
+  for (const FollowedConfigs& group : followed) {
+    for (const std::string& address : group.addresses) {
       const view::PackedRelease* const release = services.view.find_packed(address);
-      if (release == nullptr && missing.size() < kMaxConfigsPerWait) missing.push_back(address);
+      if (release == nullptr && missing.size() < kMaxConfigsPerWait) missing.emplace_back(address, &group);
       if (release == nullptr || !can_read_content(requester.caller, *release)) continue;
       if (configs.size() == kMaxConfigsPerWait) break;
       const Revision revision = view::effective_revision(*release, requester.instance);
-      const ReportedApplyState state = revision == 0            ? none
-                                       : revision <= in_use     ? applied
-                                       : revision > received    ? none
-                                       : report.refusal.empty() ? applying
-                                                                : refused;
+      const ReportedApplyState state = revision == 0               ? none
+                                       : revision <= group.applied ? applied
+                                       : revision > group.received ? none
+                                       : report.refusal.empty()    ? applying
+                                                                   : refused;
       const bool is_shared =
           split_config_address(address).application == services.user_directory->auth_policy().shared_application;
       if (state == refused && !is_shared) stuck_since = std::min(stuck_since, revision);
@@ -437,8 +437,12 @@ std::chrono::seconds record_client_report(ServiceContext& services, const Reques
     }
     if (services.instances->record_process(descriptor, *release, request_stamp(services))) is_judged = true;
   }
-  for (const std::string_view address : missing)
-    if (record_future_reader(services, requester, descriptor, address)) is_judged = true;
+  InstanceDescriptor future_reader = descriptor;
+  for (const auto& [address, group] : missing) {
+    future_reader.traits.merged_profiles = group->merged_profiles;
+    future_reader.traits.merged_names = group->merged_names;
+    if (record_future_reader(services, requester, future_reader, address)) is_judged = true;
+  }
   return is_judged ? kWorkReportInterval : kIdleReportInterval;
 }
 

@@ -137,6 +137,7 @@ struct FollowedConfigs {
   std::vector<std::string> addresses{};
   // The instance has read, or is using, all their changes up to this revision.
   Revision received = 0, applied = 0;
+  std::vector<std::string> merged_profiles{}, merged_names{};  // for the prefix records; see ClientTraits
 };
 // Records the state of each of the `followed` configs whose current content the instance has read, and its process for
 // all of them. Ignores those that the caller may not read. Returns when the instance should report again.
