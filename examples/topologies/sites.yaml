@@ -3,7 +3,6 @@ name: config-center
 
 ssh:
   user: deploy
-  sudo: true
 
 hosts:
   lb1: {address: 10.0.0.11}

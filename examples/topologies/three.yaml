@@ -3,8 +3,7 @@ name: config-center
 
 # How the hosts are reached. What is left out is as your own ssh configuration and agent have it; host keys must be known.
 ssh:
-  user: deploy
-  sudo: true                # commands that need root go through sudo, which must not ask
+  user: deploy              # root, or a user with passwordless sudo
 
 hosts:
   lb1: {address: 10.0.0.11}

@@ -19,7 +19,7 @@ from harness.packages import build_variants
 
 HERE = pathlib.Path(__file__).parent
 TOPOLOGY = """name: small
-hosts: {here: {address: 127.0.0.1, local: true, sudo: false}}
+hosts: {here: {address: 127.0.0.1, local: true}}
 components:
   load_balancer: {hosts: [here], tls_port: 8443, port: 8080}
   app: {hosts: [here]}

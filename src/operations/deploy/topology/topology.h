@@ -30,7 +30,6 @@ struct Host {
   std::string name;
   std::string address;  // The address at which other hosts reach it.
   bool local = false;   // this machine, used without SSH
-  bool sudo = true;     // use sudo for commands that need root; false: the SSH user is root
   SshOptions ssh;
 };
 

@@ -42,7 +42,6 @@ TEST(Topology, HasDefaults) {
   EXPECT_EQ(topology.name, "shop");
   ASSERT_EQ(topology.hosts.size(), 3u);
   EXPECT_EQ(topology.host("b").address, "10.0.0.2");
-  EXPECT_TRUE(topology.host("b").sudo);
   EXPECT_THAT(topology.app.hosts, ElementsAre("a", "b", "c"));
   EXPECT_EQ(topology.app.port, 8848);
   EXPECT_FALSE(topology.database);
@@ -200,7 +199,6 @@ components:
   EXPECT_EQ(read.app.host_settings.at("a").at("server.timeout"), "10s");
   EXPECT_EQ(read.host("a").ssh.user, "deploy");
   EXPECT_EQ(read.host("a").ssh.port, 2222);
-  EXPECT_FALSE(read.host("a").sudo);
 }
 
 TEST(Topology, ReportsEachErrorWithItsLine) {
