@@ -488,4 +488,27 @@ bool FileReconciler::sync_files(const ConfigSet& configs) {
   return ok;
 }
 
+bool FileReconciler::create_from_last_good(const ConfigSet& configs) {
+  const ConfigSet& good = last_good_.configs();
+  const auto refusals = failed_updates_;
+  std::vector<PendingUpdate> updates;
+  std::error_code error;
+  bool ok = true;
+  for (const FileSettings& file : settings_.files) {
+    if (!ok || !refusals.contains(file.path.string())) continue;
+    // A config that was deleted must not come back.
+    ok = check_configs_exist(file.selectors, configs) && !select_configs(good, file.selectors).empty();
+    if (auto update = ok ? prepare_update(file, good) : std::nullopt) {
+      ok = update->content && !std::filesystem::exists(file.path, error);
+      updates.push_back(*std::move(update));
+    }
+  }
+  if (ok && !updates.empty()) {
+    log.error("cannot use the new configs; starting with the last good ones");
+    ok = commit_updates(std::move(updates), good.position.revision);
+  }
+  failed_updates_ = refusals;
+  return ok;
+}
+
 }  // namespace cc::agent

@@ -658,6 +658,33 @@ files:
     assert file.read_text() == "a: good\n" and (tmp_path / "b").read_text() == "b: 2\n"
 
 
+def test_missing_file_gets_the_last_good_content_if_the_published_one_fails_its_check(
+    start, reader, admin, address, tmp_path
+):
+    file, ready = tmp_path / "a", tmp_path / "ready"
+    arguments = ["agent", "--file", f"{address}={file}", "--check", 'grep good "$CONFIG_CENTER_FILE"']
+    admin.publish(address, b"a: good\n")
+    reader(*arguments, "--once")
+    file.unlink()
+    admin.publish(address, b"a: bad\n")
+    agent = start(*arguments, "--ready-file", ready)
+    wait_until(ready.exists, "the program can start")
+    wait_for_state(agent, admin, address, "refused")
+    assert file.read_text() == "a: good\n"
+    wait_for_state(agent, admin, address, "delivered", admin.publish(address, b"a: good again\n")["revision"])
+    assert file.read_text() == "a: good again\n"
+
+
+def test_missing_file_of_a_deleted_config_is_not_written_from_the_copy(reader, admin, address, tmp_path):
+    arguments = ["agent", "--once", "--file", f"{address}={tmp_path}/a"]
+    admin.publish(address, b"a: 1\n")
+    reader(*arguments)
+    (tmp_path / "a").unlink()
+    admin.delete(config_path(address), expect=200)
+    reader(*arguments, expect=1)
+    assert not (tmp_path / "a").exists()
+
+
 def test_shared_confirmation_waits_for_the_commands_of_all_its_files(reader, admin, address, tmp_path):
     admin.publish(address, b"a: 1\n")
     text = """
