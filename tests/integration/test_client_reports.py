@@ -238,3 +238,13 @@ def test_a_spring_report_counts_only_for_new_configs_that_its_sender_would_read(
     reader.report(received=version, applied=version, members={"process": {"id": "1", "healthy": True}})
     change = start_gray(admin, f"dev/{app}/default/{name}", "retries: 0\n", percent=100)
     assert read(admin, change)["instances"]["total"] == readers
+
+
+@pytest.mark.parametrize("directive", ["spring.profiles.group.default=mq", "spring.config.import=application-mq.yaml"])
+def test_a_spring_report_counts_for_new_configs_that_a_directive_selects(node, admin, app, key, address, directive):
+    admin.publish(address, directive)
+    reader = Spring(node, app, key)
+    version = reader.read()
+    reader.report(received=version, applied=version, members={"process": {"id": "1", "healthy": True}})
+    change = start_gray(admin, f"dev/{app}/default/application-mq.yaml", "retries: 0\n", percent=100)
+    assert read(admin, change)["instances"]["total"] == 1
