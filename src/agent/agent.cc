@@ -75,7 +75,7 @@ class OutputManager {
       settle_files();
     }
     if (objects_due_ && steady_now() >= *objects_due_) update_objects();
-    if ((files_ok_ || has_last_good_files_) && objects_state_.all_written && !ready_) {
+    if (has_usable_files_ && objects_state_.all_written && !ready_) {
       TRYV(write_file(settings_.ready_file, ""));
       ready_ = true;
       log.info("ready", {{"revision", configs_.position.revision}});
@@ -95,8 +95,7 @@ class OutputManager {
  private:
   void update_files() {
     files_ok_ = files_.sync_files(configs_);
-    if (std::exchange(is_first_update_, false) && !files_ok_)
-      has_last_good_files_ = files_.create_from_last_good(configs_);
+    has_usable_files_ = has_usable_files_ || files_ok_ || files_.create_from_last_good(configs_);
     // A program that waits for the ready file cannot be notified, and reads the files at its start.
     if (!ready_) files_.cancel_pending_hooks();
     report_files();  // a refusal does not wait for the commands of other files
@@ -139,7 +138,7 @@ class OutputManager {
   ConfigSet configs_;
   ApplyStatusTracker tracker_;
   bool files_ok_ = false, has_new_configs_ = false;
-  bool is_first_update_ = true, has_last_good_files_ = false;
+  bool has_usable_files_ = false;  // All files have had the published or the last good content.
   ObjectReconciler::ReconcileResult objects_state_;
   RetryBackoff files_backoff_, objects_backoff_;
   std::optional<SteadyTime> files_due_, signal_targets_due_, objects_due_;

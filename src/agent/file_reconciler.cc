@@ -489,23 +489,25 @@ bool FileReconciler::sync_files(const ConfigSet& configs) {
 }
 
 bool FileReconciler::create_from_last_good(const ConfigSet& configs) {
-  const ConfigSet& good = last_good_.configs();
+  ConfigSet good = last_good_.configs();
+  std::erase_if(good.by_address, [&](const auto& entry) { return !configs.by_address.contains(entry.first); });
   const auto refusals = failed_updates_;
   std::vector<PendingUpdate> updates;
   std::error_code error;
   bool ok = true;
   for (const FileSettings& file : settings_.files) {
     if (!ok || !refusals.contains(file.path.string())) continue;
-    // A config that was deleted must not come back.
-    ok = check_configs_exist(file.selectors, configs) && !select_configs(good, file.selectors).empty();
-    if (auto update = ok ? prepare_update(file, good) : std::nullopt) {
+    if (auto update = prepare_update(file, good)) {
       ok = update->content && !std::filesystem::exists(file.path, error);
+      // The file keeps this mode when it gets the later configs.
+      if (std::ranges::any_of(select_configs(configs, file.selectors), &FetchedConfig::is_secret))
+        update->permissions.default_mode = 0600;
       updates.push_back(*std::move(update));
     }
   }
   if (ok && !updates.empty()) {
-    log.error("cannot use the new configs; starting with the last good ones");
     ok = commit_updates(std::move(updates), good.position.revision);
+    if (ok) log.error("cannot use the new configs; starting with the last good ones");
   }
   failed_updates_ = refusals;
   return ok;

@@ -27,8 +27,9 @@ class FileReconciler {
   // a command, or whose configs were published in one revision, are replaced together or not at all. Logs failures and
   // returns false, in which case the caller should retry later.
   bool sync_files(const ConfigSet& configs);
-  // After sync_files(configs) has failed, creates the refused files that are missing from the last good configs, so
-  // that a program can start. They stay refused. Returns whether all refused files now have their last good content.
+  // After sync_files(configs) has failed, creates the refused files that are missing from the last good configs that
+  // still exist, so that a program can start. The files stay refused. Returns whether all of them now have that
+  // content.
   bool create_from_last_good(const ConfigSet& configs);
   // Runs each pending command once, and waits for its confirmation. Returns false if any failed; those stay pending.
   bool run_pending_hooks();

@@ -661,13 +661,18 @@ files:
 def test_missing_file_gets_the_last_good_content_if_the_published_one_fails_its_check(
     start, reader, admin, address, tmp_path
 ):
-    file, ready = tmp_path / "a", tmp_path / "ready"
-    arguments = ["agent", "--file", f"{address}={file}", "--check", 'grep good "$CONFIG_CENTER_FILE"']
+    file, ready, booting = tmp_path / "a", tmp_path / "ready", tmp_path / "booting"
+    check = f'test ! -e {booting} && grep good "$CONFIG_CENTER_FILE"'
+    arguments = ["agent", "--file", f"{address}={file}", "--check", check]
     admin.publish(address, b"a: good\n")
     reader(*arguments, "--once")
     file.unlink()
     admin.publish(address, b"a: bad\n")
+    booting.touch()
     agent = start(*arguments, "--ready-file", ready)
+    wait_for_state(agent, admin, address, "refused")
+    assert not file.exists() and not ready.exists()
+    booting.unlink()
     wait_until(ready.exists, "the program can start")
     wait_for_state(agent, admin, address, "refused")
     assert file.read_text() == "a: good\n"
@@ -675,14 +680,18 @@ def test_missing_file_gets_the_last_good_content_if_the_published_one_fails_its_
     assert file.read_text() == "a: good again\n"
 
 
-def test_missing_file_of_a_deleted_config_is_not_written_from_the_copy(reader, admin, address, tmp_path):
-    arguments = ["agent", "--once", "--file", f"{address}={tmp_path}/a"]
-    admin.publish(address, b"a: 1\n")
+def test_file_from_the_last_good_content_has_no_deleted_config_and_the_mode_of_a_secret(reader, admin, app, tmp_path):
+    prefix, file = f"dev/{app}/default/", tmp_path / "a"
+    text = "files: [{path: <folder>/a, configs: [<prefix>], format: yaml, check: grep good $CONFIG_CENTER_FILE}]"
+    arguments = ["agent", "--once", "--config", settings(tmp_path, text, prefix=prefix)]
+    admin.publish(prefix + "a.yaml", b"a: good\n")
+    admin.publish(prefix + "b.yaml", b"b: deleted\n")
     reader(*arguments)
-    (tmp_path / "a").unlink()
-    admin.delete(config_path(address), expect=200)
+    file.unlink()
+    admin.delete(config_path(prefix + "b.yaml"), expect=200)
+    admin.publish(prefix + "a.yaml", b"a: bad\n", secret="true")
     reader(*arguments, expect=1)
-    assert not (tmp_path / "a").exists()
+    assert (file.read_text(), file.stat().st_mode & 0o777) == ("a: good\n", 0o600)
 
 
 def test_shared_confirmation_waits_for_the_commands_of_all_its_files(reader, admin, address, tmp_path):
