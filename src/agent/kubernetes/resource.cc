@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -23,9 +24,25 @@ constexpr bool is_lower_or_digit(char c) {
 }  // namespace
 
 std::string_view ResourceRef::kind_name() const {
-  constexpr auto kNames = std::to_array<std::string_view>(
-      {"configmap", "secret", "deployment", "statefulset", "daemonset", "rollout", "pod", "event"});
-  return kNames.at(static_cast<std::size_t>(kind));
+  switch (kind) {
+    case ResourceKind::config_map:
+      return "configmap";
+    case ResourceKind::secret:
+      return "secret";
+    case ResourceKind::deployment:
+      return "deployment";
+    case ResourceKind::stateful_set:
+      return "statefulset";
+    case ResourceKind::daemon_set:
+      return "daemonset";
+    case ResourceKind::rollout:
+      return "rollout";
+    case ResourceKind::pod:
+      return "pod";
+    case ResourceKind::event:
+      return "event";
+  }
+  std::unreachable();
 }
 
 std::string_view ResourceRef::api_version() const {

@@ -10,7 +10,7 @@
 
 namespace cc::agent {
 
-// A rollout is the workload of Argo Rollouts. ResourceRef::kind_name() has the names in the same order.
+// A rollout is the workload of Argo Rollouts.
 enum class ResourceKind { config_map, secret, deployment, stateful_set, daemon_set, rollout, pod, event };
 
 struct ResourceRef {
