@@ -311,9 +311,10 @@ bool is_fully_approved(ApplyContext& context, Change change) {
 Result<> check_comment_allowed(ApplyContext& context, const Change& change) {
   // Comments are possible for as long as a review is.
   if (has_ended(change.state)) TRYV(check_action(context, change, ChangeAction::approve));
+  if (context.audit_action() != AuditAction::change_comment) return {};
   const std::uint64_t count =
       context.db.query_uint("SELECT count(*) FROM change_event WHERE change = ? AND action = 'comment'", change.number);
-  if (context.audit_action() != AuditAction::change_comment || count < kMaxComments) return {};
+  if (count < kMaxComments) return {};
   return fail(errors::TooManyComments{.number = change.number, .limit = kMaxComments});
 }
 
