@@ -128,6 +128,14 @@ def test_config_that_no_program_would_read_needs_no_steps(shop):
     shop.wait_for(shop.put("notes.txt", b"no keys\n"), "published")
 
 
+@pytest.mark.parametrize("directive", ["spring.profiles.group.default: mq", "spring.config.import: application-mq.yaml"])
+def test_refusal_stops_a_new_config_that_only_a_directive_selects(shop, directive):
+    shop.put("application.yaml", directive.encode(), expect=201)
+    shop.start()
+    shop.require_steps()
+    assert shop.wait_for(shop.put("application-mq.yaml", b"pool: 0\n"), "stopped")["stop"]["spared_count"] == 2
+
+
 def test_waiters_are_the_instances_of_a_config_that_does_not_exist(shop):
     revision = shop.admin.publish(shop.address("application.properties"), b"a=1\n")["revision"]
     followed = urllib.parse.quote(json.dumps([{"namespaceName": "application", "notificationId": revision}]))

@@ -295,9 +295,8 @@ Task<Result<http::Response>> take_report(service::ServiceContext& services, http
     followed.push_back(resolve_versions(config, std::move(addresses), [](std::string_view version) {
       return parse_uint(version, "version").value_or(0);
     }));
-    // Groups, includes and imports can select any config, and several queries share their prefix records.
-    const auto has_directives = [](const auto& source) { return !source.document->import_directives.empty(); };
-    if (report.configs.size() > 1 || std::ranges::any_of(found->sources, has_directives)) continue;
+    // Several queries share their prefix records.
+    if (report.configs.size() > 1 || service::has_import_directives(found->sources)) continue;
     followed.back().merged_profiles = query.profiles;
     for (const ReleasePtr& release : releases)
       followed.back().merged_names.push_back(release->address.name);

@@ -569,6 +569,11 @@ bool has_secrets(const PropertySources& sources) {
   });
 }
 
+bool has_import_directives(const PropertySources& sources) {
+  return std::ranges::any_of(sources,
+                             [](const PropertySource& source) { return !source.document->import_directives.empty(); });
+}
+
 Revision max_source_revision(const PropertySources& sources) {
   Revision latest = 0;
   for (const PropertySource& source : sources)

@@ -124,6 +124,8 @@ Result<FlatKeyValues> resolve_source_placeholders(const PropertySources& sources
 std::vector<MergeInput> to_merge_inputs(const RequestContext& ctx, const PropertySources& sources);
 // Returns true if any source is a secret config or has decrypted values.
 bool has_secrets(const PropertySources& sources);
+// Returns true if any source has profile groups, includes or imports, which can select a config of any name.
+bool has_import_directives(const PropertySources& sources);
 // Returns ResolvedPropertySources::left_out_names, or none for a caller who must not learn the names of secret configs.
 std::vector<std::string> visible_left_out_names(const RequestContext& ctx, const ResolvedPropertySources& resolved);
 // Returns 0 if there are no sources.

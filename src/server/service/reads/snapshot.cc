@@ -214,9 +214,11 @@ void track_future_configs(ServiceContext& services, const RequestContext& ctx, R
                           InstanceWaitGuard& wait) {
   for (const contract::ReportedConfig& deletion : find_refused_deletions(services, ctx, request))
     wait.track(services, requester, deletion.address, {.known_revision = snapshot.view_revision});
-  requester.merged_profiles = request.profiles.empty() ? kDefaultSpringProfiles : request.profiles;
-  for (const ReleasePtr& release : snapshot.releases)
-    requester.merged_names.push_back(release->address.name);
+  if (!has_import_directives(snapshot.property_sources->sources)) {
+    requester.merged_profiles = request.profiles.empty() ? kDefaultSpringProfiles : request.profiles;
+    for (const ReleasePtr& release : snapshot.releases)
+      requester.merged_names.push_back(release->address.name);
+  }
   const std::string_view shared = readable_shared_application(services, ctx, request.environment);
   for (const std::string_view cluster : std::set<std::string_view>{request.cluster, "default"}) {
     const auto directory = [&](std::string_view application) {
