@@ -4,6 +4,7 @@
 #include <future>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 #include <boost/asio/associated_executor.hpp>
 #include <boost/asio/async_result.hpp>
@@ -28,26 +29,38 @@ struct PoolSpec {
   std::size_t thread_count;
 };
 
-const PoolSpec& pool_spec(WorkKind kind) {
-  // In the order of WorkKind.
-  static const PoolSpec kPools[] = {
-      {"cc-sql-query", WorkerPools::kQueryThreads},
-      {"cc-scan", WorkerPools::kScanThreads},
-      {"cc-parse", 2},
-      {"cc-password", WorkerPools::kPasswordHashThreads},
-      {"cc-archive-sql", WorkerPools::kArchiveQueryThreads},
-      {"cc-sso", 2},
-      {"cc-outbound", 2},
-      {"cc-fan-out", 4},
-      {"cc-validate", 2},
-      // Half of the cores stay free for the I/O threads while one owner is busy.
-      {"cc-config-read", std::max(default_thread_count() / 2, 2u) - 1 + kReservedReadThreads},
-      {"cc-ldap", WorkerPools::kLdapThreads},
-      {"cc-urgent", 6},
-      {"cc-urgent-dry", 3},
-  };
-  static_assert(std::size(kPools) == kWorkKindCount);
-  return kPools[static_cast<std::size_t>(kind)];
+PoolSpec pool_spec(WorkKind kind) {
+  // Half of the cores stay free for the I/O threads while one owner is busy.
+  static const std::size_t kReadThreads = std::max(default_thread_count() / 2, 2u) - 1 + kReservedReadThreads;
+  switch (kind) {
+    case WorkKind::sql_query:
+      return {"cc-sql-query", WorkerPools::kQueryThreads};
+    case WorkKind::scan:
+      return {"cc-scan", WorkerPools::kScanThreads};
+    case WorkKind::parse:
+      return {"cc-parse", 2};
+    case WorkKind::password_hash:
+      return {"cc-password", WorkerPools::kPasswordHashThreads};
+    case WorkKind::archive_query:
+      return {"cc-archive-sql", WorkerPools::kArchiveQueryThreads};
+    case WorkKind::sso:
+      return {"cc-sso", 2};
+    case WorkKind::outbound_request:
+      return {"cc-outbound", 2};
+    case WorkKind::fan_out:
+      return {"cc-fan-out", 4};
+    case WorkKind::validate:
+      return {"cc-validate", 2};
+    case WorkKind::config_read:
+      return {"cc-config-read", kReadThreads};
+    case WorkKind::ldap:
+      return {"cc-ldap", WorkerPools::kLdapThreads};
+    case WorkKind::urgent:
+      return {"cc-urgent", 6};
+    case WorkKind::urgent_preview:
+      return {"cc-urgent-dry", 3};
+  }
+  std::unreachable();
 }
 
 std::size_t max_threads_per_owner(WorkKind kind) {
@@ -96,7 +109,7 @@ std::size_t WorkerPools::thread_count() {
 
 WorkerPools::WorkerPools() {
   for (std::size_t i = 0; i < kWorkKindCount; ++i) {
-    const PoolSpec& spec = pool_spec(static_cast<WorkKind>(i));
+    const PoolSpec spec = pool_spec(static_cast<WorkKind>(i));
     pools_[i] = std::make_unique<asio::thread_pool>(spec.thread_count);
     set_pool_thread_names(*pools_[i], spec.thread_count, spec.thread_name);
   }

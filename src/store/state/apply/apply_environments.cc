@@ -221,10 +221,6 @@ std::optional<Environment> find_environment(Database& db, const std::string& nam
   return find_row<kEnvironmentTable, "WHERE name = ?">(db, name);
 }
 
-bool application_exists(Database& db, const std::string& name) {
-  return db.has_row("SELECT 1 FROM application WHERE name = ?", name);
-}
-
 // Succeeds if a new application with this name would take over neither the clients nor the history of another one.
 Result<> check_application_name_is_free(ApplyContext& context, const std::string& name) {
   if (application_exists(context.db, name)) return fail(errors::ApplicationExists{.name = name});
@@ -343,6 +339,10 @@ std::vector<Environment> load_environments(Database& db) {
 
 std::vector<Application> load_applications(Database& db) {
   return load_rows<kApplicationTable, "ORDER BY name">(db);
+}
+
+bool application_exists(Database& db, const std::string& name) {
+  return db.has_row("SELECT 1 FROM application WHERE name = ?", name);
 }
 
 std::optional<Application> find_application(Database& db, const std::string& name) {

@@ -11,6 +11,7 @@
 #include "store/state/apply/promotion_rows.h"
 #include "store/state/errors.h"
 #include "store/state/tables/draft_rows.h"
+#include "store/state/tables/environment_rows.h"
 
 namespace cc::state {
 namespace {
@@ -41,7 +42,7 @@ void add_promotion(Database& db, const log::PromoteConfigs& op, const std::strin
 
 Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& op) {
   context.set_audit_action(AuditAction::environment_keys_update, op.application().empty() ? "*" : op.application());
-  if (!op.application().empty() && !context.db.has_row("SELECT 1 FROM application WHERE name = ?", op.application()))
+  if (!op.application().empty() && !application_exists(context.db, op.application()))
     return fail(errors::UnknownApplication{.name = op.application()});
   std::optional<std::string> before;
   if (RowCursor rows =

@@ -6,6 +6,7 @@
 #include "store/state/errors.h"
 #include "store/state/subscriptions/errors.h"
 #include "store/state/subscriptions/subscription_rows.h"
+#include "store/state/tables/environment_rows.h"
 
 namespace cc::state {
 namespace {
@@ -26,7 +27,7 @@ Result<Subscription> require_subscription(ApplyContext& context, const std::stri
 }
 
 Result<> require_application(ApplyContext& context, const std::string& name) {
-  if (context.db.has_row("SELECT 1 FROM application WHERE name = ?", name)) return {};
+  if (application_exists(context.db, name)) return {};
   return fail(errors::ApplicationNotFound{.name = name});
 }
 

@@ -14,6 +14,7 @@ namespace cc::state {
 std::vector<Environment> load_environments(Database& db);
 
 std::vector<Application> load_applications(Database& db);
+bool application_exists(Database& db, const std::string& name);
 std::optional<Application> find_application(Database& db, const std::string& name);
 // Calls `visitor` for the applications after this name, until it returns false.
 void for_each_application(Database& db, const std::string& after_name, const std::function<bool(Application)>& visitor);
