@@ -256,7 +256,6 @@ bool FileReconciler::commit_updates(std::vector<PendingUpdate> updates, Revision
   }
   for (const auto& [path, content] : trial.contents) {
     log.info("file replaced", {{"file", path}, {"revision", revision}});
-    failure_log_.record_success(path);
     failed_replacements_.erase(path);
     failed_hooks_.erase(path);
     undelivered_since_.erase(path);
@@ -481,7 +480,12 @@ bool FileReconciler::sync_files(const ConfigSet& configs) {
     const ApplyStatus* const refusal = last_good_.find_refusal(contents);
     for (const auto& [path, content] : contents)
       if (refusal != nullptr) failed_updates_.insert_or_assign(path, *refusal);
-    ok &= refusal == nullptr && commit_updates(std::move(batch), configs.position.revision);
+    if (refusal == nullptr && commit_updates(std::move(batch), configs.position.revision)) {
+      for (const auto& [path, content] : contents)
+        failure_log_.record_success(path);
+    } else {
+      ok = false;
+    }
     offered.insert(std::move(contents));
   }
   last_good_.offer(offered);
@@ -497,8 +501,11 @@ bool FileReconciler::create_from_last_good(const ConfigSet& configs) {
   bool ok = true;
   for (const FileSettings& file : settings_.files) {
     if (!ok || !refusals.contains(file.path.string())) continue;
-    if (auto update = prepare_update(file, good)) {
-      ok = update->content && !std::filesystem::exists(file.path, error);
+    if (std::filesystem::exists(file.path, error)) {
+      const auto on_disk = read_file(file.path), content = render(file, good);
+      ok = on_disk && content && *on_disk == *content;
+    } else if (auto update = prepare_update(file, good)) {
+      ok = update->content.has_value();
       // The file keeps this mode when it gets the later configs.
       if (std::ranges::any_of(select_configs(configs, file.selectors), &FetchedConfig::is_secret))
         update->permissions.default_mode = 0600;

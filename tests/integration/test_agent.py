@@ -675,9 +675,21 @@ def test_missing_file_gets_the_last_good_content_if_the_published_one_fails_its_
     booting.unlink()
     wait_until(ready.exists, "the program can start")
     wait_for_state(agent, admin, address, "refused")
-    assert file.read_text() == "a: good\n"
+    assert file.read_text() == "a: good\n" and "succeeded now" not in agent.log()
     wait_for_state(agent, admin, address, "delivered", admin.publish(address, b"a: good again\n")["revision"])
     assert file.read_text() == "a: good again\n"
+
+
+def test_last_good_content_is_not_checked_for_a_file_that_exists(reader, admin, address, tmp_path):
+    file, checked = tmp_path / "a", tmp_path / "checked"
+    check = f'tee -a {checked} <"$CONFIG_CENTER_FILE" | grep good'
+    arguments = ["agent", "--once", "--file", f"{address}={file}", "--check", check]
+    admin.publish(address, b"a: good\n")
+    reader(*arguments)
+    file.write_text("a: by hand\n")
+    admin.publish(address, b"a: bad\n")
+    reader(*arguments, expect=1)
+    assert (file.read_text(), checked.read_text()) == ("a: by hand\n", "a: good\na: bad\n")
 
 
 def test_file_from_the_last_good_content_has_no_deleted_config_and_the_mode_of_a_secret(reader, admin, app, tmp_path):
