@@ -42,11 +42,13 @@ class OpenApiReader {
     std::map<std::string, std::vector<std::pair<std::string, std::string>>> clusters;  // by environment
     for (const json::value& entry : applications) {
       const std::string application = string_field(entry, "appId");
-      TRY(const json::value environments,
-          get(fmt::format("/openapi/v1/apps/{}/envclusters", percent_encode(application))));
+      const std::string path = fmt::format("/openapi/v1/apps/{}/envclusters", percent_encode(application));
+      TRY(const json::value environments, get(path));
       for (const json::value& environment : array_or_empty(environments)) {
-        for (const json::value& cluster : array_or_empty(environment, "clusters"))
-          clusters[string_field(environment, "env")].emplace_back(application, std::string(cluster.as_string()));
+        for (const json::value& cluster : array_or_empty(environment, "clusters")) {
+          if (!cluster.is_string()) return fail(errors::ImportResponseUnexpected{.url = path});
+          clusters[string_field(environment, "env")].emplace_back(application, std::string(cluster.get_string()));
+        }
       }
     }
     if (clusters.empty()) return ImportedConfigs();

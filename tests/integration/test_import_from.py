@@ -320,6 +320,17 @@ def test_reads_releases_of_a_running_apollo_in_order_with_comments(cli, environm
     assert contents(cli, environment) == APOLLO_IMPORTED
 
 
+def test_cluster_of_the_portal_must_be_a_name(cli, environment):
+    path = "/openapi/v1/apps/shop/envclusters"
+    responses = {
+        ("GET", "/openapi/v1/apps"): (200, [{"appId": "shop"}]),
+        ("GET", path): (200, [{"env": "DEV", "clusters": [{"name": "default"}]}]),
+    }
+    with stub_servers.StubServer(responses) as server:
+        result = cli("migrate", "import", server.url, "--to", environment, "--from", "apollo", expect=1)
+    assert has_reason(result.stderr, "import_response_unexpected", url=path)
+
+
 def test_owner_of_a_public_namespace_is_sought_in_all_applications_of_the_portal(cli, environment):
     def portal(**applications):
         responses = {("GET", "/openapi/v1/apps"): (200, [{"appId": name} for name in applications])}
