@@ -41,6 +41,12 @@ Result<AddressFilter> parse_address_filter(std::string_view text) {
   return filter;
 }
 
+std::string dotted_cluster_advice(const AddressFilter& scope) {
+  if (scope.cluster != "default" || !scope.name_prefix.contains('.') || scope.name_prefix.contains('/')) return "";
+  return tr(". A cluster with a dot in its name needs a final slash: {}/{}/{}/", scope.environment, scope.application,
+            scope.name_prefix);
+}
+
 Result<ReleaseRange> parse_release_range(std::string_view text) {
   if (text.empty()) return ReleaseRange{"published", "draft"};
   const std::size_t dots = text.find("..");

@@ -20,6 +20,9 @@ Result<ConfigAddress> parse_config_address(std::string_view text);
 // Empty members match everything.
 using AddressFilter = contract::AddressFilter;
 Result<AddressFilter> parse_address_filter(std::string_view text);
+// For a command that takes no config: a sentence to append to its error if `scope` may be a cluster that was taken for
+// a short address, and "" otherwise.
+std::string dotted_cluster_advice(const AddressFilter& scope);
 
 // "3..5", "draft..published", "3" (3..published), "" (published..draft).
 struct ReleaseRange {

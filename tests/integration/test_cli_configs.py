@@ -67,6 +67,14 @@ def test_short_address_is_not_confused_with_a_cluster(cli, admin, app, tmp_path)
     cli("export", f"dev/{app}/eu.west/", tmp_path / "west")
     assert (tmp_path / "west/a.yaml").exists()
     assert f'did you mean "dev/{app}/eu.west/"?' in cli("list", f"dev/{app}/eu.west", expect=1).stderr
+    cluster = f"dev/{app}/eu.west"
+    for words in (
+        ("export", cluster, tmp_path / "again"),
+        ("apply", tmp_path / "west", "--to", cluster),
+        ("get", "--merged", cluster),
+        ("explain", cluster, "a"),
+    ):
+        assert f"needs a final slash: {cluster}/" in cli(*words, expect=2).stderr, words
     cli("delete", f"dev/{app}/north", "--yes", expect=2)
     cli("delete", f"dev/{app}/eu.west", "--yes", expect=1)
     assert len(cli.json("list", f"dev/{app}")) == 3

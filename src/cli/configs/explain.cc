@@ -156,7 +156,8 @@ Result<int> explain_value(Session& session, const ExplainOptions& options) {
     return usage_error(
         tr("for a value, specify the application: explain ENVIRONMENT/APPLICATION/CLUSTER KEY. For the lines "
            "of a config, leave out the key: explain {}",
-           options.scope));
+           options.scope) +
+        dotted_cluster_advice(scope));
   }
   if (scope.application.empty()) {
     return usage_error(
