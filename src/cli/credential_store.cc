@@ -45,7 +45,7 @@ contract::RecordDescriptor describe(contract::TypeTag<Credential> tag) {
 
 contract::RecordDescriptor describe(contract::TypeTag<SavedCredentials> tag) {
   using contract::member;
-  return make_descriptor(tag, {}, member<&SavedCredentials::current_server>("current").default_if_absent(),
+  return make_descriptor(tag, {}, member<&SavedCredentials::current_servers>("current").default_if_absent(),
                          member<&SavedCredentials::by_server>("servers").default_if_absent());
 }
 

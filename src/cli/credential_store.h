@@ -27,8 +27,10 @@ struct Credential {
 };
 
 struct SavedCredentials {
-  std::string current_server;  // the server of the last login, if any
+  std::string current_servers;  // of the last login, separated by commas; the one that responded is first
   std::map<std::string, Credential, std::less<>> by_server;
+
+  std::string first_current_server() const { return current_servers.substr(0, current_servers.find(',')); }
   bool operator==(const SavedCredentials&) const = default;
 };
 

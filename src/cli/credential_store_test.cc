@@ -37,7 +37,7 @@ TEST(Credentials, AreEmptyWithoutAFile) {
 TEST(Credentials, RoundTrip) {
   const TempDirectory directory;
   const CredentialStore credentials(directory.path() / "deep" / "credentials.json");
-  SavedCredentials content{.current_server = "http://a:1", .by_server = {}};
+  SavedCredentials content{.current_servers = "http://a:1", .by_server = {}};
   content.by_server["http://a:1"] = {
       .username = "admin", .token = "token-a", .expires_at = "2026-01-02T00:00:00.000Z", .tls = {}};
   content.by_server["https://b"] = {

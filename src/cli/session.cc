@@ -112,7 +112,7 @@ Result<std::vector<std::string>> Session::server_urls() {
   std::string urls = option_or_env(server_option, "CONFIG_CENTER_SERVER");
   if (urls.empty()) {
     TRY(const SavedCredentials saved, credential_store_.load());
-    urls = saved.current_server.empty() ? kDefaultServer : saved.current_server;
+    urls = saved.current_servers.empty() ? kDefaultServer : saved.current_servers;
   }
   std::vector<std::string> normalized_urls;
   for (const std::string_view url : split(urls, ',')) {
@@ -154,7 +154,9 @@ Result<std::string> Session::token() {
 Result<TlsFiles> Session::tls_files() {
   TRY(const std::string url, current_server_url());
   TRY(const SavedCredentials saved, credential_store_.load());
-  const auto found = saved.by_server.find(url);
+  auto found = saved.by_server.find(url);
+  if (found == saved.by_server.end() && std::ranges::count(split(saved.current_servers, ','), url) != 0)
+    found = saved.by_server.find(saved.first_current_server());
   const TlsFiles saved_files = found == saved.by_server.end() ? TlsFiles{} : found->second.tls;
   return TlsFiles{
       .ca_file = option_or_env(tls_file_options.ca_file, "CONFIG_CENTER_CA_FILE", saved_files.ca_file),
@@ -195,10 +197,10 @@ Result<http::Client*> Session::current_client() {
 
 Result<http::ConnectionAuthenticator> Session::make_cluster_token_selector(const std::string& url) {
   TRY(const SavedCredentials saved, credential_store_.load());
-  const auto last = saved.by_server.find(saved.current_server);
+  const auto last = saved.by_server.find(saved.first_current_server());
   if (last == saved.by_server.end() || last->second.token.empty()) return http::ConnectionAuthenticator();
   // A login over TLS is not sent over plain HTTP.
-  if (saved.current_server.starts_with("https:") && !url.starts_with("https:")) return http::ConnectionAuthenticator();
+  if (last->first.starts_with("https:") && !url.starts_with("https:")) return http::ConnectionAuthenticator();
   return [token = last->second.token](const http::UnauthenticatedSender& send_request,
                                       const std::string& channel) -> std::string {
     if (channel.empty()) return "";

@@ -1,5 +1,7 @@
 """The command line as such: help, usage, exit statuses, health, login, output, completion."""
 
+import contextlib
+import json
 import os
 import re
 import stat
@@ -10,6 +12,7 @@ import yaml
 
 from harness.command import Command
 from harness.errors import has_reason
+from harness.faulty_proxy import FaultyProxy
 from harness.machine import require_program
 from harness.node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, free_port, wait_until
 
@@ -161,6 +164,17 @@ def test_server_of_the_login_is_the_default(command, tmp_path):
     command("--server", url, "login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD)
     elsewhere = Command(command.home, None)
     assert elsewhere.json("user", "whoami")["name"] == "admin"
+
+
+def test_login_remembers_all_its_servers_and_logout_forgets_them(command):
+    elsewhere = Command(command.home, None)
+    with contextlib.closing(FaultyProxy(command.node.port)) as first:
+        servers = f"127.0.0.1:{first.port},{command.node.url}"
+        elsewhere("--server", servers, "login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD)
+    assert command.node.url in elsewhere("user", "whoami").stdout
+    elsewhere("user", "logout")
+    saved = json.loads((command.home / ".config/config-center/credentials.json").read_text())
+    assert not saved.get("current") and not saved.get("servers")
 
 
 def test_login_fails_before_asking_for_the_password_if_it_cannot_be_stored(command):

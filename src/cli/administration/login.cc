@@ -1,7 +1,10 @@
 #include "contract/identity/login.h"
 
+#include <algorithm>
+
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
+#include <fmt/format.h>
 
 #include "base/text/text.h"
 #include "cli/administration/password_option.h"
@@ -67,7 +70,9 @@ Result<> run_login(Session& session, const LoginOptions& options) {
   TRY(const std::string responding_url, session.current_server_url());
   TRY(SavedCredentials saved, session.credential_store().load());
   const std::string username = escape_unprintable(issued->user);
-  saved.current_server = responding_url;
+  TRY(std::vector<std::string> servers, session.server_urls());
+  std::ranges::rotate(servers, std::ranges::find(servers, responding_url));
+  saved.current_servers = fmt::format("{}", fmt::join(servers, ","));
   saved.by_server[responding_url] = {
       .username = username, .token = issued->token, .expires_at = expires, .tls = with_absolute_paths(files)};
   TRYV(session.credential_store().save(saved));

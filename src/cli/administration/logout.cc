@@ -22,7 +22,7 @@ Result<> run_logout(Session& session) {
 
   const auto response = session.send_with_token(found->second.token, api_client::make_request(contract::kLogOut, {}));
   saved.by_server.erase(found);
-  if (saved.current_server == url) saved.current_server.clear();
+  if (saved.first_current_server() == url) saved.current_servers.clear();
   TRYV(session.credential_store().save(saved));
 
   // 401: the token had expired, or was already revoked.

@@ -12,8 +12,8 @@ namespace cc::cli {
 namespace {
 
 Result<> run_whoami(Session& session) {
-  TRY(const std::string url, session.current_server_url());
   TRY(const auto caller, session.call(contract::kWhoAmI));
+  TRY(const std::string url, session.current_server_url());
   return session.print(caller.json, [&] {
     return tr("server   {}\nname     {} ({})\ngrants   {}\nexpires  {}\n", url, caller.name,
               translate_term("caller", caller.kind), format_grants(caller.grants, ApplicationNameFormatter(session)),
