@@ -66,7 +66,8 @@ Result<> apply_setting(Settings& settings, std::string_view name, std::string_vi
     return {};
   }
   if (const SettingDescriptor* setting = find_secret_by_file(name)) {
-    auto content = read_file(Path(text));
+    // The error then shows that a relative path starts at the working directory, and not at the settings file.
+    auto content = read_file(text.empty() ? Path() : std::filesystem::absolute(text));
     if (!content) return fail_with_name(fail(Code::invalid_argument, std::move(content).error()).error());
     if (auto result = setting->set(settings, trim(*content)); !result) return fail_with_name(std::move(result).error());
     settings.origin_by_setting[std::string(setting->name)] = fmt::format("{} ({})", origin, text);

@@ -267,7 +267,8 @@ class PipelineCheck {
       const auto key = find_undone_key(proposed, reverting, keeps_newer);
       if (!key) continue;
       if (hidden || key->empty()) return std::optional<Error>(description);
-      Error undone = Error(description).with_advice(errors::PipelineUndoesKey{.key = *key});
+      Error undone = is_stopped ? Error(description).with_advice(errors::PipelineRepeatsKey{.key = *key})
+                                : Error(description).with_advice(errors::PipelineUndoesKey{.key = *key});
       if (is_manual || is_narrowed || std::ranges::includes(proposed, reverting, std::less<>()))
         return std::optional<Error>(undone);
       return std::optional<Error>(std::move(undone).with_advice(errors::PipelineHasPartOfChange{}));
