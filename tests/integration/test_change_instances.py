@@ -25,16 +25,15 @@ def node(tmp_path_factory):
 class Library(threading.Thread):
     """Follows the protocol of the libraries, and refuses a snapshot without a positive `pool`."""
 
-    def __init__(self, node, token, app, name, selection):
+    def __init__(self, node, token, scope, name, selection):
         super().__init__(name=name, daemon=True)
-        self.client, self.app, self.body = Client(node, token, validate=False), app, dict(selection)
+        self.client, self.path, self.body = Client(node, token, validate=False), f"/v1/merged/{scope}", dict(selection)
         self.values, self.stopping = None, threading.Event()
 
     def run(self):
         while not self.stopping.is_set():
             try:
-                path = f"/v1/merged/prod/{self.app}/default"
-                response = self.client.send("POST", path, self.body, headers={"X-Config-Instance": self.name})
+                response = self.client.send("POST", self.path, self.body, headers={"X-Config-Instance": self.name})
             except OSError:
                 return
             if response.status != 200:
@@ -56,10 +55,13 @@ class Shop:
         self.token = make_key(admin, app, environment="prod")["key"]
 
     def address(self, name, cluster="default"):
-        return f"prod/{self.app}/{cluster}/{name}"
+        """The cluster "shared" stands for the shared application. APP in a name keeps it apart from other tests."""
+        directory = "application/default" if cluster == "shared" else f"{self.app}/{cluster}"
+        return f"prod/{directory}/{name.replace('APP', self.app)}"
 
-    def start(self, **selection):
-        libraries = [Library(self.node, self.token, self.app, f"shop-{number}", selection) for number in range(3)]
+    def start(self, cluster="default", **selection):
+        scope = f"prod/{self.app}/{cluster}"
+        libraries = [Library(self.node, self.token, scope, f"shop-{number}", selection) for number in range(3)]
         for library in libraries:
             library.start()
             self.closing.callback(library.stopping.set)
@@ -73,8 +75,8 @@ class Shop:
         steps = {"instances": 1, "percents": [100], "interval": interval}
         self.admin.put("/v1/environments/prod", {"steps": steps}, expect=200)
 
-    def put(self, name, content, cluster="default", expect=202):
-        return self.admin.put(config_path(self.address(name, cluster)), content, expect=expect).json()
+    def put(self, name, content, cluster="default", expect=202, **query):
+        return self.admin.put(config_path(self.address(name, cluster)), content, query=query, expect=expect).json()
 
     def delete(self, name, expect=202):
         return self.admin.delete(config_path(self.address(name)), expect=expect)
@@ -128,12 +130,110 @@ def test_config_that_no_program_would_read_needs_no_steps(shop):
     shop.wait_for(shop.put("notes.txt", b"no keys\n"), "published")
 
 
-@pytest.mark.parametrize("directive", ["spring.profiles.group.default: mq", "spring.config.import: application-mq.yaml"])
-def test_refusal_stops_a_new_config_that_only_a_directive_selects(shop, directive):
-    shop.put("application.yaml", directive.encode(), expect=201)
-    shop.start()
+def start_with(shop, existing, cluster="default", configs=(), profiles=()):
+    """Publishes `existing`, which maps "CLUSTER/NAME" to contents, starts the libraries, and requires steps."""
+    for address, content in existing.items():
+        directory, name = address.split("/")
+        shop.put(name, content.replace("APP", shop.app).encode(), directory, expect=201)
+    shop.start(cluster, configs=[name.replace("APP", shop.app) for name in configs], profiles=list(profiles))
     shop.require_steps()
-    assert shop.wait_for(shop.put("application-mq.yaml", b"pool: 0\n"), "stopped")["stop"]["spared_count"] == 2
+
+
+GROUP = {"default/application.yaml": "spring.profiles.group.default: mq"}
+IMPORT = {"default/application.yaml": "pool: 1\nspring.config.import: optional:APP.yaml"}
+OWN, SHARED = {"default/APP.yaml": "pool: 1"}, {"shared/APP.yaml": "pool: 1"}
+
+
+@pytest.mark.parametrize(
+    ("existing", "selection", "new"),
+    [
+        (GROUP, {}, "default/application-mq.yaml"),
+        (IMPORT, {}, "shared/APP.yaml"),
+        (IMPORT, {"configs": ["application.yaml"]}, "default/APP.yaml"),
+        (OWN, {"profiles": ["eu"]}, "shared/APP-eu.yaml"),
+        (OWN, {"configs": ["APP.yaml"], "profiles": ["eu"]}, "default/APP-eu.yaml"),
+        (OWN, {"configs": ["APP.yaml"], "cluster": "north"}, "north/APP.yaml"),
+        (SHARED, {"configs": ["old.yaml", "APP.yaml"]}, "default/APP.yaml"),
+    ],
+)
+def test_refusal_stops_any_new_config_that_a_library_would_merge(shop, existing, selection, new):
+    start_with(shop, existing, **selection)
+    cluster, name = new.split("/")
+    # A single application can only pause a change to a shared config.
+    stop = shop.wait_for(shop.put(name, b"pool: 0\n", cluster), "paused" if cluster == "shared" else "stopped")["stop"]
+    assert (stop["kind"], stop["spared_count"]) == ("refused", 2)
+
+
+@pytest.mark.parametrize("configs", [[], ["APP.yaml"]])
+def test_libraries_are_the_instances_of_a_new_shared_config_with_the_name_of_their_own(shop, configs):
+    start_with(shop, OWN, configs=configs)
+    [change] = shop.put("APP.yaml", b"ttl: 1\n", "shared")["changes"]
+    assert changes.read(shop.admin, change)["instances"]["total"] == 3
+
+
+@pytest.mark.parametrize(
+    ("existing", "selection", "new"),
+    [
+        ({"north/APP.yaml": "a: 1"}, {"cluster": "north"}, "default/APP.yaml"),
+        (GROUP, {}, "default/application-eu.yaml"),
+        ({}, {}, "shared/APP.yaml"),
+        ({}, {"configs": ["db.yaml"]}, "default/APP.yaml"),
+    ],
+)
+def test_new_config_that_no_library_would_merge_needs_no_steps(shop, existing, selection, new):
+    start_with(shop, existing, **selection)
+    cluster, name = new.split("/")
+    shop.put(name, b"pool: 0\n", cluster, expect=201)
+
+
+def test_refusal_stops_a_config_that_gains_keys_by_its_format(shop):
+    shop.put("tuning.yaml", b"pool: 0\n", format="text", expect=201)
+    start_with(shop, {})
+    assert shop.wait_for(shop.put("tuning.yaml", b"pool: 0\n", format="yaml"), "stopped")["stop"]["spared_count"] == 2
+
+
+@pytest.mark.parametrize("configs", [[], ["db.yaml"]])
+def test_refusal_stops_a_config_that_loses_its_keys_by_its_format(shop, configs):
+    start_with(shop, {}, configs=configs)
+    stop = shop.wait_for(shop.put("db.yaml", b"pool: 4\n", format="text"), "stopped")["stop"]
+    assert (stop["kind"], stop["spared_count"]) == ("refused", 2)
+
+
+def test_config_that_nobody_needs_can_become_text(shop):
+    shop.start()
+    shop.require_steps("1s")
+    shop.wait_for(shop.put("old.yaml", b"legacy: true\n", format="text"), "published")
+
+
+@pytest.mark.parametrize(
+    ("name", "readers"), [("application-eu.yaml", 1), ("application.properties", 1), ("application-us.yaml", 0)]
+)
+def test_spring_client_without_the_starter_is_an_instance_of_the_new_configs_of_its_profiles(shop, name, readers):
+    shop.put("application.yaml", b"pool: 4\n", expect=201)
+    Client(shop.node, shop.token, validate=False).get(f"/spring/prod/{shop.app}/eu")
+    shop.require_steps()
+    shop.put(name, b"pool: 0\n", expect=202 if readers else 201)
+
+
+@pytest.mark.parametrize("prefix", ["", "/default", "/default/", "/default/d"])
+def test_consul_watcher_is_an_instance_of_any_new_config_with_its_prefix(shop, prefix):
+    revision = shop.admin.publish(shop.address("d"), b"1")["revision"]
+    path = f"/v1/kv/prod/{shop.app}{prefix}?recurse&index={revision}&wait=60s"
+    shop.closing.enter_context(RawConnection(shop.node).send(request("GET", path, shop.token)))
+    wait_until(shop.programs, "it waits")
+    shop.require_steps()
+    shop.put("driver", b"1")
+
+
+@pytest.mark.parametrize(("old", "new", "status"), [("yaml", "properties", 202), ("properties", "yaml", 201)])
+def test_apollo_client_is_an_instance_of_a_new_config_whose_extension_it_prefers(shop, old, new, status):
+    revision = shop.admin.publish(shop.address(f"application.{old}"), b"pool: 4\n")["revision"]
+    followed = urllib.parse.quote(json.dumps([{"namespaceName": "application", "notificationId": revision}]))
+    path = f"/apollo/prod/notifications/v2?appId={shop.app}&cluster=default&ip=10.0.0.1&notifications={followed}"
+    shop.closing.enter_context(RawConnection(shop.node).send(request("GET", path, shop.token)))
+    wait_until(shop.programs, "it waits")
+    shop.require_steps()
+    shop.put(f"application.{new}", b"pool: 0\n", expect=status)
 
 
 def test_waiters_are_the_instances_of_a_config_that_does_not_exist(shop):

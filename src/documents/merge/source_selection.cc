@@ -45,7 +45,7 @@ struct SourceNode {
   const ConfigAddressPrefixes* prefixes = nullptr;
   std::string directory{};   // of the config below its directory: "" or "db/"
   bool for_profile = false;  // found by a name with a profile
-  bool is_imported = false, moved_up = false;
+  bool is_imported = false, is_hidden = false, moved_up = false;
   // Imported after and before the profiles are known; the first wins.
   std::vector<SourceNode> late_imports{}, early_imports{};
 };
@@ -109,8 +109,9 @@ class SourceSelector {
     selection.left_out = std::move(left_out_);
     visit_sources(root_, [&](const SourceNode& node) {
       if (node.selected.document == nullptr) {
-        selection.searched_configs.push_back(
-            {.address = node.selected.address, .cumulative_document_count = selection.documents.size()});
+        selection.searched_configs.push_back({.address = node.selected.address,
+                                              .cumulative_document_count = selection.documents.size(),
+                                              .is_hidden = node.is_hidden});
       } else if (is_active(node)) {
         selection.documents.push_back(node.selected);
       }
@@ -310,6 +311,7 @@ class SourceSelector {
       node.selected.document_count = documents->size();
       TRYV(check_document(node));
     }
+    marker.is_hidden = hidden;
     out.push_back(std::move(marker));
     return known->second;
   }

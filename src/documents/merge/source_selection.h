@@ -60,6 +60,7 @@ std::string format_property_source_name(const SelectedDocument& selected);
 struct SearchedConfig {
   std::string address;
   std::size_t cumulative_document_count = 0;  // number of selected documents from this config and higher-ranking ones
+  bool is_hidden = false;                     // another config takes its place, such as that of the requested cluster
 };
 
 struct PropertySourceSelection {

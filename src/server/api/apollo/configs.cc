@@ -274,9 +274,10 @@ service::FollowedConfigs resolve_namespace(const service::ServiceContext& servic
       addresses.push_back(release->address_text);
   }
   // The client would read a new config that takes the place of what it gets.
+  const auto locations = find_all_namespace_locations(services, scope, name, include_shared, ctx.instance);
+  std::ranges::move(list_preferred_addresses(locations, name, ctx.instance), std::back_inserter(addresses));
   std::string served_application;
-  for (const NamespaceLocation& location :
-       find_all_namespace_locations(services, scope, name, include_shared, ctx.instance)) {
+  for (const NamespaceLocation& location : locations) {
     const std::string& prefix = location.address_prefix;
     const std::string_view application = split_config_address(prefix).application;
     if (location.first_existing(ctx.instance) != nullptr) served_application = application;

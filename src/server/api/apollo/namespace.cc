@@ -147,6 +147,22 @@ std::vector<const view::PackedRelease*> select_served_releases(const std::vector
   return served;
 }
 
+std::vector<std::string> list_preferred_addresses(const std::vector<NamespaceLocation>& locations,
+                                                  const NamespaceName& name, const InstanceIdentity& instance) {
+  std::vector<std::string> addresses;
+  const auto served = select_served_releases(locations, name, instance);
+  for (const NamespaceLocation& location : locations) {
+    const view::PackedRelease* const release = location.first_existing(instance);
+    if (std::ranges::count(served, release) == 0) continue;
+    for (std::size_t i = 0; location.releases[i] != release; ++i) {
+      // The instance is already tracked for a config that a change in progress takes from it.
+      if (location.releases[i] == nullptr || location.releases[i]->is_deleted())
+        addresses.push_back(location.address_prefix + name.candidate_config_names[i].substr(name.name.size()));
+    }
+  }
+  return addresses;
+}
+
 NamespaceReleases find_namespace_releases(const service::ServiceContext& services, const NamespaceSearchScope& scope,
                                           const NamespaceName& name, bool include_shared,
                                           const InstanceIdentity& instance) {

@@ -154,6 +154,8 @@ Result<Poll> prepare_poll(service::ServiceContext& services, http::Request& requ
       if (view::is_deleted_for(*release, ctx.instance)) tracked.push_back(release);
     for (const view::PackedRelease* const release : tracked)
       configs.push_back({.address = std::string(release->address()), .after = entry.notification_id});
+    for (std::string& address : list_preferred_addresses(locations, entry.name, ctx.instance))
+      configs.push_back({.address = std::move(address)});
     std::string served_application;  // Its later locations are hidden.
     for (NamespaceLocation& location : locations) {
       const std::string application(split_config_address(location.address_prefix).application);

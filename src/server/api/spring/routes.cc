@@ -74,7 +74,7 @@ std::vector<ReleasePtr> find_followed_releases(const service::ServiceContext& se
   std::vector<ReleasePtr> releases = found.releases;
   for (const view::PackedReleasePtr& searched : found.searched_releases) {
     const ReleasePtr served = searched->overlay() ? services.view.find(searched->address(), ctx.instance) : nullptr;
-    if (served && served->deleted && served->is_candidate) releases.push_back(served);
+    if (service::withdraws_keys(*searched, served)) releases.push_back(served);
   }
   return releases;
 }
@@ -280,26 +280,12 @@ Task<Result<http::Response>> take_report(service::ServiceContext& services, http
     std::vector<std::string> addresses;
     for (const ReleasePtr& release : releases)
       addresses.push_back(release->address_text);
-    // The client would read a new config of these applications, if it is for one of its profiles.
-    std::vector<std::string> applications = query.applications;
-    if (const auto shared = service::readable_shared_application(services, ctx, query.environment); !shared.empty())
-      applications.emplace_back(shared);
-    const std::vector<std::string> clusters =
-        service::cluster_search_order(std::array{std::string_view(query.cluster)});
-    for (const std::string& application : applications) {
-      for (const std::string& cluster : clusters) {
-        addresses.push_back(fmt::format("{}/{}/{}/application{}", query.environment, application, cluster,
-                                        service::kPrefixRecordSuffix));
-      }
-    }
+    for (const std::string& directory : found->directories)
+      addresses.push_back(directory + service::kPrefixRecordSuffix);
     followed.push_back(resolve_versions(config, std::move(addresses), [](std::string_view version) {
       return parse_uint(version, "version").value_or(0);
     }));
-    // Several queries share their prefix records.
-    if (report.configs.size() > 1 || service::has_import_directives(found->sources)) continue;
-    followed.back().merged_profiles = query.profiles;
-    for (const ReleasePtr& release : releases)
-      followed.back().merged_names.push_back(release->address.name);
+    followed.back().selection = found->selection;
   }
   co_return accept_client_report(services, request, ctx, kProtocol.name, report, followed);
 }

@@ -30,11 +30,11 @@ bool keeps_text(const ServiceContext& services, const RequestContext& ctx, const
 }  // namespace
 
 Task<> add_step_hints(ServiceContext& services, const RequestContext& ctx, log::Command& command) {
-  std::vector<std::string> addresses;
+  ConfigsToQuery configs;
   if (command.has_delete_config()) {
     if (!requires_steps(services, command.delete_config().address())) co_return;
-    addresses.push_back(from_proto(command.delete_config().address()).to_string());
-    const std::set<std::string> unused = co_await find_configs_without_instances(services, ctx, addresses);
+    configs.emplace(from_proto(command.delete_config().address()).to_string(), std::nullopt);
+    const std::set<std::string> unused = co_await find_configs_without_instances(services, ctx, configs);
     command.mutable_delete_config()->set_has_no_instances(!unused.empty());
     co_return;
   }
@@ -52,14 +52,17 @@ Task<> add_step_hints(ServiceContext& services, const RequestContext& ctx, log::
     if (published && !published->deleted && !published->load_error && keeps_text(services, ctx, *published, item)) {
       item.set_same_plaintext_revision(published->revision);
     } else {
-      addresses.push_back(std::move(address));
+      // A format that is not known yet may have keys.
+      configs.emplace(
+          std::move(address),
+          item.remove() ? std::nullopt : std::optional(parse_format(item.format()).value_or(ConfigFormat::yaml)));
       changed.push_back(&item);
     }
   }
-  if (addresses.empty()) co_return;
-  const std::set<std::string> unused = co_await find_configs_without_instances(services, ctx, addresses);
-  for (std::size_t i = 0; i < addresses.size(); ++i)
-    changed[i]->set_has_no_instances(unused.contains(addresses[i]));
+  if (configs.empty()) co_return;
+  const std::set<std::string> unused = co_await find_configs_without_instances(services, ctx, configs);
+  for (log::PublishConfigs::Item* const item : changed)
+    item->set_has_no_instances(unused.contains(from_proto(item->address()).to_string()));
 }
 
 }  // namespace cc::service

@@ -129,7 +129,9 @@ TEST_F(FanOutTest, NamesTheNodesThatDoNotAnswer) {
 }
 
 TEST_F(FanOutTest, AConfigHasInstancesUntilAWholeListHasNotEvenLostOnes) {
-  const auto without = [&] { return node.run(find_configs_without_instances(node.services(), admin, {kKey})); };
+  const auto without = [&] {
+    return node.run(find_configs_without_instances(node.services(), admin, {{kKey, std::nullopt}}));
+  };
   EXPECT_THAT(without(), ElementsAre(kKey));
   down = 2;
   EXPECT_THAT(without(), SizeIs(0));

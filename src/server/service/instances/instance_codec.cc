@@ -86,17 +86,23 @@ class InstanceRecordDecoder {
                                       .spring_label = item.label(),
                                       .spring_applications = item.applications(),
                                       .datacenter = item.datacenter()};
-      traits_.push_back(std::make_shared<const ClientTraits>(
-          ClientTraits{.protocol = item.protocol(),
-                       .user_agent = item.user_agent(),
-                       .application = item.application(),
-                       .access_key_application = item.access_key_application(),
-                       .is_anonymous = item.is_anonymous(),
-                       .reads_consul_directories = item.reads_directories(),
-                       .poll_ip = item.poll_ip(),
-                       .requested_names = names,
-                       .merged_profiles = {item.merged_profiles().begin(), item.merged_profiles().end()},
-                       .merged_names = {item.merged_names().begin(), item.merged_names().end()}}));
+      traits_.push_back(
+          std::make_shared<const ClientTraits>(ClientTraits{.protocol = item.protocol(),
+                                                            .user_agent = item.user_agent(),
+                                                            .application = item.application(),
+                                                            .access_key_application = item.access_key_application(),
+                                                            .is_anonymous = item.is_anonymous(),
+                                                            .reads_consul_directories = item.reads_directories(),
+                                                            .poll_ip = item.poll_ip(),
+                                                            .requested_names = names}));
+    }
+    for (const peer::InstancesResponse::Selection& item : in.selections()) {
+      selections_.push_back(std::make_shared<const MergeSelection>(
+          MergeSelection{.address_hashes = {item.address_hashes().begin(), item.address_hashes().end()},
+                         .names = {item.names().begin(), item.names().end()},
+                         .profiles = {item.profiles().begin(), item.profiles().end()},
+                         .active_profiles = {item.active_profiles().begin(), item.active_profiles().end()},
+                         .listed_application = item.listed_application()}));
     }
   }
 
@@ -108,9 +114,10 @@ class InstanceRecordDecoder {
         .append(owner_)
         .push_back('\n');
     if (std::ranges::count(out.record_key, '\n') != 3 || out.record_key <= previous || in.traits() == 0 ||
-        in.traits() > traits_.size())
+        in.traits() > traits_.size() || in.selection() > selections_.size())
       return false;
     out.traits = traits_[in.traits() - 1];
+    if (in.selection() != 0) out.selection = selections_[in.selection() - 1];
     out.identity = {.ring_position = in.ring_position(),
                     .labels = {in.labels().begin(), in.labels().end()},
                     .application = out.traits->application};
@@ -173,6 +180,7 @@ class InstanceRecordDecoder {
   std::string owner_;  // of the previous record
   std::vector<DeliveredContentPtr> contents_;
   std::vector<std::shared_ptr<const ClientTraits>> traits_;
+  std::vector<MergeSelectionPtr> selections_;
 };
 
 }  // namespace
@@ -218,10 +226,22 @@ std::uint32_t InstanceRecordEncoder::intern(const std::shared_ptr<const ClientTr
   out.set_label(traits->requested_names.spring_label);
   out.set_applications(traits->requested_names.spring_applications);
   out.set_datacenter(traits->requested_names.datacenter);
-  out.mutable_merged_profiles()->Add(traits->merged_profiles.begin(), traits->merged_profiles.end());
-  out.mutable_merged_names()->Add(traits->merged_names.begin(), traits->merged_names.end());
   encoded_bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
   return number = static_cast<std::uint32_t>(out_.traits_size());
+}
+
+std::uint32_t InstanceRecordEncoder::intern(const MergeSelectionPtr& selection) {
+  if (!selection) return 0;
+  std::uint32_t& number = interned_ids_[selection];
+  if (number != 0) return number;
+  peer::InstancesResponse::Selection& out = *out_.add_selections();
+  out.mutable_address_hashes()->Add(selection->address_hashes.begin(), selection->address_hashes.end());
+  out.mutable_names()->Add(selection->names.begin(), selection->names.end());
+  out.mutable_profiles()->Add(selection->profiles.begin(), selection->profiles.end());
+  out.mutable_active_profiles()->Add(selection->active_profiles.begin(), selection->active_profiles.end());
+  out.set_listed_application(selection->listed_application);
+  encoded_bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
+  return number = static_cast<std::uint32_t>(out_.selections_size());
 }
 
 void InstanceRecordEncoder::add(const InstanceRecord& record) {
@@ -237,6 +257,7 @@ void InstanceRecordEncoder::add(const InstanceRecord& record) {
   previous_key_ = start;
   if (owner != previous_owner_) out.set_owner(previous_owner_ = owner);
   out.set_traits(intern(record.traits));
+  out.set_selection(intern(record.selection));
   if (!omit_details_) {
     out.set_sees_own(record.identity.visibility == InstanceIdentity::Visibility::matching);
     out.set_ring_position(record.identity.ring_position);

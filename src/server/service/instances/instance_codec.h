@@ -36,13 +36,14 @@ class InstanceRecordEncoder {
  private:
   std::uint32_t intern(const DeliveredContentPtr& content);
   std::uint32_t intern(const std::shared_ptr<const ClientTraits>& traits);
+  std::uint32_t intern(const MergeSelectionPtr& selection);
 
   peer::InstancesResponse& out_;
   const Timestamp now_;
   const bool omit_details_;
   std::size_t encoded_bytes_ = 0;
   std::string previous_key_, previous_owner_;                          // the last record key, split before its owner
-  std::map<std::shared_ptr<const void>, std::uint32_t> interned_ids_;  // shared contents and traits added so far
+  std::map<std::shared_ptr<const void>, std::uint32_t> interned_ids_;  // the shared objects that have been added
 };
 
 // Returns nullopt if the response is invalid. `now` is the time at which it was created, by this node's clock.

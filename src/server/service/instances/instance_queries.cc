@@ -10,6 +10,7 @@
 #include <tuple>
 #include <utility>
 
+#include "documents/keys/flat_keys.h"
 #include "server/service/context.h"
 #include "server/service/instances/instance_codec.h"
 #include "server/service/reads/readable_configs.h"
@@ -34,8 +35,8 @@ class InstanceScanner {
     ScopeSet scopes{{"", ""}};
     std::size_t batch_size = 0;  // records of a node in one round; 0: as many as fit
     bool is_brief = false;       // only contents and states are needed
-    // Among the addresses in `prefixes`, the configs that do not exist yet, with their formats as far as known. The
-    // programs that would read them are their instances.
+    // Among the addresses in `prefixes`, the configs that do not exist yet or have no keys yet, with their new formats
+    // as far as known. The programs that would read them are their instances.
     std::map<std::string, std::optional<ConfigFormat>> created{};
   };
 
@@ -220,9 +221,8 @@ class InstanceScanner {
         if (!source.ends_with(kPrefixRecordSuffix) && std::ranges::any_of(group, is_watcher)) continue;
         for (auto [target, end] = targets.equal_range(source); target != end; ++target) {
           const std::string& address = target->second;
+          if (!would_read(group, address, query.created.at(address))) continue;
           for (InstanceRecord record : group) {
-            if (!would_read(record, std::string(split_config_address(address).name), query.created.at(address)))
-              continue;
             record.record_key.replace(0, source.size(), address);
             record.current_content = record.previous_content = record.notified_content = nullptr;
             record.reports = nullptr;
@@ -345,11 +345,18 @@ ProgramScan scan_programs(FanOut fan_out, const Clock& clock, const InstanceScan
   return scan;
 }
 
-void add_edits(const Change& change, InstanceScanner::Query& query) {
+// Whether an edit can give keys to a published config that has none, so that programs begin to merge it.
+bool can_gain_keys(const ServiceContext& services, const std::string& address, ConfigFormat new_format) {
+  const view::PackedRelease* const published = services.view.find_packed(address);
+  return published != nullptr && !can_flatten(published->format()) && can_flatten(new_format);
+}
+
+void add_edits(const ServiceContext& services, const Change& change, InstanceScanner::Query& query) {
   for (const Edit& edit : change.edits) {
     const std::string address = edit.address.to_string();
     query.prefixes.insert(address + '\n');
-    if (has_ended(change.state) || edit.remove || edit.base_release != 0) continue;
+    if (has_ended(change.state) || edit.remove) continue;
+    if (edit.base_release != 0 && !can_gain_keys(services, address, edit.format)) continue;
     // A change that is not stored yet has only addresses. Its default format would exclude readers of merged configs.
     query.created.emplace(address, change.number != 0 ? std::optional(edit.format) : std::nullopt);
   }
@@ -439,7 +446,7 @@ Task<Result<ProgramPage>> list_programs(ServiceContext& services, const RequestC
                                         const Change* change, std::size_t limit) {
   InstanceScanner::Query query{.scopes = readable_scopes(*ctx.caller)};
   if (change != nullptr) {
-    add_edits(*change, query);
+    add_edits(services, *change, query);
   } else if (!range.address.starts_with(kConsulDirectoryWildcard) && !range.address.contains('\n')) {
     query.prefixes.insert(range.is_prefix ? range.address : range.address + '\n');
   }
@@ -490,7 +497,7 @@ Task<Result<std::map<ChangeNumber, contract::ChangeAdoption>>> count_adoption(Se
   InstanceScanner::Query query{.scopes = readable_scopes(*ctx.caller), .is_brief = true};
   std::multimap<std::string, std::pair<const Change*, const Edit*>> edits;
   for (const Change* const change : changes) {
-    add_edits(*change, query);
+    add_edits(services, *change, query);
     for (const Edit& edit : change->edits) {
       std::string address = edit.address.to_string();
       // Programs stop watching a config once its deletion is published.
@@ -560,18 +567,20 @@ Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, con
 }
 
 Task<std::set<std::string>> find_configs_without_instances(ServiceContext& services, const RequestContext& ctx,
-                                                           std::vector<std::string> addresses) {
+                                                           ConfigsToQuery configs) {
   constexpr std::size_t kAddressesPerRequest = 200;
   using Addresses = std::set<std::string>;
   Addresses found;
-  while (!addresses.empty()) {
+  for (auto next = configs.begin(); next != configs.end();) {
     Addresses part;
     InstanceScanner::Query query{.is_brief = true};
-    for (; !addresses.empty() && part.size() < kAddressesPerRequest; addresses.pop_back()) {
-      const std::string& address = *part.insert(addresses.back()).first;
+    for (; next != configs.end() && part.size() < kAddressesPerRequest; ++next) {
+      const auto& [address, format] = *next;
+      part.insert(address);
       query.prefixes.insert(address + '\n');
       const view::PackedRelease* const published = services.view.find_packed(address);
-      if (published == nullptr || published->is_deleted()) query.created.emplace(address, std::nullopt);
+      if (published == nullptr || published->is_deleted() || (format && can_gain_keys(services, address, *format)))
+        query.created.emplace(address, std::nullopt);
     }
     const auto query_nodes = [&](const Deadline& deadline) -> Result<bool> {
       FanOut fan_out(services, deadline);

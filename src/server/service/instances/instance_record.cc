@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/system/ip_address.h"
-#include "documents/merge/merge_order.h"
+#include "documents/keys/flat_keys.h"
 
 namespace cc::service {
 namespace {
@@ -309,23 +309,15 @@ std::string_view InstanceRecord::credential_id() const {
 
 std::vector<std::string> prefix_record_addresses(std::string_view address) {
   std::vector<std::string> found;
-  for (std::size_t end = address.find('/', address.find('/') + 1); end < address.size(); ++end) {
-    const std::string_view prefix = address.substr(0, end + 1);
-    if (prefix.ends_with('/') || prefix.ends_with('.') || prefix.ends_with("/application"))
-      found.push_back(std::string(prefix) + kPrefixRecordSuffix);
-  }
+  for (std::size_t end = address.find('/', address.find('/') + 1); end < address.size(); ++end)
+    found.push_back(std::string(address.substr(0, end + 1)) + kPrefixRecordSuffix);
   return found;
 }
 
-bool would_read(const InstanceRecord& prefix_record, const std::string& name, std::optional<ConfigFormat> format) {
-  const ClientTraits& traits = *prefix_record.traits;
-  if (traits.merged_profiles.empty()) return true;
-  if (format && !can_flatten(*format)) return false;
-  std::vector<std::string> names = traits.merged_names;
-  names.push_back(name);
-  const std::string_view address = prefix_record.config_address();
-  const std::string_view environment = address.substr(0, address.find('/'));
-  return order_configs({.names = names, .environment = environment, .profiles = traits.merged_profiles}).contains(name);
+bool would_read(std::span<const InstanceRecord> records, std::string_view address, std::optional<ConfigFormat> format) {
+  // The other nodes may remember an earlier selection.
+  const MergeSelectionPtr& selection = std::ranges::max_element(records, {}, &InstanceRecord::last_seen_at)->selection;
+  return !selection || ((!format || can_flatten(*format)) && selection->includes(address));
 }
 
 std::string linked_record_key(std::span<const InstanceRecord> records) {

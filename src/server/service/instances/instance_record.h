@@ -19,6 +19,7 @@
 #include "model/instance.h"
 #include "model/node_id.h"
 #include "model/types.h"
+#include "server/service/instances/merge_selection.h"
 #include "server/service/instances/process_table.h"
 #include "server/service/instances/reported_text.h"
 
@@ -66,9 +67,6 @@ struct ClientTraits {
   // connection.
   std::string poll_ip{};
   RequestedScopeNames requested_names{};
-  // Set in the prefix records of a library, which merges only some of the configs. Which ones depends on its profiles
-  // and on the names of the configs that it already merges.
-  std::vector<std::string> merged_profiles{}, merged_names{};
   bool operator==(const ClientTraits&) const = default;
 };
 inline constexpr std::string_view kConsulDirectoryWildcard = "\xff";  // a pseudo-address that sorts after all real ones
@@ -76,7 +74,7 @@ inline constexpr std::string_view kConsulDirectoryWildcard = "\xff";  // a pseud
 // prefix and this character, which no name contains, in place of an address.
 inline constexpr char kPrefixRecordSuffix = '\r';
 // Returns the pseudo-addresses of the prefix records that can stand for `address`. Their prefixes include the
-// application, and end with a slash, a dot, or the name "application".
+// application and the slash after it.
 std::vector<std::string> prefix_record_addresses(std::string_view address);
 
 // What an instance has reported about applying a config.
@@ -115,6 +113,7 @@ struct InstanceRecord {
   std::string record_key;
   std::shared_ptr<const ClientTraits> traits{};
   InstanceIdentity identity{};
+  MergeSelectionPtr selection{};  // in a prefix record, which of the configs the instance would read
 
   DeliveredContentPtr current_content{};    // what the instance has read or claims to have; may be null
   Timestamp received_at{}, confirmed_at{};  // the first and the last request that showed current_content
@@ -146,8 +145,9 @@ struct InstanceRecord {
   std::string_view instance_name() const;
   std::string_view credential_id() const;
 };
-// Returns true if the instance of a prefix record would read a config with this name. Without a format, any is assumed.
-bool would_read(const InstanceRecord& prefix_record, const std::string& name, std::optional<ConfigFormat> format);
+// Returns true if the instance of these prefix records would read a config at `address`. Without a format, any is
+// assumed. The records must be non-empty and have the same key.
+bool would_read(std::span<const InstanceRecord> records, std::string_view address, std::optional<ConfigFormat> format);
 // Returns the key of the other records whose waits count for this instance, or "" if there are none.
 std::string linked_record_key(std::span<const InstanceRecord> records);
 

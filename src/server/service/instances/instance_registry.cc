@@ -236,6 +236,7 @@ InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, 
   if (existing != nullptr && is_expired(*existing)) evict(*std::exchange(existing, nullptr));
   Entry& entry = existing != nullptr ? *existing : add(std::move(record_key), descriptor.quota_owner.id(), now);
   InstanceRecord& record = entry.record;
+  if (record.selection != descriptor.selection) record.selection = descriptor.selection;
 
   using std::chrono::floor, std::chrono::minutes;
   bool is_runtime_due = floor<minutes>(record.last_seen_at) != floor<minutes>(now.time);
@@ -433,11 +434,6 @@ InstanceRegistry::RecordHandle InstanceRegistry::record_poll(const InstanceDescr
 
   const MutexLock lock(table_->mutex);
   if (!table_->has_capacity(descriptor.quota_owner.id())) return {};
-  // A report about a missing config shows nothing but its process.
-  if (release == nullptr && descriptor.process != nullptr && !descriptor.is_process_watcher) {
-    table_->touch(std::move(record_key), descriptor, RecordDetail::report_only, observed_at, false);
-    return {};
-  }
   Entry& entry = table_->touch(std::move(record_key), descriptor,
                                is_partial(descriptor.instance) ? RecordDetail::without_labels : RecordDetail::full,
                                observed_at, release != nullptr);
@@ -500,6 +496,15 @@ void InstanceRegistry::record_apply_report(const InstanceDescriptor& descriptor,
                                  .refusal_reason = reason,
                                  .process_id = descriptor.process_id,
                                  .restart_keys = {restart_keys.begin(), restart_keys.end()}});
+}
+
+void InstanceRegistry::record_future_reader(const InstanceDescriptor& descriptor, std::string_view address,
+                                            TimeAndRevision observed_at) {
+  std::string record_key = descriptor_record_key(address, descriptor);
+  // A report shows nothing but its process.
+  const RecordDetail detail = descriptor.process != nullptr ? RecordDetail::report_only : RecordDetail::full;
+  const MutexLock lock(table_->mutex);
+  table_->touch(std::move(record_key), descriptor, detail, observed_at, false);
 }
 
 bool InstanceRegistry::record_process(const InstanceDescriptor& descriptor, const view::PackedRelease& release,

@@ -41,6 +41,7 @@ struct InstanceDescriptor {
   const ProcessReport* process = nullptr;  // not owned; null if the request names none
   std::uint64_t process_id = 0;            // hash_process_id(), or 0
   bool is_process_watcher = false;         // see ProcessRecord::is_watcher
+  MergeSelectionPtr selection{};           // only for prefix records
 };
 
 // Describes how an instance checks a config for changes.
@@ -105,6 +106,9 @@ class InstanceRegistry {
   void record_apply_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
                            ReportedApplyState apply_state, Revision revision, const ReportedTextPtr& reason,
                            std::span<const std::uint64_t> restart_keys, TimeAndRevision observed_at);
+  // Records that an instance, which does not wait, would read the missing config or the prefix at `address`.
+  void record_future_reader(const InstanceDescriptor& descriptor, std::string_view address,
+                            TimeAndRevision observed_at);
   // Records only the process of a report. Returns is_work_judged().
   bool record_process(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
                       TimeAndRevision observed_at);

@@ -65,9 +65,7 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
                  .user_agent = std::string(utf8_prefix(requester.user_agent, kMaxName)),
                  .is_anonymous = is_anonymous,
                  .reads_consul_directories = requester.reads_consul_directories,
-                 .requested_names = keep_mapped_names(*services.mappings, requester.requested_names),
-                 .merged_profiles = requester.merged_profiles,
-                 .merged_names = requester.merged_names},
+                 .requested_names = keep_mapped_names(*services.mappings, requester.requested_names)},
       .instance = requester.instance,
       .process = requester.process,
       .process_id = requester.process != nullptr ? hash_process_id(requester.process->id) : 0,
@@ -83,17 +81,21 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
   return descriptor;
 }
 
+// Returns false for users and pipelines, unless they say that they are instances.
+bool is_program(const Requester& requester, const ConfigAddressParts& parts, bool waits) {
+  if (!requester.is_possibly_admin_tool) return true;
+  return requester.caller.kind != identity::Caller::Kind::user &&
+         (waits || !requester.caller.has_permission(Permission::publish, parts.environment, parts.application));
+}
+
 // Evidence counts only from a caller who gets the content. `release` is null if the view does not know the address.
 bool counts_as_instance(const Requester& requester, std::string_view address, const view::PackedRelease* release,
                         bool waits) {
   const ConfigAddressParts parts = split_config_address(address);
-  if (release != nullptr
-          ? !can_read_content(requester.caller, *release)
-          : !waits || !requester.caller.has_permission(Permission::read, parts.environment, parts.application))
-    return false;
-  if (!requester.is_possibly_admin_tool) return true;
-  return requester.caller.kind != identity::Caller::Kind::user &&
-         (waits || !requester.caller.has_permission(Permission::publish, parts.environment, parts.application));
+  const bool can_read = release != nullptr ? can_read_content(requester.caller, *release)
+                                           : waits && requester.caller.has_permission(
+                                                          Permission::read, parts.environment, parts.application);
+  return can_read && is_program(requester, parts, waits);
 }
 
 // A record has the address in its key, and the caller can make one up.
@@ -137,13 +139,14 @@ std::vector<std::uint64_t> hash_restart_keys(const std::vector<std::string>& key
 // A change that creates a config is judged like any other: by the past work of those who would read it, and by the work
 // of those who have not got it yet. `address` is that of a missing config or of a prefix record. Returns whether the
 // work is being judged.
-bool record_future_reader(ServiceContext& services, const Requester& requester, const InstanceDescriptor& descriptor,
-                          std::string_view address) {
+bool record_future_reporter(ServiceContext& services, const Requester& requester, InstanceDescriptor descriptor,
+                            std::string_view address, const MergeSelectionPtr& selection) {
   if (descriptor.process == nullptr || std::ranges::count(address, '/') < 2 || !fits_record_key(services, address) ||
       !counts_as_instance(requester, address, nullptr, true))
     return false;
-  services.instances->record_poll(descriptor, address, nullptr, {.kind = PollRequest::Kind::immediate},
-                                  request_stamp(services));
+  descriptor.selection = selection;
+  services.instances->record_future_reader(descriptor, address, request_stamp(services));
+  descriptor.selection = nullptr;
   if (!address.ends_with(kPrefixRecordSuffix)) return false;
   address.remove_suffix(1);
   bool is_judged = false;
@@ -151,7 +154,8 @@ bool record_future_reader(ServiceContext& services, const Requester& requester, 
     const view::PackedRelease* const release = services.view.find_packed(found);
     const bool is_being_created = release != nullptr && release->is_deleted() && release->overlay() != nullptr &&
                                   !release->overlay()->changes().empty();
-    if (is_being_created && can_read_content(requester.caller, *release) &&
+    if (is_being_created && (!selection || selection->includes(found)) &&
+        can_read_content(requester.caller, *release) &&
         services.instances->record_process(descriptor, *release, request_stamp(services)))
       is_judged = true;
   }
@@ -219,6 +223,17 @@ void record_instance_reads(ServiceContext& services, const Requester& requester,
   }
 }
 
+void record_future_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> directories,
+                         const MergeSelectionPtr& selection) {
+  if (services.instances == nullptr) return;
+  InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  descriptor.selection = selection;
+  for (const std::string& directory : directories | std::views::take(kMaxDirectoriesPerWait)) {
+    if (fits_record_key(services, directory) && is_program(requester, split_config_address(directory), false))
+      services.instances->record_future_reader(descriptor, directory + kPrefixRecordSuffix, request_stamp(services));
+  }
+}
+
 std::vector<std::string> list_tracked_configs(const ServiceContext& services, const identity::Caller& caller,
                                               std::string_view prefix) {
   const auto releases = list_readable_configs(services.view, caller, prefix, "", kMaxTrackedConfigsPerPrefix + 1,
@@ -283,9 +298,17 @@ void InstanceWaitGuard::track(ServiceContext& services, const Requester& request
     acquire_handle(services, make_instance_descriptor(services, requester), address, release, poll);
 }
 
-void InstanceWaitGuard::track_prefix(ServiceContext& services, const Requester& requester, std::string_view prefix) {
+void InstanceWaitGuard::track_prefix(ServiceContext& services, const Requester& requester, std::string_view prefix,
+                                     MergeSelectionPtr selection) {
+  std::string address(prefix);
+  if (std::ranges::count(address, '/') == 1 && !address.ends_with('/')) address += '/';
   // Whoever reads several applications with one prefix is a mirror or a tool.
-  if (std::ranges::count(prefix, '/') >= 2) track(services, requester, std::string(prefix) + kPrefixRecordSuffix, {});
+  if (services.instances == nullptr || std::ranges::count(address, '/') < 2) return;
+  address += kPrefixRecordSuffix;
+  if (!counts_as_instance(requester, address, nullptr, true)) return;
+  InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  descriptor.selection = std::move(selection);
+  acquire_handle(services, descriptor, address, nullptr, {});
 }
 
 void InstanceWaitGuard::track(ServiceContext& services, const Requester& requester,
@@ -437,12 +460,8 @@ std::chrono::seconds record_client_report(ServiceContext& services, const Reques
     }
     if (services.instances->record_process(descriptor, *release, request_stamp(services))) is_judged = true;
   }
-  InstanceDescriptor future_reader = descriptor;
-  for (const auto& [address, group] : missing) {
-    future_reader.traits.merged_profiles = group->merged_profiles;
-    future_reader.traits.merged_names = group->merged_names;
-    if (record_future_reader(services, requester, future_reader, address)) is_judged = true;
-  }
+  for (const auto& [address, group] : missing)
+    if (record_future_reporter(services, requester, descriptor, address, group->selection)) is_judged = true;
   return is_judged ? kWorkReportInterval : kIdleReportInterval;
 }
 

@@ -39,8 +39,7 @@ struct Requester {
   bool reads_consul_directories = false;  // see ClientTraits
   bool polls_without_ip = false;          // see ClientTraits::poll_ip
   RequestedScopeNames requested_names{};
-  std::vector<std::string> merged_profiles{}, merged_names{};  // see ClientTraits
-  const ProcessReport* process = nullptr;                      // of a library, which polls
+  const ProcessReport* process = nullptr;  // of a library, which polls
 };
 
 // Sets instance.application to the sole application of the caller's access key, or else to `requested_application` if
@@ -81,6 +80,9 @@ void record_instance_reads(ServiceContext& services, const Requester& requester,
 // Like record_instance_read(), for the releases of one response.
 void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const ReleasePtr> releases,
                            bool is_initial_read);
+// Records that an instance which does not wait would read the new configs of `selection` in these directories.
+void record_future_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> directories,
+                         const MergeSelectionPtr& selection);
 // Returns the addresses to track for the reader of a directory, or none if they exceed kMaxTrackedConfigsPerPrefix.
 std::vector<std::string> list_tracked_configs(const ServiceContext& services, const identity::Caller& caller,
                                               std::string_view prefix);
@@ -100,7 +102,8 @@ class InstanceWaitGuard {
   void track(ServiceContext& services, const Requester& requester, std::span<const view::WatchKey> watch_keys,
              PollRequest::Kind kind);
   // Records that the instance would read a new config whose address starts with `prefix`. See kPrefixRecordSuffix.
-  void track_prefix(ServiceContext& services, const Requester& requester, std::string_view prefix);
+  void track_prefix(ServiceContext& services, const Requester& requester, std::string_view prefix,
+                    MergeSelectionPtr selection = nullptr);
   bool empty() const { return state_ == nullptr; }
 
   // If this is destroyed while a response is pending, it records that the client aborted the wait, unless the node is
@@ -137,7 +140,7 @@ struct FollowedConfigs {
   std::vector<std::string> addresses{};
   // The instance has read, or is using, all their changes up to this revision.
   Revision received = 0, applied = 0;
-  std::vector<std::string> merged_profiles{}, merged_names{};  // for the prefix records; see ClientTraits
+  MergeSelectionPtr selection{};  // for the prefix records among `addresses`
 };
 // Records the state of each of the `followed` configs whose current content the instance has read, and its process for
 // all of them. Ignores those that the caller may not read. Returns when the instance should report again.

@@ -162,8 +162,9 @@ bool has_placeholders(const PropertySource& source) {
                              [](const FlatKeyValue& entry) { return entry.value.contains("${"); });
 }
 
-ResolvedPropertySources to_selected_sources(PropertySourceSelection selection, const LoadedConfigs& loaded,
-                                            const PinnedReleases& pinned, const InstanceIdentity& instance) {
+ResolvedPropertySources to_selected_sources(const PropertySourceQuery& query, PropertySourceSelection selection,
+                                            const LoadedConfigs& loaded, const PinnedReleases& pinned,
+                                            const InstanceIdentity& instance) {
   ResolvedPropertySources found;
   for (SelectedDocument& entry : selection.documents) {
     const FlatConfigPtr& config = loaded.at(entry.address);
@@ -172,6 +173,13 @@ ResolvedPropertySources to_selected_sources(PropertySourceSelection selection, c
         .add_parameter(std::to_string(entry.document_index));
     found.sources.push_back({.config = config, .document = entry.document, .name = format_property_source_name(entry)});
   }
+  std::vector<std::string> names;
+  for (const SearchedConfig& position : selection.searched_configs)
+    if (loaded.contains(position.address)) names.emplace_back(split_config_address(position.address).name);
+  found.selection = make_merge_selection(query, selection, std::move(names));
+  found.directories = query.shared_prefixes;
+  for (const ConfigAddressPrefixes& prefixes : query.application_prefixes)
+    found.directories.insert(found.directories.end(), prefixes.begin(), prefixes.end());
   std::erase_if(selection.searched_configs, [&](const SearchedConfig& position) {
     const view::PackedRelease* const release = pinned.find(position.address);
     return release == nullptr || view::effective_revision(*release, instance) == 0;
@@ -265,7 +273,8 @@ class SourceSearch {
       selected_.emplace(fail(selection->error()));
     } else {
       std::vector<std::string> left_out = list_left_out_names(**selection, *pinned_, query_);
-      ResolvedPropertySources sources = to_selected_sources(**std::move(selection), loaded_, *pinned_, ctx_.instance);
+      ResolvedPropertySources sources =
+          to_selected_sources(query_, **std::move(selection), loaded_, *pinned_, ctx_.instance);
       sources.left_out_names = std::move(left_out);
       sources.caller_specific_releases.assign(caller_specific_.begin(), caller_specific_.end());
       selected_.emplace(std::make_shared<const ResolvedPropertySources>(std::move(sources)));
@@ -322,8 +331,9 @@ std::size_t retained_bytes(const ResolvedPropertySources& selected) {
     content_bytes += release->content_size();
   // The names in `sources` and `config_precedences` are also in the key.
   return content_bytes + selected.parsed_bytes + 2 * selected.cache_key.size_bytes() +
+         (selected.selection ? selected.selection->size_bytes() : 0) +
          selected.sources.size() * (sizeof(PropertySource) + SizeLimits{}.max_address_bytes()) +
-         (selected.config_precedences.size() + selected.caller_specific_releases.size() +
+         (selected.config_precedences.size() + selected.directories.size() + selected.caller_specific_releases.size() +
           selected.left_out_names.size()) *
              kEstimatedResponseBytesPerItem;
 }
@@ -378,6 +388,12 @@ std::string_view readable_shared_application(const ServiceContext& services, con
                                                                                               : "";
 }
 
+bool withdraws_keys(const view::PackedRelease& published, const ReleasePtr& served) {
+  if (!served || !served->is_candidate) return false;
+  return served->deleted ||
+         (!published.is_deleted() && can_flatten(published.format()) && !can_flatten(served->format));
+}
+
 ConfigNameList list_available_config_names(ServiceContext& services, const RequestContext& ctx,
                                            const PropertySourcesRequest& request) {
   const std::string& application = request.applications.back();
@@ -392,7 +408,7 @@ ConfigNameList list_available_config_names(ServiceContext& services, const Reque
     CHECK(config != nullptr);
     const ReleasePtr release = services.view.find(address, ctx.instance);
     add_to_inventory(available_configs, *config, ctx.instance, keep_if_source(release) != nullptr);
-    if (release && release->deleted && release->is_candidate && can_flatten(config->format()))
+    if (withdraws_keys(*config, release) && can_flatten(config->format()))
       available_configs.deletions.push_back(release);
   }
   return available_configs;
@@ -567,11 +583,6 @@ bool has_secrets(const PropertySources& sources) {
   return std::ranges::any_of(sources, [](const PropertySource& source) {
     return source.config->release->is_secret || source.config->release->is_revealed;
   });
-}
-
-bool has_import_directives(const PropertySources& sources) {
-  return std::ranges::any_of(sources,
-                             [](const PropertySource& source) { return !source.document->import_directives.empty(); });
 }
 
 Revision max_source_revision(const PropertySources& sources) {

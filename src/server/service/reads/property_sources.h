@@ -17,6 +17,7 @@
 #include "documents/merge/merged_document.h"
 #include "documents/merge/source_selection.h"
 #include "server/service/context.h"
+#include "server/service/instances/merge_selection.h"
 
 namespace cc::service {
 
@@ -37,11 +38,15 @@ struct PropertySourcesRequest {
 // Splits a list such as "dev, eu". Keeps only the first occurrence of each name.
 std::vector<std::string> parse_name_list(std::string_view list);
 
+// Returns true if an instance gets `served`, which may be null, from a change in progress that takes the keys of a
+// config away: by deleting it, or by making it text.
+bool withdraws_keys(const view::PackedRelease& published, const ReleasePtr& served);
+
 // The configs that the caller's instance gets from the last application of a request, in its cluster and in `default`.
 struct ConfigNameList {
   std::vector<std::string> names;       // only configs that can be flattened
   Revision latest_revision = 0;         // the latest change of any config there, including deletions
-  std::vector<ReleasePtr> deletions{};  // the tombstones that changes in progress put in place of such configs
+  std::vector<ReleasePtr> deletions{};  // the edits by which changes in progress withdraw such configs
   bool is_complete = true;              // false if there are too many to list
 };
 // Safe to call before authorize_property_sources(): the result is empty if the caller may not read the application, or
@@ -89,6 +94,9 @@ struct ResolvedPropertySources {
   // The names of the configs that select_all_configs() does not merge, although a user might expect it: overlays other
   // than Spring's, samples, and files that are stored as text. See visible_left_out_names().
   std::vector<std::string> left_out_names;
+  // Where the request looks for configs, such as "prod/shop/default/", and which new ones it would use there.
+  std::vector<std::string> directories;
+  MergeSelectionPtr selection;
   ResponseCacheKey cache_key;      // covers `sources` and `config_precedences`
   std::uint64_t parsed_bytes = 0;  // memory used by the parsed configs
   bool has_placeholders = false;   // not searched for if `parsed_bytes` is kLargeResponseThresholdBytes or more
@@ -124,8 +132,6 @@ Result<FlatKeyValues> resolve_source_placeholders(const PropertySources& sources
 std::vector<MergeInput> to_merge_inputs(const RequestContext& ctx, const PropertySources& sources);
 // Returns true if any source is a secret config or has decrypted values.
 bool has_secrets(const PropertySources& sources);
-// Returns true if any source has profile groups, includes or imports, which can select a config of any name.
-bool has_import_directives(const PropertySources& sources);
 // Returns ResolvedPropertySources::left_out_names, or none for a caller who must not learn the names of secret configs.
 std::vector<std::string> visible_left_out_names(const RequestContext& ctx, const ResolvedPropertySources& resolved);
 // Returns 0 if there are no sources.

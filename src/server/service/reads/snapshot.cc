@@ -92,12 +92,13 @@ std::vector<ReleasePtr> list_snapshot_releases(const InstanceIdentity& instance,
                                                ConfigNameList inventory, const ResolvedPropertySources& selected) {
   std::vector<ReleasePtr> releases = selected.releases;
   const auto add_deletion = [&](const ReleasePtr& release) {
-    if (release && release->deleted && release->is_candidate && releases.size() < kMaxSnapshotReleases &&
+    if (releases.size() < kMaxSnapshotReleases &&
         std::ranges::find(releases, release->address_text, &Release::address_text) == releases.end())
       releases.push_back(release);
   };
   for (const view::PackedReleasePtr& searched : selected.searched_releases) {
-    if (searched->overlay() != nullptr) add_deletion(view::select_release(searched->unpack(), instance));
+    const ReleasePtr served = searched->overlay() ? view::select_release(searched->unpack(), instance) : nullptr;
+    if (withdraws_keys(*searched, served)) add_deletion(served);
   }
   if (inventory.deletions.empty()) return releases;
   // The search does not include the deleted ones among the configs that are merged only because they exist.
@@ -209,31 +210,13 @@ std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, 
   return watch_keys;
 }
 
-void track_future_configs(ServiceContext& services, const RequestContext& ctx, Requester requester,
+void track_future_configs(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
                           const contract::ConfigSnapshotRequest& request, const ConfigSnapshot& snapshot,
                           InstanceWaitGuard& wait) {
   for (const contract::ReportedConfig& deletion : find_refused_deletions(services, ctx, request))
     wait.track(services, requester, deletion.address, {.known_revision = snapshot.view_revision});
-  if (!has_import_directives(snapshot.property_sources->sources)) {
-    requester.merged_profiles = request.profiles.empty() ? kDefaultSpringProfiles : request.profiles;
-    for (const ReleasePtr& release : snapshot.releases)
-      requester.merged_names.push_back(release->address.name);
-  }
-  const std::string_view shared = readable_shared_application(services, ctx, request.environment);
-  for (const std::string_view cluster : std::set<std::string_view>{request.cluster, "default"}) {
-    const auto directory = [&](std::string_view application) {
-      return fmt::format("{}/{}/{}/", request.environment, application, cluster);
-    };
-    if (request.configs.empty()) {
-      wait.track_prefix(services, requester, directory(request.application));
-      if (!shared.empty()) wait.track_prefix(services, requester, directory(shared) + "application");
-    }
-    for (const std::string& name : request.configs) {
-      const std::string address = directory(request.application) + name;
-      if (cluster != "default" && std::ranges::count(snapshot.releases, address, &Release::address_text) == 0)
-        wait.track(services, requester, address, {});
-    }
-  }
+  for (const std::string& directory : snapshot.property_sources->directories)
+    wait.track_prefix(services, requester, directory, snapshot.property_sources->selection);
 }
 
 void record_snapshot_failure(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
@@ -243,9 +226,9 @@ void record_snapshot_failure(ServiceContext& services, const RequestContext& ctx
   contract::InstanceReport report{.state = ReportedApplyState::refused, .reason = error.message};
   for (const std::string& name : request.configs) {
     for (const std::string_view cluster : std::set<std::string_view>{request.cluster, "default"}) {
-      const ReleasePtr release = services.view.find(
-          fmt::format("{}/{}/{}/{}", request.environment, request.application, cluster, name), ctx.instance);
-      if (!release || !release->deleted || !release->is_candidate) continue;
+      const std::string address = fmt::format("{}/{}/{}/{}", request.environment, request.application, cluster, name);
+      const ReleasePtr release = services.view.find(address, ctx.instance);
+      if (!release || !withdraws_keys(*services.view.find_packed(address), release)) continue;
       report.configs.push_back({.address = release->address_text, .revision = release->revision});
       deletions.push_back(release);
     }

@@ -28,7 +28,7 @@ std::optional<SnapshotCursor> parse_snapshot_cursor(const ServiceContext& servic
 
 struct ConfigSnapshot {
   ResolvedPropertySourcesPtr property_sources;
-  // The releases of `property_sources`, followed by the tombstones of the configs that a change in progress takes from
+  // The releases of `property_sources`, followed by the edits by which a change in progress takes configs from
   // the reader. The reader is an instance of those too, so that it can refuse their deletion.
   std::vector<ReleasePtr> releases;
   SnapshotCursor cursor;
@@ -59,7 +59,7 @@ Result<> record_snapshot_apply_report(ServiceContext& services, const RequestCon
                                       const contract::ConfigSnapshotRequest& request, const ConfigSnapshot& snapshot);
 // Makes the waiting program an instance of the configs that it would read if a change created them, and of
 // those whose deletion it refuses.
-void track_future_configs(ServiceContext& services, const RequestContext& ctx, Requester requester,
+void track_future_configs(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
                           const contract::ConfigSnapshotRequest& request, const ConfigSnapshot& snapshot,
                           InstanceWaitGuard& wait);
 // If take_config_snapshot() has failed because a change deletes a config that the program names, records a refusal.

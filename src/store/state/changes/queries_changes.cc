@@ -249,7 +249,8 @@ Result<std::vector<PublishedConfigStatus>> Queries::get_published_statuses(
                                   .content_id = rows.get_uint(0),
                                   .published_at = rows.get_timestamp(1),
                                   .change = rows.get_uint(2)};
-      if (rows.get_bool(6)) entry.created_format = parse_format(rows.get_string_view(5)).value_or(ConfigFormat::text);
+      entry.format = parse_format(rows.get_string_view(5)).value_or(ConfigFormat::text);
+      if (rows.get_bool(6)) entry.created_format = entry.format;
       entry.is_deletion = rows.get_bool(7);
       ChangeColumnCodec::read(rows, 3, entry.stop);
       if (!rows.get_string_view(4).empty()) {

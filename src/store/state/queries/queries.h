@@ -123,6 +123,7 @@ struct PublishedConfigStatus {
   std::optional<Stop> stop{};                    // Present if that change has failed.
   std::optional<ConfigFormat> created_format{};  // Present if that release has created the config.
   bool is_deletion = false;
+  ConfigFormat format = ConfigFormat::text;
 };
 
 // The stored times of an access key.

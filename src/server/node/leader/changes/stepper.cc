@@ -8,6 +8,7 @@
 
 #include "base/async/interruptible_sleep.h"
 #include "base/system/thread_name.h"
+#include "documents/keys/flat_keys.h"
 #include "model/changes/errors.h"
 #include "server/node/leader/changes/stop_command.h"
 #include "server/node/logger.h"
@@ -51,6 +52,17 @@ Change as_rolled_back(Change change) {
   return change;
 }
 
+// For the programs that merge configs, one that has been text is as new as one that did not exist.
+Result<> add_configs_gaining_keys(const state::Queries& queries, const std::map<std::string, ConfigFormat>& edited,
+                                  service::ConfigsToQuery& configs) {
+  if (edited.empty()) return {};
+  const auto addresses = edited | std::views::keys;
+  TRY(const auto statuses, queries.get_published_statuses({addresses.begin(), addresses.end()}));
+  for (const state::PublishedConfigStatus& status : statuses)
+    if (!can_flatten(status.format)) configs[status.address] = edited.at(status.address);
+  return {};
+}
+
 log::AdvanceChange with_members(const std::vector<std::string>& names) {
   log::AdvanceChange operation;
   operation.mutable_members()->mutable_names()->Add(names.begin(), names.end());
@@ -72,12 +84,15 @@ void Stepper::run_once() {
   if (!changes) return;  // the state is being replaced or cannot be read, which is reported elsewhere
   Fleet::Survey survey{.shared_application = dependencies_.shared_application};
   service::ConfigsToQuery configs;
+  std::map<std::string, ConfigFormat> edited_with_keys;  // existing configs, with their new formats
   const auto add_configs = [&](const Change& change) {
     for (const Edit& edit : change.edits) {
       survey.unpublished_contents.try_emplace(edit.address.to_string());
       std::optional<ConfigFormat>& created_format = configs[edit.address.to_string()];
       // Programs do not watch a config that does not exist, but would read it.
       if (edit.remove ? has_ended(change.state) : edit.base_release == 0) created_format = edit.format;
+      if (!created_format && !edit.remove && is_in_progress(change.state) && can_flatten(edit.format))
+        edited_with_keys.emplace(edit.address.to_string(), edit.format);
     }
   };
   std::vector<std::pair<const Change*, bool>> watched;  // with whether its steps are running
@@ -103,6 +118,7 @@ void Stepper::run_once() {
   }
   for (const Recovery& recovery : recoveries_ | std::views::values)
     add_configs(recovery.change);
+  if (!add_configs_gaining_keys(dependencies_.queries, edited_with_keys, configs)) return;
   survey.time = dependencies_.clock.wall_time();
   if (!configs.empty()) survey.instances = dependencies_.query_config_instances(configs);
   std::erase_if(recoveries_, [&](const auto& entry) {

@@ -1,0 +1,38 @@
+// Predicts whether a program that gets merged configs would also get a config that does not exist yet.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "documents/merge/source_selection.h"
+
+namespace cc::service {
+
+// What select_property_sources() has done for a program, as far as it decides about new configs. Other nodes get it
+// with the program's prefix records.
+struct MergeSelection {
+  // The sorted hash64() of each address at which a config with keys is used, whether or not there is one.
+  std::vector<std::uint64_t> address_hashes{};
+  // The rest is for the names that are found by listing directories, as in MergeOrderQuery. Spring lists none, and then
+  // `profiles` is empty.
+  std::vector<std::string> names{};  // of the configs that are merged
+  std::vector<std::string> profiles{}, active_profiles{};
+  std::string listed_application{};  // all of its configs are considered; empty if the program has named them
+
+  std::size_t size_bytes() const;  // approximate
+  // Returns true if the program would get the keys of a config at `address`, in one of the directories that it reads.
+  bool includes(std::string_view address) const;
+};
+// Null stands for a program that would read any config.
+using MergeSelectionPtr = std::shared_ptr<const MergeSelection>;
+
+// `selection` is the result of `query`, and `names` are those of its configs that exist. Returns null if the selection
+// is too large to be kept for each instance.
+MergeSelectionPtr make_merge_selection(const PropertySourceQuery& query, const PropertySourceSelection& selection,
+                                       std::vector<std::string> names);
+
+}  // namespace cc::service
