@@ -186,6 +186,28 @@ def test_new_config_that_no_library_would_merge_needs_no_steps(shop, existing, s
     shop.put(name, b"pool: 0\n", cluster, expect=201)
 
 
+def test_instance_with_two_programs_would_read_what_either_selects(shop):
+    shop.start()
+    narrow = shop.start(configs=["db.yaml"])
+    wait_until(lambda: all(library.values for library in narrow), "the second programs have started")
+    shop.require_steps()
+    [change] = shop.put("limits.yaml", b"burst: 1\n")["changes"]
+    assert changes.read(shop.admin, change)["instances"]["total"] == 3
+
+
+@pytest.mark.parametrize(("cluster", "name"), [("north", "x.yaml"), ("default", "x-dev.yaml")])
+def test_change_does_not_wait_for_a_new_config_that_its_other_edit_hides(shop, cluster, name):
+    libraries = shop.start(cluster)
+    shop.require_steps("1s")
+    edits = [
+        {"address": address, "content": "x: 1"} for address in (shop.address("x.yaml"), shop.address(name, cluster))
+    ]
+    change = shop.admin.post("/v1/changes", {"title": "both", "edits": edits}, expect=201).json()
+    changes.publish(shop.admin, change, expect=(200, 202))
+    shop.wait_for({"changes": [change]}, "published")
+    wait_until(lambda: all("x" in library.values for library in libraries), "all have it")
+
+
 def test_refusal_stops_a_config_that_gains_keys_by_its_format(shop):
     shop.put("tuning.yaml", b"pool: 0\n", format="text", expect=201)
     start_with(shop, {})
@@ -210,7 +232,8 @@ def test_config_that_nobody_needs_can_become_text(shop):
 )
 def test_spring_client_without_the_starter_is_an_instance_of_the_new_configs_of_its_profiles(shop, name, readers):
     shop.put("application.yaml", b"pool: 4\n", expect=201)
-    Client(shop.node, shop.token, validate=False).get(f"/spring/prod/{shop.app}/eu")
+    for profile in ("eu", "mq"):
+        Client(shop.node, shop.token, validate=False).get(f"/spring/prod/{shop.app}/{profile}")
     shop.require_steps()
     shop.put(name, b"pool: 0\n", expect=202 if readers else 201)
 

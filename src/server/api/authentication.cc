@@ -223,9 +223,10 @@ void record_instance_read(service::ServiceContext& services, const http::Request
                           std::string_view protocol, const service::RequestedScopeNames& names) {
   for (const ReleasePtr& release : sources.releases)
     record_instance_read(services, request, ctx, *release, protocol, names);
-  if (sources.directories.empty() || request.method == http::Method::head ||
+  const std::uint64_t request_hash = sources.selection ? sources.selection->request_hash : 0;
+  if (request.method == http::Method::head ||
       !service::should_record_instance_read(services, service::get_requester_id(ctx),
-                                            service::hash_instance(ctx.instance), sources.directories.back(),
+                                            service::hash_instance(ctx.instance) ^ request_hash, "",
                                             service::max_source_revision(sources.sources), services.clock.wall_time()))
     return;
   service::record_future_reads(services, make_requester(request, *ctx.caller, protocol, ctx.instance),

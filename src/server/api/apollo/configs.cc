@@ -276,22 +276,24 @@ service::FollowedConfigs resolve_namespace(const service::ServiceContext& servic
   // The client would read a new config that takes the place of what it gets.
   const auto locations = find_all_namespace_locations(services, scope, name, include_shared, ctx.instance);
   std::ranges::move(list_preferred_addresses(locations, name, ctx.instance), std::back_inserter(addresses));
+  std::vector<std::string> prefixes;
   std::string served_application;
   for (const NamespaceLocation& location : locations) {
     const std::string& prefix = location.address_prefix;
     const std::string_view application = split_config_address(prefix).application;
     if (location.first_existing(ctx.instance) != nullptr) served_application = application;
     if (application == served_application) continue;
-    addresses.push_back((name.is_text ? prefix.substr(0, prefix.rfind('.')) : prefix) + '.' +
-                        service::kPrefixRecordSuffix);
+    prefixes.push_back((name.is_text ? prefix.substr(0, prefix.rfind('.')) : prefix) + '.');
   }
   const auto current = parse_release_key(make_release_key(served.application_release, served.shared_release));
-  return resolve_versions(config, std::move(addresses), [&](std::string_view release_key) {
+  service::FollowedConfigs followed = resolve_versions(config, std::move(addresses), [&](std::string_view release_key) {
     const std::vector<Revision> revisions = parse_release_key(release_key);
     // No key names the revision of a deletion.
     if (revisions == current) return services.view.revision();
     return revisions.empty() ? Revision{0} : std::ranges::max(revisions);
   });
+  followed.prefixes = std::move(prefixes);
+  return followed;
 }
 
 // Captures: environment, application, cluster.

@@ -25,11 +25,13 @@ service::FollowedConfigs resolve_key(const service::ServiceContext& services, co
     return view::is_deleted_for(*services.view.find_packed(address), ctx.instance);
   });
   // The client would read a new config with this key, or in this directory.
-  if (!is_config) addresses.push_back(key.ends_with('/') ? key + service::kPrefixRecordSuffix : key);
-  return resolve_versions(config, std::move(addresses), [&](std::string_view index) {
+  if (!is_config && !key.ends_with('/')) addresses.push_back(key);
+  service::FollowedConfigs followed = resolve_versions(config, std::move(addresses), [&](std::string_view index) {
     // Spring keeps no index from a 404.
     return index.empty() && is_missing ? services.view.revision() : parse_uint(index, "index").value_or(0);
   });
+  if (!is_config && key.ends_with('/')) followed.prefixes = {key};
+  return followed;
 }
 
 }  // namespace

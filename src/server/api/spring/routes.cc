@@ -280,11 +280,10 @@ Task<Result<http::Response>> take_report(service::ServiceContext& services, http
     std::vector<std::string> addresses;
     for (const ReleasePtr& release : releases)
       addresses.push_back(release->address_text);
-    for (const std::string& directory : found->directories)
-      addresses.push_back(directory + service::kPrefixRecordSuffix);
     followed.push_back(resolve_versions(config, std::move(addresses), [](std::string_view version) {
       return parse_uint(version, "version").value_or(0);
     }));
+    followed.back().prefixes = found->directories;
     followed.back().selection = found->selection;
   }
   co_return accept_client_report(services, request, ctx, kProtocol.name, report, followed);

@@ -30,7 +30,7 @@ bool keeps_text(const ServiceContext& services, const RequestContext& ctx, const
 }  // namespace
 
 Task<> add_step_hints(ServiceContext& services, const RequestContext& ctx, log::Command& command) {
-  ConfigsToQuery configs;
+  EditedConfigs configs;
   if (command.has_delete_config()) {
     if (!requires_steps(services, command.delete_config().address())) co_return;
     configs.emplace(from_proto(command.delete_config().address()).to_string(), std::nullopt);

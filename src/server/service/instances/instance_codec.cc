@@ -98,7 +98,8 @@ class InstanceRecordDecoder {
     }
     for (const peer::InstancesResponse::Selection& item : in.selections()) {
       selections_.push_back(std::make_shared<const MergeSelection>(
-          MergeSelection{.address_hashes = {item.address_hashes().begin(), item.address_hashes().end()},
+          MergeSelection{.cluster = item.cluster(),
+                         .address_hashes = {item.address_hashes().begin(), item.address_hashes().end()},
                          .names = {item.names().begin(), item.names().end()},
                          .profiles = {item.profiles().begin(), item.profiles().end()},
                          .active_profiles = {item.active_profiles().begin(), item.active_profiles().end()},
@@ -239,6 +240,7 @@ std::uint32_t InstanceRecordEncoder::intern(const MergeSelectionPtr& selection) 
   out.mutable_names()->Add(selection->names.begin(), selection->names.end());
   out.mutable_profiles()->Add(selection->profiles.begin(), selection->profiles.end());
   out.mutable_active_profiles()->Add(selection->active_profiles.begin(), selection->active_profiles.end());
+  out.set_cluster(selection->cluster);
   out.set_listed_application(selection->listed_application);
   encoded_bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
   return number = static_cast<std::uint32_t>(out_.selections_size());

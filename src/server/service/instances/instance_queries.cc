@@ -33,11 +33,9 @@ class InstanceScanner {
     std::set<std::string> prefixes{};  // of record keys
     std::string after{};
     ScopeSet scopes{{"", ""}};
-    std::size_t batch_size = 0;  // records of a node in one round; 0: as many as fit
-    bool is_brief = false;       // only contents and states are needed
-    // Among the addresses in `prefixes`, the configs that do not exist yet or have no keys yet, with their new formats
-    // as far as known. The programs that would read them are their instances.
-    std::map<std::string, std::optional<ConfigFormat>> created{};
+    std::size_t batch_size = 0;                                   // records of a node in one round; 0: as many as fit
+    bool is_brief = false;                                        // only contents and states are needed
+    std::map<std::string, CreatedConfig, std::less<>> created{};  // among the addresses in `prefixes`
   };
 
   InstanceScanner(FanOut& fan_out, const Clock& clock) : fan_out_(fan_out), clock_(clock) {}
@@ -48,8 +46,9 @@ class InstanceScanner {
     std::map<std::string, Group> future = fetch_future_readers(query);
     bool wants_more = true;
     const auto visit = [&](std::vector<Group>& groups) {
-      std::erase_if(groups,
-                    [](const Group& group) { return group.front().config_address().ends_with(kPrefixRecordSuffix); });
+      std::erase_if(groups, [](const Group& group) {
+        return parse_prefix_record_address(group.front().config_address()).has_value();
+      });
       for (Group& group : groups) {
         if (auto same = future.extract(group.front().record_key))
           std::ranges::move(same.mapped(), std::back_inserter(group));
@@ -197,33 +196,68 @@ class InstanceScanner {
     return true;
   }
 
+  // Returns the created configs that a prefix record's instance would read.
+  static std::vector<std::string_view> select_created(const Query& query, const std::string& prefix,
+                                                      const MergeSelectionPtr& selection) {
+    const std::string range = prefix_record_range(prefix);
+    const std::string_view application = std::string_view(range).substr(0, range.size() - 1);
+    std::vector<std::string_view> selected;
+    std::map<ChangeNumber, std::vector<std::string_view>> by_change;
+    const auto select = [&](std::span<const std::string_view> addresses) {
+      std::ranges::copy(selection->select(addresses), std::back_inserter(selected));
+    };
+    for (auto next = query.created.lower_bound(application);
+         next != query.created.end() && next->first.starts_with(application); ++next) {
+      const auto& [address, config] = *next;
+      if (!selection) {
+        selected.push_back(address);
+      } else if (config.format && !can_flatten(*config.format)) {
+        continue;
+      } else if (config.change == 0) {
+        select(std::array<std::string_view, 1>{address});
+      } else {
+        by_change[config.change].push_back(address);
+      }
+    }
+    std::ranges::for_each(by_change | std::views::values, select);
+    std::erase_if(selected, [&](std::string_view address) { return !address.starts_with(prefix); });
+    return selected;
+  }
+
   // Returns records without contents for the programs that would read Query::created, by the keys that they would have.
   std::map<std::string, Group> fetch_future_readers(const Query& query) {
     Query sources{.scopes = query.scopes, .is_brief = query.is_brief};
-    std::multimap<std::string, std::string, std::less<>> targets;  // the created addresses, by that of their source
+    std::map<std::string, std::vector<std::string_view>, std::less<>> overrides;  // by the address in `default`
     for (const std::string& address : query.created | std::views::keys) {
-      std::vector<std::string> found = prefix_record_addresses(address);
+      sources.prefixes.insert(prefix_record_range(address));
       ConfigAddress hidden = ConfigAddress::from_parts(split_config_address(address));
-      if (std::exchange(hidden.cluster, "default") != "default") found.push_back(hidden.to_string());
-      for (std::string& source : found) {
-        sources.prefixes.insert(source + '\n');
-        targets.emplace(std::move(source), address);
-      }
+      if (std::exchange(hidden.cluster, "default") == "default") continue;
+      sources.prefixes.insert(hidden.to_string() + '\n');
+      overrides[hidden.to_string()].push_back(address);
     }
+    std::map<std::pair<std::string, MergeSelectionPtr>, std::vector<std::string_view>> selected;  // by prefix
+    const auto find_targets = [&](const Group& group) -> std::span<const std::string_view> {
+      if (auto prefix = parse_prefix_record_address(group.front().config_address())) {
+        // The other nodes may remember an earlier selection.
+        const MergeSelectionPtr& latest = std::ranges::max_element(group, {}, &InstanceRecord::last_seen_at)->selection;
+        const auto [entry, is_new] = selected.try_emplace({*prefix, latest});
+        if (is_new) entry->second = select_created(query, *prefix, latest);
+        return entry->second;
+      }
+      // A watcher says which clusters it reads. Any other reader of `default` may have asked for another one.
+      const auto is_watcher = [](const InstanceRecord& record) {
+        return record.watching_since != Timestamp{} || !record.traits->poll_ip.empty();
+      };
+      const auto found = overrides.find(group.front().config_address());
+      if (found == overrides.end() || std::ranges::any_of(group, is_watcher)) return {};
+      return found->second;
+    };
     std::map<std::string, Group> readers;
     fetch(sources, [&](const std::vector<Group>& groups) {
       for (const Group& group : groups) {
-        const std::string_view source = group.front().config_address();
-        // A watcher says which clusters it reads. Any other reader of `default` may have asked for another one.
-        const auto is_watcher = [](const InstanceRecord& record) {
-          return record.watching_since != Timestamp{} || !record.traits->poll_ip.empty();
-        };
-        if (!source.ends_with(kPrefixRecordSuffix) && std::ranges::any_of(group, is_watcher)) continue;
-        for (auto [target, end] = targets.equal_range(source); target != end; ++target) {
-          const std::string& address = target->second;
-          if (!would_read(group, address, query.created.at(address))) continue;
+        for (const std::string_view address : find_targets(group)) {
           for (InstanceRecord record : group) {
-            record.record_key.replace(0, source.size(), address);
+            record.record_key.replace(0, record.config_address().size(), address);
             record.current_content = record.previous_content = record.notified_content = nullptr;
             record.reports = nullptr;
             readers[record.record_key].push_back(std::move(record));
@@ -358,7 +392,7 @@ void add_edits(const ServiceContext& services, const Change& change, InstanceSca
     if (has_ended(change.state) || edit.remove) continue;
     if (edit.base_release != 0 && !can_gain_keys(services, address, edit.format)) continue;
     // A change that is not stored yet has only addresses. Its default format would exclude readers of merged configs.
-    query.created.emplace(address, change.number != 0 ? std::optional(edit.format) : std::nullopt);
+    query.created.emplace(address, change.number != 0 ? CreatedConfig{edit.format, change.number} : CreatedConfig{});
   }
 }
 
@@ -567,7 +601,7 @@ Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, con
 }
 
 Task<std::set<std::string>> find_configs_without_instances(ServiceContext& services, const RequestContext& ctx,
-                                                           ConfigsToQuery configs) {
+                                                           EditedConfigs configs) {
   constexpr std::size_t kAddressesPerRequest = 200;
   using Addresses = std::set<std::string>;
   Addresses found;
@@ -580,7 +614,7 @@ Task<std::set<std::string>> find_configs_without_instances(ServiceContext& servi
       query.prefixes.insert(address + '\n');
       const view::PackedRelease* const published = services.view.find_packed(address);
       if (published == nullptr || published->is_deleted() || (format && can_gain_keys(services, address, *format)))
-        query.created.emplace(address, std::nullopt);
+        query.created.emplace(address, CreatedConfig{});
     }
     const auto query_nodes = [&](const Deadline& deadline) -> Result<bool> {
       FanOut fan_out(services, deadline);
@@ -608,10 +642,10 @@ RequestContext with_short_fan_out_deadline(const ServiceContext& services, Reque
 InstancesByConfig query_config_instances(const FanOutDependencies& dependencies, const ConfigsToQuery& configs) {
   InstancesByConfig fleets;
   InstanceScanner::Query query;
-  for (const auto& [address, created_format] : configs) {
+  for (const auto& [address, created] : configs) {
     fleets[address];
     query.prefixes.insert(address + '\n');
-    if (created_format) query.created.emplace(address, created_format);
+    if (created) query.created.emplace(address, *created);
   }
   FanOut fan_out = make_job_fan_out(dependencies);
   InstanceScanner instances(fan_out, dependencies.clock);

@@ -100,12 +100,12 @@ Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, con
                                                    std::vector<std::string> addresses);
 
 // Addresses, each with the format that a change gives to its config, if any.
-using ConfigsToQuery = std::map<std::string, std::optional<ConfigFormat>>;
+using EditedConfigs = std::map<std::string, std::optional<ConfigFormat>>;
 // Returns the addresses, of configs that may or may not exist, that are known to have no instances, as in
 // ConfigInstancesSnapshot::is_known_to_have_no_instances(). Gives up if the nodes do not respond quickly. Checks no
 // permissions, because a caller may publish without being allowed to read.
 Task<std::set<std::string>> find_configs_without_instances(ServiceContext& services, const RequestContext& ctx,
-                                                           ConfigsToQuery configs);
+                                                           EditedConfigs configs);
 
 // Returns a copy of `ctx` that waits only briefly for other nodes. Used to add details to the response of a change that
 // is already committed.
@@ -130,10 +130,15 @@ struct ConfigInstancesSnapshot {
   // disconnected it, and Apollo's client then waits up to two minutes before retrying.
   bool is_known_to_have_no_instances() const { return instances.empty() && !has_missing_nodes && !is_warming_up; }
 };
+// A config that a change creates, or gives keys to. The programs that would read it are its instances.
+struct CreatedConfig {
+  std::optional<ConfigFormat> format{};  // nullopt if it is not known
+  ChangeNumber change = 0;               // the configs of one change can hide each other; 0 considers this one alone
+};
+using ConfigsToQuery = std::map<std::string, std::optional<CreatedConfig>>;  // by address
 using InstancesByConfig = std::map<std::string, ConfigInstancesSnapshot>;
 // Returns an entry for each of `configs`. It asks each node once for all of them. If their instances are too many for
-// that, it takes longer, and only the configs that have too many by themselves are truncated. Give a config a format
-// only if a change creates it or gives it keys: the programs that would then read it are included.
+// that, it takes longer, and only the configs that have too many by themselves are truncated.
 InstancesByConfig query_config_instances(const FanOutDependencies& dependencies, const ConfigsToQuery& configs);
 // Returns the instances with one of these IP addresses, of the configs whose addresses start with `prefix`.
 std::vector<MergedInstance> query_instances_at(const FanOutDependencies& dependencies, const std::string& prefix,

@@ -6,8 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "base/system/ip_address.h"
-#include "documents/keys/flat_keys.h"
 
 namespace cc::service {
 namespace {
@@ -307,17 +308,21 @@ std::string_view InstanceRecord::credential_id() const {
   return rest.substr(0, rest.find('\n'));
 }
 
-std::vector<std::string> prefix_record_addresses(std::string_view address) {
-  std::vector<std::string> found;
-  for (std::size_t end = address.find('/', address.find('/') + 1); end < address.size(); ++end)
-    found.push_back(std::string(address.substr(0, end + 1)) + kPrefixRecordSuffix);
-  return found;
+// No name contains '\r'.
+std::string prefix_record_range(std::string_view address) {
+  const ConfigAddressParts parts = split_config_address(address);
+  return fmt::format("{}/{}/\r", parts.environment, parts.application);
 }
 
-bool would_read(std::span<const InstanceRecord> records, std::string_view address, std::optional<ConfigFormat> format) {
-  // The other nodes may remember an earlier selection.
-  const MergeSelectionPtr& selection = std::ranges::max_element(records, {}, &InstanceRecord::last_seen_at)->selection;
-  return !selection || ((!format || can_flatten(*format)) && selection->includes(address));
+std::string make_prefix_record_address(std::string_view prefix, const MergeSelectionPtr& selection) {
+  const std::string range = prefix_record_range(prefix);
+  return fmt::format("{}{}\r{:x}", range, prefix.substr(range.size() - 1), selection ? selection->request_hash : 0);
+}
+
+std::optional<std::string> parse_prefix_record_address(std::string_view address) {
+  const std::size_t first = address.find('\r');
+  if (first == std::string_view::npos) return std::nullopt;
+  return std::string(address.substr(0, address.rfind('\r'))).erase(first, 1);
 }
 
 std::string linked_record_key(std::span<const InstanceRecord> records) {

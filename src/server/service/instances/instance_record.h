@@ -70,12 +70,14 @@ struct ClientTraits {
   bool operator==(const ClientTraits&) const = default;
 };
 inline constexpr std::string_view kConsulDirectoryWildcard = "\xff";  // a pseudo-address that sorts after all real ones
-// A *prefix record* says that an instance would read a new config whose address starts with some prefix. It has that
-// prefix and this character, which no name contains, in place of an address.
-inline constexpr char kPrefixRecordSuffix = '\r';
-// Returns the pseudo-addresses of the prefix records that can stand for `address`. Their prefixes include the
-// application and the slash after it.
-std::vector<std::string> prefix_record_addresses(std::string_view address);
+// A *prefix record* says that an instance would read a new config whose address starts with `prefix`, which must
+// include the slash after the application. Returns the record's pseudo-address. Those of one application share
+// prefix_record_range(), and each request of an instance, if it has a `selection`, has its own.
+std::string make_prefix_record_address(std::string_view prefix, const MergeSelectionPtr& selection);
+// Returns nullopt for the address of any other record.
+std::optional<std::string> parse_prefix_record_address(std::string_view address);
+// Returns how the addresses of the prefix records begin that can stand for the config at `address`.
+std::string prefix_record_range(std::string_view address);
 
 // What an instance has reported about applying a config.
 struct ApplyReportSummary {
@@ -145,9 +147,6 @@ struct InstanceRecord {
   std::string_view instance_name() const;
   std::string_view credential_id() const;
 };
-// Returns true if the instance of these prefix records would read a config at `address`. Without a format, any is
-// assumed. The records must be non-empty and have the same key.
-bool would_read(std::span<const InstanceRecord> records, std::string_view address, std::optional<ConfigFormat> format);
 // Returns the key of the other records whose waits count for this instance, or "" if there are none.
 std::string linked_record_key(std::span<const InstanceRecord> records);
 

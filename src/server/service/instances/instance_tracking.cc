@@ -136,27 +136,30 @@ std::vector<std::uint64_t> hash_restart_keys(const std::vector<std::string>& key
   return hashes;
 }
 
+bool can_record_missing(const ServiceContext& services, const Requester& requester, std::string_view address) {
+  return std::ranges::count(address, '/') >= 2 && fits_record_key(services, address) &&
+         counts_as_instance(requester, address, nullptr, true);
+}
+
 // A change that creates a config is judged like any other: by the past work of those who would read it, and by the work
-// of those who have not got it yet. `address` is that of a missing config or of a prefix record. Returns whether the
-// work is being judged.
-bool record_future_reporter(ServiceContext& services, const Requester& requester, InstanceDescriptor descriptor,
-                            std::string_view address, const MergeSelectionPtr& selection) {
-  if (descriptor.process == nullptr || std::ranges::count(address, '/') < 2 || !fits_record_key(services, address) ||
-      !counts_as_instance(requester, address, nullptr, true))
-    return false;
+// of those who have not got it yet. Returns whether the work is being judged.
+bool record_prefix_report(ServiceContext& services, const Requester& requester, InstanceDescriptor descriptor,
+                          std::string_view prefix, const MergeSelectionPtr& selection) {
+  if (!can_record_missing(services, requester, prefix)) return false;
   descriptor.selection = selection;
-  services.instances->record_future_reader(descriptor, address, request_stamp(services));
+  services.instances->record_future_reader(descriptor, make_prefix_record_address(prefix, selection),
+                                           request_stamp(services));
   descriptor.selection = nullptr;
-  if (!address.ends_with(kPrefixRecordSuffix)) return false;
-  address.remove_suffix(1);
-  bool is_judged = false;
-  for (const std::string& found : list_tracked_configs(services, requester.caller, address)) {
-    const view::PackedRelease* const release = services.view.find_packed(found);
+  std::vector<std::string_view> created;
+  for (const std::string& address : list_tracked_configs(services, requester.caller, prefix)) {
+    const view::PackedRelease* const release = services.view.find_packed(address);
     const bool is_being_created = release != nullptr && release->is_deleted() && release->overlay() != nullptr &&
                                   !release->overlay()->changes().empty();
-    if (is_being_created && (!selection || selection->includes(found)) &&
-        can_read_content(requester.caller, *release) &&
-        services.instances->record_process(descriptor, *release, request_stamp(services)))
+    if (is_being_created && can_read_content(requester.caller, *release)) created.push_back(release->address());
+  }
+  bool is_judged = false;
+  for (const std::string_view address : selection && !created.empty() ? selection->select(created) : created) {
+    if (services.instances->record_process(descriptor, *services.view.find_packed(address), request_stamp(services)))
       is_judged = true;
   }
   return is_judged;
@@ -230,7 +233,8 @@ void record_future_reads(ServiceContext& services, const Requester& requester, s
   descriptor.selection = selection;
   for (const std::string& directory : directories | std::views::take(kMaxDirectoriesPerWait)) {
     if (fits_record_key(services, directory) && is_program(requester, split_config_address(directory), false))
-      services.instances->record_future_reader(descriptor, directory + kPrefixRecordSuffix, request_stamp(services));
+      services.instances->record_future_reader(descriptor, make_prefix_record_address(directory, selection),
+                                               request_stamp(services));
   }
 }
 
@@ -303,9 +307,8 @@ void InstanceWaitGuard::track_prefix(ServiceContext& services, const Requester& 
   std::string address(prefix);
   if (std::ranges::count(address, '/') == 1 && !address.ends_with('/')) address += '/';
   // Whoever reads several applications with one prefix is a mirror or a tool.
-  if (services.instances == nullptr || std::ranges::count(address, '/') < 2) return;
-  address += kPrefixRecordSuffix;
-  if (!counts_as_instance(requester, address, nullptr, true)) return;
+  if (services.instances == nullptr || !can_record_missing(services, requester, address)) return;
+  address = make_prefix_record_address(address, selection);
   InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
   descriptor.selection = std::move(selection);
   acquire_handle(services, descriptor, address, nullptr, {});
@@ -428,13 +431,13 @@ std::chrono::seconds record_client_report(ServiceContext& services, const Reques
   };
   using enum ReportedApplyState;
   std::vector<Config> configs;
-  std::vector<std::pair<std::string_view, const FollowedConfigs*>> missing;
+  std::vector<std::string_view> missing;
   // A program that is stuck at a config of its own says nothing about a shared config that changes later.
   Revision stuck_since = std::numeric_limits<Revision>::max();
   for (const FollowedConfigs& group : followed) {
     for (const std::string& address : group.addresses) {
       const view::PackedRelease* const release = services.view.find_packed(address);
-      if (release == nullptr && missing.size() < kMaxConfigsPerWait) missing.emplace_back(address, &group);
+      if (release == nullptr && missing.size() < kMaxConfigsPerWait) missing.push_back(address);
       if (release == nullptr || !can_read_content(requester.caller, *release)) continue;
       if (configs.size() == kMaxConfigsPerWait) break;
       const Revision revision = view::effective_revision(*release, requester.instance);
@@ -460,8 +463,19 @@ std::chrono::seconds record_client_report(ServiceContext& services, const Reques
     }
     if (services.instances->record_process(descriptor, *release, request_stamp(services))) is_judged = true;
   }
-  for (const auto& [address, group] : missing)
-    if (record_future_reporter(services, requester, descriptor, address, group->selection)) is_judged = true;
+  if (descriptor.process == nullptr) return kIdleReportInterval;
+  for (const std::string_view address : missing) {
+    if (can_record_missing(services, requester, address))
+      services.instances->record_future_reader(descriptor, address, request_stamp(services));
+  }
+  std::size_t prefix_count = 0;
+  for (const FollowedConfigs& group : followed) {
+    for (const std::string& prefix : group.prefixes) {
+      if (++prefix_count <= kMaxConfigsPerWait &&
+          record_prefix_report(services, requester, descriptor, prefix, group.selection))
+        is_judged = true;
+    }
+  }
   return is_judged ? kWorkReportInterval : kIdleReportInterval;
 }
 

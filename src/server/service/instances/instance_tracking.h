@@ -101,7 +101,7 @@ class InstanceWaitGuard {
   // Adds the configs that `watch_keys` select.
   void track(ServiceContext& services, const Requester& requester, std::span<const view::WatchKey> watch_keys,
              PollRequest::Kind kind);
-  // Records that the instance would read a new config whose address starts with `prefix`. See kPrefixRecordSuffix.
+  // Records that the instance would read a new config whose address starts with `prefix`.
   void track_prefix(ServiceContext& services, const Requester& requester, std::string_view prefix,
                     MergeSelectionPtr selection = nullptr);
   bool empty() const { return state_ == nullptr; }
@@ -140,7 +140,9 @@ struct FollowedConfigs {
   std::vector<std::string> addresses{};
   // The instance has read, or is using, all their changes up to this revision.
   Revision received = 0, applied = 0;
-  MergeSelectionPtr selection{};  // for the prefix records among `addresses`
+  // The instance would read a new config with one of these prefixes, if `selection` has it.
+  std::vector<std::string> prefixes{};
+  MergeSelectionPtr selection{};
 };
 // Records the state of each of the `followed` configs whose current content the instance has read, and its process for
 // all of them. Ignores those that the caller may not read. Returns when the instance should report again.

@@ -1,7 +1,11 @@
 #include "server/service/instances/merge_selection.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
 #include "documents/merge/merge_order.h"
@@ -13,31 +17,56 @@ std::size_t MergeSelection::size_bytes() const {
   std::size_t bytes = address_hashes.size() * sizeof(std::uint64_t) + listed_application.size();
   for (const auto* const list : {&names, &profiles, &active_profiles}) {
     for (const std::string& item : *list)
-      bytes += sizeof(item) + item.size();
+      bytes += sizeof(std::string) + item.size();
   }
   return bytes;
 }
 
-bool MergeSelection::includes(std::string_view address) const {
-  if (std::ranges::binary_search(address_hashes, hash64(address))) return true;
-  const ConfigAddressParts parts = split_config_address(address);
-  // A name that is merged has been searched for at all of its addresses, so this one is hidden.
-  if (profiles.empty() || std::ranges::count(names, parts.name) != 0) return false;
+std::vector<std::string_view> MergeSelection::select(std::span<const std::string_view> addresses) const {
+  std::vector<std::string_view> selected;
+  std::set<std::string_view> in_cluster, merged;
   std::vector<std::string> listed = names, optional;
-  (parts.application == listed_application ? listed : optional).emplace_back(parts.name);
-  return order_configs({.names = listed,
-                        .is_explicit = listed_application.empty(),
-                        .optional_names = optional,
-                        .environment = parts.environment,
-                        .profiles = profiles,
-                        .active_profiles = active_profiles})
-      .contains(parts.name);
+  for (const std::string_view address : addresses) {
+    const ConfigAddressParts parts = split_config_address(address);
+    if (parts.cluster != cluster && parts.cluster != "default") continue;
+    selected.push_back(address);
+    if (parts.cluster == cluster) in_cluster.insert(parts.name);
+    (parts.application == listed_application ? listed : optional).emplace_back(parts.name);
+  }
+  if (!profiles.empty() && !selected.empty()) {
+    const MergeOrder order = order_configs({.names = listed,
+                                            .is_explicit = listed_application.empty(),
+                                            .optional_names = optional,
+                                            .environment = split_config_address(selected.front()).environment,
+                                            .profiles = profiles,
+                                            .active_profiles = active_profiles});
+    for (const OrderedConfig& config : order.configs)
+      merged.insert(config.name);
+  }
+  // A name that is merged already has been searched for at all of its addresses.
+  for (const std::string& name : names)
+    merged.erase(name);
+  std::erase_if(selected, [&](std::string_view address) {
+    const ConfigAddressParts parts = split_config_address(address);
+    const bool is_used = std::ranges::binary_search(address_hashes, hash64(address)) || merged.contains(parts.name);
+    return !is_used || (parts.cluster != cluster && in_cluster.contains(parts.name));
+  });
+  return selected;
 }
 
 MergeSelectionPtr make_merge_selection(const PropertySourceQuery& query, const PropertySourceSelection& selection,
                                        std::vector<std::string> names) {
   constexpr std::size_t kMaxBytes = 16u << 10;  // fits into the reserve of a response to another node
-  MergeSelection result;
+  // The shared application can ask for its own configs.
+  const ConfigAddressPrefixes& own =
+      query.application_prefixes.empty() ? query.shared_prefixes : query.application_prefixes.back();
+  if (own.empty()) return nullptr;
+  const ConfigAddressParts scope = split_config_address(own.front());
+  const bool lists_all = query.named_configs && !query.named_configs->is_explicit;
+  const auto& requested = query.named_configs && !lists_all ? query.named_configs->names : query.config_base_names;
+  MergeSelection result{
+      .request_hash = hash64(fmt::format("{}{}{}{}", query.application_prefixes, query.profiles, requested, lists_all)),
+      .cluster = std::string(scope.cluster)};
   for (const SearchedConfig& config : selection.searched_configs)
     if (!config.is_hidden) result.address_hashes.push_back(hash64(config.address));
   std::ranges::sort(result.address_hashes);
@@ -47,11 +76,7 @@ MergeSelectionPtr make_merge_selection(const PropertySourceQuery& query, const P
     result.names = std::move(names);
     result.profiles = query.profiles;
     result.active_profiles = selection.profiles;
-    // The shared application can ask for its own configs.
-    const ConfigAddressPrefixes& own =
-        query.application_prefixes.empty() ? query.shared_prefixes : query.application_prefixes.back();
-    if (!query.named_configs->is_explicit && !own.empty())
-      result.listed_application = split_config_address(own.front()).application;
+    if (lists_all) result.listed_application = scope.application;
   }
   return result.size_bytes() <= kMaxBytes ? std::make_shared<const MergeSelection>(std::move(result)) : nullptr;
 }

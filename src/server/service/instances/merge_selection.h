@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,6 +16,9 @@ namespace cc::service {
 // What select_property_sources() has done for a program, as far as it decides about new configs. Other nodes get it
 // with the program's prefix records.
 struct MergeSelection {
+  // Depends only on what the program asks for. One instance can make several requests. Not sent to other nodes.
+  std::uint64_t request_hash = 0;
+  std::string cluster{};
   // The sorted hash64() of each address at which a config with keys is used, whether or not there is one.
   std::vector<std::uint64_t> address_hashes{};
   // The rest is for the names that are found by listing directories, as in MergeOrderQuery. Spring lists none, and then
@@ -24,8 +28,9 @@ struct MergeSelection {
   std::string listed_application{};  // all of its configs are considered; empty if the program has named them
 
   std::size_t size_bytes() const;  // approximate
-  // Returns true if the program would get the keys of a config at `address`, in one of the directories that it reads.
-  bool includes(std::string_view address) const;
+  // Returns those of `addresses` that the program would merge if one change created them all, with keys. They must be
+  // in one application that it reads.
+  std::vector<std::string_view> select(std::span<const std::string_view> addresses) const;
 };
 // Null stands for a program that would read any config.
 using MergeSelectionPtr = std::shared_ptr<const MergeSelection>;

@@ -35,7 +35,8 @@ void ReleaseHealthMonitor::run_once() {
   const std::vector<WatchedConfig*> batch = select_next_batch();
   service::ConfigsToQuery configs;
   for (const WatchedConfig* const config : batch)
-    configs.emplace(config->published.address, config->published.created_format);
+    configs.emplace(config->published.address, config->published.created_format.transform(
+                                                   [](ConfigFormat format) { return service::CreatedConfig{format}; }));
   if (configs.empty()) return;
   const Timestamp now = dependencies_.clock.wall_time();
   const service::InstancesByConfig fleets = dependencies_.query_instances(configs);

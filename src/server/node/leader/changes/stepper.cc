@@ -53,7 +53,8 @@ Change as_rolled_back(Change change) {
 }
 
 // For the programs that merge configs, one that has been text is as new as one that did not exist.
-Result<> add_configs_gaining_keys(const state::Queries& queries, const std::map<std::string, ConfigFormat>& edited,
+Result<> add_configs_gaining_keys(const state::Queries& queries,
+                                  const std::map<std::string, service::CreatedConfig>& edited,
                                   service::ConfigsToQuery& configs) {
   if (edited.empty()) return {};
   const auto addresses = edited | std::views::keys;
@@ -84,15 +85,17 @@ void Stepper::run_once() {
   if (!changes) return;  // the state is being replaced or cannot be read, which is reported elsewhere
   Fleet::Survey survey{.shared_application = dependencies_.shared_application};
   service::ConfigsToQuery configs;
-  std::map<std::string, ConfigFormat> edited_with_keys;  // existing configs, with their new formats
+  std::map<std::string, service::CreatedConfig> edited_with_keys;  // configs that exist
   const auto add_configs = [&](const Change& change) {
     for (const Edit& edit : change.edits) {
       survey.unpublished_contents.try_emplace(edit.address.to_string());
-      std::optional<ConfigFormat>& created_format = configs[edit.address.to_string()];
+      std::optional<service::CreatedConfig>& created = configs[edit.address.to_string()];
       // Programs do not watch a config that does not exist, but would read it.
-      if (edit.remove ? has_ended(change.state) : edit.base_release == 0) created_format = edit.format;
-      if (!created_format && !edit.remove && is_in_progress(change.state) && can_flatten(edit.format))
-        edited_with_keys.emplace(edit.address.to_string(), edit.format);
+      if (edit.remove ? has_ended(change.state) : edit.base_release == 0) {
+        created = {edit.format, edit.remove ? 0 : change.number};
+      } else if (!edit.remove && is_in_progress(change.state) && can_flatten(edit.format)) {
+        edited_with_keys[edit.address.to_string()] = {edit.format, change.number};
+      }
     }
   };
   std::vector<std::pair<const Change*, bool>> watched;  // with whether its steps are running
