@@ -342,7 +342,7 @@ Result<> submit_review(Session& session, const ChangeOptions& options, std::stri
   set_review_location(options.comment_location, body);
   TRY(const auto change, session.call(contract::kReviewChange, body));
   return session.print(change.json, [&] {
-    const std::string text = format_review_result(verdict, summarize_change(change));
+    std::string text = format_review_result(verdict, summarize_change(change));
     if (verdict != "approve" || (change.state == ChangeState::open && change.publisher.empty())) return text;
     return text + tr("its state is now: {}\n", format_change_status(change));
   });
@@ -658,8 +658,8 @@ void add_change_command(CLI::App& root, Session& session) {
       "config-center change open prod/shop/log.yaml --file log.yaml -t \"Less logging\" -r zhang",
       "config-center change open prod/shop/log.yaml --file log.yaml --name canary --percent 20",
       "config-center change open prod/shop/log.yaml --file log.yaml --label blue --address 10.0.0.0/24",
-      "config-center change open prod/shop/log.yaml --file log.yaml --steps default --guard-prometheus "
-      "http://prometheus:9090 --guard-query 'rate(errors[1m]) > 5'",
+      ("config-center change open prod/shop/log.yaml --file log.yaml --steps default --guard-prometheus "
+       "http://prometheus:9090 --guard-query 'rate(errors[1m]) > 5'"),
       "config-center change open --from 12",
   }));
   set_handler(*command, session, [&session, options] { return open_change(session, *options); });

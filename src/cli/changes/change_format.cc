@@ -54,8 +54,8 @@ std::string format_approval_count(const contract::ChangeResponse& change) {
 
 std::string summarize_change(const contract::ChangeResponse& change) {
   const std::uint64_t count = change.edit_count;
-  const std::string text = tr_plural(count, "change {} ({}/{}): {} config", "change {} ({}/{}): {} configs",
-                                     change.number, change.environment, change.application, count);
+  std::string text = tr_plural(count, "change {} ({}/{}): {} config", "change {} ({}/{}): {} configs", change.number,
+                               change.environment, change.application, count);
   if (change.state != ChangeState::open || change.approvals_needed == 0) return text;
   return text + tr_plural(change.approvals_needed, ", {} approval", ", {} approvals", format_approval_count(change));
 }
@@ -70,7 +70,7 @@ std::string format_approver_shortage(const contract::EditResponse& edit) {
 std::string format_stop(const Stop& stop) {
   Stop shown = stop;
   shown.actor = format_actor(stop.actor);
-  const std::string sentence = escape_for_terminal(localize_message(describe_stop(shown)));
+  std::string sentence = escape_for_terminal(localize_message(describe_stop(shown)));
   if (stop.kind != Stop::Kind::refused) return sentence;
   if (stop.text_hidden) return tr("{} (only users who may reveal secrets can read its report)", sentence);
   return stop.text.empty() ? sentence : tr("{}: {}", sentence, escape_for_terminal(stop.text));

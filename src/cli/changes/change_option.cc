@@ -232,6 +232,7 @@ Result<EditableContent> EditableContentLoader::load(const ConfigAddress& address
   if (is_new) {
     TRY(changes->second, find_own_changes(session_, address.environment, options_.title));
     for (contract::ChangeResponse& change : changes->second) {
+      // NOLINTNEXTLINE(cppcoreguidelines-slicing): the JSON is not needed
       TRY(change, session_.call(contract::kReadChange, {change.number}));
     }
   }

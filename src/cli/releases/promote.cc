@@ -387,6 +387,7 @@ Result<> promote_for_review(Session& session, const PromoteOptions& options, con
   if (session.dry_run) return dry_run_changes(session, emptied);
   if (session.output_format == OutputFormat::table) TRYV(print_promotion(session, options, result));
   std::vector<ParsedChange> changes;
+  changes.reserve(result.changes.size());
   for (std::size_t i = 0; i < result.changes.size(); ++i)
     changes.push_back({result.changes[i], result.json.at("changes").at(i)});
   for (const ChangePlan& plan : emptied) {

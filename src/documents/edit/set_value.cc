@@ -120,7 +120,7 @@ std::vector<Candidate> make_candidates(const Document& document, const DocumentN
     if (auto typed = edit.is_string
                          ? std::nullopt
                          : choose_typed_literal(document, edit.infers_type && is_old_string ? nullptr : old, value))
-      candidates.push_back({{*typed}, *typed, false});
+      candidates.push_back({{typed}, *typed, false});
     if (document.format == ConfigFormat::yaml)
       add_yaml_string_literals(strings, quote, old != nullptr && old->style == NodeStyle::block, value);
     // A date has no quotes.

@@ -120,7 +120,7 @@ class Flattener {
     quoted_path_.resize(position.depth == 0 ? 0 : quoted_lengths_.back());
     if (const DocumentNode* const key = position.key) {
       const std::string_view quote =
-          key->kind == NodeKind::string && key->text.find_first_of(".[") != key->text.npos ? "\"" : "";
+          key->kind == NodeKind::string && key->text.find_first_of(".[") != std::string_view::npos ? "\"" : "";
       quoted_path_.append(quoted_path_.empty() ? "" : ".").append(quote).append(key->text).append(quote);
     } else {
       quoted_path_ += position.path.substr(position.segment_offset);

@@ -105,6 +105,7 @@ class ApplicationCheck {
     if (std::ranges::equal(before, now, {}, &SelectedDocument::document, &SelectedDocument::document)) return;
     const auto merge = [](const std::vector<SelectedDocument>& order) {
       std::vector<const FlatDocument*> documents;
+      documents.reserve(order.size());
       for (const SelectedDocument& selected : order)
         documents.push_back(selected.document);
       std::map<std::string, std::string> values;

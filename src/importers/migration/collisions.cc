@@ -300,7 +300,7 @@ std::string choose_migration_name(const Inventory& inventory, const MigrationPla
     if (environment.target.empty()) continue;
     if (const auto earlier = inventory.marks.find_others(address_mark(plan, environment)); !earlier.empty())
       return earlier.front();
-    if (plan.kind == SourceKind::apollo) url = url.empty() ? environment.config_service_url : url + '-' + name;
+    if (plan.kind == SourceKind::apollo) url += url.empty() ? environment.config_service_url : '-' + name;
   }
   return default_migration_name(plan.kind, url);
 }

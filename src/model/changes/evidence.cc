@@ -36,6 +36,7 @@ void Evidence::add_requests(std::span<const RequestWindow> windows) {
 
 std::string serialize(const Evidence& evidence) {
   std::vector<StoredWindow> windows;
+  windows.reserve(evidence.requests.size());
   for (const auto& [end, canaries, controls] : evidence.requests) {
     windows.push_back({static_cast<std::uint64_t>(end.time_since_epoch().count()), canaries.completed, canaries.failed,
                        canaries.slow, controls.completed, controls.failed, controls.slow});

@@ -56,6 +56,7 @@ std::string compare(const state::FeedRelease& a, const state::FeedRelease& b) {
   FieldComparer comparer;
   comparer.compare_field("key", local.address_text, archived.address_text);
   // A release that version 1 has archived has got a higher change number since, in the state only.
+  // NOLINTNEXTLINE(cppcoreguidelines-slicing): the contents are compared below
   ReleaseInfo expected = local;
   expected.change_number = std::min(local.change_number, archived.change_number);
   comparer.compare_columns(state::kReleaseTable, expected, static_cast<const ReleaseInfo&>(archived));

@@ -261,6 +261,7 @@ std::set<std::string> UserDirectory::shared_secret_environments(const AccessKey&
 Caller UserDirectory::make_caller(const AccessKey& key) const {
   const std::vector<AccessScope> scopes = access_key_scopes(key);
   std::vector<Grant> grants;
+  grants.reserve(scopes.size());
   for (const AccessScope& scope : scopes)
     grants.push_back({.role = key.role, .scope = scope});
   add_shared_application(grants, policy_, key.environment);

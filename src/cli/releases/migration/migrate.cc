@@ -145,7 +145,7 @@ boost::json::array remarks_to_json(const importers::Remarks& remarks) {
 }
 
 std::string format_report(const MigrationReport& report) {
-  const std::string reasons = format_remarks(report.problems, true) + format_remarks(report.notes, false);
+  std::string reasons = format_remarks(report.problems, true) + format_remarks(report.notes, false);
   if (report.counts_by_environment.empty()) return reasons;
   TextTable table(translate_table_headers(
       {"ENVIRONMENT", "PUBLISHED", "UNCHANGED", "DELETED", "EARLIER RELEASES", "DRAFTS", "GRAY RELEASES"}));

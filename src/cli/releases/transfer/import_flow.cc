@@ -201,6 +201,7 @@ std::map<std::string, std::string> contents_by_address(const ImportOptions& opti
 Result<> check_nothing_refused(const contract::ImportResponse& outcome, bool is_dry_run) {
   if (is_dry_run && outcome.rejection) return fail(*outcome.rejection);
   std::vector<std::string> scopes;
+  scopes.reserve(outcome.refused_applications.size());
   for (const contract::ImportConflict& refused : outcome.refused_applications)
     scopes.push_back(refused.address);
   if (scopes.empty()) return {};

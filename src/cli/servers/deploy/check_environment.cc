@@ -154,7 +154,7 @@ void add_check_environment_command(CLI::App& parent, Session& session) {
   command->add_flag("--fix", options->fix, "Fix what is safe to fix (kernel settings, the clock), and check again");
   command->footer(format_examples({"config-center deploy check", "config-center deploy check -t prod.yaml --all",
                                    "config-center deploy check --fix",
-                                   "config-center deploy check --package config-center_" CC_VERSION "_amd64.deb",
+                                   ("config-center deploy check --package config-center_" CC_VERSION "_amd64.deb"),
                                    "config-center deploy check -t prod.yaml -o json"}));
   set_handler(*command, session, [&session, options] { return check_hosts(session, *options); });
 }

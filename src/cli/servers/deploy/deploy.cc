@@ -212,7 +212,7 @@ void add_deploy_apply_command(CLI::App& parent, Session& session) {
       "--end-sessions", options->rotation.revoke_user_sessions,
       "Remove the previous security.jwt_secret immediately, ending sessions that began before the rotation");
   command->footer(
-      format_examples({"config-center deploy apply --package config-center_" CC_VERSION "_amd64.deb",
+      format_examples({("config-center deploy apply --package config-center_" CC_VERSION "_amd64.deb"),
                        "config-center deploy apply -t prod.yaml", "config-center deploy apply --build",
                        "config-center deploy apply --rotate raft,jwt", "config-center deploy apply -o json"}));
   set_handler(*command, session, [&session, options] { return run_deploy_apply(session, *options); });

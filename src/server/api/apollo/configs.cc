@@ -306,6 +306,7 @@ Task<Result<http::Response>> take_report(service::ServiceContext& services, http
   const NamespaceSearchScope scope = make_search_scope(environment, client.application, request.path_params.at(2),
                                                        request.query_param("dataCenter").value_or(""));
   std::vector<service::FollowedConfigs> followed;
+  followed.reserve(report.configs.size());
   for (const contract::ClientReport::Config& config : report.configs)
     followed.push_back(resolve_namespace(services, ctx, scope, config));
   co_return accept_client_report(services, request, ctx, kProtocol.name, report, followed);

@@ -278,6 +278,7 @@ Task<Result<http::Response>> take_report(service::ServiceContext& services, http
            co_await service::resolve_property_sources(services, ctx, query));
     const std::vector<ReleasePtr> releases = find_followed_releases(services, ctx, *found);
     std::vector<std::string> addresses;
+    addresses.reserve(releases.size());
     for (const ReleasePtr& release : releases)
       addresses.push_back(release->address_text);
     followed.push_back(resolve_versions(config, std::move(addresses), [](std::string_view version) {

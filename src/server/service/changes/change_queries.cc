@@ -343,6 +343,7 @@ Task<Result<Page<ChangeResponse>>> list_matching_changes(ServiceContext& service
   if (found.items.empty()) co_return responses;
   std::vector<Change> changes;
   for (const state::ListedChange& listed : found.items) {
+    // NOLINTNEXTLINE(cppcoreguidelines-slicing): the rest is read from `listed`
     ReadableChange change = restrict_to_caller(ctx, listed, listed.omits_secrets);
     ChangeResponse& response = responses.items.emplace_back(describe_change(*ctx.caller, change));
     if (response.evidence && filter.number == 0) response.evidence->requests.clear();

@@ -197,6 +197,7 @@ Result<Change> find_equal_change(const state::Queries& queries, const encryption
     const bool is_own_run = caller.kind == identity::Caller::Kind::access_key && caller.matches_actor(candidate.author);
     if (candidate.state != ChangeState::open || (!candidate.sent_back && !is_own_run)) continue;
     if (!all_edits_match(payload, candidate, is_comparable)) continue;
+    // NOLINTNEXTLINE(cppcoreguidelines-slicing): only the stored change is needed
     TRY(Change change, queries.get_change(candidate.number, {}, make_visibility_filter(ctx, Permission::edit_draft)));
     if (all_edits_match(payload, change, is_equal)) return change;
   }

@@ -227,6 +227,7 @@ Task<Result<ChangeResult>> publish_change(ServiceContext& services, const Reques
     payload.set_number(number);
     payload.set_revision(revision);
     if (request.targeting) {
+      // NOLINTNEXTLINE(cppcoreguidelines-slicing): targeting needs only the change itself
       CO_TRY(*payload.mutable_targeting(), co_await prepare_targeting(services, ctx, change, *request.targeting));
     }
     if (starts) {

@@ -151,7 +151,7 @@ Task<Result<>> relocate_comments(ServiceContext& services, const RequestContext&
   out.set_moved_from_revision(change.revision);
   co_return co_await query_state(
       services, ctx, WorkKind::parse, [&, keyring = services.keyring](const state::Queries& queries) -> Result<> {
-        TRY(const Change stored, queries.get_change(change.number, {}, [&](const ConfigAddress& address) {
+        TRY(const auto stored, queries.get_change(change.number, {}, [&](const ConfigAddress& address) {
           return comments.contains(address);
         }));
         for (const log::PutChange::Edit& edit : out.edits()) {

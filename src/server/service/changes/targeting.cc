@@ -175,6 +175,7 @@ Task<Result<contract::AudiencePreview>> preview_audience(ServiceContext& service
   CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::change_read));
   Change change;
   if (request.change != 0) {
+    // NOLINTNEXTLINE(cppcoreguidelines-slicing): only the stored change is needed
     CO_TRY(change, co_await load_change(services, ctx, request.change));
     const Permission permission = is_in_progress(change.state) ? Permission::read : Permission::read_draft;
     std::erase_if(change.edits,

@@ -228,6 +228,7 @@ class PipelineCheck {
     }
     const bool is_equal = current.deleted ? !content : content == read_content_for_validation(ctx_, current);
     if (is_equal && !is_hidden(current)) return std::nullopt;
+    // NOLINTNEXTLINE(cppcoreguidelines-slicing): the content is not needed
     Interventions since{.replaced = {}, .has_base = false, .latest = current};
     if (stopped_after) {
       TRYV(add_stopped(current, *stopped_after, since.replaced));
@@ -525,6 +526,7 @@ Task<Result<>> check_ci_pipeline_conflicts(ServiceContext& services, const Reque
 
 Task<Result<>> check_no_stopped_values(ServiceContext& services, const RequestContext& ctx, const Change& change) {
   std::vector<ReleasePtr> published;
+  published.reserve(change.edits.size());
   for (const Edit& edit : change.edits)
     published.push_back(find_release_or_tombstone(services, edit.address));
   co_return co_await query_history(

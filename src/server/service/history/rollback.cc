@@ -410,6 +410,7 @@ Task<Result<RollbackPlan>> plan_change_rollback(ServiceContext& services, const 
   if (target.change == 0 || std::ranges::count(target.scope, '/') < 2) part.scope = change.scope();
   RollbackPlan plan{.revision = services.view.revision()};
   if (is_in_progress(change.state)) {
+    // NOLINTNEXTLINE(cppcoreguidelines-slicing): only the stored change is needed
     plan.in_progress = {change};
     plan.stops = {change.number};
   } else if (change.state == ChangeState::published && (target.change != 0 || change.kind != ChangeKind::rollback)) {

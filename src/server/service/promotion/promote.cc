@@ -204,7 +204,7 @@ Task<Result<>> open_promotion_changes(ServiceContext& services, RequestContext c
   const std::string key = ctx.idempotency_key;
   auto updates = make_promotion_updates(request.changes, promotion);
   for (auto& [application, update] : updates) {
-    if (!key.empty()) ctx.idempotency_key = md5_hex(key + "/" + application);
+    if (!key.empty()) ctx.idempotency_key = md5_hex(fmt::format("{}/{}", key, application));
     const auto result = co_await put_change(services, ctx, std::move(update));
     if (!result) {
       Error error = result.error();

@@ -191,6 +191,7 @@ Result<std::string> render_snapshot_json(const RequestContext& ctx, const Config
 
 std::vector<std::string> snapshot_addresses(const ConfigSnapshot& snapshot) {
   std::vector<std::string> addresses;
+  addresses.reserve(snapshot.releases.size());
   for (const ReleasePtr& release : snapshot.releases)
     addresses.push_back(release->address_text);
   return addresses;

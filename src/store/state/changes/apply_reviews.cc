@@ -211,11 +211,11 @@ Result<Change> begin_put(ApplyContext& context, const log::PutChange& op) {
   }
   context.set_audit_action(AuditAction::change_open, "");
   if (op.edits().empty()) return fail(errors::ChangeWithoutEdits{});
-  const Change change{.environment = op.edits(0).address().environment(),
-                      .application = op.edits(0).address().application(),
-                      .author = context.command.actor(),
-                      .owner = context.quota_owner(),
-                      .created_at = context.now()};
+  Change change{.environment = op.edits(0).address().environment(),
+                .application = op.edits(0).address().application(),
+                .author = context.command.actor(),
+                .owner = context.quota_owner(),
+                .created_at = context.now()};
   context.set_audit_action(AuditAction::change_open, change.scope() + "/");
   TRYV(check_environment_exists(context, change.environment));
   TRYV(check_application_name(context, change.application));

@@ -91,7 +91,7 @@ Result<ReleasePtr> Queries::get_release(const ConfigAddress& address, ReleaseNum
         select_releases<" FROM release WHERE release.config = ? AND release.version = ? AND release.deleted = 0">(
             db, config, release_number);
     if (!rows.next()) return fail(errors::VersionNotFound{.key = address.to_string(), .version = release_number});
-    const ReleasePtr release = read_release_or_mark(db, rows, address.to_string());
+    ReleasePtr release = read_release_or_mark(db, rows, address.to_string());
     if (release->load_error) return fail(errors::StateInconsistent{.cause = describe_checksum_mismatch(*release)});
     return release;
   });

@@ -157,7 +157,8 @@ class Database {
   SQLite::Statement& cached_statement(const char* sql);
   bool is_writing() const;
   void count_write() {
-    if (writes_until_failure_ != 0 && --writes_until_failure_ == 0) throw InvariantViolation("injected failure");
+    if (writes_until_failure_ == 0) return;
+    if (--writes_until_failure_ == 0) throw InvariantViolation("injected failure");
   }
 
   template <std::integral Number>

@@ -87,6 +87,7 @@ Task<Result<Change>> load_change_edits(service::ServiceContext& services, const 
   const auto load = [&](const state::Queries& queries) -> Result<Change> {
     auto change = queries.get_change(number, now);
     if (!change && change.error().code != Code::not_found) return fail(std::move(change).error());
+    // NOLINTNEXTLINE(cppcoreguidelines-slicing): only the stored change is needed
     return change ? Change(*std::move(change)) : Change();
   };
   co_return co_await service::query_state(services, ctx, service::WorkKind::sql_query, load);

@@ -66,9 +66,10 @@ Task<Result<Reply<contract::DeleteApplicationResponse>>> delete_application(Serv
                                                                             const RequestContext& ctx,
                                                                             contract::DeleteApplicationRequest params) {
   CO_TRY(const auto result, co_await service::delete_application(services, ctx, params));
-  // NOLINTNEXTLINE(cppcoreguidelines-slicing): `is_idempotent_replay` is no part of the body
   co_return Reply<contract::DeleteApplicationResponse>{
-      result, {.is_idempotent_replay = result.replayed, .send_body_on_dry_run = params.with_configs}};
+      // NOLINTNEXTLINE(cppcoreguidelines-slicing): `is_idempotent_replay` is no part of the body
+      result,
+      {.is_idempotent_replay = result.replayed, .send_body_on_dry_run = params.with_configs}};
 }
 
 Task<Result<Reply<contract::DeleteConfigClusterResponse>>> delete_cluster(ServiceContext& services,

@@ -888,6 +888,7 @@ std::vector<std::string> CanaryAnalysis::select_members(const AudienceMatcher& a
   // Most instances must remain as controls.
   constexpr std::size_t kMaxKinds = 5;
   std::vector<const ClientInstance*> instances;
+  instances.reserve(candidates.size());
   for (const Track* const track : candidates)
     instances.push_back(&track->last);
   for (const std::uint64_t label : find_kind_labels(instances)) {
