@@ -49,8 +49,14 @@ class CredentialStore {
   Path path_;
 };
 
-// The normalised URL under which a server is saved: scheme and host in lower case, without a trailing slash. Without a
+// The normalized URL under which a server is saved: scheme and host in lower case, without a trailing slash. Without a
 // scheme, it is http with the default port 8848. Returns a usage error for invalid URLs.
 Result<std::string> normalize_server_url(std::string_view url);
+
+// Whether the token of a login to `login_url` may be sent to `url`: one that was issued over TLS never travels over
+// plain HTTP. Both URLs must be normalized.
+inline bool may_reuse_login(std::string_view login_url, std::string_view url) {
+  return !login_url.starts_with("https:") || url.starts_with("https:");
+}
 
 }  // namespace cc::cli

@@ -17,6 +17,7 @@ import pytest
 from harness.certificates import CertificateAuthority
 from harness.client import config_path
 from harness.command import Command
+from harness.faulty_proxy import FaultyProxy
 from harness.node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, wait_until
 from harness.terminal import Terminal, run_on_terminal
 
@@ -344,13 +345,16 @@ def certificates(tmp_path_factory):
     return directory
 
 
-def test_login_stores_the_tls_files(make_node, certificates, tmp_path):
-    node = make_node(
-        start=False,
+def start_tls_node(make_node, certificates, **settings):
+    return make_node(
         server_tls_certificate_file=certificates / "server.pem",
         server_tls_key_file=certificates / "server.key",
+        **settings,
     )
-    node.start()
+
+
+def test_login_stores_the_tls_files(make_node, certificates, tmp_path):
+    node = start_tls_node(make_node, certificates)
     node_cli = Command(tmp_path / "home", node)
     rejected = node_cli("login", "-u", "admin", "--password-stdin", input=ADMIN_PASSWORD, expect=1)
     assert "--ca-file" in rejected.stderr
@@ -368,6 +372,31 @@ def test_login_stores_the_tls_files(make_node, certificates, tmp_path):
     assert "log in" in by_variable("user", "whoami", expect=1).stderr.lower()
     untrusting = Command(tmp_path / "third", node)
     assert "--ca-file" in untrusting("watch", "dev/shop", expect=1).stderr, "it does not try for ever"
+
+
+def log_in(command, servers, certificates):
+    options = ("--server", ",".join(servers), "--ca-file", certificates / "ca.pem")
+    command("login", "-u", "admin", "--password-stdin", *options, input=ADMIN_PASSWORD)
+
+
+def test_stored_tls_files_apply_to_all_servers_of_the_login(make_node, certificates, tmp_path):
+    node, command = start_tls_node(make_node, certificates), Command(tmp_path / "home")
+    with contextlib.closing(FaultyProxy(node.port)) as first:
+        log_in(command, [f"https://127.0.0.1:{first.port}", node.url], certificates)
+    assert command.json("user", "whoami")["name"] == "admin"
+
+
+def test_login_over_tls_is_not_sent_over_plain_http(make_node, certificates, tmp_path):
+    """The nodes have the same secret, so the plain one would accept the token."""
+    secret = {"security_jwt_secret": "0123456789abcdef" * 4}
+    secure, plain = start_tls_node(make_node, certificates, **secret), make_node(name="plain", **secret)
+    command = Command(tmp_path / "home")
+    log_in(command, [secure.url, plain.url], certificates)
+    both = ("--server", f"{secure.url},{plain.url}")
+    assert command.json("user", "whoami", *both)["name"] == "admin"
+    secure.stop()
+    assert plain.url not in command("user", "whoami", expect=1).stderr
+    assert "log in" in command("user", "whoami", *both, expect=1).stderr.lower()
 
 
 def test_sends_a_client_certificate(make_node, certificates, tmp_path):

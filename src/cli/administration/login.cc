@@ -72,6 +72,7 @@ Result<> run_login(Session& session, const LoginOptions& options) {
   const std::string username = escape_unprintable(issued->user);
   TRY(std::vector<std::string> servers, session.server_urls());
   std::ranges::rotate(servers, std::ranges::find(servers, responding_url));
+  std::erase_if(servers, [&](const std::string& server) { return !may_reuse_login(responding_url, server); });
   saved.current_servers = fmt::format("{}", fmt::join(servers, ","));
   saved.by_server[responding_url] = {
       .username = username, .token = issued->token, .expires_at = expires, .tls = with_absolute_paths(files)};
