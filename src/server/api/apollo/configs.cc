@@ -273,18 +273,9 @@ service::FollowedConfigs resolve_namespace(const service::ServiceContext& servic
     for (const ReleasePtr& release : releases_in_merge_order(*releases))
       addresses.push_back(release->address_text);
   }
-  // The client would read a new config that takes the place of what it gets.
-  const auto locations = find_all_namespace_locations(services, scope, name, include_shared, ctx.instance);
-  std::ranges::move(list_preferred_addresses(locations, name, ctx.instance), std::back_inserter(addresses));
-  std::vector<std::string> prefixes;
-  std::string served_application;
-  for (const NamespaceLocation& location : locations) {
-    const std::string& prefix = location.address_prefix;
-    const std::string_view application = split_config_address(prefix).application;
-    if (location.first_existing(ctx.instance) != nullptr) served_application = application;
-    if (application == served_application) continue;
-    prefixes.push_back((name.is_text ? prefix.substr(0, prefix.rfind('.')) : prefix) + '.');
-  }
+  FutureSources future = list_future_sources(
+      find_all_namespace_locations(services, scope, name, include_shared, ctx.instance), name, ctx.instance);
+  std::ranges::move(future.addresses, std::back_inserter(addresses));
   const auto current = parse_release_key(make_release_key(served.application_release, served.shared_release));
   service::FollowedConfigs followed = resolve_versions(config, std::move(addresses), [&](std::string_view release_key) {
     const std::vector<Revision> revisions = parse_release_key(release_key);
@@ -292,7 +283,7 @@ service::FollowedConfigs resolve_namespace(const service::ServiceContext& servic
     if (revisions == current) return services.view.revision();
     return revisions.empty() ? Revision{0} : std::ranges::max(revisions);
   });
-  followed.prefixes = std::move(prefixes);
+  followed.prefixes = std::move(future.prefixes);
   return followed;
 }
 

@@ -147,20 +147,31 @@ std::vector<const view::PackedRelease*> select_served_releases(const std::vector
   return served;
 }
 
-std::vector<std::string> list_preferred_addresses(const std::vector<NamespaceLocation>& locations,
-                                                  const NamespaceName& name, const InstanceIdentity& instance) {
-  std::vector<std::string> addresses;
-  const auto served = select_served_releases(locations, name, instance);
+FutureSources list_future_sources(const std::vector<NamespaceLocation>& locations, const NamespaceName& name,
+                                  const InstanceIdentity& instance) {
+  FutureSources sources;
+  std::string_view served_application;  // Its later locations are hidden.
   for (const NamespaceLocation& location : locations) {
+    const std::string& prefix = location.address_prefix;
+    const std::string_view application = split_config_address(prefix).application;
+    if (application == served_application) continue;
     const view::PackedRelease* const release = location.first_existing(instance);
-    if (std::ranges::count(served, release) == 0) continue;
-    for (std::size_t i = 0; location.releases[i] != release; ++i) {
-      // The instance is already tracked for a config that a change in progress takes from it.
-      if (location.releases[i] == nullptr || location.releases[i]->is_deleted())
-        addresses.push_back(location.address_prefix + name.candidate_config_names[i].substr(name.name.size()));
+    if (release == nullptr) {
+      if (name.is_text) {
+        sources.addresses.push_back(prefix);
+      } else {
+        sources.prefixes.push_back(prefix + '.');
+      }
+      continue;
     }
+    // These extensions have precedence. The instance is already tracked for a config that a change takes from it.
+    for (std::size_t i = 0; location.releases[i] != release; ++i) {
+      if (location.releases[i] == nullptr || location.releases[i]->is_deleted())
+        sources.addresses.push_back(prefix + name.candidate_config_names[i].substr(name.name.size()));
+    }
+    served_application = application;
   }
-  return addresses;
+  return sources;
 }
 
 NamespaceReleases find_namespace_releases(const service::ServiceContext& services, const NamespaceSearchScope& scope,

@@ -51,13 +51,17 @@ std::vector<NamespaceLocation> find_all_namespace_locations(const service::Servi
                                                             const NamespaceSearchScope& scope,
                                                             const NamespaceName& name, bool include_shared,
                                                             const InstanceIdentity& instance);
-// Returns the addresses at which a new config would replace a served one in the same location, by its extension.
-std::vector<std::string> list_preferred_addresses(const std::vector<NamespaceLocation>& locations,
-                                                  const NamespaceName& name, const InstanceIdentity& instance);
 // Returns the configs that form the namespace: the first one of each application that exists for the instance.
 std::vector<const view::PackedRelease*> select_served_releases(const std::vector<NamespaceLocation>& locations,
                                                                const NamespaceName& name,
                                                                const InstanceIdentity& instance);
+
+// Where a new config would become part of a namespace, or replace one that is.
+struct FutureSources {
+  std::vector<std::string> addresses, prefixes;
+};
+FutureSources list_future_sources(const std::vector<NamespaceLocation>& locations, const NamespaceName& name,
+                                  const InstanceIdentity& instance);
 
 struct NamespaceReleases {
   // The configs of the application and of the shared application. Either may be null.

@@ -154,15 +154,13 @@ Result<Poll> prepare_poll(service::ServiceContext& services, http::Request& requ
       if (view::is_deleted_for(*release, ctx.instance)) tracked.push_back(release);
     for (const view::PackedRelease* const release : tracked)
       configs.push_back({.address = std::string(release->address()), .after = entry.notification_id});
-    for (std::string& address : list_preferred_addresses(locations, entry.name, ctx.instance))
+    FutureSources future = list_future_sources(locations, entry.name, ctx.instance);
+    for (std::string& address : future.addresses)
       configs.push_back({.address = std::move(address)});
-    std::string served_application;  // Its later locations are hidden.
+    for (std::string& prefix : future.prefixes)
+      configs.push_back({.address = std::move(prefix), .is_prefix = true});
     for (NamespaceLocation& location : locations) {
-      const std::string application(split_config_address(location.address_prefix).application);
-      if (location.first_existing(ctx.instance) != nullptr) served_application = application;
       if (!entry.name.is_text) location.address_prefix += '.';
-      if (application != served_application)
-        configs.push_back({.address = location.address_prefix, .is_prefix = !entry.name.is_text});
       poll.watch_keys.push_back({.address = std::move(location.address_prefix),
                                  .is_prefix = !entry.name.is_text,
                                  .after_revision = last_seen_revision(entry, latest)});
