@@ -250,7 +250,7 @@ Result<std::vector<PublishedConfigStatus>> Queries::get_published_statuses(
                                   .published_at = rows.get_timestamp(1),
                                   .change = rows.get_uint(2)};
       entry.format = parse_format(rows.get_string_view(5)).value_or(ConfigFormat::text);
-      if (rows.get_bool(6)) entry.created_format = entry.format;
+      entry.is_creation = rows.get_bool(6);
       entry.is_deletion = rows.get_bool(7);
       ChangeColumnCodec::read(rows, 3, entry.stop);
       if (!rows.get_string_view(4).empty()) {

@@ -118,10 +118,10 @@ struct PublishedConfigStatus {
   Revision revision = 0;
   Revision content_id = 0;  // See OverlayHistory.
   Timestamp published_at{};
-  bool has_newer_overlay = false;                // A change in progress has altered what some instances read since.
-  ChangeNumber change = 0;                       // The change that published it.
-  std::optional<Stop> stop{};                    // Present if that change has failed.
-  std::optional<ConfigFormat> created_format{};  // Present if that release has created the config.
+  bool has_newer_overlay = false;  // A change in progress has altered what some instances read since.
+  ChangeNumber change = 0;         // The change that published it.
+  std::optional<Stop> stop{};      // Present if that change has failed.
+  bool is_creation = false;
   bool is_deletion = false;
   ConfigFormat format = ConfigFormat::text;
 };

@@ -34,9 +34,10 @@ void ReleaseHealthMonitor::run_once() {
   refresh_releases();
   const std::vector<WatchedConfig*> batch = select_next_batch();
   service::ConfigsToQuery configs;
-  for (const WatchedConfig* const config : batch)
-    configs.emplace(config->published.address, config->published.created_format.transform(
-                                                   [](ConfigFormat format) { return service::CreatedConfig{format}; }));
+  for (const WatchedConfig* const config : batch) {
+    std::optional<service::CreatedConfig>& created = configs[config->published.address];
+    if (config->published.is_creation) created = {.format = config->published.format};
+  }
   if (configs.empty()) return;
   const Timestamp now = dependencies_.clock.wall_time();
   const service::InstancesByConfig fleets = dependencies_.query_instances(configs);
