@@ -33,7 +33,7 @@ struct KeyedLines {
     }
     const Result<Document> document = parse_document(format, content);
     if (documents.empty() || !document) return;
-    const LineIndex index(content, false);
+    const LineIndex index(content);
     for_each_key(*document, KeyWalk::written, [&](const KeyPosition& position) {
       if (position.depth != 0 && position.path.size() <= kMaxKeyLength)
         keys[index.line_at(position.offset())] = {position.document_index, std::string(position.path)};

@@ -46,7 +46,7 @@ Result<std::vector<Entry>> list_entries(ConfigFormat format, std::string_view co
   TRY(const FlatDocuments flat, flatten_document(document));
   std::vector<Entry> entries;
   if (flat.empty()) return entries;
-  const LineIndex lines(content, false);
+  const LineIndex lines(content);
   std::string section;
   std::size_t previous_end = 0;
   for_each_key(document, KeyWalk::expanded, [&](const KeyPosition& position) {

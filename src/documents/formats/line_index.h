@@ -10,11 +10,10 @@ namespace cc {
 
 class LineIndex {
  public:
-  // A line ends with \n or \r\n, and with a single \r if `cr_ends_line`.
-  explicit LineIndex(std::string_view text, bool cr_ends_line = true) {
+  // A line ends with \n. A single \r does not end one, as in diff and grep.
+  explicit LineIndex(std::string_view text) {
     for (std::size_t pos = 0; pos < text.size(); ++pos) {
-      if (text[pos] == '\n' || (cr_ends_line && text[pos] == '\r' && !text.substr(pos + 1).starts_with('\n')))
-        starts_.push_back(pos + 1);
+      if (text[pos] == '\n') starts_.push_back(pos + 1);
     }
   }
 

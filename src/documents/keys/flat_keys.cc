@@ -257,7 +257,7 @@ class ProfileExpression {
 };
 
 Result<VerbatimFlatConfig> flatten_as(const Document& document, FlatForm form, bool with_lines) {
-  const auto lines = with_lines ? std::optional(LineIndex(document.content, false)) : std::nullopt;
+  const auto lines = with_lines ? std::optional(LineIndex(document.content)) : std::nullopt;
   TRY(std::vector<RawFlatDocument> raw, Flattener::flatten(document, form, lines ? &*lines : nullptr));
   std::vector<RawFlatDocument> spring;
   if (form == FlatForm::written && std::ranges::any_of(raw, &RawFlatDocument::differs_for_spring)) {

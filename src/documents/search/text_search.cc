@@ -45,14 +45,18 @@ std::string make_excerpt(std::string_view line, std::size_t at) {
   return std::string(line.substr(begin, end - begin));
 }
 
+// Returns the line that starts at `begin`, without its \n or \r\n.
+std::string_view rest_of_line(std::string_view content, std::size_t begin) {
+  std::string_view line = content.substr(begin, content.find('\n', begin) - begin);
+  if (line.ends_with('\r')) line.remove_suffix(1);
+  return line;
+}
+
 std::string_view line_at(std::string_view content, std::size_t number) {
   std::size_t begin = 0;
-  for (std::size_t line = 1; line < number && begin < content.size(); ++line) {
-    begin = std::min(content.find_first_of("\r\n", begin), content.size());
-    begin += content.substr(begin).starts_with("\r\n") ? 2 : 1;
-  }
-  begin = std::min(begin, content.size());
-  return content.substr(begin, std::min(content.find_first_of("\r\n", begin), content.size()) - begin);
+  for (std::size_t line = 1; line < number && begin < content.size(); ++line)
+    begin = std::min(content.find('\n', begin), content.size() - 1) + 1;
+  return rest_of_line(content, begin);
 }
 
 // Calls `visit` with each written key or item, and its line. Makes no calls for invalid content.
@@ -129,13 +133,12 @@ std::vector<TextMatch> TextSearch::find_lines(std::string_view content) const {
     const std::size_t hit = find(content.substr(from), query_);
     if (hit == std::string_view::npos) break;
     const std::size_t at = from + hit;
-    const std::size_t before = content.substr(0, at).find_last_of("\r\n");
+    const std::size_t before = content.substr(0, at).rfind('\n');
     const std::size_t begin = before == std::string_view::npos ? 0 : before + 1;
-    const std::size_t end = std::min(content.find_first_of("\r\n", at), content.size());
+    const std::string_view line = rest_of_line(content, begin);
     if (!lines) lines.emplace(content);
-    found.push_back(
-        {.line = lines->line_at(at), .text = make_excerpt(content.substr(begin, end - begin), at - begin), .key = {}});
-    from = std::max(end, at + 1);
+    found.push_back({.line = lines->line_at(at), .text = make_excerpt(line, at - begin), .key = {}});
+    from = std::max(begin + line.size(), at + 1);
   }
   return found;
 }

@@ -72,7 +72,7 @@ TEST(TextSearch, FindsValuesThatAreWrittenWithEscapes) {
 TEST(TextSearch, ReturnsTheFirstMatchingLines) {
   EXPECT_THAT(described(TextSearch("PORT").find_lines(kYaml)), ElementsAre("2|  port: 8080|", "6|spring.port: 1|"));
   EXPECT_THAT(described(TextSearch("PORT", true).find_lines(kYaml)), IsEmpty());
-  EXPECT_THAT(TextSearch("a").find_lines("a\ra a\r\na\na"), SizeIs(4));
+  EXPECT_THAT(TextSearch("a").find_lines("a\ra a\r\na\na"), SizeIs(3));
   std::string many;
   for (std::size_t i = 0; i <= TextSearch::kMaxMatches; ++i)
     many += "a\n";
@@ -105,6 +105,7 @@ TEST(TextSearch, FindsAKeyWithItsValueInEachFormat) {
   for (const char* expected : {"server.port=8080", "Server.Port: 80", "port = 8080"})
     EXPECT_THAT(described(TextSearch(expected).find_key_value_pairs(ConfigFormat::yaml, kYaml)),
                 ElementsAre("2|  port: 8080|server.port"));
+  EXPECT_EQ(TextSearch("c=3").find_key_value_pairs(ConfigFormat::properties, "a=1\rb=2\nc=3\r\n").at(0).text, "c=3");
   EXPECT_THAT(described(TextSearch("a.b=x").find_key_value_pairs(ConfigFormat::json, R"({"a": {"b": "x"}})")),
               ElementsAre(R"(1|{"a": {"b": "x"}}|a.b)"));
   for (const char* expected : {"server.port=1", "server.port=080", "server=8080", "=8080", "server.port"})
