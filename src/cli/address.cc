@@ -41,10 +41,16 @@ Result<AddressFilter> parse_address_filter(std::string_view text) {
   return filter;
 }
 
-std::string dotted_cluster_advice(const AddressFilter& scope) {
-  if (scope.cluster != "default" || !scope.name_prefix.contains('.') || scope.name_prefix.contains('/')) return "";
-  return tr(". A cluster with a dot in its name needs a final slash: {}/{}/{}/", scope.environment, scope.application,
-            scope.name_prefix);
+std::optional<std::string> as_dotted_cluster(const AddressFilter& scope) {
+  if (scope.cluster != "default" || !scope.name_prefix.contains('.') || scope.name_prefix.contains('/'))
+    return std::nullopt;
+  return fmt::format("{}/{}/{}/", scope.environment, scope.application, scope.name_prefix);
+}
+
+std::unexpected<Error> scope_usage_error(std::string message, const AddressFilter& scope) {
+  if (const auto cluster = as_dotted_cluster(scope))
+    message += "\n" + tr("A cluster with a dot in its name needs a final slash: {}", *cluster);
+  return usage_error(std::move(message));
 }
 
 Result<ReleaseRange> parse_release_range(std::string_view text) {

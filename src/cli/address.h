@@ -20,9 +20,11 @@ Result<ConfigAddress> parse_config_address(std::string_view text);
 // Empty members match everything.
 using AddressFilter = contract::AddressFilter;
 Result<AddressFilter> parse_address_filter(std::string_view text);
-// For a command that takes no config: a sentence to append to its error if `scope` may be a cluster that was taken for
-// a short address, and "" otherwise.
-std::string dotted_cluster_advice(const AddressFilter& scope);
+// Returns `scope` as a cluster with a final slash, if it may be a cluster with a dot in its name that was taken for the
+// short address of a config.
+std::optional<std::string> as_dotted_cluster(const AddressFilter& scope);
+// Returns the usage error of a command that takes no config, followed by a line on as_dotted_cluster() if it applies.
+std::unexpected<Error> scope_usage_error(std::string message, const AddressFilter& scope);
 
 // "3..5", "draft..published", "3" (3..published), "" (published..draft).
 struct ReleaseRange {

@@ -105,9 +105,7 @@ std::optional<UnknownName> find_unknown_config(Session& session, const AddressFi
                      suggest_name(name, *known)};
 }
 
-// Whether a config that does not exist was probably a cluster with a dot in its name, which needs a final slash.
-bool is_cluster_taken_for_config(Session& session, const AddressFilter& filter) {
-  if (filter.cluster != "default" || !filter.name_prefix.contains('.')) return false;
+bool is_config_name_a_cluster(Session& session, const AddressFilter& filter) {
   const KnownNames clusters = extract_names(
       session.list_all(contract::kListConfigClusters, {filter.environment, filter.application}), kGetItemName);
   return clusters && !is_unknown_name(clusters, filter.name_prefix);
@@ -141,8 +139,8 @@ std::optional<UnknownName> find_unknown_segment(Session& session, const std::str
   begin += filter->cluster.size() + 1;
   if (!is_name(filter->name_prefix)) return std::nullopt;
   auto unknown = find_unknown_config(session, *filter, depth).transform(with_full_path);
-  if (unknown && is_cluster_taken_for_config(session, *filter))
-    unknown->suggestion = fmt::format("{}/{}/{}/", filter->environment, filter->application, filter->name_prefix);
+  if (const auto cluster = as_dotted_cluster(*filter); unknown && cluster && is_config_name_a_cluster(session, *filter))
+    unknown->suggestion = *cluster;
   return unknown;
 }
 

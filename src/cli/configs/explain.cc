@@ -153,11 +153,11 @@ std::string format_key_list(const contract::ExplainKeyResponse& explanation) {
 Result<int> explain_value(Session& session, const ExplainOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.scope));
   if (!scope.name_prefix.empty()) {
-    return usage_error(
+    return scope_usage_error(
         tr("for a value, specify the application: explain ENVIRONMENT/APPLICATION/CLUSTER KEY. For the lines "
            "of a config, leave out the key: explain {}",
-           options.scope) +
-        dotted_cluster_advice(scope));
+           options.scope),
+        scope);
   }
   if (scope.application.empty()) {
     return usage_error(

@@ -69,9 +69,9 @@ Result<> print_config_value(Session& session, const GetOptions& options, const h
 Result<> get_merged(Session& session, const GetOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.address));
   if (scope.application.empty() || !scope.name_prefix.empty()) {
-    return usage_error(tr("{} is not an application. Use environment/application or environment/application/cluster",
-                          options.address) +
-                       dotted_cluster_advice(scope));
+    return scope_usage_error(
+        tr("{} is not an application. Use environment/application or environment/application/cluster", options.address),
+        scope);
   }
   contract::ReadMergedConfigRequest request{.environment = scope.environment,
                                             .application = scope.application,

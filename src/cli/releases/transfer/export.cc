@@ -110,9 +110,8 @@ std::vector<std::string> masked_files(const ConfigTree& tree) {
 Result<> export_configs(Session& session, const ExportOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.scope));
   if (scope.environment.empty() || !scope.name_prefix.empty()) {
-    return usage_error(
-        tr("specify what to export: ENVIRONMENT, ENVIRONMENT/APPLICATION or ENVIRONMENT/APPLICATION/CLUSTER") +
-        dotted_cluster_advice(scope));
+    return scope_usage_error(
+        tr("specify what to export: ENVIRONMENT, ENVIRONMENT/APPLICATION or ENVIRONMENT/APPLICATION/CLUSTER"), scope);
   }
   if (options.destination.empty()) return usage_error(tr("specify the target: a directory, a .zip file, or -"));
   if (options.by_application && !scope.application.empty())

@@ -38,8 +38,8 @@ importers::Target connect_importers(Session& session) {
 Result<AddressFilter> parse_import_scope(std::string_view text) {
   TRY(AddressFilter scope, parse_address_filter(text));
   if (!scope.environment.empty() && scope.name_prefix.empty()) return scope;
-  return usage_error(tr("specify the target: ENVIRONMENT, ENVIRONMENT/APPLICATION or ENVIRONMENT/APPLICATION/CLUSTER") +
-                     dotted_cluster_advice(scope));
+  return scope_usage_error(
+      tr("specify the target: ENVIRONMENT, ENVIRONMENT/APPLICATION or ENVIRONMENT/APPLICATION/CLUSTER"), scope);
 }
 
 ImportTarget make_import_target(Session& session, const AddressFilter& scope) {
