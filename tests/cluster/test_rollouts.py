@@ -13,6 +13,7 @@ from harness.cluster.members import add_observer
 from harness.fleet import Crash, Fleet, content, run_async
 from harness.fleet_clients import WATCHING_CLIENTS, Agollo, EventStream, LongPoll
 from harness.load_balancer import LoadBalancer
+from harness.merging_library import MergingLibrary
 from harness.node import free_port, wait_until
 from harness.stepped_rollout import SteppedRollout
 
@@ -133,6 +134,29 @@ def test_steps_for_a_label_that_no_instance_has_end_in_a_pause(make_shop):
     shop = make_shop(3, [LongPoll])
     steps = SteppedRollout(shop.admin, ADDRESS, "new", "1s", labels=["nobody"]).expect("paused", shop.fleet)
     assert "no instance" in steps.reason and not shop.fleet.recipients("new")
+
+
+def test_refusal_stops_a_new_config_whose_future_readers_are_all_on_followers(make_cluster):
+    cluster = make_cluster()
+    leader = cluster.wait_leader()
+    admin = Client(cluster[leader], cluster.token)
+    admin.publish("prod/shop/default/db.yaml", b"pool: 4\n")
+    token = make_key(admin, "shop")["key"]
+    admin.put("/v1/environments/prod", {"steps": {"instances": 1, "percents": [100], "interval": "1h"}}, expect=200)
+    cluster.wait_caught_up()
+    followers = [node for node in cluster if node is not cluster[leader]]
+    libraries = [
+        MergingLibrary(node, token, "prod/shop/default", f"shop-{i}", {}) for i, node in enumerate(followers * 2)
+    ]
+    with contextlib.ExitStack() as closing:
+        for library in libraries:
+            library.start()
+            closing.callback(library.stopping.set)
+        wait_until(lambda: all(library.has_polled for library in libraries), "all have polled")
+        [change] = admin.put(config_path("prod/shop/default/tuning.yaml"), b"pool: 0\n", expect=202).json()["changes"]
+        wait_until(lambda: read(admin, change)["state"] == "stopped", "it is stopped")
+    stop = read(admin, change)["stop"]
+    assert (stop["kind"], stop["spared_count"]) == ("refused", 3)
 
 
 def test_a_site_that_does_not_answer_is_not_one_without_instances(make_cluster):

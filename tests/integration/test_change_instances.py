@@ -2,7 +2,6 @@
 
 import contextlib
 import json
-import threading
 import urllib.parse
 
 import pytest
@@ -10,6 +9,7 @@ import pytest
 from harness import changes
 from harness.accounts import make_key
 from harness.client import Client, config_path, log_in
+from harness.merging_library import MergingLibrary
 from harness.node import Node, wait_until
 from harness.raw_http import RawConnection, request
 
@@ -20,30 +20,6 @@ def node(tmp_path_factory):
     yield node
     node.stop()
     node.check_log()
-
-
-class Library(threading.Thread):
-    """Follows the protocol of the libraries, and refuses a snapshot without a positive `pool`."""
-
-    def __init__(self, node, token, scope, name, selection):
-        super().__init__(name=name, daemon=True)
-        self.client, self.path, self.body = Client(node, token, validate=False), f"/v1/merged/{scope}", dict(selection)
-        self.values, self.stopping = None, threading.Event()
-
-    def run(self):
-        while not self.stopping.is_set():
-            try:
-                response = self.client.send("POST", self.path, self.body, headers={"X-Config-Instance": self.name})
-            except OSError:
-                return
-            if response.status != 200:
-                self.stopping.wait(0 if response.status == 204 else 0.2)
-                continue
-            snapshot = response.json()
-            self.body.update(after=snapshot["cursor"], wait="20s", refusal="pool must be positive")
-            if snapshot["values"].get("pool", 0) > 0:
-                del self.body["refusal"]
-                self.body["applied"], self.values = snapshot["cursor"], snapshot["values"]
 
 
 class Shop:
@@ -61,7 +37,7 @@ class Shop:
 
     def start(self, cluster="default", **selection):
         scope = f"prod/{self.app}/{cluster}"
-        libraries = [Library(self.node, self.token, scope, f"shop-{number}", selection) for number in range(3)]
+        libraries = [MergingLibrary(self.node, self.token, scope, f"shop-{number}", selection) for number in range(3)]
         for library in libraries:
             library.start()
             self.closing.callback(library.stopping.set)
@@ -189,7 +165,7 @@ def test_new_config_that_no_library_would_merge_needs_no_steps(shop, existing, s
 def test_instance_with_two_programs_would_read_what_either_selects(shop):
     shop.start()
     narrow = shop.start(configs=["db.yaml"])
-    wait_until(lambda: all(library.values for library in narrow), "the second programs have started")
+    wait_until(lambda: all(library.has_polled for library in narrow), "the second programs have polled")
     shop.require_steps()
     [change] = shop.put("limits.yaml", b"burst: 1\n")["changes"]
     assert changes.read(shop.admin, change)["instances"]["total"] == 3

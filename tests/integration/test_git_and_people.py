@@ -255,7 +255,9 @@ def test_a_stopped_rollout_does_not_start_again_and_a_finished_one_has_its_sourc
     job.apply("pool: 0\n", "--no-wait")
     assert job.change()["source"] == SOURCE
     stop(admin, job.change())
-    assert has_reason(job.apply("pool: 0\nb: 1\n", "--no-wait", expect=1), "pipeline_change_stopped", author="admin")
+    refusal = job.apply("pool: 0\nb: 1\n", "--no-wait", expect=1)
+    assert has_reason(refusal, "pipeline_change_stopped", author="admin")
+    assert has_reason(refusal, "pipeline_repeats_key", key="pool")
     job.rules(steps={"percents": [100], "every": "1s"})
     job.apply("pool: 10\n")
     assert (job.latest_release()["release"], job.latest_release()["source"]) == (2, SOURCE)

@@ -308,7 +308,8 @@ TEST_F(SettingsTest, ReadsSecretsFromFilesAndNeverShowsThem) {
   const std::string formatted = format_settings(settings);
   EXPECT_THAT(formatted, HasSubstr("***"));
   EXPECT_EQ(formatted.find("kkkk"), std::string::npos);
-  EXPECT_THAT(load_error("security: {jwt_secret_file: /nowhere}"), HasSubstr("/nowhere"));
+  EXPECT_THAT(load_error("security: {jwt_secret_file: nowhere}"),
+              HasSubstr(std::filesystem::absolute("nowhere").string()));
 }
 
 TEST_F(SettingsTest, RejectsSecretFilesThatOthersCanRead) {
