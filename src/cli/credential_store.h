@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -53,10 +54,8 @@ class CredentialStore {
 // scheme, it is http with the default port 8848. Returns a usage error for invalid URLs.
 Result<std::string> normalize_server_url(std::string_view url);
 
-// Whether the token of a login to `login_url` may be sent to `url`: one that was issued over TLS never travels over
-// plain HTTP. Both URLs must be normalized.
-inline bool may_reuse_login(std::string_view login_url, std::string_view url) {
-  return !login_url.starts_with("https:") || url.starts_with("https:");
-}
+// Returns an error if some of these normalized URLs use TLS and others do not. Whoever can make the first unreachable
+// could then read a password or token that was meant to be encrypted.
+Result<> reject_mixed_schemes(std::span<const std::string> urls);
 
 }  // namespace cc::cli

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <functional>
 #include <thread>
 
 #include <CLI/CLI.hpp>
@@ -142,7 +141,8 @@ Result<api_client::TokenSource> Session::token_source() {
     for (const std::string& url : urls) {
       const auto found = saved.by_server.find(url);
       if (found == saved.by_server.end() || found->second.token.empty()) continue;
-      if (std::ranges::all_of(urls, std::bind_front(may_reuse_login, url))) return found->second.token;
+      TRYV(or_usage_error(reject_mixed_schemes(urls)));
+      return found->second.token;
     }
     return std::string();
   };
@@ -200,8 +200,9 @@ Result<http::Client*> Session::current_client() {
 Result<http::ConnectionAuthenticator> Session::make_cluster_token_selector(const std::string& url) {
   TRY(const SavedCredentials saved, credential_store_.load());
   const auto last = saved.by_server.find(saved.first_current_server());
-  if (last == saved.by_server.end() || last->second.token.empty() || !may_reuse_login(last->first, url))
-    return http::ConnectionAuthenticator();
+  if (last == saved.by_server.end() || last->second.token.empty()) return http::ConnectionAuthenticator();
+  // A login over TLS is not sent over plain HTTP.
+  if (last->first.starts_with("https:") && !url.starts_with("https:")) return http::ConnectionAuthenticator();
   return [token = last->second.token](const http::UnauthenticatedSender& send_request,
                                       const std::string& channel) -> std::string {
     if (channel.empty()) return "";

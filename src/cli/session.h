@@ -87,8 +87,8 @@ class Session {
   // Returns a source for the first of these tokens, or for "" if there is none:
   // * CONFIG_CENTER_TOKEN, where "github-actions" stands for the job's token
   // * the content of CONFIG_CENTER_TOKEN_FILE
-  // * the token that `login` saved for this server, or for another of server_urls(), which form one cluster, if
-  //   may_reuse_login() allows it for all of them
+  // * the token that `login` saved for this server, or for another of server_urls(), which form one cluster. The
+  //   source fails if they mix https and http
   // Rejects a token that is meant for another service. The source stays bound to the current server_urls().
   Result<api_client::TokenSource> token_source();
   Result<std::string> token();

@@ -4,7 +4,9 @@ import contextlib
 import http.server
 import os
 import re
+import select
 import signal
+import socket
 import stat
 import subprocess
 import sys
@@ -345,11 +347,10 @@ def certificates(tmp_path_factory):
     return directory
 
 
-def start_tls_node(make_node, certificates, **settings):
+def start_tls_node(make_node, certificates):
     return make_node(
         server_tls_certificate_file=certificates / "server.pem",
         server_tls_key_file=certificates / "server.key",
-        **settings,
     )
 
 
@@ -386,17 +387,17 @@ def test_stored_tls_files_apply_to_all_servers_of_the_login(make_node, certifica
     assert command.json("user", "whoami")["name"] == "admin"
 
 
-def test_login_over_tls_is_not_sent_over_plain_http(make_node, certificates, tmp_path):
-    """The nodes have the same secret, so the plain one would accept the token."""
-    secret = {"security_jwt_secret": "0123456789abcdef" * 4}
-    secure, plain = start_tls_node(make_node, certificates, **secret), make_node(name="plain", **secret)
-    command = Command(tmp_path / "home")
-    log_in(command, [secure.url, plain.url], certificates)
-    both = ("--server", f"{secure.url},{plain.url}")
-    assert command.json("user", "whoami", *both)["name"] == "admin"
-    secure.stop()
-    assert plain.url not in command("user", "whoami", expect=1).stderr
-    assert "log in" in command("user", "whoami", *both, expect=1).stderr.lower()
+@pytest.mark.parametrize(
+    "words", [("login", "-u", "admin", "--password-stdin"), ("user", "whoami"), ("user", "logout")]
+)
+def test_login_is_not_sent_to_a_list_that_mixes_https_and_http(make_node, certificates, tmp_path, words):
+    node, command = start_tls_node(make_node, certificates), Command(tmp_path / "home")
+    log_in(command, [node.url], certificates)
+    with socket.create_server(("127.0.0.1", 0)) as plain:
+        servers = f"http://127.0.0.1:{plain.getsockname()[1]},{node.url}"
+        assert "mixes https and http" in command(*words, "--server", servers, input=ADMIN_PASSWORD, expect=2).stderr
+        assert select.select([plain], [], [], 0)[0] == [], "nobody has connected"
+    assert command.json("user", "whoami")["name"] == "admin"
 
 
 def test_sends_a_client_certificate(make_node, certificates, tmp_path):

@@ -54,6 +54,8 @@ Result<http::ClientRequest> build_login_request(Session& session, const std::str
 }
 
 Result<> run_login(Session& session, const LoginOptions& options) {
+  TRY(std::vector<std::string> servers, session.server_urls());
+  TRYV(or_usage_error(reject_mixed_schemes(servers)));
   TRY(const std::string url, session.current_server_url());
   TRY(const TlsFiles files, session.tls_files());
   // First of all, because asking for a password is useless if the token cannot be saved.
@@ -70,9 +72,7 @@ Result<> run_login(Session& session, const LoginOptions& options) {
   TRY(const std::string responding_url, session.current_server_url());
   TRY(SavedCredentials saved, session.credential_store().load());
   const std::string username = escape_unprintable(issued->user);
-  TRY(std::vector<std::string> servers, session.server_urls());
   std::ranges::rotate(servers, std::ranges::find(servers, responding_url));
-  std::erase_if(servers, [&](const std::string& server) { return !may_reuse_login(responding_url, server); });
   saved.current_servers = fmt::format("{}", fmt::join(servers, ","));
   saved.by_server[responding_url] = {
       .username = username, .token = issued->token, .expires_at = expires, .tls = with_absolute_paths(files)};
