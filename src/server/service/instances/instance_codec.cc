@@ -100,6 +100,7 @@ class InstanceRecordDecoder {
       selections_.push_back(std::make_shared<const MergeSelection>(
           MergeSelection{.cluster = item.cluster(),
                          .address_hashes = {item.address_hashes().begin(), item.address_hashes().end()},
+                         .hidden_hashes = {item.hidden_hashes().begin(), item.hidden_hashes().end()},
                          .names = {item.names().begin(), item.names().end()},
                          .profiles = {item.profiles().begin(), item.profiles().end()},
                          .active_profiles = {item.active_profiles().begin(), item.active_profiles().end()},
@@ -237,6 +238,7 @@ std::uint32_t InstanceRecordEncoder::intern(const MergeSelectionPtr& selection) 
   if (number != 0) return number;
   peer::InstancesResponse::Selection& out = *out_.add_selections();
   out.mutable_address_hashes()->Add(selection->address_hashes.begin(), selection->address_hashes.end());
+  out.mutable_hidden_hashes()->Add(selection->hidden_hashes.begin(), selection->hidden_hashes.end());
   out.mutable_names()->Add(selection->names.begin(), selection->names.end());
   out.mutable_profiles()->Add(selection->profiles.begin(), selection->profiles.end());
   out.mutable_active_profiles()->Add(selection->active_profiles.begin(), selection->active_profiles.end());

@@ -14,7 +14,8 @@
 namespace cc::service {
 
 std::size_t MergeSelection::size_bytes() const {
-  std::size_t bytes = address_hashes.size() * sizeof(std::uint64_t) + listed_application.size();
+  std::size_t bytes =
+      (address_hashes.size() + hidden_hashes.size()) * sizeof(std::uint64_t) + listed_application.size();
   for (const auto* const list : {&names, &profiles, &active_profiles}) {
     for (const std::string& item : *list)
       bytes += sizeof(std::string) + item.size();
@@ -34,28 +35,29 @@ std::vector<std::string_view> MergeSelection::select(std::span<const std::string
     (parts.application == listed_application ? listed : optional).emplace_back(parts.name);
   }
   if (!profiles.empty() && !selected.empty()) {
-    const MergeOrder order = order_configs({.names = listed,
-                                            .is_explicit = listed_application.empty(),
-                                            .optional_names = optional,
-                                            .environment = split_config_address(selected.front()).environment,
-                                            .profiles = profiles,
-                                            .active_profiles = active_profiles});
-    for (const OrderedConfig& config : order.configs)
+    MergeOrderQuery query{.names = listed,
+                          .is_explicit = listed_application.empty(),
+                          .optional_names = optional,
+                          .environment = split_config_address(selected.front()).environment,
+                          .profiles = profiles};
+    // The lowest layer is merged before the profiles that configs add are known.
+    for (const MergeOrder order = order_configs(query); const OrderedConfig& config : order.configs)
+      if (config.layer == 0) merged.insert(config.name);
+    query.active_profiles = active_profiles;
+    for (const MergeOrder order = order_configs(query); const OrderedConfig& config : order.configs)
       merged.insert(config.name);
   }
-  // A name that is merged already has been searched for at all of its addresses.
-  for (const std::string& name : names)
-    merged.erase(name);
   std::erase_if(selected, [&](std::string_view address) {
     const ConfigAddressParts parts = split_config_address(address);
-    const bool is_used = std::ranges::binary_search(address_hashes, hash64(address)) || merged.contains(parts.name);
+    const std::uint64_t hash = hash64(address);
+    const bool is_used = std::ranges::binary_search(address_hashes, hash) ||
+                         (merged.contains(parts.name) && !std::ranges::binary_search(hidden_hashes, hash));
     return !is_used || (parts.cluster != cluster && in_cluster.contains(parts.name));
   });
   return selected;
 }
 
-MergeSelectionPtr make_merge_selection(const PropertySourceQuery& query, const PropertySourceSelection& selection,
-                                       std::vector<std::string> names) {
+MergeSelectionPtr make_merge_selection(const PropertySourceQuery& query, const PropertySourceSelection& selection) {
   constexpr std::size_t kMaxBytes = 16u << 10;  // fits into the reserve of a response to another node
   // The shared application can ask for its own configs.
   const ConfigAddressPrefixes& own =
@@ -68,12 +70,18 @@ MergeSelectionPtr make_merge_selection(const PropertySourceQuery& query, const P
       .request_hash = hash64(fmt::format("{}{}{}{}", query.application_prefixes, query.profiles, requested, lists_all)),
       .cluster = std::string(scope.cluster)};
   for (const SearchedConfig& config : selection.searched_configs)
-    if (!config.is_hidden) result.address_hashes.push_back(hash64(config.address));
+    (config.is_hidden ? result.hidden_hashes : result.address_hashes).push_back(hash64(config.address));
+  // The search for an import ends where it finds one, and does not list what that hides.
+  for (const SelectedDocument& document : selection.documents) {
+    ConfigAddress hidden = ConfigAddress::from_parts(split_config_address(document.address));
+    if (std::exchange(hidden.cluster, "default") != "default")
+      result.hidden_hashes.push_back(hash64(hidden.to_string()));
+  }
   std::ranges::sort(result.address_hashes);
+  std::ranges::sort(result.hidden_hashes);
+  result.hidden_hashes.erase(std::ranges::unique(result.hidden_hashes).begin(), result.hidden_hashes.end());
   if (query.named_configs) {
-    std::ranges::sort(names);
-    names.erase(std::ranges::unique(names).begin(), names.end());
-    result.names = std::move(names);
+    result.names = query.named_configs->names;
     result.profiles = query.profiles;
     result.active_profiles = selection.profiles;
     if (lists_all) result.listed_application = scope.application;

@@ -21,9 +21,10 @@ struct MergeSelection {
   std::string cluster{};
   // The sorted hash64() of each address at which a config with keys is used, whether or not there is one.
   std::vector<std::uint64_t> address_hashes{};
+  std::vector<std::uint64_t> hidden_hashes{};  // likewise, where another config would take its place
   // The rest is for the names that are found by listing directories, as in MergeOrderQuery. Spring lists none, and then
   // `profiles` is empty.
-  std::vector<std::string> names{};  // of the configs that are merged
+  std::vector<std::string> names{};
   std::vector<std::string> profiles{}, active_profiles{};
   std::string listed_application{};  // all of its configs are considered; empty if the program has named them
 
@@ -35,9 +36,7 @@ struct MergeSelection {
 // Null stands for a program that would read any config.
 using MergeSelectionPtr = std::shared_ptr<const MergeSelection>;
 
-// `selection` is the result of `query`, and `names` are those of its configs that exist. Returns null if the selection
-// is too large to be kept for each instance.
-MergeSelectionPtr make_merge_selection(const PropertySourceQuery& query, const PropertySourceSelection& selection,
-                                       std::vector<std::string> names);
+// `selection` is the result of `query`. Returns null if it is too large to be kept for each instance.
+MergeSelectionPtr make_merge_selection(const PropertySourceQuery& query, const PropertySourceSelection& selection);
 
 }  // namespace cc::service

@@ -173,10 +173,7 @@ ResolvedPropertySources to_selected_sources(const PropertySourceQuery& query, Pr
         .add_parameter(std::to_string(entry.document_index));
     found.sources.push_back({.config = config, .document = entry.document, .name = format_property_source_name(entry)});
   }
-  std::vector<std::string> names;
-  for (const SearchedConfig& position : selection.searched_configs)
-    if (loaded.contains(position.address)) names.emplace_back(split_config_address(position.address).name);
-  found.selection = make_merge_selection(query, selection, std::move(names));
+  found.selection = make_merge_selection(query, selection);
   found.directories = query.shared_prefixes;
   for (const ConfigAddressPrefixes& prefixes : query.application_prefixes)
     found.directories.insert(found.directories.end(), prefixes.begin(), prefixes.end());
