@@ -224,15 +224,28 @@ def test_consul_watcher_is_an_instance_of_any_new_config_with_its_prefix(shop, p
     shop.put("driver", b"1")
 
 
-@pytest.mark.parametrize(("old", "new", "status"), [("yaml", "properties", 202), ("properties", "yaml", 201)])
-def test_apollo_client_is_an_instance_of_a_new_config_whose_extension_it_prefers(shop, old, new, status):
-    revision = shop.admin.publish(shop.address(f"application.{old}"), b"pool: 4\n")["revision"]
-    followed = urllib.parse.quote(json.dumps([{"namespaceName": "application", "notificationId": revision}]))
-    path = f"/apollo/prod/notifications/v2?appId={shop.app}&cluster=default&ip=10.0.0.1&notifications={followed}"
+@pytest.mark.parametrize(
+    ("namespace", "old", "new", "status"),
+    [
+        ("application", "application.yaml", "default/application.properties", 202),
+        ("application", "application.properties", "default/application.yaml", 201),
+        ("APP", "APP.properties", "shared/APP.json", 202),
+        ("APP", "APP.properties", "shared/APP.pool.json", 201),
+        ("APP.json", "APP.json", "shared/APP.json", 201),
+        ("APP.json", "other.json", "shared/APP.json", 202),
+    ],
+)
+def test_apollo_client_is_an_instance_of_a_new_config_only_if_it_would_get_it(shop, namespace, old, new, status):
+    revision = shop.admin.publish(shop.address(old), b'{"pool": 4}')["revision"]
+    names = (namespace.replace("APP", shop.app), "db")  # only the instances of configs that exist are listed
+    followed = [{"namespaceName": name, "notificationId": revision} for name in names]
+    query = urllib.parse.urlencode({"appId": shop.app, "cluster": "default", "notifications": json.dumps(followed)})
+    path = f"/apollo/prod/notifications/v2?ip=10.0.0.1&{query}"
     shop.closing.enter_context(RawConnection(shop.node).send(request("GET", path, shop.token)))
     wait_until(shop.programs, "it waits")
     shop.require_steps()
-    shop.put(f"application.{new}", b"pool: 0\n", expect=status)
+    cluster, name = new.split("/")
+    shop.put(name, b'{"pool": 0}', cluster, expect=status)
 
 
 def test_waiters_are_the_instances_of_a_config_that_does_not_exist(shop):

@@ -10,6 +10,7 @@
 
 #include "base/text/text.h"
 #include "server/api/apollo/case_variants.h"
+#include "server/service/instances/instance_record.h"
 #include "server/service/reads/config_lookup.h"
 #include "server/service/reads/property_sources.h"
 
@@ -160,10 +161,11 @@ FutureSources list_future_sources(const std::vector<NamespaceLocation>& location
       if (name.is_text) {
         sources.addresses.push_back(prefix);
       } else {
-        sources.prefixes.push_back(prefix + '.');
+        sources.prefixes.push_back(prefix + std::string(service::kAnyExtension));
       }
       continue;
     }
+    if (name.is_text) break;  // as in select_served_releases()
     // These extensions have precedence. The instance is already tracked for a config that a change takes from it.
     for (std::size_t i = 0; location.releases[i] != release; ++i) {
       if (location.releases[i] == nullptr || location.releases[i]->is_deleted())

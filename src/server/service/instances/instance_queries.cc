@@ -220,7 +220,7 @@ class InstanceScanner {
       }
     }
     std::ranges::for_each(by_change | std::views::values, select);
-    std::erase_if(selected, [&](std::string_view address) { return !address.starts_with(prefix); });
+    std::erase_if(selected, [&](std::string_view address) { return !matches_record_prefix(prefix, address); });
     return selected;
   }
 

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/system/ip_address.h"
+#include "documents/merge/merge_order.h"
 
 namespace cc::service {
 namespace {
@@ -317,6 +318,11 @@ std::string prefix_record_range(std::string_view address) {
 std::string make_prefix_record_address(std::string_view prefix, const MergeSelectionPtr& selection) {
   const std::string range = prefix_record_range(prefix);
   return fmt::format("{}{}\r{:x}", range, prefix.substr(range.size() - 1), selection ? selection->request_hash : 0);
+}
+
+bool matches_record_prefix(std::string_view prefix, std::string_view address) {
+  if (!prefix.ends_with(kAnyExtension)) return address.starts_with(prefix);
+  return config_name_stem(address) == prefix.substr(0, prefix.size() - kAnyExtension.size());
 }
 
 std::optional<std::string> parse_prefix_record_address(std::string_view address) {

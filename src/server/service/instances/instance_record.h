@@ -74,6 +74,9 @@ inline constexpr std::string_view kConsulDirectoryWildcard = "\xff";  // a pseud
 // include the slash after the application. Returns the record's pseudo-address. Those of one application share
 // prefix_record_range(), and each request of an instance, if it has a `selection`, has its own.
 std::string make_prefix_record_address(std::string_view prefix, const MergeSelectionPtr& selection);
+// A prefix that ends with this stands only for the extensions of configs with keys: "prod/shop/default/db.*".
+inline constexpr std::string_view kAnyExtension = ".*";
+bool matches_record_prefix(std::string_view prefix, std::string_view address);
 // Returns nullopt for the address of any other record.
 std::optional<std::string> parse_prefix_record_address(std::string_view address);
 // Returns how the addresses of the prefix records begin that can stand for the config at `address`.
