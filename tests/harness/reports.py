@@ -1,6 +1,7 @@
 """A failing test shows the end of the log of each node and of each server that it has started. A passing test leaves
 no files."""
 
+import contextlib
 import shutil
 
 import pytest
@@ -18,4 +19,6 @@ def pytest_runtest_makereport(item, call):
         item.has_failed = True
     if call.when == "teardown" and not hasattr(item, "has_failed") and "tmp_path" in (item.funcargs or {}):
         shutil.rmtree(item.funcargs["tmp_path"], ignore_errors=True)
-        item.funcargs["tmp_path"].mkdir(exist_ok=True)  # otherwise the next test could get the same name
+        # Otherwise the next test could get the same name. After the last test, the parent on the disk is gone.
+        with contextlib.suppress(FileNotFoundError):
+            item.funcargs["tmp_path"].mkdir(exist_ok=True)
