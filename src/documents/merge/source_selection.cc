@@ -368,8 +368,11 @@ class SourceSelector {
       SourceNode marker{.selected = {.address = prefix + std::string(config.name)},
                         .prefixes = &prefixes,
                         .directory = std::string(config.name.substr(0, config.name.rfind('/') + 1))};
-      if (imported_.contains(marker.selected.address)) break;
-      TRY(const bool exists, load_config(out, std::move(marker), is_hidden));
+      // An imported config gets its place from the import, and still hides those in later directories.
+      bool exists = imported_.contains(marker.selected.address);
+      if (!exists) {
+        TRY(exists, load_config(out, std::move(marker), is_hidden));
+      }
       is_hidden = is_hidden || exists;
     }
     return {};

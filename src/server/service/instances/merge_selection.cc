@@ -71,15 +71,8 @@ MergeSelectionPtr make_merge_selection(const PropertySourceQuery& query, const P
       .cluster = std::string(scope.cluster)};
   for (const SearchedConfig& config : selection.searched_configs)
     (config.is_hidden ? result.hidden_hashes : result.address_hashes).push_back(hash64(config.address));
-  // The search for an import ends where it finds one, and does not list what that hides.
-  for (const SelectedDocument& document : selection.documents) {
-    ConfigAddress hidden = ConfigAddress::from_parts(split_config_address(document.address));
-    if (std::exchange(hidden.cluster, "default") != "default")
-      result.hidden_hashes.push_back(hash64(hidden.to_string()));
-  }
   std::ranges::sort(result.address_hashes);
   std::ranges::sort(result.hidden_hashes);
-  result.hidden_hashes.erase(std::ranges::unique(result.hidden_hashes).begin(), result.hidden_hashes.end());
   if (query.named_configs) {
     result.names = query.named_configs->names;
     result.profiles = query.profiles;
