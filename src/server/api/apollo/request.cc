@@ -9,6 +9,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "documents/merge/merge_order.h"
 #include "net/http/proxy/external_url.h"
 #include "server/api/json_body.h"
 
@@ -20,6 +21,8 @@ namespace json = boost::json;
 constexpr std::string_view kProperties = ".properties";
 constexpr std::array<std::string_view, NamespaceName::kMaxCandidateConfigs> kKeyedExtensions{".properties", ".yaml",
                                                                                              ".yml", ".json", ".toml"};
+// The order is Apollo's. A namespace's prefix record finds its new configs by Spring's list.
+static_assert(std::ranges::is_permutation(kKeyedExtensions, kSpringExtensions));
 constexpr std::array<std::string_view, 5> kTextExtensions{".yaml", ".yml", ".json", ".xml", ".txt"};
 constexpr JsonLimits kQueryLimits{.max_bytes = 256u << 10, .max_values = 4000};
 

@@ -320,9 +320,14 @@ std::string make_prefix_record_address(std::string_view prefix, const MergeSelec
   return fmt::format("{}{}\r{:x}", range, prefix.substr(range.size() - 1), selection ? selection->request_hash : 0);
 }
 
+std::string_view record_prefix_stem(std::string_view prefix) {
+  if (prefix.ends_with(kAnyExtension)) prefix.remove_suffix(kAnyExtension.size());
+  return prefix;
+}
+
 bool matches_record_prefix(std::string_view prefix, std::string_view address) {
-  if (!prefix.ends_with(kAnyExtension)) return address.starts_with(prefix);
-  return config_name_stem(address) == prefix.substr(0, prefix.size() - kAnyExtension.size());
+  const std::string_view stem = record_prefix_stem(prefix);
+  return stem == prefix ? address.starts_with(prefix) : config_name_stem(address) == stem;
 }
 
 std::optional<std::string> parse_prefix_record_address(std::string_view address) {

@@ -76,6 +76,9 @@ inline constexpr std::string_view kConsulDirectoryWildcard = "\xff";  // a pseud
 std::string make_prefix_record_address(std::string_view prefix, const MergeSelectionPtr& selection);
 // A prefix that ends with this stands only for the extensions of configs with keys: "prod/shop/default/db.*".
 inline constexpr std::string_view kAnyExtension = ".*";
+// Returns how the addresses of the configs begin that `prefix` can stand for: "prod/shop/default/db" for the above.
+std::string_view record_prefix_stem(std::string_view prefix);
+// Returns whether `prefix` stands for the config at `address`.
 bool matches_record_prefix(std::string_view prefix, std::string_view address);
 // Returns nullopt for the address of any other record.
 std::optional<std::string> parse_prefix_record_address(std::string_view address);

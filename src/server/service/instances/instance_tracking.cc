@@ -151,8 +151,7 @@ bool record_prefix_report(ServiceContext& services, const Requester& requester, 
                                            request_stamp(services));
   descriptor.selection = nullptr;
   std::vector<std::string_view> created;
-  const std::string_view start = prefix.substr(0, prefix.rfind(kAnyExtension));
-  for (const std::string& address : list_tracked_configs(services, requester.caller, start)) {
+  for (const std::string& address : list_tracked_configs(services, requester.caller, record_prefix_stem(prefix))) {
     if (!matches_record_prefix(prefix, address)) continue;
     const view::PackedRelease* const release = services.view.find_packed(address);
     const bool is_being_created = release != nullptr && release->is_deleted() && release->overlay() != nullptr &&
