@@ -3,8 +3,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <algorithm>
-
 #include <boost/json.hpp>
 #include <fmt/format.h>
 #include <pwd.h>
@@ -100,15 +98,6 @@ Result<std::string> normalize_server_url(std::string_view url) {
   const bool has_port = host.find(':', after_brackets) != std::string::npos;
   if (separator == std::string_view::npos && !has_port) host += ":8848";
   return fmt::format("{}://{}{}", scheme, host, slash == std::string_view::npos ? "" : rest.substr(slash));
-}
-
-Result<> reject_mixed_schemes(std::span<const std::string> urls) {
-  const auto uses_tls = [](const std::string& url) { return url.starts_with("https:"); };
-  const auto plain = std::ranges::find_if_not(urls, uses_tls);
-  if (plain == urls.end() || std::ranges::none_of(urls, uses_tls)) return {};
-  return fail(Code::invalid_argument, tr("the list of servers mixes https and http, so your login could reach {} "
-                                         "unencrypted; use https for all of them",
-                                         *plain));
 }
 
 }  // namespace cc::cli

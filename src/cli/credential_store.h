@@ -2,7 +2,6 @@
 #pragma once
 
 #include <map>
-#include <span>
 #include <string>
 #include <string_view>
 
@@ -53,9 +52,5 @@ class CredentialStore {
 // The normalized URL under which a server is saved: scheme and host in lower case, without a trailing slash. Without a
 // scheme, it is http with the default port 8848. Returns a usage error for invalid URLs.
 Result<std::string> normalize_server_url(std::string_view url);
-
-// Returns an error if some of these normalized URLs use TLS and others do not. Whoever can make the first unreachable
-// could then read a password or token that was meant to be encrypted.
-Result<> reject_mixed_schemes(std::span<const std::string> urls);
 
 }  // namespace cc::cli

@@ -108,6 +108,16 @@ bool is_usage_error(const Error& error) {
   return parse_error_details(error).contains("usage");
 }
 
+Result<> reject_mixed_schemes(std::span<const std::string> urls) {
+  const auto uses_tls = [](const std::string& url) { return url.starts_with("https:"); };
+  const auto plain = std::ranges::find_if_not(urls, uses_tls);
+  if (plain == urls.end() || std::ranges::none_of(urls, uses_tls)) return {};
+  return usage_error(
+      tr("the list of servers mixes https and http, so your login could reach {} "
+         "unencrypted; use https for all of them",
+         *plain));
+}
+
 Result<std::vector<std::string>> Session::server_urls() {
   std::string urls = option_or_env(server_option, "CONFIG_CENTER_SERVER");
   if (urls.empty()) {
@@ -141,7 +151,7 @@ Result<api_client::TokenSource> Session::token_source() {
     for (const std::string& url : urls) {
       const auto found = saved.by_server.find(url);
       if (found == saved.by_server.end() || found->second.token.empty()) continue;
-      TRYV(or_usage_error(reject_mixed_schemes(urls)));
+      TRYV(reject_mixed_schemes(urls));
       return found->second.token;
     }
     return std::string();

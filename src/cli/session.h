@@ -4,6 +4,7 @@
 #include <chrono>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -42,6 +43,10 @@ Result<T> or_usage_error(Result<T> result) {
   return result;
 }
 bool is_usage_error(const Error& error);
+
+// Returns a usage error if some of these normalized URLs use TLS and others do not. Whoever can make the first
+// unreachable could then read a password or token that was meant to be encrypted.
+Result<> reject_mixed_schemes(std::span<const std::string> urls);
 
 // The requested part of a list.
 struct ListOptions {

@@ -55,7 +55,7 @@ Result<http::ClientRequest> build_login_request(Session& session, const std::str
 
 Result<> run_login(Session& session, const LoginOptions& options) {
   TRY(std::vector<std::string> servers, session.server_urls());
-  TRYV(or_usage_error(reject_mixed_schemes(servers)));
+  TRYV(reject_mixed_schemes(servers));
   TRY(const std::string url, session.current_server_url());
   TRY(const TlsFiles files, session.tls_files());
   // First of all, because asking for a password is useless if the token cannot be saved.

@@ -13,7 +13,7 @@ namespace {
 
 Result<> run_logout(Session& session) {
   TRY(const std::vector<std::string> servers, session.server_urls());
-  TRYV(or_usage_error(reject_mixed_schemes(servers)));
+  TRYV(reject_mixed_schemes(servers));
   TRY(SavedCredentials saved, session.credential_store().load());
   const auto known =
       std::ranges::find_if(servers, [&](const auto& server) { return saved.by_server.contains(server); });
