@@ -105,6 +105,12 @@ class SourceSelector {
   Result<PropertySourceSelection> select() {
     TRYV(find_imports_of_main_configs());
     TRYV(run_phases());
+    // A profile that a config has added can turn a name that was merged in the first phase into an overlay.
+    if (lists_all_configs() && profiles_ != query_.profiles) {
+      final_profiles_ = profiles_;
+      reset_phases();
+      TRYV(run_phases());
+    }
     PropertySourceSelection selection{.documents = {}, .searched_configs = {}, .profiles = profiles_};
     selection.left_out = std::move(left_out_);
     visit_sources(root_, [&](const SourceNode& node) {
@@ -128,24 +134,30 @@ class SourceSelector {
 
   Result<> run_phases() {
     TRYV(import_all(root_, 0));
-    TRY(profiles_, active_profiles());
+    TRY(profiles_, final_profiles_.empty() ? active_profiles() : final_profiles_);
     profiles_known_ = true;
     return import_all(root_, 0);
   }
 
-  // A config that `application` imports must rank where Spring Boot puts it, and not where its name would.
-  Result<> find_imports_of_main_configs() {
-    if (!query_.named_configs || query_.named_configs->is_explicit) return {};
-    only_main_configs_ = true;
-    TRYV(run_phases());
-    visit_sources(root_, [&](const SourceNode& node) {
-      if (node.is_imported && node.selected.document != nullptr) imported_.insert(node.selected.address);
-    });
+  void reset_phases() {
     only_main_configs_ = profiles_known_ = false;
     root_ = {};
     profiles_.clear();
     exists_.clear();
     documents_ = searches_ = 0;
+  }
+
+  bool lists_all_configs() const { return query_.named_configs && !query_.named_configs->is_explicit; }
+
+  // A config that `application` imports must rank where Spring Boot puts it, and not where its name would.
+  Result<> find_imports_of_main_configs() {
+    if (!lists_all_configs()) return {};
+    only_main_configs_ = true;
+    TRYV(run_phases());
+    visit_sources(root_, [&](const SourceNode& node) {
+      if (node.is_imported && node.selected.document != nullptr) imported_.insert(node.selected.address);
+    });
+    reset_phases();
     return {};
   }
 
@@ -356,7 +368,7 @@ class SourceSelector {
   Result<> load_named_config(std::vector<SourceNode>& out, const ConfigAddressPrefixes& prefixes,
                              const OrderedConfig& config) {
     // Among the formats and clusters of its own configs, Spring Boot's order applies.
-    if (!query_.named_configs->is_explicit && is_spring_application_config(config.name)) {
+    if (lists_all_configs() && is_spring_application_config(config.name)) {
       const std::string_view stem = *config_name_stem(config.name);
       const std::size_t dash = std::min(stem.find('-'), stem.size());
       return load_location(out, {.prefixes = &prefixes, .stem = std::string(stem.substr(0, dash))},
@@ -385,7 +397,7 @@ class SourceSelector {
                                       .optional_names = named.optional_names,
                                       .environment = named.environment,
                                       .profiles = query_.profiles,
-                                      .active_profiles = profiles_});
+                                      .active_profiles = profiles_known_ ? profiles_ : final_profiles_});
     left_out_ = std::move(order.left_out);
     std::ranges::reverse(order.configs);
     for (auto begin = order.configs.begin(), end = begin; begin != order.configs.end(); begin = end) {
@@ -465,7 +477,8 @@ class SourceSelector {
   const DocumentLookup& lookup_;
   const ContinuePredicate& should_continue_;
   SourceNode root_;
-  Names profiles_;  // empty until they are known
+  Names profiles_;        // empty until they are known
+  Names final_profiles_;  // set for a second run of the phases, with those that the first has found
   bool profiles_known_ = false, only_main_configs_ = false;
   std::set<std::string> imported_;  // see find_imports_of_main_configs()
   std::vector<LeftOutConfig> left_out_;

@@ -12,6 +12,7 @@ namespace cc {
 namespace {
 
 using testing::ElementsAre;
+using testing::Field;
 using testing::HasSubstr;
 
 class SourceSelectionTest : public testing::Test {
@@ -69,6 +70,22 @@ TEST_F(SourceSelectionTest, AddsIncludedProfilesAndTheMembersOfGroups) {
   put("shop/application.yml", "spring.profiles: {include: '${queue:mq}', group: {prod: [db, eu], db: 'prod, pool'}}");
   put("all/application.yml", "spring.profiles: {include: [log], group: {prod: hidden}}");
   EXPECT_THAT(select({"prod"})->profiles, ElementsAre("prod", "db", "pool", "eu", "mq", "log"));
+}
+
+TEST_F(SourceSelectionTest, AnAddedProfileSelectsOverlaysLikeARequestedOne) {
+  put("shop/application.yml", "spring.profiles.group.eu: mq");
+  put("shop/db-mq.yml", "pool: 1");
+  put("shop/db-us.yml", "pool: 2");
+  const PropertySourceQuery query{
+      .application_prefixes = {{"shop/"}},
+      .profiles = {"eu"},
+      .named_configs = NamedConfigs{.names = {"application.yml", "db-mq.yml", "db-us.yml"}}};
+  const PropertySourceSelection selection = select_property_sources(query, [this](const std::string& key) {
+                                              return configs.contains(key) ? &configs.at(key) : nullptr;
+                                            }).value();
+  EXPECT_THAT(selection.documents, ElementsAre(Field(&SelectedDocument::address, "shop/db-mq.yml"),
+                                               Field(&SelectedDocument::address, "shop/application.yml")));
+  EXPECT_THAT(selection.left_out, ElementsAre(Field(&LeftOutConfig::name, "db-us.yml")));
 }
 
 TEST_F(SourceSelectionTest, LimitsTheNumberOfDocuments) {

@@ -35,15 +35,12 @@ std::vector<std::string_view> MergeSelection::select(std::span<const std::string
     (parts.application == listed_application ? listed : optional).emplace_back(parts.name);
   }
   if (!profiles.empty() && !selected.empty()) {
-    MergeOrderQuery query{.names = listed,
-                          .is_explicit = listed_application.empty(),
-                          .optional_names = optional,
-                          .environment = split_config_address(selected.front()).environment,
-                          .profiles = profiles};
-    // The lowest layer is merged before the profiles that configs add are known.
-    for (const MergeOrder order = order_configs(query); const OrderedConfig& config : order.configs)
-      if (config.layer == 0) merged.insert(config.name);
-    query.active_profiles = active_profiles;
+    const MergeOrderQuery query{.names = listed,
+                                .is_explicit = listed_application.empty(),
+                                .optional_names = optional,
+                                .environment = split_config_address(selected.front()).environment,
+                                .profiles = profiles,
+                                .active_profiles = active_profiles};
     for (const MergeOrder order = order_configs(query); const OrderedConfig& config : order.configs)
       merged.insert(config.name);
   }

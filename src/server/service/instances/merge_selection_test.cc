@@ -56,7 +56,8 @@ TEST(MergeSelection, PredictsWhetherANewConfigIsMerged) {
                              "db-us", "db-mq", "db-test", "db.prod", "db.example", "eu", "default", "local"})
       addresses.push_back(directory + name + ".yaml");
   }
-  const std::array directives{"a: 1", "spring.config.import: optional:db.yaml", "spring.profiles.group.eu: mq"};
+  const std::array directives{"a: 1", "spring.config.import: optional:db.yaml", "spring.profiles.group.eu: mq",
+                              "spring.profiles.include: mq"};
   const std::array<std::optional<NamedConfigs>, 4> requests{
       std::nullopt, NamedConfigs{.environment = "prod"},
       NamedConfigs{.names = {"db.yaml"}, .is_explicit = true, .environment = "prod"},
@@ -67,7 +68,8 @@ TEST(MergeSelection, PredictsWhetherANewConfigIsMerged) {
     ContentsByAddress contents;
     for (const std::string& address : addresses) {
       const bool is_main = address.ends_with("/application.yaml");
-      if (random() % (is_main ? 3 : 7) == 0) contents[address] = directives.at(is_main ? random() % 3 : 0);
+      if (random() % (is_main ? 3 : 7) == 0)
+        contents[address] = directives.at(is_main ? random() % directives.size() : 0);
     }
     const PropertySourceQuery query{.application_prefixes = {own},
                                     .shared_prefixes = shared,
