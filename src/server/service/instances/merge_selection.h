@@ -28,6 +28,7 @@ struct MergeSelection {
   std::vector<std::string> profiles{}, active_profiles{};
   std::string listed_application{};  // all of its configs are considered; empty if the program has named them
 
+  bool operator==(const MergeSelection&) const = default;
   std::size_t size_bytes() const;  // approximate
   // Returns those of `addresses` that the program would merge if one change created them all, with keys. They must be
   // in one application that it reads.
