@@ -144,16 +144,22 @@ class ConfigSorter {
     }
     for (ConfigName& name : names) {
       if (!query_.is_explicit) find_layer(name);
-      const std::string_view base = name.layer == 0 ? name.stem : name.base;
-      bases_.emplace(name.directory, base);
-      positions_.emplace(std::tuple(name.directory, base, name.extension), name.position);
+      if (name.layer != 0) add_base(name, name.base);
     }
+    // A config that is left out must not affect the others, because it reaches no program and so skips a rollout's
+    // steps. Bases are decided first: their stems are shorter.
+    std::ranges::stable_sort(names, {}, [](const ConfigName& name) { return name.stem.size(); });
     MergeOrder order;
-    std::erase_if(names, [&](const ConfigName& name) {
-      const auto left_out = query_.is_explicit || name.layer != 0 ? std::nullopt : find_reason_to_leave_out(name);
-      if (left_out) order.left_out.push_back(*left_out);
-      return left_out.has_value();
-    });
+    std::vector<ConfigName> merged;
+    for (const ConfigName& name : names) {
+      if (auto left_out = query_.is_explicit || name.layer != 0 ? std::nullopt : find_reason_to_leave_out(name)) {
+        order.left_out.push_back(*std::move(left_out));
+        continue;
+      }
+      if (name.layer == 0) add_base(name, name.stem);
+      merged.push_back(name);
+    }
+    names = std::move(merged);
     add_optional_overlays(names);
     for (ConfigName& name : names)
       if (name.is_local && !query_.is_explicit) name.layer += layers_.count();
@@ -165,6 +171,11 @@ class ConfigSorter {
   }
 
  private:
+  void add_base(const ConfigName& name, std::string_view base) {
+    bases_.emplace(name.directory, base);
+    positions_.emplace(std::tuple(name.directory, base, name.extension), name.position);
+  }
+
   void find_layer(ConfigName& name) const {
     if (name.is_spring_overlay()) {
       name.base = kMainStem;

@@ -46,6 +46,11 @@ TEST(MergeOrder, NameWithoutABaseIsNoOverlay) {
   EXPECT_EQ(merged_in("prod", names, {"eu"}), names);
 }
 
+TEST(MergeOrder, ConfigThatIsLeftOutIsNoBase) {
+  EXPECT_EQ(merged_in("prod", {"default.json", "test-data.json", "test.json"}, {"eu"}),
+            (Names{"default.json", "test-data.json"}));
+}
+
 TEST(MergeOrder, OtherOverlaysWinOverTheirBaseUnlessAnotherProfileIsGiven) {
   const Names names{"order.yaml", "order-eu.yaml", "order.us.yaml"};
   EXPECT_EQ(merged_in("prod", names), names);

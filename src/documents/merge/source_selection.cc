@@ -103,15 +103,15 @@ class SourceSelector {
   bool is_aborted() const { return aborted_; }  // the result of select() then has no meaning
 
   Result<PropertySourceSelection> select() {
-    TRYV(find_imports_of_main_configs());
+    TRYV(read_main_configs());
     TRYV(run_phases());
-    // A profile that a config has added can turn a name that was merged in the first phase into an overlay.
-    if (lists_all_configs() && profiles_ != query_.profiles) {
-      final_profiles_ = profiles_;
+    // Profiles that other configs add may have deactivated an import. Its name then decides about that config.
+    while (std::erase_if(imported_, [&](const std::string& address) { return !exists_.contains(address); }) != 0) {
       reset_phases();
       TRYV(run_phases());
     }
     PropertySourceSelection selection{.documents = {}, .searched_configs = {}, .profiles = profiles_};
+    selection.main_profiles = main_profiles_;
     selection.left_out = std::move(left_out_);
     visit_sources(root_, [&](const SourceNode& node) {
       if (node.selected.document == nullptr) {
@@ -122,10 +122,7 @@ class SourceSelector {
         selection.documents.push_back(node.selected);
       }
     });
-    std::erase_if(selection.left_out, [&](const LeftOutConfig& config) {
-      return std::ranges::any_of(imported_,
-                                 [&](const std::string& address) { return address.ends_with('/' + config.name); });
-    });
+    std::erase_if(selection.left_out, [&](const LeftOutConfig& config) { return was_read(config.name); });
     return selection;
   }
 
@@ -134,7 +131,7 @@ class SourceSelector {
 
   Result<> run_phases() {
     TRYV(import_all(root_, 0));
-    TRY(profiles_, final_profiles_.empty() ? active_profiles() : final_profiles_);
+    TRY(profiles_, active_profiles());
     profiles_known_ = true;
     return import_all(root_, 0);
   }
@@ -147,16 +144,27 @@ class SourceSelector {
     documents_ = searches_ = 0;
   }
 
+  bool was_read(const std::string& name) const {
+    const ConfigAddressPrefixes& own =
+        query_.application_prefixes.empty() ? query_.shared_prefixes : query_.application_prefixes.back();
+    return std::ranges::any_of(own, [&](const std::string& prefix) {
+      const auto found = exists_.find(prefix + name);
+      return found != exists_.end() && found->second;
+    });
+  }
+
   bool lists_all_configs() const { return query_.named_configs && !query_.named_configs->is_explicit; }
 
-  // A config that `application` imports must rank where Spring Boot puts it, and not where its name would.
-  Result<> find_imports_of_main_configs() {
+  // A config that `application` imports must rank where Spring Boot puts it, and not where its name would. And the
+  // profiles that `application` adds decide which of the other configs are overlays, before any of those is read.
+  Result<> read_main_configs() {
     if (!lists_all_configs()) return {};
     only_main_configs_ = true;
     TRYV(run_phases());
     visit_sources(root_, [&](const SourceNode& node) {
       if (node.is_imported && node.selected.document != nullptr) imported_.insert(node.selected.address);
     });
+    main_profiles_ = profiles_;
     reset_phases();
     return {};
   }
@@ -397,7 +405,7 @@ class SourceSelector {
                                       .optional_names = named.optional_names,
                                       .environment = named.environment,
                                       .profiles = query_.profiles,
-                                      .active_profiles = profiles_known_ ? profiles_ : final_profiles_});
+                                      .active_profiles = profiles_known_ ? profiles_ : main_profiles_});
     left_out_ = std::move(order.left_out);
     std::ranges::reverse(order.configs);
     for (auto begin = order.configs.begin(), end = begin; begin != order.configs.end(); begin = end) {
@@ -477,10 +485,10 @@ class SourceSelector {
   const DocumentLookup& lookup_;
   const ContinuePredicate& should_continue_;
   SourceNode root_;
-  Names profiles_;        // empty until they are known
-  Names final_profiles_;  // set for a second run of the phases, with those that the first has found
+  Names profiles_;       // empty until they are known
+  Names main_profiles_;  // see read_main_configs()
   bool profiles_known_ = false, only_main_configs_ = false;
-  std::set<std::string> imported_;  // see find_imports_of_main_configs()
+  std::set<std::string> imported_;  // see read_main_configs()
   std::vector<LeftOutConfig> left_out_;
   std::map<std::string, bool> exists_;  // by address, of all configs that were searched for
   std::size_t documents_ = 0, searches_ = 0;

@@ -67,7 +67,10 @@ struct PropertySourceSelection {
   std::vector<SelectedDocument> documents;       // the first wins
   std::vector<SearchedConfig> searched_configs;  // each address that was searched for, once; the first wins
   std::vector<std::string> profiles;             // with included ones and the members of groups; the last one wins
-  std::vector<LeftOutConfig> left_out{};         // by order_configs(), unless another config imports them
+  // What `profiles` would be with Spring's `application` alone. They select the lowest layer. Empty unless the configs
+  // are found by listing directories.
+  std::vector<std::string> main_profiles{};
+  std::vector<LeftOutConfig> left_out{};  // by order_configs(), unless they were read anyway, such as for an import
 };
 
 // An import names a config of the same application, or else of the shared one. Imports of missing configs and of other

@@ -11,6 +11,7 @@
 namespace cc {
 namespace {
 
+using testing::Contains;
 using testing::ElementsAre;
 using testing::Field;
 using testing::HasSubstr;
@@ -24,6 +25,17 @@ class SourceSelectionTest : public testing::Test {
     return select_property_sources(
         {.application_prefixes = {{"shop/"}}, .shared_prefixes = {"all/"}, .profiles = std::move(profiles)},
         [this](const std::string& key) { return configs.contains(key) ? &configs.at(key) : nullptr; });
+  }
+  // Considers all configs, as for a library.
+  PropertySourceSelection select_all(std::vector<std::string> profiles) {
+    PropertySourceQuery query{
+        .application_prefixes = {{"shop/"}}, .profiles = std::move(profiles), .named_configs = NamedConfigs{}};
+    for (const auto& [address, documents] : configs)
+      query.named_configs->names.push_back(address.substr(address.find('/') + 1));
+    const DocumentLookup find = [this](const std::string& key) {
+      return configs.contains(key) ? &configs.at(key) : nullptr;
+    };
+    return select_property_sources(query, find).value();
   }
   std::vector<std::string> names(std::vector<std::string> profiles) {
     const PropertySourceSelection selection = select(std::move(profiles)).value();
@@ -72,20 +84,30 @@ TEST_F(SourceSelectionTest, AddsIncludedProfilesAndTheMembersOfGroups) {
   EXPECT_THAT(select({"prod"})->profiles, ElementsAre("prod", "db", "pool", "eu", "mq", "log"));
 }
 
-TEST_F(SourceSelectionTest, AnAddedProfileSelectsOverlaysLikeARequestedOne) {
+TEST_F(SourceSelectionTest, ProfilesThatApplicationAddsSelectOverlays) {
   put("shop/application.yml", "spring.profiles.group.eu: mq");
   put("shop/db-mq.yml", "pool: 1");
-  put("shop/db-us.yml", "pool: 2");
-  const PropertySourceQuery query{
-      .application_prefixes = {{"shop/"}},
-      .profiles = {"eu"},
-      .named_configs = NamedConfigs{.names = {"application.yml", "db-mq.yml", "db-us.yml"}}};
-  const PropertySourceSelection selection = select_property_sources(query, [this](const std::string& key) {
-                                              return configs.contains(key) ? &configs.at(key) : nullptr;
-                                            }).value();
+  put("shop/db-us.yml", "spring.profiles.include: us");
+  const PropertySourceSelection selection = select_all({"eu"});
   EXPECT_THAT(selection.documents, ElementsAre(Field(&SelectedDocument::address, "shop/db-mq.yml"),
                                                Field(&SelectedDocument::address, "shop/application.yml")));
   EXPECT_THAT(selection.left_out, ElementsAre(Field(&LeftOutConfig::name, "db-us.yml")));
+  EXPECT_THAT(selection.profiles, ElementsAre("eu", "mq"));
+}
+
+TEST_F(SourceSelectionTest, DoesNotNameAMergedConfigAsLeftOut) {
+  put("shop/shop.yml", "spring.profiles.group.eu: mq");
+  put("shop/db-mq.yml", "pool: 1");
+  put("shop/db-us.yml", "pool: 2");
+  EXPECT_EQ(select_all({"eu"}).documents.size(), 3u);
+  EXPECT_TRUE(select_all({"eu"}).left_out.empty());
+}
+
+TEST_F(SourceSelectionTest, MergesAConfigByItsNameIfAnAddedProfileDeactivatesItsImport) {
+  put("shop/application.yml", "a: 1\n---\nspring.config.activate.on-profile: '!mq'\nspring.config.import: x.yml");
+  put("shop/db.yml", "spring.profiles.include: mq");
+  put("shop/x.yml", "x: 1");
+  EXPECT_THAT(select_all({"default"}).documents, Contains(Field(&SelectedDocument::address, "shop/x.yml")));
 }
 
 TEST_F(SourceSelectionTest, LimitsTheNumberOfDocuments) {

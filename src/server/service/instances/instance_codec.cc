@@ -103,6 +103,7 @@ class InstanceRecordDecoder {
                          .hidden_hashes = {item.hidden_hashes().begin(), item.hidden_hashes().end()},
                          .names = {item.names().begin(), item.names().end()},
                          .profiles = {item.profiles().begin(), item.profiles().end()},
+                         .main_profiles = {item.main_profiles().begin(), item.main_profiles().end()},
                          .active_profiles = {item.active_profiles().begin(), item.active_profiles().end()},
                          .listed_application = item.listed_application()}));
     }
@@ -241,6 +242,7 @@ std::uint32_t InstanceRecordEncoder::intern(const MergeSelectionPtr& selection) 
   out.mutable_hidden_hashes()->Add(selection->hidden_hashes.begin(), selection->hidden_hashes.end());
   out.mutable_names()->Add(selection->names.begin(), selection->names.end());
   out.mutable_profiles()->Add(selection->profiles.begin(), selection->profiles.end());
+  out.mutable_main_profiles()->Add(selection->main_profiles.begin(), selection->main_profiles.end());
   out.mutable_active_profiles()->Add(selection->active_profiles.begin(), selection->active_profiles.end());
   out.set_cluster(selection->cluster);
   out.set_listed_application(selection->listed_application);

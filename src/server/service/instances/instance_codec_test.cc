@@ -14,7 +14,8 @@ TEST(InstanceCodec, KeepsWhatASelectionPredictsFrom) {
                             .hidden_hashes = {3},
                             .names = {"db.yaml"},
                             .profiles = {"eu"},
-                            .active_profiles = {"eu", "mq"},
+                            .main_profiles = {"eu", "mq"},
+                            .active_profiles = {"eu", "mq", "log"},
                             .listed_application = "shop"};
   const MergeSelectionPtr selection = std::make_shared<const MergeSelection>(sent);
   peer::InstancesResponse response;

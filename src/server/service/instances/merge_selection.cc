@@ -16,7 +16,7 @@ namespace cc::service {
 std::size_t MergeSelection::size_bytes() const {
   std::size_t bytes =
       (address_hashes.size() + hidden_hashes.size()) * sizeof(std::uint64_t) + listed_application.size();
-  for (const auto* const list : {&names, &profiles, &active_profiles}) {
+  for (const auto* const list : {&names, &profiles, &main_profiles, &active_profiles}) {
     for (const std::string& item : *list)
       bytes += sizeof(std::string) + item.size();
   }
@@ -35,12 +35,16 @@ std::vector<std::string_view> MergeSelection::select(std::span<const std::string
     (parts.application == listed_application ? listed : optional).emplace_back(parts.name);
   }
   if (!profiles.empty() && !selected.empty()) {
-    const MergeOrderQuery query{.names = listed,
-                                .is_explicit = listed_application.empty(),
-                                .optional_names = optional,
-                                .environment = split_config_address(selected.front()).environment,
-                                .profiles = profiles,
-                                .active_profiles = active_profiles};
+    MergeOrderQuery query{.names = listed,
+                          .is_explicit = listed_application.empty(),
+                          .optional_names = optional,
+                          .environment = split_config_address(selected.front()).environment,
+                          .profiles = profiles,
+                          .active_profiles = main_profiles};
+    // The lowest layer is merged before the profiles that it adds are known.
+    for (const MergeOrder order = order_configs(query); const OrderedConfig& config : order.configs)
+      if (config.layer == 0) merged.insert(config.name);
+    query.active_profiles = active_profiles;
     for (const MergeOrder order = order_configs(query); const OrderedConfig& config : order.configs)
       merged.insert(config.name);
   }
@@ -73,6 +77,7 @@ MergeSelectionPtr make_merge_selection(const PropertySourceQuery& query, const P
   if (query.named_configs) {
     result.names = query.named_configs->names;
     result.profiles = query.profiles;
+    result.main_profiles = selection.main_profiles;
     result.active_profiles = selection.profiles;
     if (lists_all) result.listed_application = scope.application;
   }

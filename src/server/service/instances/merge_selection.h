@@ -25,7 +25,7 @@ struct MergeSelection {
   // The rest is for the names that are found by listing directories, as in MergeOrderQuery. Spring lists none, and then
   // `profiles` is empty.
   std::vector<std::string> names{};
-  std::vector<std::string> profiles{}, active_profiles{};
+  std::vector<std::string> profiles{}, main_profiles{}, active_profiles{};  // see PropertySourceSelection
   std::string listed_application{};  // all of its configs are considered; empty if the program has named them
 
   bool operator==(const MergeSelection&) const = default;

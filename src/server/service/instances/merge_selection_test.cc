@@ -52,8 +52,9 @@ TEST(MergeSelection, PredictsWhetherANewConfigIsMerged) {
       shared{"prod/application/north/", "prod/application/default/"};
   std::vector<std::string> addresses;
   for (const std::string& directory : {own[0], own[1], shared[0], shared[1]}) {
-    for (const char* name : {"application", "application-eu", "application-us", "application-mq", "db", "db-eu",
-                             "db-us", "db-mq", "db-test", "db.prod", "db.example", "eu", "default", "local"})
+    for (const char* name :
+         {"application", "application-eu", "application-us", "application-mq", "db", "db-eu", "db-us", "db-mq",
+          "db-test", "db.prod", "db.example", "eu", "default", "local", "test", "test-data", "test-eu"})
       addresses.push_back(directory + name + ".yaml");
   }
   const std::array directives{"a: 1", "spring.config.import: optional:db.yaml", "spring.profiles.group.eu: mq",
@@ -68,20 +69,27 @@ TEST(MergeSelection, PredictsWhetherANewConfigIsMerged) {
     ContentsByAddress contents;
     for (const std::string& address : addresses) {
       const bool is_main = address.ends_with("/application.yaml");
-      if (random() % (is_main ? 3 : 7) == 0)
-        contents[address] = directives.at(is_main ? random() % directives.size() : 0);
+      if (random() % (is_main ? 3 : 7) != 0) continue;
+      contents[address] =
+          directives.at(is_main || address.ends_with("/default.yaml") ? random() % directives.size() : 0);
     }
     const PropertySourceQuery query{.application_prefixes = {own},
                                     .shared_prefixes = shared,
                                     .profiles = {random() % 2 == 0 ? "default" : "eu"},
                                     .named_configs = requests.at(round % requests.size())};
-    const MergeSelectionPtr selection = run_merge(query, contents).selection;
+    const MergeOutcome before = run_merge(query, contents);
     for (const std::string& address : addresses) {
       ContentsByAddress after = contents;
       if (!after.emplace(address, "a: 1").second) continue;
-      const bool is_merged = std::ranges::count(run_merge(query, after).addresses, address) != 0;
-      EXPECT_EQ(!selection->select(std::array<std::string_view, 1>{address}).empty(), is_merged)
-          << fmt::format("round {}: {} for {} beside {}", round, address, query.profiles, contents);
+      const auto describe = [&] {
+        return fmt::format("round {}: {} for {} beside {}", round, address, query.profiles, contents);
+      };
+      const bool is_predicted = !before.selection->select(std::array<std::string_view, 1>{address}).empty();
+      EXPECT_EQ(is_predicted, std::ranges::count(run_merge(query, after).addresses, address) != 0) << describe();
+      if (is_predicted) continue;
+      // Whatever it contains, it must then change nothing.
+      after[address] = "spring.profiles.include: us";
+      EXPECT_EQ(run_merge(query, after).addresses, before.addresses) << describe();
     }
   }
 }
