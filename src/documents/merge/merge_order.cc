@@ -212,7 +212,13 @@ class ConfigSorter {
     }
     std::optional<LeftOutConfig> left_out;
     any_split(name.stem, [&](std::string_view base, char separator, std::string_view profile) {
-      if (!bases_.contains({name.directory, base})) return false;
+      if (!bases_.contains({name.directory, base})) {
+        // The sample or stage of a name that would be left out, such as config-dev.example.yaml, is left out too.
+        if (stage_of(profile).empty() && !(separator == '.' && is_sample_word(profile))) return false;
+        ConfigName shorter = name;
+        shorter.stem = base;
+        if (!find_reason_to_leave_out(shorter)) return false;
+      }
       if (is_sample && separator == '.') {
         left_out = because(sample);
       } else if (!stage_of(profile).empty()) {

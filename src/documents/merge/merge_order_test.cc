@@ -51,6 +51,13 @@ TEST(MergeOrder, ConfigThatIsLeftOutIsNoBase) {
             (Names{"default.json", "test-data.json"}));
 }
 
+TEST(MergeOrder, SampleOrStageOfAnotherStagesOverlayIsLeftOutWithOrWithoutIt) {
+  Names names{"config.yaml", "config-dev.example.yaml", "config.dev.test.yaml"};
+  EXPECT_EQ(merged_in("prod", names), Names{"config.yaml"});
+  names.insert(names.end(), {"config-dev.yaml", "config.dev.yaml"});
+  EXPECT_EQ(merged_in("prod", names), Names{"config.yaml"});
+}
+
 TEST(MergeOrder, OtherOverlaysWinOverTheirBaseUnlessAnotherProfileIsGiven) {
   const Names names{"order.yaml", "order-eu.yaml", "order.us.yaml"};
   EXPECT_EQ(merged_in("prod", names), names);

@@ -52,9 +52,9 @@ TEST(MergeSelection, PredictsWhetherANewConfigIsMerged) {
       shared{"prod/application/north/", "prod/application/default/"};
   std::vector<std::string> addresses;
   for (const std::string& directory : {own[0], own[1], shared[0], shared[1]}) {
-    for (const char* name :
-         {"application", "application-eu", "application-us", "application-mq", "db", "db-eu", "db-us", "db-mq",
-          "db-test", "db.prod", "db.example", "eu", "default", "local", "test", "test-data", "test-eu"})
+    for (const char* name : {"application", "application-eu", "application-us", "application-mq", "db", "db-eu",
+                             "db-us", "db-mq", "db-test", "db.prod", "db.example", "eu", "default", "local", "test",
+                             "test-data", "test-eu", "db-test.example"})
       addresses.push_back(directory + name + ".yaml");
   }
   const std::array directives{"a: 1", "spring.config.import: optional:db.yaml", "spring.profiles.group.eu: mq",
