@@ -35,19 +35,24 @@ def test_document_that_becomes_too_large_is_rejected(admin, address):
 def test_work_for_people_ends_at_its_deadline_and_delays_no_application(make_node):
     node = make_node()
     admin = log_in(node)
-    admin.publish("dev/costly/default/a.yaml", "items:\n" + "- name: value\n" * 15_000)
+    sizes = (15_000, 70_000)  # a fast machine finishes the smaller one in time
+    for size in sizes:
+        admin.publish(f"dev/costly/default/{size}.yaml", "items:\n" + "- name: value\n" * size)
     admin.publish("dev/shop/default/application.yaml", "".join(f"key{number}: value\n" for number in range(1200)))
     keys = [key for user in ("ann", "bob") for key in delegated_keys(node, admin, user, 2)]
     shop = create_access_key(admin, "shop")
     node.restart(server_timeout="1s")
 
-    def propose(key):
-        return Client(node, key).post("/v1/schemas/propose", {"configs": ["dev/costly/default/a.yaml"] * 100})
+    def all_time_out(size):
+        request = {"configs": [f"dev/costly/default/{size}.yaml"] * 100}
+        with concurrent.futures.ThreadPoolExecutor(len(keys)) as threads:
+            proposals = [threads.submit(Client(node, key).post, "/v1/schemas/propose", request) for key in keys]
+            Client(node, shop, validate=False).get("/spring/dev/shop/default", expect=200)
+        failures = [proposal.result().error[0] for proposal in proposals if proposal.result().status != 200]
+        assert set(failures) <= {"timeout"}
+        return len(failures) == len(keys)
 
-    with concurrent.futures.ThreadPoolExecutor(len(keys)) as threads:
-        proposals = [threads.submit(propose, key) for key in keys]
-        Client(node, shop, validate=False).get("/spring/dev/shop/default", expect=200)
-        assert [proposal.result().error[0] for proposal in proposals] == ["timeout"] * len(keys)
+    assert any(all_time_out(size) for size in sizes)
 
 
 def test_each_of_many_keys_can_sign_for_apollo(node, admin):
