@@ -147,7 +147,8 @@ class EditComparison {
       co_return Result<>{};
     ReleasePtr release = source.published->unpack();
     const WorkKind kind = select_parse_work_kind(content_unless_secret(*release));
-    auto parsed = co_await services_.flat_config_cache.get_or_parse(services_, ctx_, std::move(release), kind);
+    auto parsed = co_await services_.flat_config_cache.get_or_parse(services_, ctx_, std::move(release), kind,
+                                                                    /*should_store=*/!source.is_changed);
     if (!parsed) co_return parsed.error().code == Code::timeout ? Result<>(fail(parsed.error())) : Result<>{};
     source.parsed_before = *std::move(parsed);
     loaded_bytes_ += source.parsed_before->memory_bytes;

@@ -97,7 +97,7 @@ Task<Result<>> FlatConfigCache::parse_once(ServiceContext& services, const Reque
 }
 
 Task<Result<FlatConfigPtr>> FlatConfigCache::get_or_parse(ServiceContext& services, const RequestContext& ctx,
-                                                          ReleasePtr release, WorkKind work_kind) {
+                                                          ReleasePtr release, WorkKind work_kind, bool should_store) {
   if (release->load_error) co_return fail(Error(*release->load_error));
   if (release->requires_reveal_permission() && !authorize_secret_reveal(ctx, release->address_text, release->number))
     co_return fail(errors::SecretNotOpened{.key = release->address_text});
@@ -109,13 +109,13 @@ Task<Result<FlatConfigPtr>> FlatConfigCache::get_or_parse(ServiceContext& servic
   };
   if (is_cheap_to_parse(release->content.unchecked_bytes())) {
     CO_TRYV(co_await run_with_cpu_budget(services, ctx, parse));
-  } else if (work_kind == WorkKind::config_read) {
+  } else if (work_kind == WorkKind::config_read && should_store) {
     CO_TRYV(co_await parse_once(services, ctx, key, release, parse, result));
     co_return *result;
   } else {
     CO_TRYV(co_await run_worker_job(services, ctx, work_kind, [&](const Deadline&) { parse(); }));
   }
-  store(key, release, result);
+  if (should_store) store(key, release, result);
   co_return *result;
 }
 

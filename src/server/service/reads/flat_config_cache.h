@@ -41,8 +41,9 @@ class FlatConfigCache {
   // large (see flatten_config()).
   //
   // The release must be published and readable by the caller. Secret access is checked on every call, even on a hit.
+  // Clear `should_store` for a release that is being replaced, so that it evicts nothing that readers need.
   Task<Result<FlatConfigPtr>> get_or_parse(ServiceContext& services, const RequestContext& ctx, ReleasePtr release,
-                                           WorkKind work_kind = WorkKind::config_read);
+                                           WorkKind work_kind = WorkKind::config_read, bool should_store = true);
 
   std::size_t size_bytes() const { return configs_.used_bytes(); }
 

@@ -151,6 +151,12 @@ TEST_F(FlatConfigsTest, AreComputedOncePerRelease) {
   EXPECT_EQ(flat.size_bytes(), bytes) << "the old release is removed";
 }
 
+TEST_F(FlatConfigsTest, AreNotKeptForTheReleaseThatAPublishReplaces) {
+  publish_test_config("dev/shop/default/a.yaml", "a: 1");
+  publish_test_config("dev/shop/default/a.yaml", "b: 2");
+  EXPECT_EQ(node.services().flat_config_cache.size_bytes(), 0U);
+}
+
 TEST_F(FlatConfigsTest, AreComputedOnceForConcurrentRequests) {
   FlatConfigCache flat;
   publish_test_config("dev/shop/default/large.properties", "a=" + std::string(100'000, 'x'));
