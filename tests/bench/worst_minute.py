@@ -17,7 +17,6 @@ from harness.cluster.cluster import Cluster
 from harness.cluster.network import LoopbackNetwork
 from harness.node import ADMIN_PASSWORD, Node, free_port, wait_until
 from harness.zip_files import make_zip
-from transfer import measure_transfer
 
 CLIENT_COUNT = 2_000
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
@@ -256,5 +255,4 @@ MEASUREMENTS = {
     "logins": measure_logins,
     "without-majority": measure_without_majority,
     "history": measure_history,
-    "transfer": measure_transfer,
 }
