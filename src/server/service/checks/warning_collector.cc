@@ -58,7 +58,11 @@ class EditComparison {
 
   Task<Result<>> run() {
     if (std::ranges::none_of(sources_, &Source::is_changed)) co_return Result<>{};
-    const bool has_all = add_others(scope_.application);
+    // Text concerns no other config, unless it replaces one of `default`.
+    const auto concerns_others = [](const ComparedConfig& config) {
+      return config.before.has_keys || config.after.has_keys || config.address.cluster != "default";
+    };
+    const bool has_all = std::ranges::any_of(configs_, concerns_others) && add_others(scope_.application);
     for (std::size_t i = 0; i < edit_count_; ++i)
       if (sources_[i].is_changed) CO_TRYV(co_await compare_edit(i));
     const auto has_removed = [](const ComparedConfig& config) { return !config.removed_keys.empty(); };
