@@ -508,7 +508,8 @@ class CheckedNode::Impl {
       .queries = queries_,
       .clock = clock_,
       .query_guard = [](const Change& change) -> Result<node::GuardVerdict> {
-        return node::GuardVerdict{.unhealthy = serialize(*change.steps).contains("unhealthy"), .reason = "a test"};
+        return node::GuardVerdict{.unhealthy = serialize(*change.steps).contains("unhealthy"),
+                                  .reason = {Code::conflict, "a test"}};
       },
       .check_step =
           [this](ChangeNumber number) {

@@ -599,6 +599,17 @@ def test_automatic_steps_end_with_a_publish(admin, instance, address, guard):
     assert [record["actor"] for record in taken] == ["system"] * 2
 
 
+def test_a_guard_is_quoted_in_the_language_of_the_reader(admin, address, guard, cli):
+    cli.variables["LANG"] = "zh_CN.UTF-8"
+    guard.status = 503
+    change = start(admin, address, steps=steps(10, 100, webhook_url=guard.url))
+    wait_for_problem(admin, change, "the webhook returned status 503")
+    assert "外部检查没有给出有效响应：webhook 响应的状态码为 503" in cli("change", "show", change["number"]).stdout
+    guard.status = 409
+    assert wait_for_state(admin, change, "paused")["stop"]["text"] == "the webhook reports a problem"
+    assert "外部检查未通过：webhook 报告存在问题" in cli("change", "show", change["number"]).stdout
+
+
 def test_automatic_publish_waits_for_an_instance(admin, instance, address):
     instance.native()
     change = start(admin, address, labels=["canray"], steps=steps(100, then_publish=True))

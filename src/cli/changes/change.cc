@@ -241,7 +241,7 @@ std::string format_progress_cell(const ChangeResponse& change) {
   if (!change.audience || !is_in_progress(change.state)) return "";
   std::string text = format_audience(*change.audience);
   if (const std::string adoption = format_adoption(change); !adoption.empty()) text = tr("{}: {}", text, adoption);
-  return change.problem.empty() ? text + format_next_step_suffix(change) : tr("{}; {}", text, change.problem);
+  return change.problem.empty() ? text + format_next_step_suffix(change) : tr("{}; {}", text, format_problem(change));
 }
 
 Result<> list_changes(Session& session, const ChangeOptions& options) {

@@ -138,7 +138,7 @@ std::string format_progress_and_outcome(const contract::ChangeResponse& change) 
     if (const std::uint64_t spared = change.stop->spared_count; spared != 0)
       text += tr_plural(spared, "{} instance never got it\n", "{} instances never got it\n", spared);
   }
-  if (!change.problem.empty()) text += tr("problem: {}\n", escape_for_terminal(change.problem));
+  if (!change.problem.empty()) text += tr("problem: {}\n", format_problem(change));
   if (!change.emergency_reason.empty()) text += tr("emergency: {}\n", escape_for_terminal(change.emergency_reason));
   if (change.published_revision != 0) text += tr("published in revision {}\n", change.published_revision);
   text += format_evidence(change);

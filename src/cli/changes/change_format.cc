@@ -76,6 +76,10 @@ std::string format_stop(const Stop& stop) {
   return stop.text.empty() ? sentence : tr("{}: {}", sentence, escape_for_terminal(stop.text));
 }
 
+std::string format_problem(const contract::ChangeResponse& change) {
+  return escape_for_terminal(change.problem_error ? localize_error(*change.problem_error) : change.problem);
+}
+
 std::string format_remedy(const contract::ChangeResponse& change) {
   return localize_message(describe_remedy(*change.stop, change.number, change.state));
 }

@@ -24,6 +24,8 @@ std::string format_approver_shortage(const contract::EditResponse& edit);
 // "cart-1 refused pool.size", followed by what the program reported, or by who may read that.
 std::string format_stop(const Stop& stop);
 
+// Says why the change cannot be published or take its next step. Empty if nothing holds it up.
+std::string format_problem(const contract::ChangeResponse& change);
 // Says whether a change with releases and a stop was rolled back, and names the command that helps.
 std::string format_remedy(const contract::ChangeResponse& change);
 // Says in whole lines what the outcome of a published change rests on, and which keys need a restart. May be empty.

@@ -54,7 +54,7 @@ std::string describe_change_progress(const contract::ChangeResponse& change) {
   }
   if (const std::string adoption = format_adoption(change); !adoption.empty() && is_in_progress(change.state))
     text = change.instances->watched ? tr("{}: {}", text, adoption) : tr("{}: {}; not watched", text, adoption);
-  return change.problem.empty() ? text : tr("{}; {}", text, escape_for_terminal(change.problem));
+  return change.problem.empty() ? text : tr("{}; {}", text, format_problem(change));
 }
 
 // Says why a change that has settled is not published, and what to do.
@@ -76,7 +76,7 @@ std::string describe_unpublished_outcome(const contract::ChangeResponse& change)
     default:
       if (!change.problem.empty()) {
         return tr("change {0} could not be published: {1}\nto see it: config-center change show {0}", number,
-                  escape_for_terminal(change.problem));
+                  format_problem(change));
       }
       return tr("change {0} is no longer being published ({1}); to see it: config-center change show {0}", number,
                 format_change_status(change));

@@ -39,6 +39,7 @@ RecordDescriptor describe(TypeTag<WireStop> tag) {
       member<&T::key>("key", "The changed key that was refused, if known").omit_empty(),
       member<&T::text>("text", "What the instance or the guard reported, or the comment of the user").omit_empty(),
       member<&T::text_hidden>("text_hidden", "The text can quote a secret, which the caller may not see").omit_empty(),
+      member<&T::cause>("cause", "For `guard` and `blocked`: `text`, encoded like an error").omit_empty(),
       member<&T::inconclusive>("inconclusive", "The evidence comes from callers who can only pause a change")
           .omit_empty(),
       member<&T::rollback_withheld>("rollback_withheld",
@@ -291,6 +292,7 @@ RecordDescriptor describe(TypeTag<ChangeResponse> tag) {
       member<&T::baking_until>("baking_until", "It is published, but until then a failure can roll it back"),
       member<&T::tried_members>("tried_members", "The members from which it was taken back").omit_empty(),
       member<&T::problem>("problem", "Why it cannot be published or take the next step, in English").omit_empty(),
+      member<&T::problem_error>("problem_error", "`problem`, encoded like an error"),
       member<&T::instances>("instances", "While it is in progress, or is the latest change of its configs"),
       member<&T::evidence>("evidence"), member<&T::stop>("stop"),
       member<&T::rolled_back_by>("rolled_back_by", "The rollback that undid its releases").omit_empty(),

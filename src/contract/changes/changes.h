@@ -109,6 +109,7 @@ struct ChangeResponse {
   std::optional<Timestamp> step_due_at{}, baking_until{};
   std::vector<std::string> tried_members{};
   std::string problem{};
+  std::optional<Error> problem_error{};       // The same, for translation.
   std::optional<ChangeAdoption> instances{};  // While it is in progress, or is the latest change of its configs.
 
   std::optional<Evidence> evidence{};  // Lists omit Evidence::requests.

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/error_json.h"
 #include "base/text/text.h"
 #include "model/changes/errors.h"
 
@@ -97,29 +98,46 @@ bool can_transition(ChangeState from, ChangeState to) {
   std::unreachable();
 }
 
+std::string encode_problem(const Error& error) {
+  boost::json::object encoded = error_to_json(error);
+  encoded.erase("details");
+  return boost::json::serialize(encoded);
+}
+
+Error decode_problem(std::string_view stored) {
+  return error_from_json(parse_json_object_or_empty(stored)).value_or(Error(Code::conflict, std::string(stored)));
+}
+
+void Stop::set_cause(const Error& error) {
+  text = error.message;
+  cause = parse_json_object_or_empty(encode_problem(error));
+}
+
 std::string serialize(const Stop& stop) {
-  return boost::json::serialize(
-      boost::json::object{{"kind", to_string(stop.kind)},
-                          {"instances", boost::json::value_from(stop.instances)},
-                          {"instance_count", stop.instance_count},
-                          {"spared_count", stop.spared_count},
-                          {"config", stop.config},
-                          {"key", stop.key},
-                          {"observed_share", stop.observed_share},
-                          {"expected_share", stop.expected_share},
-                          {"text", stop.text},
-                          {"inconclusive", stop.inconclusive},
-                          {"rollback_withheld", stop.rollback_withheld ? to_string(*stop.rollback_withheld) : ""},
-                          {"persists", stop.persists},
-                          {"superseded_by", stop.superseded_by},
-                          {"actor", stop.actor},
-                          {"time_ms", stop.time.time_since_epoch().count()}});
+  boost::json::object stored{{"kind", to_string(stop.kind)},
+                             {"instances", boost::json::value_from(stop.instances)},
+                             {"instance_count", stop.instance_count},
+                             {"spared_count", stop.spared_count},
+                             {"config", stop.config},
+                             {"key", stop.key},
+                             {"observed_share", stop.observed_share},
+                             {"expected_share", stop.expected_share},
+                             {"text", stop.text},
+                             {"inconclusive", stop.inconclusive},
+                             {"rollback_withheld", stop.rollback_withheld ? to_string(*stop.rollback_withheld) : ""},
+                             {"persists", stop.persists},
+                             {"superseded_by", stop.superseded_by},
+                             {"actor", stop.actor},
+                             {"time_ms", stop.time.time_since_epoch().count()}};
+  if (!stop.cause.empty()) stored["cause"] = stop.cause;
+  return boost::json::serialize(stored);
 }
 
 Result<Stop> parse_stop(std::string_view text) {
   try {
     const boost::json::value stored = boost::json::parse(text);
     const auto get = [&](const char* member) { return boost::json::value_to<std::string>(stored.at(member)); };
+    const boost::json::value* const cause = stored.as_object().if_contains("cause");
     return Stop{.kind = parse_stop_kind(get("kind")).value(),
                 .instances = boost::json::value_to<std::vector<std::string>>(stored.at("instances")),
                 .instance_count = stored.at("instance_count").to_number<std::uint64_t>(),
@@ -129,6 +147,7 @@ Result<Stop> parse_stop(std::string_view text) {
                 .observed_share = stored.at("observed_share").to_number<double>(),
                 .expected_share = stored.at("expected_share").to_number<double>(),
                 .text = get("text"),
+                .cause = cause != nullptr ? cause->as_object() : boost::json::object(),
                 .inconclusive = stored.at("inconclusive").as_bool(),
                 .rollback_withheld = find_enumerator<Stop::Withheld>(kWithheldNames, get("rollback_withheld")),
                 .persists = stored.at("persists").as_bool(),
@@ -142,6 +161,7 @@ Result<Stop> parse_stop(std::string_view text) {
 
 LocalizedMessage describe_stop(const Stop& stop) {
   const auto percent = [](double share) { return fmt::format("{:.{}f}", 100 * share, share < 0.1 ? 1 : 0); };
+  const MessageArg cause = error_from_json(stop.cause).value_or(Error(Code::conflict, stop.text));
   switch (stop.kind) {
     case Stop::Kind::refused:
       if (stop.key.empty()) return errors::StopRefused{.instances = describe_stop_instances(stop)};
@@ -163,9 +183,9 @@ LocalizedMessage describe_stop(const Stop& stop) {
     case Stop::Kind::idle:
       return errors::StopIdle{.instances = describe_stop_instances(stop)};
     case Stop::Kind::guard:
-      return errors::StopGuard{.text = stop.text};
+      return errors::StopGuard{.text = cause};
     case Stop::Kind::blocked:
-      return errors::StopBlocked{.text = stop.text};
+      return errors::StopBlocked{.text = cause};
     case Stop::Kind::manual:
       if (stop.text.empty()) return errors::StopManual{.actor = stop.actor};
       return errors::StopManualWithComment{.actor = stop.actor, .text = escape_unprintable(stop.text)};

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include <boost/json/object.hpp>
+
 #include "base/clock.h"
 #include "base/result.h"
 #include "model/changes/audience.h"
@@ -68,6 +70,11 @@ struct Edit {
   std::uint32_t approvals_needed = 0;
 };
 
+// Encodes why a change cannot go on, so that each reader can have it in their language. Drops the error's details.
+std::string encode_problem(const Error& error);
+// Inverts encode_problem(). Any other text, such as one from 1.x, becomes the message of an error without a reason.
+Error decode_problem(std::string_view stored);
+
 // Why a change was stopped or paused, or why a published one has failed. Clients word it in the reader's language.
 struct Stop {
   enum class Kind : unsigned char {
@@ -106,6 +113,7 @@ struct Stop {
   // For `refused`, services fill this in from Change::encrypted_report, or else set `text_hidden`.
   std::string text{};
   bool text_hidden = false;
+  boost::json::object cause{};  // For `guard` and `blocked`: `text` as an error, for translation. May be empty.
   // The evidence comes from callers who can only pause a change. See node::CanaryFailure.
   bool inconclusive = false;
   std::optional<Withheld> rollback_withheld{};
@@ -115,6 +123,8 @@ struct Stop {
   Timestamp time{};
   bool operator==(const Stop&) const = default;
 
+  // Sets `text` and `cause`.
+  void set_cause(const Error& error);
   // Returns true if better evidence may still roll the change back.
   bool is_provisional() const {
     return inconclusive || rollback_withheld == Withheld::credential || rollback_withheld == Withheld::ambiguous;
@@ -200,7 +210,7 @@ struct Change {
   std::optional<Steps> steps{};
   std::vector<std::string> tried_members{};  // The members from which the leader has taken the change back.
   Timestamp step_due_at{};                   // When the current step or baking ends, or zero.
-  std::string problem{};                     // Why the leader cannot publish it or take the next step, in English.
+  std::string problem{};  // Why the leader cannot publish it or take the next step: encode_problem().
 
   // The outcome.
   std::optional<Evidence> evidence{};  // Absent until the leader has watched its instances.

@@ -21,6 +21,7 @@ import {
   type Action,
   type Change,
 } from "../../api/changes";
+import { formatError } from "../../api/errors";
 import { useUser } from "../../api/session";
 import { ChangeLink, changeRoute } from "../../components/changes/ChangeLink";
 import { ConfirmPopover } from "../../components/ConfirmPopover";
@@ -63,7 +64,7 @@ function Status({ change, canRetry }: { change: Change; canRetry: boolean }) {
         <div key={index}>{line}</div>
       ))}
       {blocker ? <ChangeLink number={blocker}>{t("blocked_by", { number: blocker })}</ChangeLink> : null}
-      {change.problem && <div lang="en">{change.problem}</div>}
+      {change.problem && <div>{formatError(change.problem_error ?? change.problem)}</div>}
     </Text>
   );
 }

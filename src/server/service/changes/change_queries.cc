@@ -116,6 +116,7 @@ ReadableChange restrict_to_caller(const RequestContext& ctx, state::ChangeDetail
   if (change.evidence) change.evidence->restart_keys.clear();
   if (change.stop) {
     change.stop->config = change.stop->key = "";
+    change.stop->cause.clear();
     change.stop->text_hidden = !std::exchange(change.stop->text, {}).empty();
   }
   return change;
@@ -188,11 +189,14 @@ ChangeResponse describe_change(const identity::Caller& caller, const ReadableCha
                           .blocked_by = change.is_pending() ? change.blocked_by : 0,
                           .name = change.name,
                           .tried_members = change.tried_members,
-                          .problem = change.problem,
                           .evidence = change.evidence,
                           .rolled_back_by = change.rolled_back_by,
                           .edit_count = change.edits.size(),
                           .hidden_edit_count = change.hidden_edit_count};
+  if (!change.problem.empty()) {
+    response.problem_error = decode_problem(change.problem);
+    response.problem = response.problem_error->message;
+  }
   for (const std::string& number : change.supersedes)
     response.supersedes.push_back(parse_uint(number, "a change").value_or(0));
   if (change.start_revision != 0) {

@@ -14,7 +14,7 @@
 #include "server/service/changes/rebase.h"
 #include "server/service/changes/targeting.h"
 #include "server/service/checks/content_check.h"
-#include "server/service/checks/public_error_message.h"
+#include "server/service/checks/public_error.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/pipeline_check.h"
 #include "server/service/propose.h"
@@ -288,8 +288,8 @@ Task<Result<>> publish_due_change(ServiceContext& services, ChangeNumber number)
   log::ScheduleChange& payload = *command.mutable_schedule_change();
   payload.set_number(number);
   payload.set_revision(change.revision);
-  payload.set_failure(error.message);
-  payload.set_public_failure(public_error_message(error));
+  payload.set_failure(encode_problem(error));
+  payload.set_public_failure(to_public_error(error).message);
   CO_TRYV(co_await propose(services, system, std::move(command)));
   co_return Result<>{};
 }

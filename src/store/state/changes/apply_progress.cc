@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
+#include "model/changes/errors.h"
 #include "store/state/changes/change_commands.h"
 #include "store/state/changes/change_facts.h"
 #include "store/state/changes/change_rows.h"
@@ -163,11 +164,13 @@ Result<> advance(ApplyContext& context, Change& change, const log::AdvanceChange
     enter_step(context, change, AuditAction::change_step);
     return {};
   }
-  // The text is replicated, so it cannot be the error's message, which may differ between releases.
-  pause_change(context, change,
-               {.kind = Stop::Kind::blocked,
-                .text = fmt::format("other gray releases leave too few instances for the next step, {}%",
-                                    format_percent(share))});
+  // The text is replicated, so it cannot come from the catalog, which may differ between releases.
+  const std::string percent = format_percent(share);
+  Stop stop{.kind = Stop::Kind::blocked};
+  stop.set_cause(
+      error_from_fields(Code::conflict, errors::StepLacksInstances::kReason, {{"percent", percent}},
+                        fmt::format("other gray releases leave too few instances for the next step, {}%", percent)));
+  pause_change(context, change, std::move(stop));
   return {};
 }
 
@@ -209,7 +212,7 @@ Result<> apply(ApplyContext& context, const log::ScheduleChange& op) {
   TRYV(check_action(context, change, ChangeAction::update));
   if (op.at_ms() == 0 && !change.is_pending()) return report_no_op(context, change);
   boost::json::object details;
-  std::string text = op.failure();
+  std::string text = decode_problem(op.failure()).message;
   if (op.at_ms() != 0) {
     TRYV(check_edits_unchanged(change, op.revision()));
     TRYV(check_action(context, change, ChangeAction::publish,

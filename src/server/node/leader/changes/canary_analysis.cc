@@ -9,9 +9,8 @@
 #include <tuple>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
+#include "server/node/leader/changes/errors.h"
 #include "store/state/queries/queries.h"
 
 namespace cc::node {
@@ -770,18 +769,18 @@ bool CanaryAnalysis::is_awaited(const Track& track) const {
 
 std::optional<StepBlocker> CanaryAnalysis::find_work_blocker() const {
   if (std::ranges::any_of(work_ | std::views::values, &WorkAnalysis::is_suspect))
-    return StepBlocker{.text = "instances that got it may be working worse", .is_long_running = true};
+    return StepBlocker{.cause = errors::StepWorkSuspect{}, .is_long_running = true};
   if (std::ranges::any_of(work_ | std::views::values, &WorkAnalysis::awaits_first_window) &&
       std::ranges::any_of(tracks_ | std::views::values,
                           [&](const Track& track) { return reports_without_polling(track); }))
-    return StepBlocker{.text = "the instances have not yet reported their work", .is_long_running = true};
+    return StepBlocker{.cause = errors::StepWorkNotReported{}, .is_long_running = true};
   return std::nullopt;
 }
 
 std::optional<StepBlocker> CanaryAnalysis::find_blocker(const AudienceMatcher& audience, bool is_last_step) const {
   const std::vector<Cohort> all_cohorts = cohorts();
   if (std::ranges::any_of(all_cohorts, [&](const Cohort& cohort) { return evaluate_losses(cohort, true).has_value(); }))
-    return StepBlocker{.text = "instances that got it have stopped waiting", .is_long_running = true};
+    return StepBlocker{.cause = errors::StepInstancesSilent{}, .is_long_running = true};
   if (auto blocker = find_work_blocker()) return blocker;
   // A few can be expected in a large fleet.
   std::size_t exposed = 0, silent = 0;
@@ -791,11 +790,11 @@ std::optional<StepBlocker> CanaryAnalysis::find_blocker(const AudienceMatcher& a
     silent += track.last.has_silent_process ? 1 : 0;
   }
   if (silent > 0 && 4 * silent >= exposed)
-    return StepBlocker{.text = "processes that got it have stopped polling", .is_long_running = true};
+    return StepBlocker{.cause = errors::StepProcessesSilent{}, .is_long_running = true};
   if (is_last_step && std::ranges::any_of(tracks_ | std::views::values, [&](const Track& track) {
         return is_awaited(track) && audience.matches(track.last.identity);
       }))
-    return StepBlocker{.text = "a node does not answer, and its instances have not tried it", .is_long_running = true};
+    return StepBlocker{.cause = errors::StepNodeMissing{}, .is_long_running = true};
   // The report of one may have been lost with a node. It is repeated within a minute.
   const bool has_one_applied = std::ranges::any_of(tracks_ | std::views::values, [&](const Track& track) {
     return counts_as_proof(track) && has_content(track) && track.last.reported_state == ReportedApplyState::applied;
@@ -807,7 +806,7 @@ std::optional<StepBlocker> CanaryAnalysis::find_blocker(const AudienceMatcher& a
     if (!has_content(track) || !is_present(track) || !track.exposed) continue;
     const ReportedApplyState report = track.last.reported_state;
     if (report == ReportedApplyState::applying || (report == ReportedApplyState::pending && !has_one_applied)) {
-      return StepBlocker{.text = fmt::format("{} has not reported whether it works", printable_name(track.last)),
+      return StepBlocker{.cause = errors::StepNotReported{.instance = printable_name(track.last)},
                          .is_long_running = report == ReportedApplyState::applying ||
                                             round_.now - track.last.received_at < kLongGrace};
     }
@@ -818,12 +817,12 @@ std::optional<StepBlocker> CanaryAnalysis::find_blocker(const AudienceMatcher& a
     has_survivor = has_survivor || track.alive - *track.exposed >= needed;
   }
   if (has_survivor) return std::nullopt;
-  if (selects_any) return StepBlocker{.text = "no instance has run with it for a whole step"};
+  if (selects_any) return StepBlocker{.cause = errors::StepHasNoSurvivor{}};
   // A small percentage of few instances can be none.
   if (audience.has_slots() &&
       (!is_last_step || std::ranges::any_of(all_cohorts, [&](const Cohort& cohort) { return is_proven(cohort); })))
     return std::nullopt;
-  return StepBlocker{.text = "it selects no running instance"};
+  return StepBlocker{.cause = errors::StepSelectsNoInstance{}};
 }
 
 CanaryAnalysis::MemberState CanaryAnalysis::member_state(const std::string& name, Timestamp selected_at) const {

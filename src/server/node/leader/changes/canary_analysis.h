@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "base/error.h"
 #include "model/changes/change.h"
 #include "model/instance.h"
 #include "server/node/leader/changes/work_analysis.h"
@@ -51,7 +52,7 @@ enum class EvidenceLevel : unsigned char { refused, unobserved, running, validat
 
 // Why the instances do not allow the next step yet.
 struct StepBlocker {
-  std::string text;
+  Error cause;
   bool is_long_running = false;  // somebody is known to work on it
 };
 

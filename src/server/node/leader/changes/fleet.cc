@@ -5,8 +5,7 @@
 #include <tuple>
 #include <utility>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
+#include "server/node/leader/changes/errors.h"
 
 namespace cc::node {
 namespace {
@@ -147,25 +146,23 @@ std::uint64_t Fleet::count_spared() const {
 
 std::optional<StepBlocker> Fleet::find_blocker(bool is_last_step) const {
   // Otherwise a caller could hide refusals behind many instances of its own.
-  if (is_truncated_)
-    return StepBlocker{.text = "a node does not list all its instances in time", .is_long_running = true};
+  if (is_truncated_) return StepBlocker{.cause = errors::StepNodeTruncated{}, .is_long_running = true};
   const bool is_for_some = audience_.has_selector() || (first_step_size_ == 0 && !selected_at_.empty());
   const AudienceMatcher matcher(audience_);
   // The instances of a site cannot move to other nodes, and would all get the change at once when the site is back.
   if (!missing_sites_.empty() && std::ranges::none_of(configs_ | std::views::values, [](const Config& config) {
         return config.analysis.has_present_witness();
       }))
-    return StepBlocker{.text = fmt::format("the site {} does not answer, and no instance elsewhere can try it",
-                                           fmt::join(missing_sites_, ", "))};
+    return StepBlocker{.cause = errors::StepSiteMissing{.sites = missing_sites_}};
   for (const auto& [address, config] : configs_) {
     if (config.analysis.is_observable(matcher)) {
       if (auto blocker = config.analysis.find_blocker(matcher, is_last_step)) return blocker;
     } else if (auto blocker = config.analysis.find_work_blocker()) {
       return blocker;
     } else if (can_return_ && first_step_size_ > 0) {
-      return StepBlocker{.text = "no instance waits now, but some may return after an outage", .is_long_running = true};
+      return StepBlocker{.cause = errors::StepInstancesMayReturn{}, .is_long_running = true};
     } else if (is_last_step && is_for_some && !config.analysis.has_exposed_instances()) {
-      return StepBlocker{.text = "no instance has read it"};
+      return StepBlocker{.cause = errors::StepNotRead{}};
     }
   }
   return std::nullopt;

@@ -3,10 +3,10 @@
 #include <chrono>
 
 #include <boost/json.hpp>
-#include <fmt/format.h>
 
 #include "base/text/text.h"
 #include "server/node/errors.h"
+#include "server/node/leader/changes/errors.h"
 
 namespace cc::node {
 namespace {
@@ -78,8 +78,7 @@ Result<GuardVerdict> GuardClient::query_prometheus(const std::string& query, con
   if (series == 0 && warnings != nullptr && warnings->is_array() && !warnings->get_array().empty())
     return fail(errors::GuardResultHasWarnings{});
   if (series == 0) return GuardVerdict{};
-  return GuardVerdict{.unhealthy = true,
-                      .reason = fmt::format("the Prometheus query has {} result{}", series, series == 1 ? "" : "s")};
+  return GuardVerdict{.unhealthy = true, .reason = errors::GuardQueryHasResults{.count = series}};
 }
 
 Result<GuardVerdict> GuardClient::query_webhook(const Change& change, const service::GuardCredentials& guard,
@@ -96,7 +95,7 @@ Result<GuardVerdict> GuardClient::query_webhook(const Change& change, const serv
   if (!guard.token.empty()) request.headers.emplace_back("Authorization", "Bearer " + guard.token);
   TRY(const OutboundResponse response, outgoing_.post(request, stop));
   if (response.status == 200) return GuardVerdict{};
-  if (response.status == 409) return GuardVerdict{.unhealthy = true, .reason = "the webhook reports a problem"};
+  if (response.status == 409) return GuardVerdict{.unhealthy = true, .reason = errors::GuardWebhookReportsProblem{}};
   return fail(errors::GuardWebhookBadStatus{.status = response.status});
 }
 

@@ -14,7 +14,7 @@ namespace cc::node {
 
 struct GuardVerdict {
   bool unhealthy = false;
-  std::string reason;
+  Error reason{};      // if `unhealthy`
   bool stops = false;  // Guard::stop_on_failure
 };
 // Not thread-safe.

@@ -4,16 +4,15 @@
 #include <ranges>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/async/interruptible_sleep.h"
 #include "base/system/thread_name.h"
 #include "documents/keys/flat_keys.h"
 #include "model/changes/errors.h"
+#include "server/node/leader/changes/errors.h"
 #include "server/node/leader/changes/stop_command.h"
 #include "server/node/logger.h"
 #include "server/node/raft_future.h"
-#include "server/service/checks/public_error_message.h"
+#include "server/service/checks/public_error.h"
 #include "store/state/errors.h"
 
 namespace cc::node {
@@ -246,7 +245,7 @@ void Stepper::fail_baking_change(const Change& change, Fleet::Failure failure) {
       const Error& error = withheld.error();
       if (!is_rejection(error) || error.code == Code::exhausted || error.is<errors::Outdated>()) return;
       kLog.warn("an automatic rollback was refused",
-                {{"change", change.number}, {"reason", service::public_error_message(error)}});
+                {{"change", change.number}, {"reason", service::to_public_error(error)}});
       stop.rollback_withheld = error.code == Code::conflict ? Stop::Withheld::later_change : Stop::Withheld::refused;
     }
     if (!stop.rollback_withheld) recoveries_.insert({change.number, {as_rolled_back(change), operation, now}});
@@ -316,9 +315,7 @@ bool Stepper::adjust_members(const Change& change, const Fleet& fleet, StepState
   std::vector<std::string> members = fleet.select_extra_members();
   if (members.empty()) return false;
   if (change.tried_members.size() >= change.steps->instance_count + kMaxRetries) {
-    return propose_stop(change, Stop::Kind::blocked,
-                        fmt::format("{} instances were tried, and none has run with it for a whole step",
-                                    change.tried_members.size()))
+    return propose_stop(change, Stop::Kind::blocked, errors::StepRetriesExhausted{.count = change.tried_members.size()})
         .has_value();
   }
   members.insert(members.begin(), audience.members.begin(), audience.members.end());
@@ -369,15 +366,16 @@ bool Stepper::is_blocked(const Change& change, const Fleet& fleet, StepState& st
   if (!step.blocked_since) step.blocked_since = now;
   if (can_take_long) step.excused_at = now;
   const auto waited = now - *step.blocked_since, unexcused = now - std::max(*step.blocked_since, step.excused_at);
-  if (blocker && waited >= kBlockerReportDelay) step.fleet_problem = "waiting: " + blocker->text;
+  if (blocker && waited >= kBlockerReportDelay)
+    step.fleet_problem = encode_problem(errors::StepWaits{.cause = blocker->cause});
   const auto three_steps = 3 * change.steps->interval;
   if (waited < std::max(three_steps, kLongBlockedTimeout) && unexcused < std::max(three_steps, kBlockedTimeout))
     return blocker.has_value();
   // Not the refusal itself, which can quote a value: messages carry the reason for a pause.
-  const std::string reason = is_rejected ? "its next step is refused: " + step.public_step_problem
-                             : blocker   ? blocker->text
-                                         : "the guard does not respond";
-  static_cast<void>(propose_stop(change, Stop::Kind::blocked, reason));
+  const Error cause = is_rejected ? errors::StepRefused{.cause = step.public_step_problem}
+                      : blocker   ? blocker->cause
+                                  : errors::GuardSilent{};
+  static_cast<void>(propose_stop(change, Stop::Kind::blocked, cause));
   return true;
 }
 
@@ -395,7 +393,8 @@ void Stepper::store_problem(const Change& change, const Fleet& fleet, StepState&
   const bool is_new = !cause.empty() && !step.reported.contains(cause);
   log::AdvanceChange operation;
   operation.mutable_wait()->set_problem(problem);
-  if (is_new) operation.mutable_wait()->set_cause(cause == "checks" ? "checks: " + step.public_step_problem : cause);
+  if (is_new)
+    operation.mutable_wait()->set_cause(cause == "checks" ? "checks: " + step.public_step_problem.message : cause);
   if (propose_advance(change, std::move(operation)) && is_new) step.reported.insert(cause);
 }
 
@@ -423,8 +422,7 @@ void Stepper::poll_guard_response(const Change& change, StepState& step) {
   if (!is_current) return;
   step.guard_responded_at = dependencies_.clock.now();
   step.guard_passed = verdict && !verdict->unhealthy;
-  step.guard_problem =
-      verdict ? "" : fmt::format("waiting: no valid response from the guard: {}", verdict.error().message);
+  step.guard_problem = verdict ? "" : encode_problem(errors::StepWaitsForGuard{.cause = verdict.error()});
   if (!verdict || !verdict->unhealthy || (change.is_baking() && change.stop && !change.stop->inconclusive)) return;
   kLog.warn("the guard of a change reports a problem", {{"change", change.number}, {"reason", verdict->reason}});
   static_cast<void>(propose_stop(change, Stop::Kind::guard, verdict->reason, !verdict->stops));
@@ -434,7 +432,7 @@ void Stepper::take_step(const Change& change, StepState& step, log::AdvanceChang
   const auto take = [&]() -> Result<> {
     const Result<Revision> schemas = dependencies_.check_step(change.number);
     if (!schemas && schemas.error().code == Code::permission_denied)
-      return propose_stop(change, Stop::Kind::blocked, schemas.error().message);
+      return propose_stop(change, Stop::Kind::blocked, schemas.error());
     if (!schemas) return fail(schemas.error());
     operation.set_schema_revision(*schemas);
     return propose_advance(change, std::move(operation));
@@ -443,8 +441,8 @@ void Stepper::take_step(const Change& change, StepState& step, log::AdvanceChang
   if (result) {
     step.step_problem.clear();
   } else if (is_rejection(result.error())) {
-    step.step_problem = result.error().message;
-    step.public_step_problem = service::public_error_message(result.error());
+    step.step_problem = encode_problem(result.error());
+    step.public_step_problem = service::to_public_error(result.error());
     step.is_frozen = result.error().is<errors::EnvironmentFrozen>();
     step.last_attempt_at = dependencies_.clock.now();
   }
@@ -459,8 +457,9 @@ Result<> Stepper::propose_advance(const Change& change, log::AdvanceChange opera
   return check_and_propose(command);
 }
 
-Result<> Stepper::propose_stop(const Change& change, Stop::Kind kind, std::string text, bool pauses) {
-  Stop stop{.kind = kind, .spared_count = fleets_.at(change.number).count_spared(), .text = std::move(text)};
+Result<> Stepper::propose_stop(const Change& change, Stop::Kind kind, const Error& cause, bool pauses) {
+  Stop stop{.kind = kind, .spared_count = fleets_.at(change.number).count_spared()};
+  stop.set_cause(cause);
   if (change.is_baking()) stop.rollback_withheld = Stop::Withheld::credential;
   log::Command command =
       make_stop_command(change.number, stop, pauses && !change.is_baking(), dependencies_.clock.wall_time());

@@ -68,8 +68,8 @@ class Stepper {
     SteadyTime excused_at{};                    // when that was last expected to take long
     bool is_frozen = false;                     // `step_problem` is a freeze time, which ends by itself
     bool guard_passed = false;                  // the last response of the guard
-    std::string guard_problem{}, step_problem{}, fleet_problem{};
-    std::string public_step_problem{};  // `step_problem` without values of the config
+    std::string guard_problem{}, step_problem{}, fleet_problem{};  // encoded like Change::problem
+    Error public_step_problem{};                                   // `step_problem` without values of the config
     // Values of AdvanceChange::Wait::cause: a guard that comes and goes is reported once a step.
     std::set<std::string> reported{};
     std::optional<SteadyTime> evidence_stored_at{};
@@ -118,7 +118,7 @@ class Stepper {
   // Proposes `operation` after the checks of a manual step.
   void take_step(const Change& change, StepState& step, log::AdvanceChange operation = {});
   Result<> propose_advance(const Change& change, log::AdvanceChange operation);
-  Result<> propose_stop(const Change& change, Stop::Kind kind, std::string text, bool pauses = true);
+  Result<> propose_stop(const Change& change, Stop::Kind kind, const Error& cause, bool pauses = true);
   Result<> check_and_propose(const log::Command& command);
 
   const StepperDependencies& dependencies_;

@@ -179,10 +179,14 @@ TEST_F(StepperTest, PausesIfAMemberNeverReports) {
   instance.reported_state = ReportedApplyState::pending;
   run(minutes(1));
   run(seconds(10));
-  EXPECT_EQ(canary()->problem, "waiting: shop-1 has not reported whether it works");
+  const Error problem = decode_problem(canary()->problem);
+  EXPECT_EQ(problem.message, "waiting: shop-1 has not reported whether it works");
+  EXPECT_EQ(format_message(problem, MessageLanguage::chinese), "等待中：shop-1 尚未上报该变更是否生效");
   EXPECT_EQ(canary()->state, ChangeState::rolling_out);
   run(minutes(3));
   EXPECT_EQ(canary()->state, ChangeState::paused);
+  EXPECT_EQ(format_message(describe_stop(canary()->stop.value()), MessageLanguage::chinese),
+            "步骤无法继续：shop-1 尚未上报该变更是否生效");
   EXPECT_EQ(canary()->audience.share(), 0u);
 }
 
@@ -238,7 +242,7 @@ TEST_F(StepperTest, WaitsForACheckThatDoesNotAnswer) {
 }
 
 TEST_F(StepperTest, StopsWhenTheCheckReportsAProblem) {
-  verdict_ = GuardVerdict{.unhealthy = true, .reason = "many errors"};
+  verdict_ = GuardVerdict{.unhealthy = true, .reason = {Code::conflict, "many errors"}};
   start({.shares = {5000}, .guards = {{.webhook_url = "http://guard/"}}, .publish = false});
   run();
   EXPECT_EQ(canary()->state, ChangeState::paused);
@@ -250,7 +254,7 @@ TEST_F(StepperTest, AsksTheGuardDuringTheLastStep) {
   start({.shares = {kSlotCount}, .guards = {{.webhook_url = "http://guard/"}}, .publish = false});
   run();
   EXPECT_EQ(canary()->audience.share(), kSlotCount);
-  verdict_ = GuardVerdict{.unhealthy = true, .reason = "many errors", .stops = true};
+  verdict_ = GuardVerdict{.unhealthy = true, .reason = {Code::conflict, "many errors"}, .stops = true};
   run(seconds(10));
   EXPECT_FALSE(canary());
 }
@@ -279,7 +283,7 @@ TEST_F(StepperTest, WaitsWhileTheContentIsInvalid) {
   checked_ = fail(Code::invalid_argument, "a must be a string");
   start({.shares = {5000}, .publish = false});
   run();
-  EXPECT_EQ(canary()->problem, "a must be a string");
+  EXPECT_EQ(decode_problem(canary()->problem).message, "a must be a string");
   EXPECT_EQ(canary()->audience.share(), 1000u);
   checked_ = Revision{0};
   run(seconds(10));
