@@ -13,6 +13,7 @@ from harness.backups import back_up
 from harness.changes import CHANGES, read, start_gray
 from harness.client import Client, log_in
 from harness.command import Command
+from harness.errors import has_reason
 from harness.node import Node, wait_until
 from harness.receivers import WebhookReceiver
 
@@ -169,7 +170,8 @@ def test_late_harm_is_rolled_back_in_a_freeze_and_the_pipeline_reports_it(
 
     shop.fails = lambda values: False
     cli("env", "set", shop.name, "--no-freezes", "--approvals", "0")
-    assert "system rolled it back" in job("apply", tmp_path / shop.name, "--yes", expect=1).stderr
+    refusal = job("apply", tmp_path / shop.name, "--yes", expect=1).stderr
+    assert has_reason(refusal, "pipeline_rolled_back_automatically")
     cli("change", "retry", str(number))
     assert shop.content() == NEW
     job("apply", tmp_path / shop.name, "--yes")

@@ -182,7 +182,7 @@ def test_a_week_of_ordinary_work_needs_no_force_and_no_emergency(company):
 
     # The mistake of one team does not hold up the other.
     company.commit("More retries", {"billing/application.yaml": "retries: 5\n"})
-    assert has_reason(company.run(expect=1), "pipeline_change_stopped", number=cart["number"])
+    assert has_reason(company.run(expect=1), "pipeline_change_stopped_automatically", number=cart["number"])
     assert list(company.active_changes()) == ["billing"]
     company.expect_state(company.approve("billing"), "published")
 

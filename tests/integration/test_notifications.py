@@ -460,9 +460,9 @@ def test_a_chat_reports_what_is_to_be_reviewed(admin, make_user, app, hook):
 @pytest.mark.parametrize(
     "status, on_failure, sentence, detail",
     [
-        (409, "pause", "system paused the change", "the webhook reports a problem"),
-        (409, "stop", "system stopped the change", "the webhook reports a problem"),
-        (500, "pause", "system is waiting to go on with the change", "a valid response from its guard"),
+        (409, "pause", "Paused the change", "the webhook reports a problem"),
+        (409, "stop", "Stopped the change", "the webhook reports a problem"),
+        (500, "pause", "Cannot go on with the change", "a valid response from its guard"),
     ],
 )
 def test_a_chat_and_the_change_say_why_it_stops(admin, app, hook, status, on_failure, sentence, detail):

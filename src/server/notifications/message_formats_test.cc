@@ -98,7 +98,7 @@ TEST(Forms, SayThatAChangeHasFailedAndHowToRollItBack) {
   Stop stop{.kind = Stop::Kind::refused, .instances = {"shop-1"}, .instance_count = 1};
   const MessageEntry entry =
       leader_message("change.fail", with_stop(stop), NotificationLanguage::english).entries.at(0);
-  EXPECT_EQ(entry.headline, "system found that instances are failing with the change prod/shop/#12");
+  EXPECT_EQ(entry.headline, "Found that instances are failing with the change prod/shop/#12");
   EXPECT_EQ(entry.comment, "shop-1 refused it");
   EXPECT_THAT(entry.details, ElementsAre(HasSubstr("config-center rollback --change 12")));
   EXPECT_EQ(entry.url, "https://config.example.com/console/changes/12");
@@ -197,7 +197,7 @@ TEST(Forms, NameTheApplicationsThatARestoreHasChanged) {
   const MessageText text =
       build_message_text(batch.messages().front().changes, NotificationLanguage::english, kConsole);
   ASSERT_EQ(text.entries.size(), 1u);
-  EXPECT_EQ(text.entries.front().headline, "restore restored the configs of prod/mail, prod/shop from a backup");
+  EXPECT_EQ(text.entries.front().headline, "Restored the configs of prod/mail, prod/shop from a backup");
   const json::value event = json::parse(render_cloud_event(change, "config-center:CLUSTER", "CLUSTER-1", kConsole));
   EXPECT_EQ(event.at("data").at("environment"), "prod");
   EXPECT_EQ(event.at("data").at("application"), "shop");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <iterator>
 #include <utility>
 
@@ -46,7 +47,7 @@ constexpr auto kActionTemplates = std::to_array<ActionTemplate>({
     {AuditAction::change_unschedule, "cancelled the pending publish of the change {}", "取消了变更 {} 的待定发布"},
     {AuditAction::change_start, "started rolling out the change {}", "开始向部分实例发布变更 {}"},
     {AuditAction::change_step, "changed which instances get the change {}", "调整了变更 {} 的实例范围"},
-    {AuditAction::change_wait, "is waiting to go on with the change {}", "暂时无法推进变更 {}"},
+    {AuditAction::change_wait, "cannot go on with the change {} yet", "暂时无法推进变更 {}"},
     {AuditAction::change_pause, "paused the change {}", "暂停了变更 {}"},
     {AuditAction::change_resume, "resumed the change {}", "恢复了变更 {}"},
     {AuditAction::change_stop, "stopped the change {}", "停止了变更 {}"},
@@ -85,7 +86,7 @@ constexpr auto kActionTemplates = std::to_array<ActionTemplate>({
     {AuditAction::team_rules, "changed the rules of the team {}", "修改了团队 {} 的规则"},
     {AuditAction::key_create, "created the access key {}", "创建了访问密钥 {}"},
     {AuditAction::key_revoke, "revoked the access key {}", "吊销了访问密钥 {}"},
-    {AuditAction::key_expiring, "warns that the access key {} expires soon", "提醒：访问密钥 {} 即将过期"},
+    {AuditAction::key_expiring, "the access key {} expires soon", "访问密钥 {} 即将过期"},
     {AuditAction::subscription_create, "created the subscription {}", "创建了订阅 {}"},
     {AuditAction::subscription_update, "changed the subscription {}", "修改了订阅 {}"},
     {AuditAction::subscription_delete, "deleted the subscription {}", "删除了订阅 {}"},
@@ -165,11 +166,15 @@ std::string describe_action(const AuditEvent& change, NotificationLanguage langu
   return change.record_count == 1 ? text + format_release_suffix(change, language) : text;
 }
 
-// An access key is called one, because its name can be that of a user.
-std::string describe_actor(const std::string& actor, bool chinese) {
-  const std::string_view name = parse_access_key_actor(actor).name;
-  if (name.empty()) return to_single_line(actor);
-  return (chinese ? "访问密钥 " : "The access key ") + to_single_line(std::string(name));
+// What the server does by itself has no subject. An access key is called one, because its name can be that of a user.
+std::string format_headline(const std::string& actor, std::string action, bool chinese) {
+  if (actor == "system" || actor == "restore") {
+    if (!chinese) action.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(action.front())));
+    return action;
+  }
+  const std::string name(parse_access_key_actor(actor).name);
+  if (name.empty()) return fmt::format("{} {}", to_single_line(actor), action);
+  return fmt::format("{} {} {}", chinese ? "访问密钥" : "The access key", to_single_line(name), action);
 }
 
 // Ranks the changes of a commit, 0 first. The one that caused the others provides the headline.
@@ -213,9 +218,8 @@ MessageEntry build_entry(std::span<const AuditEvent> commit, NotificationLanguag
   const bool chinese = language == NotificationLanguage::chinese;
   const AuditEvent& main = *std::ranges::min_element(commit, {}, headline_rank);
   const boost::json::object details = filter_public_details(main.record.action, main.record.after_json);
-  MessageEntry entry{
-      .headline = fmt::format("{} {}", describe_actor(main.record.actor, chinese), describe_action(main, language)),
-      .url = build_console_link(main.record, console_url)};
+  MessageEntry entry{.headline = format_headline(main.record.actor, describe_action(main, language), chinese),
+                     .url = build_console_link(main.record, console_url)};
   if (main.emergency.is_emergency) entry.headline.insert(0, chinese ? "【紧急】" : "EMERGENCY: ");
   if (const std::string title(identity::get_string_member(details, "title")); !title.empty() && main.record_count == 1)
     entry.headline += (chinese ? "：" : ": ") + to_single_line(title);

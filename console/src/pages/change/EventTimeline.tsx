@@ -22,7 +22,7 @@ function Entry({ event }: { event: TimelineEvent }) {
     <>
       <Text size="sm">
         <b>
-          <Actor name={event.user} />
+          <Actor name={["system", "restore"].includes(event.user) ? "config-center" : event.user} />
         </b>{" "}
         {isStep
           ? t(Number(text) ? "event_step" : action === "start" ? "event_start" : "event_members", { percent: text })

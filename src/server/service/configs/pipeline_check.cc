@@ -199,10 +199,20 @@ Error intervention_error(const ReleaseInfo& release) {
   Error description = errors::PipelineChangedByHand{.author = release.author, .time = time, .version = release.number};
   if (release.deleted) description = errors::ImportConfigDeleted{.author = release.author, .time = time};
   if (release.rolled_back_from) description = errors::PipelineRolledBack{.author = release.author, .time = time};
+  if (release.rolled_back_from && release.author == "system")
+    description = errors::PipelineRolledBackAutomatically{.time = time};
   const std::string& reason = release.emergency_reason.empty() ? release.comment : release.emergency_reason;
   if (reason.empty()) return description;
   return std::move(description)
       .with_advice(errors::ImportReleaseComment{.comment = escape_unprintable(reason, kMaxQuotedReasonBytes)});
+}
+
+// requires: change.stop
+Error stop_error(const Change& change) {
+  const std::string time = format_timestamp(change.stop->time);
+  if (change.stop->actor == "system")
+    return errors::PipelineChangeStoppedAutomatically{.number = change.number, .time = time};
+  return errors::PipelineChangeStopped{.number = change.number, .author = change.stop->actor, .time = time};
 }
 
 class PipelineCheck {
@@ -409,9 +419,7 @@ class PipelineCheck {
       if (!content || !*content) continue;  // purged
       ++count;
       replaced.push_back({.content = (*content)->deleted ? nullptr : *std::move(content),
-                          .description =
-                              errors::PipelineChangeStopped{
-                                  .number = change.number, .author = stop.actor, .time = format_timestamp(stop.time)},
+                          .description = stop_error(change),
                           .is_stopped = true,
                           .refused_key = is_blamed ? stop.key : ""});
     }
