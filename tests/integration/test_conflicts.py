@@ -221,7 +221,15 @@ def test_dry_run_rejects_what_the_command_rejects(cli, admin, colleague, address
         for extra in ([], ["--dry-run"]):
             assert colleague.name in cli(*command, *extra, expect=1).stderr, (command, extra)
         cli(*command, "--dry-run", "--force")
+    assert f"rollback SCOPE --revision {revision}" in cli("rollback", "--revision", revision, expect=1).stderr
     colleague.put(draft_path(address), b"size: 7\n", query={"force": "true"}, expect=200)
     for command in (["draft", "save", address, "--file", "-"], ["draft", "discard", address, "--yes"]):
         for extra in ([], ["--dry-run"]):
             assert colleague.name in cli(*command, *extra, input="size: 1\n", expect=1).stderr, (command, extra)
+
+
+def test_force_is_advised_only_if_there_is_a_draft_to_replace(cli, colleague, address):
+    save = ("draft", "save", address, "--file", "-", "--if-match", "1")
+    assert "--force" not in cli(*save, input="size: 1\n", expect=1).stderr
+    colleague.put(draft_path(address), b"size: 7\n", expect=200)
+    assert "--force" in cli(*save, input="size: 1\n", expect=1).stderr

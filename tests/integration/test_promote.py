@@ -71,7 +71,7 @@ def test_application_becomes_drafts_with_the_addresses_of_the_target(admin, cli,
     assert (
         "server.port" in output
         and "-  port: 8080" in output
-        and "2 configs would change, 1 unchanged; nothing was saved" in output
+        and "2 configs would change, 1 unchanged\nnothing was saved" in output
     )
     assert "unchanged in prod: default/application.yaml: spring.datasource.url" in output
     output = cli("promote", f"staging/{app}", "prod").stdout

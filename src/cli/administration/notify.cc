@@ -140,10 +140,11 @@ Result<> remove_subscription(Session& session, const NotifyOptions& options) {
 // The exit status is 1 if the receiver did not accept the test.
 Result<int> test_subscription(Session& session, const NotifyOptions& options) {
   TRY(const auto result, session.call(contract::kTestSubscription, {options.name}));
-  TRYV(session.print(result.json, (result.accepted ? tr("accepted after {} ms", result.duration.count())
-                                                   : tr("not accepted after {} ms", result.duration.count())) +
-                                      (result.status == 0 ? "" : tr(", status {}", result.status)) +
-                                      (result.response.empty() ? "" : tr(": {}", result.response)) + "\n"));
+  std::string text = result.accepted ? tr("accepted after {} ms\n", result.duration.count())
+                                     : tr("not accepted after {} ms\n", result.duration.count());
+  if (result.status != 0) text += tr("status: {}\n", result.status);
+  if (!result.response.empty()) text += tr("response: {}\n", escape_for_terminal(result.response));
+  TRYV(session.print(result.json, text));
   return result.accepted ? 0 : 1;
 }
 

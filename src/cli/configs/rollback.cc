@@ -109,13 +109,14 @@ Result<> check_unchanged_since(Session& session, const contract::RevisionChanges
     changed.push_back(tr("{}: {}", release.address_text, change));
   }
   if (changed.empty()) return {};
-  return fail(Code::conflict,
-              tr_plural(changed.size(),
-                        "nothing was rolled back: {} config changed since revision {}. Roll back the others one by "
-                        "one, or also revert this later change with --force:\n{}",
-                        "nothing was rolled back: {} configs changed since revision {}. Roll back the others one by "
-                        "one, or also revert these later changes with --force:\n{}",
-                        changed.size(), commit.revision, fmt::join(changed, "\n")));
+  return fail(Code::conflict, tr_plural(changed.size(),
+                                        "nothing was rolled back: {0} config changed since revision {1}:\n{2}\n"
+                                        "to undo this later change too, add --force\n"
+                                        "to roll back only a part: config-center rollback SCOPE --revision {1}",
+                                        "nothing was rolled back: {0} configs changed since revision {1}:\n{2}\n"
+                                        "to undo these later changes too, add --force\n"
+                                        "to roll back only a part: config-center rollback SCOPE --revision {1}",
+                                        changed.size(), commit.revision, fmt::join(changed, "\n")));
 }
 
 template <class Response>

@@ -16,6 +16,7 @@
 #include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
+#include "cli/errors.h"
 #include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/session.h"
@@ -51,9 +52,8 @@ Result<> check_draft(Session& session, const DraftOptions& options, const Config
 // Adds advice on --force to a conflict with another user's draft.
 template <class Outcome>
 Result<Outcome> add_force_advice(Result<Outcome> outcome) {
-  if (!outcome && outcome.error().code == Code::conflict)
-    outcome =
-        fail(std::move(outcome).error().with_advice(tr(" (--if-match REVISION), or replace any draft with --force")));
+  if (!outcome && outcome.error().reason == "draft_changed")
+    outcome = fail(std::move(outcome).error().with_advice(errors::AddDraftOptions{}));
   return outcome;
 }
 

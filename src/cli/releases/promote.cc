@@ -333,9 +333,12 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
                              counts.changed, counts.unchanged)
                  : tr_plural(counts.changed, "{} config would change, {} unchanged",
                              "{} configs would change, {} unchanged", counts.changed, counts.unchanged);
-    if (counts.deleted != 0) out += tr(", {} to be deleted", counts.deleted);
-    if (!saved) return out + (session.dry_run ? tr("; nothing was saved\n") : "\n");
-    out += tr("; saved as drafts in {}, revision {}\n", options.to, promotion.revision);
+    out += '\n';
+    if (counts.deleted != 0)
+      out +=
+          tr_plural(counts.deleted, "{} config is to be deleted\n", "{} configs are to be deleted\n", counts.deleted);
+    if (!saved) return session.dry_run ? out + tr("nothing was saved\n") : out;
+    out += tr("saved as drafts in {}, revision {}\n", options.to, promotion.revision);
     return proposes ? out : out + format_next_steps(options, configs, has_others, is_reviewed);
   });
 }

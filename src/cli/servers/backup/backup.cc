@@ -161,11 +161,9 @@ Result<> run_backup_verify(Session& session, const BackupOptions& options) {
     upgrade_text = "\n" + format_upgrade_findings(findings);
   }
   return session.print(output, [&] {
-    const std::string history =
-        has_history && with_history ? tr("; the history was restored into temporary tables") : "";
-    return tr("{} is good: {}\n\n{}", options.file, describe_verify_level(options.level) + history,
-              format_backup_manifest(manifest)) +
-           upgrade_text;
+    std::string text = tr("{} is good: {}\n", options.file, describe_verify_level(options.level));
+    if (has_history && with_history) text += tr("the history was restored into temporary tables\n");
+    return text + '\n' + format_backup_manifest(manifest) + upgrade_text;
   });
 }
 
