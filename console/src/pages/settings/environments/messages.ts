@@ -78,7 +78,7 @@ export const messages = defineMessages("settings.environments", {
     steps_required: "in steps",
     no_steps: "all at once",
     steps_help:
-      "Each change reaches a few instances first, and stops if they refuse it or are lost. New configs, rollbacks and emergency changes are published immediately.",
+      "Each change reaches a few instances first, and stops if they refuse it or are lost. Rollbacks and emergency changes are published immediately.",
     require_steps: "Roll out each change in steps",
     exempt: "Exempt applications",
     exempt_help:
@@ -158,7 +158,7 @@ export const messages = defineMessages("settings.environments", {
     steps_of: "{{name}} 的分批发布",
     steps_required: "分批",
     no_steps: "直接发布",
-    steps_help: "开启后，每次变更先下发给少数实例；实例拒绝或失联时自动停止。新建配置、回滚和紧急发布仍直接生效。",
+    steps_help: "开启后，每次变更先下发给少数实例；实例拒绝或失联时自动停止。回滚和紧急发布仍直接生效。",
     require_steps: "每次变更都分批发布",
     exempt: "豁免的应用",
     exempt_help: "这些应用通过 Consul、Nacos 和 Apollo 协议的写入会直接发布，其他应用的此类写入会被拒绝。",
