@@ -223,9 +223,11 @@ MessageArg::MessageArg(std::string_view text) : json_(boost::json::string(text))
 MessageArg::MessageArg(const LocalizedMessage& message)
     : json_(boost::json::object{{"reason", message.reason}, {"values", message.values}}) {}
 
+// An error from another version can have a known reason, and yet values that this catalog cannot render.
 MessageArg::MessageArg(const Error& cause)
-    : MessageArg(cause.reason.empty() ? MessageArg(cause.message)
-                                      : MessageArg(LocalizedMessage{cause.reason, cause.values})) {}
+    : MessageArg(render_message(cause.reason, cause.values, MessageLanguage::english)
+                     ? MessageArg(LocalizedMessage{cause.reason, cause.values})
+                     : MessageArg(cause.message)) {}
 
 std::string format_message(const Error& error, MessageLanguage language) {
   return render_message(error.reason, error.values, language).value_or(error.message);
@@ -277,7 +279,7 @@ std::optional<Error> error_from_json(const boost::json::value& json) {
 
 boost::json::object error_to_problem_json(const Error& error) {
   boost::json::object problem{{"message", error.message}};
-  if (!error.reason.empty()) problem["localized_message"] = MessageArg(error).json();
+  if (!error.reason.empty()) problem["localized_message"] = {{"reason", error.reason}, {"values", error.values}};
   for (const auto& member : parse_error_details(error))
     problem[member.key()] = member.value();
   return problem;

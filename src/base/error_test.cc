@@ -40,6 +40,7 @@ TEST(Error, ShowsTheMessageOfAReleaseWithOtherReasonsOrValues) {
   EXPECT_EQ(format_message(newer, MessageLanguage::chinese), "its message");
   const Error other = error_from_fields(Code::conflict, "other", {{"renamed", "x"}}, "its message");
   EXPECT_EQ(format_message(other, MessageLanguage::chinese), "its message");
+  EXPECT_EQ(Error(errors::Other{.text = other}).message, "its message") << "also as the cause of another error";
 }
 
 TEST(Error, AStoredErrorGetsTheSentenceOfThisRelease) {
