@@ -213,8 +213,11 @@ class ConfigSorter {
     std::optional<LeftOutConfig> left_out;
     any_split(name.stem, [&](std::string_view base, char separator, std::string_view profile) {
       if (!bases_.contains({name.directory, base})) {
-        // The sample or stage of a name that would be left out, such as config-dev.example.yaml, is left out too.
-        if (stage_of(profile).empty() && !(separator == '.' && is_sample_word(profile))) return false;
+        // The sample or stage of a name that would be left out, such as config-dev.example.yaml, is left out too. So
+        // is any overlay of another stage's config, such as staging-eu.json.
+        const bool extends_other_stage = !stage_of(base).empty() && layers_.find(base) == 0;
+        if (!extends_other_stage && stage_of(profile).empty() && !(separator == '.' && is_sample_word(profile)))
+          return false;
         ConfigName shorter = name;
         shorter.stem = base;
         if (!find_reason_to_leave_out(shorter)) return false;

@@ -46,9 +46,12 @@ TEST(MergeOrder, NameWithoutABaseIsNoOverlay) {
   EXPECT_EQ(merged_in("prod", names, {"eu"}), names);
 }
 
-TEST(MergeOrder, ConfigThatIsLeftOutIsNoBase) {
-  EXPECT_EQ(merged_in("prod", {"default.json", "test-data.json", "test.json"}, {"eu"}),
-            (Names{"default.json", "test-data.json"}));
+TEST(MergeOrder, OverlayOfAnotherStagesConfigIsLeftOutWithOrWithoutIt) {
+  Names names{"default.json", "staging-eu.json"};
+  EXPECT_EQ(merged_in("staging", names, {"staging"}), names);
+  EXPECT_EQ(merged_in("prod", names, {"prod"}), Names{"default.json"});
+  names.emplace_back("staging.json");
+  EXPECT_EQ(merged_in("prod", names, {"prod"}), Names{"default.json"});
 }
 
 TEST(MergeOrder, SampleOrStageOfAnotherStagesOverlayIsLeftOutWithOrWithoutIt) {
