@@ -113,6 +113,8 @@ class SourceSelector {
     PropertySourceSelection selection{.documents = {}, .searched_configs = {}, .profiles = profiles_};
     selection.main_profiles = main_profiles_;
     selection.left_out = std::move(left_out_);
+    for (const std::string& address : searched_earlier_ | std::views::keys)
+      if (!exists_.contains(address)) selection.probed_addresses.push_back(address);
     visit_sources(root_, [&](const SourceNode& node) {
       if (node.selected.document == nullptr) {
         selection.searched_configs.push_back({.address = node.selected.address,
@@ -140,6 +142,7 @@ class SourceSelector {
     only_main_configs_ = profiles_known_ = false;
     root_ = {};
     profiles_.clear();
+    searched_earlier_.merge(exists_);
     exists_.clear();
     documents_ = searches_ = 0;
   }
@@ -490,7 +493,8 @@ class SourceSelector {
   bool profiles_known_ = false, only_main_configs_ = false;
   std::set<std::string> imported_;  // see read_main_configs()
   std::vector<LeftOutConfig> left_out_;
-  std::map<std::string, bool> exists_;  // by address, of all configs that were searched for
+  std::map<std::string, bool> exists_;            // by address, of all configs that were searched for
+  std::map<std::string, bool> searched_earlier_;  // likewise, before reset_phases()
   std::size_t documents_ = 0, searches_ = 0;
   std::size_t steps_ = 0, other_steps_ = 0;  // those that kMaxDirectiveSteps limits, and the rest
   bool aborted_ = false;

@@ -70,6 +70,8 @@ struct PropertySourceSelection {
   // What `profiles` would be with Spring's `application` alone. They select the lowest layer. Empty unless the configs
   // are found by listing directories.
   std::vector<std::string> main_profiles{};
+  // Searched for only until more profiles were known. A config there is not merged, but can make the selection fail.
+  std::vector<std::string> probed_addresses{};
   std::vector<LeftOutConfig> left_out{};  // by order_configs(), unless they were read anyway, such as for an import
 };
 

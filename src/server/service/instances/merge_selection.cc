@@ -39,14 +39,14 @@ std::vector<std::string_view> MergeSelection::select(std::span<const std::string
                           .is_explicit = listed_application.empty(),
                           .optional_names = optional,
                           .environment = split_config_address(selected.front()).environment,
-                          .profiles = profiles,
-                          .active_profiles = main_profiles};
-    // The lowest layer is merged before the profiles that it adds are known.
-    for (const MergeOrder order = order_configs(query); const OrderedConfig& config : order.configs)
-      if (config.layer == 0) merged.insert(config.name);
-    query.active_profiles = active_profiles;
-    for (const MergeOrder order = order_configs(query); const OrderedConfig& config : order.configs)
-      merged.insert(config.name);
+                          .profiles = profiles};
+    // The names are ordered before and after the lowest layer has added its profiles. An overlay of only the first
+    // order counts too, because it can push another config out of that layer.
+    for (const auto* const known_profiles : {&main_profiles, &active_profiles}) {
+      query.active_profiles = *known_profiles;
+      for (const MergeOrder order = order_configs(query); const OrderedConfig& config : order.configs)
+        merged.insert(config.name);
+    }
   }
   std::erase_if(selected, [&](std::string_view address) {
     const ConfigAddressParts parts = split_config_address(address);
@@ -72,6 +72,8 @@ MergeSelectionPtr make_merge_selection(const PropertySourceQuery& query, const P
       .cluster = std::string(scope.cluster)};
   for (const SearchedConfig& config : selection.searched_configs)
     (config.is_hidden ? result.hidden_hashes : result.address_hashes).push_back(hash64(config.address));
+  for (const std::string& address : selection.probed_addresses)
+    result.address_hashes.push_back(hash64(address));
   std::ranges::sort(result.address_hashes);
   std::ranges::sort(result.hidden_hashes);
   if (query.named_configs) {

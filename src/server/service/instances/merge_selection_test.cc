@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <optional>
 #include <random>
 
 #include <fmt/format.h>
@@ -31,7 +32,7 @@ struct MergeOutcome {
   MergeSelectionPtr selection;
 };
 
-MergeOutcome run_merge(const PropertySourceQuery& request, const ContentsByAddress& contents) {
+std::optional<MergeOutcome> try_merge(const PropertySourceQuery& request, const ContentsByAddress& contents) {
   std::map<std::string, FlatDocuments> configs;
   for (const auto& [address, content] : contents)
     configs[address] = flatten_config(ConfigFormat::yaml, content).value();
@@ -39,11 +40,16 @@ MergeOutcome run_merge(const PropertySourceQuery& request, const ContentsByAddre
   const DocumentLookup find = [&](const std::string& address) {
     return configs.contains(address) ? &configs.at(address) : nullptr;
   };
-  const PropertySourceSelection selection = select_property_sources(query, find).value();
-  MergeOutcome outcome{.addresses = {}, .selection = make_merge_selection(query, selection)};
-  for (const SelectedDocument& document : selection.documents)
+  const Result<PropertySourceSelection> selection = select_property_sources(query, find);
+  if (!selection) return std::nullopt;
+  MergeOutcome outcome{.addresses = {}, .selection = make_merge_selection(query, *selection)};
+  for (const SelectedDocument& document : selection->documents)
     outcome.addresses.push_back(document.address);
   return outcome;
+}
+
+MergeOutcome run_merge(const PropertySourceQuery& request, const ContentsByAddress& contents) {
+  return try_merge(request, contents).value();
 }
 
 // A config that is merged unexpectedly skips the steps, and one that is expected in vain stalls them.
@@ -90,6 +96,60 @@ TEST(MergeSelection, PredictsWhetherANewConfigIsMerged) {
       // Whatever it contains, it must then change nothing.
       after[address] = "spring.profiles.include: us";
       EXPECT_EQ(run_merge(query, after).addresses, before.addresses) << describe();
+    }
+  }
+}
+
+bool is_expected(const ContentsByAddress& contents, std::string_view address) {
+  const PropertySourceQuery query{.application_prefixes = {{"prod/shop/default/"}},
+                                  .profiles = {"default"},
+                                  .named_configs = NamedConfigs{.environment = "prod"}};
+  return !run_merge(query, contents).selection->select(std::array{address}).empty();
+}
+
+TEST(MergeSelection, ExpectsAnOverlayThatDisplacesTheConfigWhichNamesAnotherStage) {
+  EXPECT_TRUE(is_expected({{"prod/shop/default/db-dev.yaml", "spring.profiles.include: dev"}},
+                          "prod/shop/default/db-prod.yaml"));
+}
+
+// It is read before the profile is known, so an invalid directive in it would fail every request.
+TEST(MergeSelection, ExpectsAConfigWhoseImportAnAddedProfileDeactivates) {
+  const ContentsByAddress contents{
+      {"prod/shop/default/application.yaml",
+       "a: 1\n---\nspring.config.activate.on-profile: '!mq'\nspring.config.import: optional:db-test.yaml"},
+      {"prod/shop/default/db.yaml", "spring.profiles.include: mq"}};
+  EXPECT_TRUE(is_expected(contents, "prod/shop/default/db-test.yaml"));
+  EXPECT_FALSE(is_expected(contents, "prod/shop/default/db-qa.yaml"));
+}
+
+// Directives in any config make the order depend on itself. A prediction may then be too cautious, but never too bold.
+TEST(MergeSelection, UnexpectedConfigHasNoEffectWhereverDirectivesAre) {
+  const std::array names{"application", "application-dev", "db",  "db-dev", "db-prod", "db-mq",
+                         "db-test",     "default",         "dev", "prod",   "dev-mq",  "local"};
+  const std::array directives{
+      "a: 1", "spring.profiles.include: dev", "spring.profiles.include: mq",
+      "spring.config.import: optional:db-test.yaml",
+      "a: 1\n---\nspring.config.activate.on-profile: '!mq'\nspring.config.import: optional:db-dev.yaml"};
+  const auto address_of = [](std::string_view name) { return fmt::format("prod/shop/default/{}.yaml", name); };
+  static std::mt19937 random(1);
+  for (std::size_t round = 0; round < 500; ++round) {
+    ContentsByAddress contents;
+    for (const char* name : names)
+      if (random() % 4 == 0) contents[address_of(name)] = directives.at(random() % directives.size());
+    const PropertySourceQuery query{.application_prefixes = {{"prod/shop/default/"}},
+                                    .profiles = {round % 2 == 0 ? "default" : "eu"},
+                                    .named_configs = NamedConfigs{.environment = "prod"}};
+    const auto before = try_merge(query, contents);
+    for (const char* name : names) {
+      const std::string address = address_of(name);
+      if (!before || contents.contains(address) ||
+          !before->selection->select(std::array<std::string_view, 1>{address}).empty())
+        continue;
+      ContentsByAddress after = contents;
+      after[address] = "spring.config.import: 'invalid/*.yaml'";
+      EXPECT_EQ(try_merge(query, after).transform([](const MergeOutcome& outcome) { return outcome.addresses; }),
+                before->addresses)
+          << fmt::format("{} for {} beside {}", address, query.profiles, contents);
     }
   }
 }
