@@ -211,6 +211,28 @@ TEST_F(ThreeNodeInstanceTest, DoesNotRestartIfItReadsAfterEachAnswer) {
   }
 }
 
+TEST_F(ThreeNodeInstanceTest, RestartsIfSpringCloudConsulReadsLongAfterAWait) {
+  sender.traits = {.protocol = "consul", .user_agent = "Apache-HttpClient/4.5.14", .reads_consul_directories = true};
+  wait(0);
+  now += 1s;
+  read(1);
+  now += 3s;
+  read(2);
+  EXPECT_THAT(merged().restart_times, IsEmpty()) << "a refresh, however slow";
+  wait(0);
+  now += 3s;
+  read(1);
+  EXPECT_THAT(merged().restart_times, SizeIs(1)) << "it has crashed in its sleep";
+}
+
+TEST_F(ThreeNodeInstanceTest, DoesNotRestartIfAScriptReadsLongAfterAWait) {
+  sender.traits = {.protocol = "consul", .user_agent = "curl/8.0", .reads_consul_directories = true};
+  wait(0);
+  now += 3s;
+  read(1);
+  EXPECT_THAT(merged().restart_times, IsEmpty());
+}
+
 TEST_F(ThreeNodeInstanceTest, RemembersItsLastBreakWhileItWaitsAgain) {
   wait(0);
   EXPECT_EQ(merged().last_disconnect_at, Timestamp{});
