@@ -10,7 +10,6 @@
 
 #include "base/system/ip_address.h"
 #include "documents/merge/merge_order.h"
-#include "server/service/checks/client_language.h"
 
 namespace cc::service {
 namespace {
@@ -194,30 +193,19 @@ struct WaitHistory {
   }
 };
 
-// Spring Cloud Consul sleeps between its waits, and a crash in that time breaks none. But it reads only at its start
-// and right after a wait, whereas a script may do so at any time.
-bool reads_only_after_waits(RecordSpan records) {
-  const ClientTraits& traits = *most_detailed_record(records).traits;
-  return is_directory_reader(records) &&
-         detect_client_language(traits.protocol, traits.user_agent) == ClientLanguage::java;
-}
-
 // A starting program can read several times, so all reads after one disconnect are one restart. But if it keeps reading
 // and has been silent for longer than its poll gap, it is crashing each time before it can wait.
 std::vector<Timestamp> detect_restarts(RecordSpan records, const WaitHistory& waits, bool is_silent) {
   constexpr std::size_t kCrashLoopReads = 3, kMaxRestarts = 4;
-  constexpr std::chrono::seconds kMinRestartTime{2};
   std::vector<Timestamp> reads, restarts, since_last_wait;
   for (const InstanceRecord& record : records)
     reads.insert(reads.end(), record.initial_read_times.begin(), record.initial_read_times.end());
   std::ranges::sort(reads);
   const InstanceRecord::ActivePeriod* const last_wait = waits.last_before(Timestamp::max());
-  const InstanceRecord::ActivePeriod *counted = nullptr, *followed = nullptr;
+  const InstanceRecord::ActivePeriod* counted = nullptr;
   for (const Timestamp read : reads) {
     const InstanceRecord::ActivePeriod* const before = waits.last_before(read);
-    if (before == nullptr || before->end > read) continue;
-    const bool is_late = std::exchange(followed, before) != before && read - before->end >= kMinRestartTime;
-    if (!before->aborted && !(is_late && reads_only_after_waits(records))) continue;
+    if (before == nullptr || !before->aborted || before->end > read) continue;
     if (std::exchange(counted, before) != before) restarts.push_back(read);
     if (before == last_wait && (since_last_wait.empty() || read - since_last_wait.back() >= kReadResolution))
       since_last_wait.push_back(read);

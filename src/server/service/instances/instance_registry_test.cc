@@ -211,22 +211,9 @@ TEST_F(ThreeNodeInstanceTest, DoesNotRestartIfItReadsAfterEachAnswer) {
   }
 }
 
-TEST_F(ThreeNodeInstanceTest, RestartsIfSpringCloudConsulReadsLongAfterAWait) {
+// With bootstrap, Spring starts a whole application context before it reads again.
+TEST_F(ThreeNodeInstanceTest, DoesNotRestartIfSpringCloudConsulRefreshesSlowly) {
   sender.traits = {.protocol = "consul", .user_agent = "Apache-HttpClient/4.5.14", .reads_consul_directories = true};
-  wait(0);
-  now += 1s;
-  read(1);
-  now += 3s;
-  read(2);
-  EXPECT_THAT(merged().restart_times, IsEmpty()) << "a refresh, however slow";
-  wait(0);
-  now += 3s;
-  read(1);
-  EXPECT_THAT(merged().restart_times, SizeIs(1)) << "it has crashed in its sleep";
-}
-
-TEST_F(ThreeNodeInstanceTest, DoesNotRestartIfAScriptReadsLongAfterAWait) {
-  sender.traits = {.protocol = "consul", .user_agent = "curl/8.0", .reads_consul_directories = true};
   wait(0);
   now += 3s;
   read(1);
