@@ -144,15 +144,17 @@ class ConfigSorter {
     }
     for (ConfigName& name : names) {
       if (!query_.is_explicit) find_layer(name);
-      if (name.layer != 0) add_base(name, name.base);
+      if (name.layer != 0 && name.base.empty()) add_base(name, name.base);
     }
+    for (const ConfigName& name : names)
+      if (name.layer != 0 && !find_reason_to_leave_out(name)) add_base(name, name.base);
     // A config that is left out must not affect the others, because it reaches no program and so skips a rollout's
     // steps. Bases are decided first: their stems are shorter.
     std::ranges::stable_sort(names, {}, [](const ConfigName& name) { return name.stem.size(); });
     MergeOrder order;
     std::vector<ConfigName> merged;
     for (const ConfigName& name : names) {
-      if (auto left_out = query_.is_explicit || name.layer != 0 ? std::nullopt : find_reason_to_leave_out(name)) {
+      if (auto left_out = query_.is_explicit ? std::nullopt : find_reason_to_leave_out(name)) {
         order.left_out.push_back(*std::move(left_out));
         continue;
       }
@@ -175,6 +177,8 @@ class ConfigSorter {
     bases_.emplace(name.directory, base);
     positions_.emplace(std::tuple(name.directory, base, name.extension), name.position);
   }
+
+  bool is_other_stage(std::string_view word) const { return !stage_of(word).empty() && layers_.find(word) == 0; }
 
   void find_layer(ConfigName& name) const {
     if (name.is_spring_overlay()) {
@@ -203,6 +207,11 @@ class ConfigSorter {
     const auto because = [&](LeftOutConfig::Reason reason, std::string_view profile = {}) {
       return LeftOutConfig{std::string(name.text), reason, std::string(profile)};
     };
+    if (name.layer != 0) {
+      // An active profile does not bring in another stage's config, such as staging-eu.json in `prod`.
+      if (is_other_stage(name.base) && bases_.contains({name.directory, ""})) return because(other_stage, name.base);
+      return std::nullopt;
+    }
     if (name.is_spring_overlay()) return because(spring_profile, name.stem.substr(kMainStem.size() + 1));
     const bool is_sample = is_sample_word(name.stem.substr(name.stem.rfind('.') + 1));
     if (is_sample && name.is_dotenv()) return because(sample);
@@ -215,8 +224,7 @@ class ConfigSorter {
       if (!bases_.contains({name.directory, base})) {
         // The sample or stage of a name that would be left out, such as config-dev.example.yaml, is left out too. So
         // is any overlay of another stage's config, such as staging-eu.json.
-        const bool extends_other_stage = !stage_of(base).empty() && layers_.find(base) == 0;
-        if (!extends_other_stage && stage_of(profile).empty() && !(separator == '.' && is_sample_word(profile)))
+        if (!is_other_stage(base) && stage_of(profile).empty() && !(separator == '.' && is_sample_word(profile)))
           return false;
         ConfigName shorter = name;
         shorter.stem = base;

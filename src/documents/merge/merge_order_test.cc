@@ -54,6 +54,13 @@ TEST(MergeOrder, OverlayOfAnotherStagesConfigIsLeftOutWithOrWithoutIt) {
   EXPECT_EQ(merged_in("prod", names, {"prod"}), Names{"default.json"});
 }
 
+TEST(MergeOrder, ProfileSelectsOnlyTheOverlayOfTheCurrentStage) {
+  const Names names{"default.json", "prod-eu.json", "staging-eu.json"};
+  EXPECT_EQ(merged_in("prod", names, {"eu"}), (Names{"default.json", "prod-eu.json"}));
+  EXPECT_EQ(merged_in("live", names, {"prod", "eu"}), (Names{"default.json", "prod-eu.json"}));
+  EXPECT_EQ(merged_in("staging", names, {"eu"}), (Names{"default.json", "staging-eu.json"}));
+}
+
 TEST(MergeOrder, SampleOrStageOfAnotherStagesOverlayIsLeftOutWithOrWithoutIt) {
   Names names{"config.yaml", "config-dev.example.yaml", "config.dev.test.yaml"};
   EXPECT_EQ(merged_in("prod", names), Names{"config.yaml"});
