@@ -11,7 +11,7 @@ import sys
 
 import pytest
 
-from harness import TESTS
+from harness import ROOT, TESTS
 from harness.errors import has_reason
 from harness.machine import LOOPBACK_UP
 from harness.node import BINARY, wait_until
@@ -35,9 +35,11 @@ mount -t tmpfs -o mode=755 none "$new"
 mkdir "$new/lib" "$new/lib/apt" "$new/lib/apt/lists" "$new/lib/haproxy" "$new/etc" "$new/opt" "$new/run" "$new/run/haproxy"
 cp -a /etc/. "$new/etc"
 cp -a /var/lib/dpkg "$new/lib/dpkg"
+mkdir "$new/checkout"; mount --rbind "$CHECKOUT" "$new/checkout"
 for each in etc opt run; do mount --bind "$new/$each" "/$each"; done
 mount --bind "$new/lib" /var/lib
 mount -t tmpfs none /var/tmp
+mkdir -p "$CHECKOUT"; mount --rbind "$new/checkout" "$CHECKOUT"  # it may be in one of these directories
 mkdir -p /run/stand-in /run/bin /run/systemd/system
 cp "$STAND_IN_PROGRAM" /run/bin/systemctl; chmod 755 /run/bin/systemctl
 printf '#!/bin/sh\\nexit 0\\n' >/run/bin/journalctl; chmod 755 /run/bin/journalctl
@@ -58,6 +60,7 @@ def test_small_topology(package_directory, tmp_path):
         [*namespaces, "sh", "-c", PRIVATE, "sh", private, sys.executable, __file__, tmp_path, package],
         env={
             **os.environ,
+            "CHECKOUT": str(ROOT),
             "STAND_IN_PROGRAM": str(HERE / "fake_systemctl.py"),
             "CONFIG_CENTER_BINARY": BINARY,
             "LOOPBACK_UP": LOOPBACK_UP,
