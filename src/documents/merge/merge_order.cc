@@ -146,11 +146,10 @@ class ConfigSorter {
       if (!query_.is_explicit) find_layer(name);
       if (name.layer != 0 && name.base.empty()) add_base(name, name.base);
     }
-    for (const ConfigName& name : names)
-      if (name.layer != 0 && !find_reason_to_leave_out(name)) add_base(name, name.base);
     // A config that is left out must not affect the others, because it reaches no program and so skips a rollout's
-    // steps. Bases are decided first: their stems are shorter.
-    std::ranges::stable_sort(names, {}, [](const ConfigName& name) { return name.stem.size(); });
+    // steps. A name depends only on bases that are shorter than its own, so those are decided first.
+    const auto base_of = [](const ConfigName& name) { return name.layer != 0 ? name.base : name.stem; };
+    std::ranges::stable_sort(names, {}, [&](const ConfigName& name) { return base_of(name).size(); });
     MergeOrder order;
     std::vector<ConfigName> merged;
     for (const ConfigName& name : names) {
@@ -158,7 +157,7 @@ class ConfigSorter {
         order.left_out.push_back(*std::move(left_out));
         continue;
       }
-      if (name.layer == 0) add_base(name, name.stem);
+      add_base(name, base_of(name));
       merged.push_back(name);
     }
     names = std::move(merged);
@@ -200,6 +199,20 @@ class ConfigSorter {
       name.layer = layers_.find(name.stem);
   }
 
+  // For the overlay of an active profile, such as `eu`: the other stage that it belongs to, as staging-eu.json and
+  // appsettings.Staging.eu.json do in `prod`. Empty if there is none.
+  std::string_view find_other_stage(const ConfigName& name) const {
+    if (name.base.empty() || layers_.find(name.stem) != 0 || !stage_of(name.stem.substr(name.base.size() + 1)).empty())
+      return {};
+    std::string_view stage;
+    const auto is_stage_of_base = [&](std::string_view base, char, std::string_view word) {
+      if (is_other_stage(word) && bases_.contains({name.directory, base})) stage = word;
+      return !stage.empty();
+    };
+    if (!is_stage_of_base("", '-', name.base)) any_split(name.base, is_stage_of_base);
+    return stage;
+  }
+
   // Apart from Spring's names and dotenv's samples, a name counts as an overlay only beside its base or an active
   // overlay. Otherwise load-test.yaml would be left out everywhere but in `test`.
   std::optional<LeftOutConfig> find_reason_to_leave_out(const ConfigName& name) const {
@@ -208,9 +221,8 @@ class ConfigSorter {
       return LeftOutConfig{std::string(name.text), reason, std::string(profile)};
     };
     if (name.layer != 0) {
-      // An active profile does not bring in another stage's config, such as staging-eu.json in `prod`.
-      if (is_other_stage(name.base) && bases_.contains({name.directory, ""})) return because(other_stage, name.base);
-      return std::nullopt;
+      const std::string_view stage = find_other_stage(name);
+      return stage.empty() ? std::nullopt : std::optional(because(other_stage, stage));
     }
     if (name.is_spring_overlay()) return because(spring_profile, name.stem.substr(kMainStem.size() + 1));
     const bool is_sample = is_sample_word(name.stem.substr(name.stem.rfind('.') + 1));

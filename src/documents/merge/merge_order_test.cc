@@ -59,6 +59,17 @@ TEST(MergeOrder, ProfileSelectsOnlyTheOverlayOfTheCurrentStage) {
   EXPECT_EQ(merged_in("prod", names, {"eu"}), (Names{"default.json", "prod-eu.json"}));
   EXPECT_EQ(merged_in("live", names, {"prod", "eu"}), (Names{"default.json", "prod-eu.json"}));
   EXPECT_EQ(merged_in("staging", names, {"eu"}), (Names{"default.json", "staging-eu.json"}));
+  EXPECT_EQ(merged_in("prod", {"a.json", "a.Production.eu.json", "a.Staging.json", "a.Staging.eu.json"}, {"eu"}),
+            (Names{"a.json", "a.Production.eu.json"}));
+  EXPECT_EQ(merged_in("prod", {".env", ".env.production.eu", ".env.staging.eu"}, {"eu"}),
+            (Names{".env", ".env.production.eu"}));
+}
+
+TEST(MergeOrder, NameThatSelectsThisStageOrAProfileIsNoConfigOfAnotherStage) {
+  EXPECT_EQ(merged_in("live", {"default.json", "prod-eu.json"}, {"prod-eu", "eu"}),
+            (Names{"default.json", "prod-eu.json"}));
+  EXPECT_EQ(merged_in("prod", {"default.json", "qa-prod.json"}), (Names{"default.json", "qa-prod.json"}));
+  EXPECT_EQ(merged_in("prod", {"load-test-eu.yaml", "load-test-a.yaml"}, {"eu"}), Names{"load-test-eu.yaml"});
 }
 
 TEST(MergeOrder, SampleOrStageOfAnotherStagesOverlayIsLeftOutWithOrWithoutIt) {

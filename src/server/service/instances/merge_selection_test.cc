@@ -124,8 +124,9 @@ TEST(MergeSelection, ExpectsAConfigWhoseImportAnAddedProfileDeactivates) {
 
 // Directives in any config make the order depend on itself. A prediction may then be too cautious, but never too bold.
 TEST(MergeSelection, UnexpectedConfigHasNoEffectWhereverDirectivesAre) {
-  const std::array names{"application", "application-dev", "db",  "db-dev", "db-prod", "db-mq",
-                         "db-test",     "default",         "dev", "prod",   "dev-mq",  "local"};
+  const std::array names{"application", "application-dev", "db",      "db-dev", "db-prod",
+                         "db-mq",       "db-test",         "default", "dev",    "prod",
+                         "dev-mq",      "db-dev-mq",       "local"};
   const std::array directives{
       "a: 1", "spring.profiles.include: dev", "spring.profiles.include: mq",
       "spring.config.import: optional:db-test.yaml",
