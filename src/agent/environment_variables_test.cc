@@ -74,7 +74,7 @@ TEST(VariablesFile, QuotesForShellsAndSystemd) {
   EXPECT_EQ(render_env_file(variables), "A=\"say \\\"\\$HOME\\\" \\\\ \\`x\\`\"\nB=\"two\nlines\"\n");
 }
 
-// findings/env-file-json.sh
+// In double quotes, Node.js ends a value at an escaped quotation mark, and dotenv keeps the backslashes.
 TEST(VariablesFile, UsesSingleQuotesThatNodejsAndDotenvReadToo) {
   const RenderedEnvVariables variables = to_env_variables({{"limits", R"({"max": 10})"}, {"password", "pa$$`"}});
   EXPECT_EQ(render_env_file(variables), "LIMITS='{\"max\": 10}'\nPASSWORD='pa$$`'\n");

@@ -154,7 +154,8 @@ class Azurite(_Server):
 
 class FakeGcsServer(_Server):
     """An emulator of Google Cloud Storage, with an existing bucket. It neither issues nor checks tokens, so they come
-    from `token_server`, a FakeGcs. It cannot resume an upload: findings/fake-gcs-server-status-query.sh."""
+    from `token_server`, a FakeGcs. It cannot resume an upload: a query for the status ends the upload, and stores the
+    truncated object."""
 
     def __init__(self, program, token_server):
         super().__init__("fake-gcs-server", ScratchDirectory("fake-gcs-server"))

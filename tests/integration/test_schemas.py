@@ -129,7 +129,7 @@ def test_published_configs_are_kept_and_listed(admin, cli, app, address, tmp_pat
 
 
 def test_keywords_without_effect_are_reported(admin, cli, app, tmp_path):
-    """findings/json-schema-beside-ref.sh"""
+    """Up to draft 7, keywords beside $ref are ignored. Ajv checks them anyway, so authors expect them to work."""
     pattern, file = f"*/{app}/*/a.yaml", tmp_path / "schema.json"
     port = {"$ref": "#/definitions/port", "maximum": 1023, "description": "a privileged one"}
     schema = {

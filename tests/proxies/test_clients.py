@@ -162,7 +162,8 @@ def test_below_a_path(closing, directories, kind):
     shop.warm_up(shop.start_clients([*WITH_ANY_PATH, clients.nacos_grpc, clients.spring_config], proxy))
     report = Command(next(directories)).json("doctor", url, expect=int(kind is Traefik))
     failed = {check["check"]: check["node_setting"] for check in report["checks"] if check["result"] == "failed"}
-    assert failed == ({"paths": f"server.url: {url}"} if kind is Traefik else {}), "findings/traefik-strip-prefix.sh"
+    # Traefik's stripPrefix merges the slashes of a path, even with `sanitizePath: false`.
+    assert failed == ({"paths": f"server.url: {url}"} if kind is Traefik else {})
 
 
 def grpc_as_http2(kind):

@@ -285,7 +285,7 @@ TEST(LintCheck, KeysThatDifferOnlyInCaseAreReportedForNamedGoParsers) {
   EXPECT_THAT(codes(ConfigFormat::toml, kToml), IsEmpty());
 }
 
-// findings/properties-parent-key.sh
+// Beside `timeout.unit`, Typesafe Config drops the value of `timeout`, and Jackson moves it to an empty key.
 TEST(LintCheck, PropertiesWithAValueAndKeysBelowItAreReportedForParsersThatLoseTheValue) {
   constexpr std::string_view kLevels = "log.level=info\nlog=x\nlogs=y\n#---\nlog.level.web=debug\n";
   for (const std::string_view parser : {"typesafe-config", "jackson-properties"}) {

@@ -403,7 +403,8 @@ TEST_F(RaftLeaderLost, SignsOfLifeTakeThePlaceOfHeartbeats) {
   EXPECT_FALSE(leader.is_leader());
 }
 
-// findings/raft-rs-idle-probe.sh
+// raft-rs probes a reconnected follower for as long as the group is idle, and then sends the next entry again at each
+// heartbeat response, until the first copy is acknowledged.
 TEST_F(RaftLeaderLost, EntryIsSentOnceToAFollowerThatHasReconnected) {
   leader.tick(2);
   exchange(leader, second);
