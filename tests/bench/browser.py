@@ -93,5 +93,18 @@ class Browser:
     def evaluate(self, tab, expression):
         return self._call("Runtime.evaluate", tab, expression=expression, returnByValue=True)["result"].get("value")
 
+    def press(self, tab, key, code, text=""):
+        """`code` is the virtual key code, and `text` what the key types."""
+        for event in ("keyDown", "keyUp"):
+            self._call("Input.dispatchKeyEvent", tab, type=event, key=key, windowsVirtualKeyCode=code, text=text)
+
+    def start_timing(self, tab):
+        self._call("Performance.enable", tab, timeDomain="threadTicks")
+
+    def processor_seconds(self, tab):
+        """Of the tab's main thread, since start_timing()."""
+        metrics = self._call("Performance.getMetrics", tab)["metrics"]
+        return next(metric["value"] for metric in metrics if metric["name"] == "TaskDuration")
+
     def wait_rendered(self, tab):
         wait_until(lambda: self.evaluate(tab, IS_DRAWN), "a page of the console shows its data", 120)
