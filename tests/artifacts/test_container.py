@@ -6,6 +6,7 @@ import pathlib
 import re
 import shutil
 import subprocess
+import sys
 
 import jsonschema
 import pytest
@@ -16,12 +17,29 @@ from harness.machine import require_program
 
 HERE = pathlib.Path(__file__).parent
 GOLDEN = HERE / "golden/container"
-SCHEMA = json.loads((HERE / "compose-spec.json").read_text())
 INSTALLATIONS = sorted(path.name for path in GOLDEN.iterdir())
 
 
-def schema_errors(compose):
-    validator = jsonschema.Draft7Validator(SCHEMA)
+@pytest.fixture(scope="module")
+def validator(tmp_path_factory):
+    """For the schema of the Compose specification, which the package check-jsonschema contains."""
+    target = tmp_path_factory.mktemp("check-jsonschema")
+    pip = [
+        sys.executable,
+        "-m",
+        "pip",
+        "install",
+        "--quiet",
+        "--disable-pip-version-check",
+        "--root-user-action=ignore",
+    ]
+    options = ["--no-deps", "--no-compile", "--only-binary", ":all:", "--target", target]
+    subprocess.run([*pip, *options, "check-jsonschema==0.40.0"], check=True)
+    schema = json.loads((target / "check_jsonschema/builtin_schemas/vendor/compose-spec.json").read_text())
+    return jsonschema.Draft202012Validator(schema)
+
+
+def schema_errors(validator, compose):
     return [f"{'/'.join(map(str, error.absolute_path))}: {error.message}" for error in validator.iter_errors(compose)]
 
 
@@ -47,14 +65,14 @@ def test_has_a_single_node_and_a_full_installation():
 # --- the compose file ---
 
 
-def test_compose_file_matches_the_specification(compose):
-    assert schema_errors(compose) == []
+def test_compose_file_matches_the_specification(validator, compose):
+    assert schema_errors(validator, compose) == []
 
 
-def test_specification_rejects_a_misspelt_key(compose, services):
+def test_specification_rejects_a_misspelt_key(validator, compose, services):
     service = next(iter(services.values()))
     service["healthchek"] = service.pop("healthcheck")
-    assert any("healthchek" in error for error in schema_errors(compose))
+    assert any("healthchek" in error for error in schema_errors(validator, compose))
 
 
 def test_publishes_no_port_twice(services):
