@@ -10,7 +10,7 @@ import { eventually, type Server } from "./node.ts";
 import { waitForIdle } from "./idle.ts";
 import { createFakeClock, requireFonts, root, saveImage } from "./studio.ts";
 
-const samples = join(root, "tests/data/petclinic-config");
+const samples = join(root, "tests/data/spring-services");
 
 // What the people in the pictures have written, and the buttons that are pressed.
 const words = {
@@ -48,7 +48,7 @@ async function seed(node: Server, text: Words, setMinutesAgo: (minutes: number) 
     return (method: string, path: string, body: string | object) =>
       node.request<{ number: number }>(method, path, body, token);
   };
-  await node.addApplication("petclinic", { team: "samples", parsers: ["spring-boot"] });
+  await node.addApplication("parcels", { team: "logistics", parsers: ["spring-boot"] });
   await node.addApplication("shop", { team: "retail" });
   const anna = await user(
     "anna",
@@ -62,7 +62,7 @@ async function seed(node: Server, text: Words, setMinutesAgo: (minutes: number) 
   for (const [environment, days] of Object.entries({ dev: 6, staging: 5, prod: 4 })) {
     setMinutesAgo(days * DAY);
     for (const file of readdirSync(samples).filter((item) => item.endsWith(".yml")))
-      await node.publish(`${environment}/petclinic/default/${file}`, readFileSync(join(samples, file), "utf8"));
+      await node.publish(`${environment}/parcels/default/${file}`, readFileSync(join(samples, file), "utf8"));
   }
   setMinutesAgo(3 * DAY);
   await node.publish("prod/shop/default/tokens.properties", "api.token=t0ps3cret\n", "secret=true");
@@ -73,9 +73,9 @@ async function seed(node: Server, text: Words, setMinutesAgo: (minutes: number) 
   await node.publish("prod/shop/default/application.yaml", shop("prod"));
 
   setMinutesAgo(5 * HOUR);
-  const gateway = readFileSync(join(samples, "api-gateway.yml"), "utf8").replace("8080", "8090");
-  await anna("PUT", `configs/dev/petclinic/default/api-gateway.yml?${comment(text.taken)}`, gateway);
-  await node.request("PUT", "drafts/staging/petclinic/default/api-gateway.yml", gateway);
+  const storefront = readFileSync(join(samples, "storefront.yml"), "utf8").replace("8080", "8090");
+  await anna("PUT", `configs/dev/parcels/default/storefront.yml?${comment(text.taken)}`, storefront);
+  await node.request("PUT", "drafts/staging/parcels/default/storefront.yml", storefront);
   setMinutesAgo(47);
   const limits = "prod/shop/default/limits.yaml";
   const gray = await lilei("POST", "changes", {
@@ -137,7 +137,7 @@ for (const language of ["en", "zh"] as const) {
   await take("start", 624, "/", "8090");
   await take("rollback", 560, "/", "8090", press(text.rollBack));
   await take("application", 720, "/apps/shop", "per-minute");
-  await take("publish", 800, "/apps/petclinic/staging/default/api-gateway.yml", "8090", (page) =>
+  await take("publish", 800, "/apps/parcels/staging/default/storefront.yml", "8090", (page) =>
     page.keyboard.press("Control+Enter"),
   );
   await take("review", 760, `/changes/${review}`, "pool.size");

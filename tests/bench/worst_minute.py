@@ -21,7 +21,7 @@ from harness.zip_files import make_zip
 CLIENT_COUNT = 2_000
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}
 GZIP = {"Accept-Encoding": "gzip"}
-PETCLINIC = ROOT / "tests/data/petclinic-config"
+SAMPLES = ROOT / "tests/data/spring-services"
 
 
 def start_with_nacos(directory):
@@ -34,8 +34,8 @@ def properties(keys, rng):
 
 def fill_shop(admin, rng):
     """Publishes a usual application. Returns the requests of its clients: {name: (path, headers)}."""
-    admin.publish("prod/application/default/application.yml", (PETCLINIC / "application.yml").read_text())
-    admin.publish("prod/shop/default/application.yml", (PETCLINIC / "api-gateway.yml").read_text())
+    admin.publish("prod/application/default/application.yml", (SAMPLES / "application.yml").read_text())
+    admin.publish("prod/shop/default/application.yml", (SAMPLES / "storefront.yml").read_text())
     admin.publish("prod/shop/default/large.properties", properties(1000, rng))
     admin.post("/v1/import/prod/shop", make_zip({f"default/kv/k{i:04}": f"value-{i}" for i in range(1000)}), expect=200)
     key = make_key(admin, "shop", environment="prod")["key"]

@@ -156,17 +156,17 @@ def test_notification_refreshes_a_spring_boot_application(tmp_path, node, admin,
     assert "greeting" in delivery["response"] or delivery["attempts"] > 1
 
 
-def test_petclinic_services_start_with_configs_of_a_node(tmp_path, node, admin):
-    files = TESTS / "data/petclinic-config"
+def test_sample_services_start_with_configs_of_a_node(tmp_path, node, admin):
+    files = TESTS / "data/spring-services"
     services = sorted(file.stem for file in files.glob("*.yml") if file.stem != "application")
-    admin.put("/v1/environments/petclinic", {}, expect=201)
+    admin.put("/v1/environments/parcels", {}, expect=201)
     cli = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
-    cli("migrate", "import", files, "--to", "petclinic", "--from", "spring", "--include", "*.yml")
-    command = java(tmp_path, "spring", TESTS / "spring_clients/PetClinic.java")
+    cli("migrate", "import", files, "--to", "parcels", "--from", "spring", "--include", "*.yml")
+    command = java(tmp_path, "spring", TESTS / "spring_clients/SampleServices.java")
     seen = run(
         *command,
-        "PetClinic",
-        f"{node.url}/spring/petclinic",
+        "SampleServices",
+        f"{node.url}/spring/parcels",
         str(files),
         *services,
         env={**os.environ, "LANG": "C.UTF-8"},

@@ -23,7 +23,7 @@ class Case:
 
 
 REAL_FILES = """
-    tests/data/petclinic-config/*.yml  tests/data/notifications/*.json  tests/data/flagd.toml  examples/*/*.y*ml
+    tests/data/spring-services/*.yml  tests/data/notifications/*.json  tests/data/flagd.toml  examples/*/*.y*ml
     examples/*/*.json  monitoring/*/*.yml  packaging/config.yaml  packaging/helm/config-center/*.yaml
     packaging/helm/config-center/*.json  CMakePresets.json  clients/node/package.json  clients/python/pyproject.toml
     ruff.toml  src/store/consensus/engine/Cargo.toml  docs/site/navigation.toml

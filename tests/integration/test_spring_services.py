@@ -1,4 +1,4 @@
-"""Real input, end to end through the real binary: import, publish, read back, change, diff, roll back, watch."""
+"""A team's files, end to end through the real binary: import, publish, read back, change, diff, roll back, watch."""
 
 import json
 import pathlib
@@ -10,11 +10,11 @@ from harness.client import Client, log_in
 from harness.command import Command
 from harness.node import ADMIN_PASSWORD, TIMEOUT_FACTOR
 
-SOURCE = pathlib.Path(__file__).parent.parent / "data" / "petclinic-config"
+SOURCE = pathlib.Path(__file__).parent.parent / "data" / "spring-services"
 FILES = {path.name: path.read_bytes() for path in SOURCE.glob("*.yml")}
 
 
-def test_input_is_unchanged():
+def test_samples_have_the_traits_of_real_files():
     assert len(FILES) == 9
     assert sum(content.startswith(b"\xef\xbb\xbf") for content in FILES.values()) > 0, (
         "some begin with a byte order mark"
@@ -23,22 +23,22 @@ def test_input_is_unchanged():
 
 
 @pytest.mark.parametrize("mode", ["one by one", "imported"])
-def test_petclinic(make_node, tmp_path, mode):
+def test_files_stay_the_same_byte_for_byte(make_node, tmp_path, mode):
     node = make_node()
     cli = Command(tmp_path / "home", node)
     cli("login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD)
-    cli("app", "add", "petclinic")
-    where = "dev/petclinic/default"
+    cli("app", "add", "parcels")
+    where = "dev/parcels/default"
 
     if mode == "imported":
         cli("apply", SOURCE, "--to", where, "--include", "*.yml", "--dry-run")
         assert cli.json("list", where) == []
-        outcome = cli.json("apply", SOURCE, "--to", where, "--include", "*.yml", "-m", "as it stands upstream")
+        outcome = cli.json("apply", SOURCE, "--to", where, "--include", "*.yml", "-m", "first import")
         assert {p["address"] for p in outcome["published"]} == {f"{where}/{name}" for name in FILES}
         assert len({p["revision"] for p in outcome["published"]}) == 1
     else:
         for name in FILES:
-            cli("publish", f"{where}/{name}", "--file", SOURCE / name, "-m", "as it stands upstream")
+            cli("publish", f"{where}/{name}", "--file", SOURCE / name, "-m", "first import")
 
     assert len(cli.json("list", where)) == len(FILES)
     for name, content in FILES.items():
@@ -49,8 +49,8 @@ def test_petclinic(make_node, tmp_path, mode):
     } == FILES
 
     # changes a draft, publishes it, and rolls back; a watcher gets both changes
-    key = f"{where}/api-gateway.yml"
-    original = FILES["api-gateway.yml"]
+    key = f"{where}/storefront.yml"
+    original = FILES["storefront.yml"]
     changed = original.replace(b"port: 8080", b"port: 8090")
     assert changed != original
     watching = cli.start("watch", key, "--initial", "-o", "json")

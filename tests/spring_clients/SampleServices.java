@@ -9,7 +9,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 
 /** SERVER DIRECTORY SERVICE…: each service starts from the server with the values that it has from the files in the directory. */
-public class PetClinic {
+public class SampleServices {
   @EnableAutoConfiguration
   static class Service {}
 
