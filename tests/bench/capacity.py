@@ -27,7 +27,7 @@ def load_average():
 
 def report_metric(description, value, unit, remark=""):
     measurement = Measurement(description, f"{remark}{'; ' * bool(remark)}load {load_average()}", "", value, unit=unit)
-    log_progress("  {what}: {figure}; {here}".format_map(measurement.cells()))
+    log_progress("  {measurement}: {result}; {config-center}".format_map(measurement.cells()))
     return measurement
 
 

@@ -1,4 +1,4 @@
-"""Shared by the benchmarks: the bars, the other servers, the loads."""
+"""Shared by the benchmarks: the targets, the other servers, the loads."""
 
 import contextlib
 import io
@@ -30,13 +30,12 @@ CONTENT = b"x" * (SIZE - 1) + b"\n"
 
 
 class Measurement:
-    """One line of the table: the results of both servers (or only of ours), and the bar, if there is one."""
+    """One line of the table: the results of both servers (or only of ours), and the target, if there is one."""
 
     def __init__(self, description, ours, theirs, figure, minimum=None, maximum=None, unit=""):
         self.description, self.ours, self.theirs, self.figure = description, ours, theirs, figure
         self.minimum, self.maximum, self.unit = minimum, maximum, unit
         self.before = None  # the same figure of another build
-        self.is_lost = False  # another product is better
 
     @property
     def is_met(self):
@@ -53,15 +52,15 @@ class Measurement:
     def cells(self):
         """{title: text}"""
         limits = (("≥", self.minimum), ("≤", self.maximum))
-        measurement = ", ".join(f"{sign} {limit:g} {self.unit}".strip() for sign, limit in limits if limit is not None)
+        target = ", ".join(f"{sign} {limit:g} {self.unit}".strip() for sign, limit in limits if limit is not None)
         return {
-            "what": self.description,
-            "here": self.ours,
-            "there": self.theirs,
+            "measurement": self.description,
+            "config-center": self.ours,
+            "compared with": self.theirs,
             "before": "" if self.before is None else self._with_unit(self.before),
-            "figure": self._with_unit(self.figure),
-            "bar": measurement,
-            "": measurement and ("met" if self.is_met else "MISSED"),
+            "result": self._with_unit(self.figure),
+            "target": target,
+            "": target and ("met" if self.is_met else "MISSED"),
         }
 
 
@@ -107,7 +106,7 @@ def use_binary(path):
 
 
 def parameter_name(admin, name):
-    """Returns the name under which a node knows a query parameter. --against can be a 1.x build, which has others."""
+    """Returns the name under which a node knows a parameter or member. Some targets are against a 1.x build."""
     probe = admin.get("/v1/instances", query={"address": "dev/bench/default/probe.txt"}, expect=(200, 400))
     return name if probe.status == 200 else {"address": "key", "release": "version", "scope": "place"}[name]
 

@@ -11,7 +11,7 @@ import re
 import time
 import typing
 
-from common import log_progress
+from common import log_progress, parameter_name
 from harness.client import config_path, draft_path, log_in
 from harness.node import ADMIN_PASSWORD
 
@@ -111,11 +111,11 @@ class Company:
         content = self.next_content(environment, application, name)
         return [{"address": config_address(environment, application, name), "content": content}]
 
-    def next_configs(self, environments, application, names):
+    def next_configs(self, environments, application, names, address_member="address"):
         """The next contents, as the field `configs` of a request has them."""
         return [
             {
-                "key": config_address(environment, application, name),  # A 1.x baseline rejects "address".
+                address_member: config_address(environment, application, name),
                 "content": self.next_content(environment, application, name),
             }
             for environment in environments
@@ -187,6 +187,7 @@ class Builder:
 
     def __init__(self, admin, company):
         self.admin, self.company, self.rng, self.applications = admin, company, company.rng, company.applications
+        self.address_member = parameter_name(admin, "address")
         self.tokens = []  # of the publishers
         self.facts = {}
 
@@ -251,7 +252,7 @@ class Builder:
 
     def deploy(self, application, names):
         """One commit in all environments, as a pipeline makes it."""
-        configs = self.company.next_configs(ENVIRONMENTS, application, names)
+        configs = self.company.next_configs(ENVIRONMENTS, application, names, self.address_member)
         return Request("POST", "/v1/configs?comment=deployment", {"configs": configs}, self.rng.choice(self.tokens))
 
     def add_configs(self):

@@ -367,9 +367,10 @@ def long_requests(installation):
 def measure_rollback(installation, directory, options):
     application = installation.company.measured
     query = {parameter_name(installation.admin, "scope"): f"test/{application}", "to": installation.facts["halfway"]}
+    address_member = parameter_name(installation.admin, "address")
 
     def milliseconds():
-        configs = installation.company.next_configs(["test"], application, PLAIN)
+        configs = installation.company.next_configs(["test"], application, PLAIN, address_member)
         installation.admin.post("/v1/configs", {"configs": configs}, expect=(200, 201))  # what the rollback undoes
         time.sleep(0.1)
         started_at = time.monotonic()

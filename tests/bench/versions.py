@@ -15,6 +15,7 @@ from common import (
     format_rate,
     import_configs,
     log_progress,
+    parameter_name,
     ratio,
     use_binary,
     wrk,
@@ -195,14 +196,14 @@ def compare_checks(directory, options):
     ]
     measurements = []
     for extension in DOCUMENTS:
-        # Both builds accept "key", whereas a 1.x baseline rejects "address".
-        body = {"key": f"dev/bench/default/large.{extension}", "content": document(extension)}
+        address, content = f"dev/bench/default/large.{extension}", document(extension)
+        bodies = {side: {parameter_name(side.admin, "address"): address, "content": content} for side in sides}
         best = {side: float("inf") for side in sides}
         for _ in range(10 * options.rounds):
             for side in sides:
                 pid = side.nodes[0].process.pid
                 before = cpu_seconds(pid)
-                response = side.admin.post("/v1/check", body, expect=200).json()
+                response = side.admin.post("/v1/check", bodies[side], expect=200).json()
                 best[side] = min(best[side], cpu_seconds(pid) - before)
                 assert not any(problem["severity"] == "error" for problem in response["problems"]), response
         ours, theirs = (best[side] for side in sides)

@@ -101,6 +101,6 @@ AREAS = {area.name: area for area in [
            'TK_IPV6=1 script/test kubernetes -k "without_values or rolling_update or keeps_objects"', root=True),
     stress("fresh", "the README's commands on a minimal Debian 12 and 13", "tests/fresh/run 12; tests/fresh/run 13",
            root=True),
-    stress("performance", "the bars of docs/PERFORMANCE.md; needs a quiet machine", 'script/bench "$@"'),
+    stress("performance", "the targets of tests/bench; needs a quiet machine", 'script/bench "$@"'),
 ]}
 # fmt: on

@@ -43,9 +43,7 @@ def compare(description, ours, theirs, **bar):
 
 def compare_with_peer(title, ours, theirs, bars):
     for description, figure in ours.items():
-        row = compare(f"{title}: {description}", figure, theirs[description], **bars.get(description, {}))
-        row.is_lost = row.figure < 1 if figure.is_rate else row.figure > 1
-        yield row
+        yield compare(f"{title}: {description}", figure, theirs[description], **bars.get(description, {}))
 
 
 def rate_figure(rates):
