@@ -34,8 +34,7 @@ STRING_OR_COMMENT = re.compile(r'("(?:[^"\\\n]|\\.)*")|//.*')
 RETIRED_TERMS = {
     r"[Cc]onfig keys?\b|配置键": "config, or its address",
     r"\bCONFIG_CENTER_KEY\b": "CONFIG_CENTER_TOKEN, or CONFIG_CENTER_CONFIG",
-    # The names of 1.x may be quoted: /v1/seal, "sealed", X-Config-Values: sealed.
-    r'(?<![/"\w])(?<!Values: )([Uu]n)?[Ss]eal(s|ed|ing)?\b': "encrypt, decrypt, encrypted",
+    r"\b([Uu]n)?[Ss]eal(s|ed|ing)?\b": "encrypt, decrypt, encrypted",
     r"(published|based on|back to) versions?\b|versions? of (a|the) config\b|version \S+,? +revision": "release",
     r"\bapplication application\b(?!\.)": "the shared application",
     r"[Cc]hange requests?\b": "change, or review",
@@ -244,7 +243,6 @@ def user_facing_texts():
 
 
 def find_retired_terms(text):
-    text = re.sub(r"^.* <!-- 1\.x -->$", "", text, flags=re.M)  # Such a line explains an upgrade, in the old words.
     for pattern, replacement in RETIRED_TERMS.items():
         for found in re.finditer(pattern, text):
             yield f'it says "{found[0]}"; write: {replacement}'
