@@ -9,7 +9,6 @@ ssh:
   # port: 22
   # key: ~/.ssh/id_ed25519
   # jump: admin@bastion.example.org
-  # sudo: true              # has no effect, here or for a host; accepted for topologies of 1.x
 
 hosts:
   lb1: {address: 10.0.0.11}
@@ -24,7 +23,7 @@ hosts:
   cache2: {address: 10.0.0.42}
   monitor1: {address: 10.0.0.51}
   # here: {local: true}     # this machine, without SSH
-  # far: {address: 10.1.0.5, sudo: false, ssh: {user: root, port: 2222, key: ~/.ssh/far, jump: lb1}}
+  # far: {address: 10.1.0.5, ssh: {user: root, port: 2222, key: ~/.ssh/far, jump: lb1}}
 
 # packages: ./debs          # a directory of .deb files, from which alone hosts install that reach no archive of packages
 

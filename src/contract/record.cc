@@ -40,7 +40,7 @@ Result<> reject_unknown_members(const std::vector<BoundField>& fields, const jso
     known.push_back(bound.field.name);
   for (const auto& member : input) {
     const std::string_view name = member.key();
-    if (std::ranges::none_of(fields, [&](const BoundField& bound) { return bound.field.accepts_name(name); }))
+    if (std::ranges::none_of(fields, [&](const BoundField& bound) { return bound.field.name == name; }))
       return fail(errors::UnknownMember{.name = name, .known = known});
   }
   return {};
@@ -77,8 +77,7 @@ json::value encode_record(const RecordDescriptor& descriptor, const void* value)
   for (const BoundField& bound : fields) {
     auto encoded = encode_field(bound);
     if (!encoded) continue;
-    const json::value& member = out.emplace(bound.field.name, *std::move(encoded)).first->value();
-    if (bound.field.writes_former_name) out.emplace(bound.field.former_name, json::value(member));
+    out.emplace(bound.field.name, *std::move(encoded));
   }
   return out;
 }
@@ -88,8 +87,7 @@ Result<> decode_members(const RecordDescriptor& descriptor, const json::object& 
   const bool strict = mode == DecodeMode::strict;
   if (strict) TRYV(reject_unknown_members(fields, input));
   for (const auto& [field, value] : fields) {
-    const bool use_former_name = !field.former_name.empty() && !input.contains(field.name);
-    const json::value* const provided = input.if_contains(use_former_name ? field.former_name : field.name);
+    const json::value* const provided = input.if_contains(field.name);
     const bool is_nullable = field.presence == FieldDescriptor::Presence::nullable;
     if (provided == nullptr && (is_nullable || field.presence == FieldDescriptor::Presence::required))
       return fail(errors::MissingMember{.name = field.name, .type = describe_kind(field.codec->kind)});
@@ -130,12 +128,7 @@ json::object make_record_schema(const RecordDescriptor& descriptor, json::object
   for (const auto& [field, value] : bind_fields(FieldDescriptor::Location::body, descriptor, nullptr)) {
     json::object property = make_field_schema(field, named_schemas);
     if (!field.description.empty()) property["description"] = field.description;
-    properties[field.name] = property;
-    if (field.writes_former_name) {
-      property["description"] = fmt::format("The same as {}, for programs of 1.x", field.name);
-      property["deprecated"] = true;
-      properties[field.former_name] = std::move(property);
-    }
+    properties[field.name] = std::move(property);
     if (field.presence == FieldDescriptor::Presence::required || field.presence == FieldDescriptor::Presence::nullable)
       required.emplace_back(field.name);
   }

@@ -29,17 +29,11 @@ struct FieldDescriptor {
   Location location = Location::body;
   Presence presence = Presence::required;
   std::string_view name, description;
-  std::string_view former_name{};  // see FieldBuilder::formerly()
-  bool writes_former_name = false;
   std::string_view schema_keywords;  // extra JSON Schema keywords, as JSON
   std::string_view example;          // JSON; only for parameters
   const Codec* codec = nullptr;
   const RecordDescriptor* flattened_record = nullptr;
   void* (*get_member)(void* owner) = nullptr;  // returns the member's address within `owner`
-
-  bool accepts_name(std::string_view candidate) const {
-    return candidate == name || (!former_name.empty() && candidate == former_name);
-  }
 };
 
 struct RecordDescriptor {
@@ -70,16 +64,6 @@ struct FieldBuilder {
   // Adds JSON Schema keywords, such as {"maximum": 10}. They are documentation only: the service validates the values.
   FieldBuilder with_schema(std::string_view schema_keywords) && {
     field.schema_keywords = schema_keywords;
-    return *this;
-  }
-  // Also reads this member of a body under the name that it had in 1.x. If both are present, the current name wins.
-  FieldBuilder formerly(std::string_view name) && {
-    field.former_name = name;
-    return *this;
-  }
-  // Also writes the member under its former name, which the schema marks as deprecated. Requires formerly().
-  FieldBuilder write_both_names() && {
-    field.writes_former_name = true;
     return *this;
   }
   // Overrides the default codec. `codec` must be for the member's C++ type, and outlive the descriptor.

@@ -14,7 +14,7 @@ struct Part {
   std::string name;
 };
 RecordDescriptor describe(TypeTag<Part> tag) {
-  return make_descriptor(tag, {.name = "Part"}, member<&Part::name>("name").formerly("label"));
+  return make_descriptor(tag, {.name = "Part"}, member<&Part::name>("name"));
 }
 
 struct Machine {
@@ -85,11 +85,6 @@ TEST(Record, OnlyAClientAcceptsAWordOfANewerServer) {
   EXPECT_FALSE(from_json<Role>("gardener", DecodeMode::strict));
   EXPECT_FALSE(from_json<Role>("unknown", DecodeMode::strict));
   EXPECT_FALSE(from_json<NotificationDelivery::State>("dropped", DecodeMode::strict));
-}
-
-TEST(Record, ReadsAFormerNameButPrefersTheCurrentOne) {
-  EXPECT_EQ(from_json<Part>(json::parse(R"({"label":"a"})"), DecodeMode::strict).value().name, "a");
-  EXPECT_EQ(from_json<Part>(json::parse(R"({"name":"b","label":"a"})"), DecodeMode::strict).value().name, "b");
 }
 
 TEST(Record, DescribesItself) {

@@ -205,14 +205,6 @@ def test_no_name_of_an_earlier_release_is_gone(tmp_path):
     assert sorted(promised - {*public_names(Command(tmp_path))}) == []
 
 
-def test_agents_and_pipelines_of_1_x_can_publish_watch_and_report(make_node):
-    client = log_in(make_node(), validate=False)
-    client.post("/v1/configs", {"configs": [{"key": MESSAGES, "content": "a=1"}]}, expect=200)
-    [change] = client.post("/v1/watch", {"items": [{"key": MESSAGES}]}, expect=200).json()["changes"]
-    assert (change["key"], change["version"]) == (MESSAGES, 1)
-    client.post("/v1/instances/reports", {"state": "applied", "configs": [{"key": MESSAGES}]}, expect=204)
-
-
 @pytest.mark.parametrize("log", ["raft", "restoring/raft"])
 def test_serve_rejects_the_data_directory_untouched(node, log):
     unpack_data_directory(node)

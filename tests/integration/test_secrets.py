@@ -668,9 +668,15 @@ def test_set_takes_the_output_of_seal(node, admin, cli, tmp_path):
         == f"db:\n  password: {json.dumps(PASSWORD)}  # of the database\n"
     )
     assert "SEALED(" in admin.get(config_path(address), headers={"X-Config-Values": "encrypted"}, expect=200).text
-    assert "SEALED(" in admin.get(config_path(address), headers={"X-Config-Values": "sealed"}, expect=200).text, (
-        "as in 1.x"
-    )
+
+
+@pytest.mark.parametrize("query", ["", "?release=1", "?after=0&wait=1s"])
+def test_unknown_mode_of_values_is_refused_instead_of_returning_plaintext(admin, query):
+    address = "dev/shop/default/mode.yaml"
+    admin.publish(address, "password: hunter2\n", secret="true")
+    for mode in ("sealed", "encrpyted"):
+        refused = admin.get(config_path(address) + query, headers={"X-Config-Values": mode}, expect=400)
+        assert has_reason(refused, "value_mode_unknown") and "hunter2" not in refused.text
 
 
 def test_programs_can_read_single_values_as_published(admin, viewer, config_with_secret):

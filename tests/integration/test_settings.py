@@ -101,23 +101,6 @@ def test_check_rejects_what_serve_rejects_in_a_file(command, file, text, reporte
     assert not (command.home / "config-center-data").exists()
 
 
-@pytest.mark.parametrize(
-    "name, replacement",
-    [
-        ("sso.url", "set server.url"),
-        ("notifications.console_url", "set server.url"),
-        ("protocols.nacos_groups", "app mapping set"),
-        ("protocols.nacos_data_ids", "app mapping set"),
-        ("maintenance.keep", "30 days"),
-    ],
-)
-def test_removed_setting_names_its_replacement(command, file, name, replacement):
-    in_file = command("node", "settings", "check", file(f"{name}: x\n"), expect=2)
-    command.variables = {"CONFIG_CENTER_" + name.replace(".", "_").upper(): "x"}
-    for rejected in (in_file, command("node", "settings", "check", expect=2)):
-        assert name in rejected.stderr and replacement in rejected.stderr
-
-
 def test_show_prints_every_setting_as_a_valid_file(command, file, tmp_path):
     text = command("node", "settings", "show").stdout
     again = tmp_path / "again.yaml"

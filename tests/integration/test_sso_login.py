@@ -12,7 +12,7 @@ from harness.client import Client, log_in
 from harness.command import Command
 from harness.counting_proxy import CountingProxy
 from harness.errors import has_reason
-from harness.node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, Node, StartError, free_port, wait_until
+from harness.node import ADMIN_PASSWORD, BINARY, TIMEOUT_FACTOR, Node, free_port, wait_until
 from harness.sso_provider import FakeOidcProvider, browse, pkce_challenge
 
 
@@ -157,12 +157,6 @@ def test_only_a_reset_password_works_while_local_passwords_are_off(make_node, tm
     reset = Command(tmp_path / "home").json("user", "reset-password", "admin", "--data-dir", node.data)
     admin = log_in(node, "admin", reset["password"])
     assert has_reason(admin.put("/v1/users/bob", {"password": "password of bob"}, expect=400), "local_passwords_off")
-
-
-def test_setting_of_grants_names_what_replaces_it(make_node):
-    with pytest.raises(StartError) as failed:
-        make_node(sso_grants="shop=viewer")
-    assert has_reason(failed.value.output, "sso_grants_removed")
 
 
 class RoundRobin:

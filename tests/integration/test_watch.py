@@ -236,10 +236,8 @@ def test_watch_of_several_configs_returns_newer_ones_oldest_first(admin, app):
     assert [c["revision"] for c in response["changes"]] == [p["revision"] for p in published]
     assert response["changes"][0] == {
         "address": keys[0],
-        "key": keys[0],
         "revision": published[0]["revision"],
         "release": 1,
-        "version": 1,
         "format": "text",
         "md5": published[0]["md5"],
         "sha256": published[0]["sha256"],
@@ -361,10 +359,8 @@ def test_stream_sends_each_change(admin, address):
             event = events.next()
             assert event["data"] == {
                 "address": address,
-                "key": address,
                 "revision": published["revision"],
                 "release": number,
-                "version": number,
                 "format": "yaml",
                 "md5": published["md5"],
                 "sha256": published["sha256"],

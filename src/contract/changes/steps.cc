@@ -51,7 +51,7 @@ RecordDescriptor describe(TypeTag<StepsRequest> tag) {
           .omit_empty()
           .with_schema(R"({"maximum": 100})"),
       member<&T::percents>("percents", "The percentages of the other steps").omit_empty(),
-      member<&T::interval>("interval", "The duration of each step: 30m. Default: 1m").formerly("every").omit_empty(),
+      member<&T::interval>("interval", "The duration of each step: 30m. Default: 1m").omit_empty(),
       member<&T::bake_time>("bake_time",
                             "How long the change is watched after it is published. Default: for required steps ten "
                             "intervals, at most 1h; otherwise not at all")

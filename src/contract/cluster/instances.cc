@@ -171,7 +171,7 @@ RecordDescriptor describe(TypeTag<InstanceCountsResponse> tag) {
 RecordDescriptor describe(TypeTag<ReportedConfig> tag) {
   using T = ReportedConfig;
   return make_descriptor(
-      tag, {}, member<&T::address>("address").formerly("key"),
+      tag, {}, member<&T::address>("address"),
       member<&T::revision>("revision",
                            "X-Config-Revision of the content; absent: the content that the instance last received")
           .omit_empty());

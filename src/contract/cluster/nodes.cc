@@ -72,7 +72,7 @@ RecordDescriptor describe(TypeTag<MemberInfo> tag) {
                              "becomes a voter when it has caught up")
           .with_schema(R"({"enum": ["voter", "observer", "joining"]})"),
       member<&T::site>("site", "Its raft.site; absent: the default site").omit_empty(),
-      member<&T::is_leader>("is_leader").formerly("leads"),
+      member<&T::is_leader>("is_leader"),
       member<&T::reachable>("reachable",
                             "Whether it responded within the election timeout. This and the following members "
                             "come from the leader. Absent: unknown, because there is no response from a leader."),

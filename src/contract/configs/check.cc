@@ -9,7 +9,7 @@ RecordDescriptor describe(TypeTag<CheckConfigRequest> tag) {
   return make_descriptor(
       tag, {.name = "CheckRequest", .example = R"({"address": "prod/order-service/default/application.yaml",
                    "content": "port: 1\nhost: a\nport: 2\n"})"},
-      member<&T::address>("address").formerly("key"), member<&T::content>("content").default_if_absent(),
+      member<&T::address>("address"), member<&T::content>("content").default_if_absent(),
       member<&T::format>("format", "Default: the config's format, or else the format implied by its name")
           .with_codec(optional_format_codec()));
 }

@@ -18,7 +18,7 @@ Result<> validate_content_source(const PublishConfigRequest& config) {
 const RecordDescriptor& config_write_descriptor() {
   using T = ConfigWrite;
   static const RecordDescriptor kDescriptor = make_descriptor(
-      TypeTag<T>(), {}, member<&T::address>("address", "environment/application/cluster/name").formerly("key"),
+      TypeTag<T>(), {}, member<&T::address>("address", "environment/application/cluster/name"),
       member<&T::content>("content", "The content to publish"),
       member<&T::draft_revision>("draft_revision", "Publish the draft instead, if it still has this revision")
           .with_schema(kPositiveIntegerSchema),
@@ -38,7 +38,7 @@ Result<ConfigWrite> decode_config_write(const json::object& input) {
   const std::vector<FieldDescriptor>& fields = config_write_descriptor().fields;
   for (const auto& entry : input) {
     const std::string_view name = entry.key();
-    if (std::ranges::none_of(fields, [&](const FieldDescriptor& field) { return field.accepts_name(name); }))
+    if (std::ranges::find(fields, name, &FieldDescriptor::name) == fields.end())
       return fail(errors::WriteMemberUnknown{.name = name});
     if (name == "if_match" && !from_json<Revision>(entry.value(), DecodeMode::strict))
       return fail(errors::WriteIfMatchInvalid{});

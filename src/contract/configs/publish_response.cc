@@ -201,11 +201,10 @@ RecordDescriptor describe(TypeTag<DeleteConfigResponse> tag) {
 
 RecordDescriptor describe(TypeTag<WatchEvent> tag) {
   using T = WatchEvent;
-  // Agents of 1.x are upgraded after the nodes, and reject a change that lacks the former names.
   return make_descriptor(
       tag, {.name = "WatchEvent", .description = "What watchers get for a new release or a deletion"},
-      member<&T::address>("address").formerly("key").write_both_names(), member<&T::revision>("revision"),
-      member<&T::release_number>("release").formerly("version").write_both_names(), member<&T::format>("format"),
+      member<&T::address>("address"), member<&T::revision>("revision"),
+      member<&T::release_number>("release"), member<&T::format>("format"),
       member<&T::secret>("secret"), md5_field<&T::md5>(), sha256_field<&T::sha256>(), member<&T::size>("size"),
       member<&T::deleted>("deleted"),
       member<&T::change>("change", "The change in progress that this instance gets; absent for the published release")

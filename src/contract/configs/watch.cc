@@ -24,7 +24,7 @@ Result<> validate_watch_item(const WatchItem& item) {
 
 RecordDescriptor describe(TypeTag<WatchItem> tag) {
   using T = WatchItem;
-  return with_validator<T, validate_watch_item>(make_descriptor(tag, {}, member<&T::address>("address").formerly("key"),
+  return with_validator<T, validate_watch_item>(make_descriptor(tag, {}, member<&T::address>("address"),
                                                                 member<&T::prefix>("prefix"),
                                                                 member<&T::revision>("revision").default_if_absent()));
 }

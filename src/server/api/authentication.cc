@@ -61,10 +61,18 @@ Result<> check_host(const service::ServiceContext& services, const http::Request
   return {};
 }
 
+// A misspelled mode must not be ignored: the caller would get plaintext where it expects ciphertext.
+Result<> check_value_mode(const http::Request& request) {
+  const std::string_view mode = request.header(kEncryptedValuesHeader);
+  if (mode.empty() || mode == "encrypted" || mode == "decrypted") return {};
+  return fail(errors::ValueModeUnknown{.value = escape_unprintable(mode, 40)});
+}
+
 // Authenticates the caller, without the limit on the number of requests, and without the fingerprint.
 Result<service::RequestContext> authenticate_unthrottled(service::ServiceContext& services,
                                                          const http::Request& request, std::string_view authorization) {
   service::RequestContext ctx = make_unauthenticated_context(services, request);
+  TRYV(check_value_mode(request));
   if (!is_read_request(request)) {
     TRY(ctx.idempotency_key, parse_idempotency_key(request));
     TRY(ctx.emergency_reason, parse_emergency_reason(request));
@@ -88,8 +96,7 @@ bool has_instance_headers(const http::Request& request) {
 }
 
 bool requests_encrypted_values(const http::Request& request) {
-  // Programs of 1.x send "sealed". Ignoring it would hand them plaintext where they expect ciphertext.
-  return request.header(kEncryptedValuesHeader) == "encrypted" || request.header(kEncryptedValuesHeader) == "sealed";
+  return request.header(kEncryptedValuesHeader) == "encrypted";
 }
 
 void record_request_read(service::ServiceContext& services, const http::Request& request,
@@ -236,7 +243,7 @@ void record_instance_read(service::ServiceContext& services, const http::Request
 ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request& request,
                          std::string_view config_address, std::string_view authorization, std::string_view protocol) {
   ReleasePtr release = services.view.find(config_address);
-  if (!release || release->deleted) return nullptr;
+  if (!release || release->deleted || !check_value_mode(request)) return nullptr;
   const Timestamp now = services.clock.wall_time();
   const auto session = authenticate_session(services, request, authorization, now);
   if (!session) return nullptr;

@@ -81,7 +81,7 @@ void record_instance_read(service::ServiceContext& services, const http::Request
                           const service::RequestContext& ctx, const service::ResolvedPropertySources& sources,
                           std::string_view protocol, const service::RequestedScopeNames& names = {});
 
-// With `X-Config-Values: encrypted` ("sealed" in 1.x), a reader says that it is an editor; with `decrypted`, a program.
+// With `X-Config-Values: encrypted`, a reader says that it is an editor; with `decrypted`, a program.
 inline constexpr std::string_view kEncryptedValuesHeader = "X-Config-Values";
 // Returns what a read of the native API is for. Without that header, every instance is a program. That leaves a user
 // who names no instance as a person. `instance` is the result of identify_native_instance().

@@ -95,7 +95,7 @@ class Installation:
         self.file = directory / "topology.yaml"
         hosts = "".join(f"  {name}: {{address: {testbed.address(name)}}}\n" for name in hosts or testbed.names)
         self.file.write_text(
-            f"name: shop\nssh: {{user: deploy, sudo: true}}\nhosts:\n{hosts}components:\n{components}{extra}"
+            f"name: shop\nssh: {{user: deploy}}\nhosts:\n{hosts}components:\n{components}{extra}"
         )
 
     def __call__(self, *args, expect=0):

@@ -34,7 +34,6 @@
   "raft.admit_voters" "Use replicas."
   "raft.recover" "Use the value recover."
   "backup.restore_from" "Use the value restoreFrom."
-  "sso.grants" "Teams have replaced it: add each group to a team, and give the roles to that team."
 }}
 {{- range list "raft.secret" "raft.previous_secret" "security.jwt_secret" "security.previous_jwt_secret" "security.encryption_key"
   "security.previous_encryption_key" "database.password" "cache.password" "cache.sentinel_password" "sso.client_secret"

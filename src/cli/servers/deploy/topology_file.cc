@@ -11,7 +11,6 @@
 #include "cli/i18n.h"
 #include "cli/session.h"
 #include "operations/deploy/topology/sites.h"
-#include "server/node/settings/removed_settings.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::cli {
@@ -31,8 +30,6 @@ Result<> check_settings(const std::string& file, const std::map<std::string, std
     if (std::ranges::find(kDerivedSettings, name) != kDerivedSettings.end()) {
       return usage_error(tr("{}: {} is computed from components.app and its hosts: omit it", file, name));
     }
-    if (auto removed = node::find_removed_setting_error(name))
-      return usage_error(std::move(*removed).with_context(file));
     const auto& definitions = node::all_settings();
     if (const auto setting = std::ranges::find(definitions, name, &node::SettingDescriptor::name);
         setting != definitions.end()) {

@@ -22,17 +22,12 @@ void read_ssh(YamlFieldReader& fields, SshOptions& ssh) {
 
 void read_hosts(YamlFieldReader& root, Topology& topology) {
   SshOptions common;
-  bool ignored = false;  // Topologies of 1.x can have `sudo`. Scripts use it whenever they do not run as root.
-  root.read_section("ssh", [&](YamlFieldReader& fields) {
-    read_ssh(fields, common);
-    fields.read("sudo", ignored);
-  });
+  root.read_section("ssh", [&](YamlFieldReader& fields) { read_ssh(fields, common); });
   root.require("hosts", "hosts: {app1: {address: 10.0.0.21}}");
   root.read_map("hosts", [&](const std::string& name, YamlFieldReader& fields) {
     Host host{.name = name, .address = {}, .ssh = common};
     fields.read("address", host.address);
     fields.read("local", host.local);
-    fields.read("sudo", ignored);
     fields.read_section("ssh", [&](YamlFieldReader& ssh) { read_ssh(ssh, host.ssh); });
     if (host.local && host.address.empty()) host.address = "127.0.0.1";
     topology.hosts.push_back(std::move(host));

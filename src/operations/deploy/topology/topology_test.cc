@@ -184,7 +184,7 @@ container: {health_check: {command: [CMD, /app/check, two words]}}
 
 TEST(Topology, SupportsNestedSettingsAndSettingsOfHosts) {
   const Topology read = parse_topology(R"(name: shop
-hosts: {a: {address: 10.0.0.1, ssh: {port: 2222, jump: b}, sudo: false}}
+hosts: {a: {address: 10.0.0.1, ssh: {port: 2222, jump: b}}}
 ssh: {user: deploy, port: 22}
 components:
   app:

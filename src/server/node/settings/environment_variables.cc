@@ -8,7 +8,6 @@
 
 #include "base/text/text.h"
 #include "server/node/settings/errors.h"
-#include "server/node/settings/removed_settings.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::node {
@@ -61,7 +60,6 @@ Result<> validate_environment_variables(const std::vector<std::string>& environm
     if (std::ranges::find(kNonSettingVariables, name) != kNonSettingVariables.end() ||
         name.starts_with(kTestVariablePrefix) || is_kubernetes_service_variable(variable, value))
       continue;
-    if (auto removed = find_removed_setting_error(variable)) return fail(std::move(*removed).with_context(variable));
     const std::string_view suggestion = find_closest_match(variable, {settings.begin(), settings.end()});
     return suggestion.empty() ? fail(errors::SettingVariableUnknown{.variable = variable})
                               : fail(errors::SettingVariableMisspelled{.variable = variable, .near = suggestion});

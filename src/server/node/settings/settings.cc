@@ -16,7 +16,6 @@
 #include "documents/settings/yaml_field_reader.h"
 #include "server/node/settings/errors.h"
 #include "server/node/settings/peers.h"
-#include "server/node/settings/removed_settings.h"
 #include "server/node/settings/secret_strength.h"
 #include "store/consensus/errors.h"
 
@@ -48,7 +47,6 @@ bool is_section(std::string_view name) {
 }
 
 Error unknown_setting_error(std::string_view name) {
-  if (auto removed = find_removed_setting_error(name)) return *std::move(removed);
   std::vector<std::string_view> names;
   for (const SettingDescriptor& setting : all_settings())
     names.push_back(setting.name);
