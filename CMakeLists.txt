@@ -96,25 +96,33 @@ foreach(directory IN LISTS CC_LIBRARY_DIRS)
   add_subdirectory(src/${directory})
 endforeach()
 
-add_executable(config-center src/main.cc ${CC_SANITIZER_OBJECT})
-target_link_libraries(config-center PRIVATE cc_cli cc_warnings)
-list(TRANSFORM CC_LIBRARY_DIRS REPLACE ".*/" "" OUTPUT_VARIABLE libraries)
-cc_link_optimized_first(config-center ${libraries})
-# Most memory of a publish is freed by another thread, which is slow with the system's malloc: jemalloc allows a quarter
-# more publishes. Sanitizers have their own malloc.
-if(NOT CC_SANITIZE)
-  target_link_libraries(config-center PRIVATE PkgConfig::jemalloc)
-endif()
-if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
-  target_link_options(config-center PRIVATE -Wl,--gc-sections,--icf=safe -Wl,-z,pack-relative-relocs)  # 2 MB less
-endif()
-target_precompile_headers(config-center REUSE_FROM cc_base)
-set_target_properties(config-center PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
-install(TARGETS config-center)
+add_library(cc_main OBJECT src/main.cc)
+target_link_libraries(cc_main PUBLIC cc_cli PRIVATE cc_warnings)
+target_precompile_headers(cc_main REUSE_FROM cc_base)
 if(CC_CONSOLE)
-  cc_add_console(config-center)
-  cc_add_documentation(config-center)
+  cc_add_console(cc_main)
+  cc_add_documentation(cc_main)
 endif()
+
+# cc_program(<target> <directory> [<source>...]): links a program config-center in <directory>.
+function(cc_program target directory)
+  add_executable(${target} ${ARGN} ${CC_SANITIZER_OBJECT})
+  target_link_libraries(${target} PRIVATE cc_main cc_warnings)
+  list(TRANSFORM CC_LIBRARY_DIRS REPLACE ".*/" "" OUTPUT_VARIABLE libraries)
+  cc_link_optimized_first(${target} ${libraries})
+  # Most memory of a publish is freed by another thread, which is slow with the system's malloc: jemalloc allows a
+  # quarter more publishes. Sanitizers have their own malloc.
+  if(NOT CC_SANITIZE)
+    target_link_libraries(${target} PRIVATE PkgConfig::jemalloc)
+  endif()
+  if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
+    target_link_options(${target} PRIVATE -Wl,--gc-sections,--icf=safe -Wl,-z,pack-relative-relocs)  # 2 MB less
+  endif()
+  set_target_properties(${target} PROPERTIES OUTPUT_NAME config-center RUNTIME_OUTPUT_DIRECTORY ${directory})
+endfunction()
+
+cc_program(config-center ${PROJECT_BINARY_DIR})
+install(TARGETS config-center)
 # Not in builds for a debugger or clang-tidy: config-center contains all its files.
 if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo" AND CC_UNITY_BATCH_SIZE GREATER 1)
   include(AgentProgram)

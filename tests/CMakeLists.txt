@@ -5,6 +5,7 @@ if(CC_HARDENED)  # the libraries that parse what comes from the network
   cc_test(hardening checks short COMMAND ${PROJECT_SOURCE_DIR}/script/check_hardening.py $<TARGET_FILE:config-center>
     $<TARGET_FILE:cc_http> $<TARGET_FILE:cc_grpc> $<TARGET_FILE:cc_documents> $<TARGET_FILE:cc_consensus> $<TARGET_FILE:cc_api>)
 endif()
+cc_program(next_release ${CMAKE_CURRENT_BINARY_DIR}/next-release next_release/traits.cc)
 add_subdirectory(bench)
 add_subdirectory(fuzz)
 

@@ -6,6 +6,7 @@ from harness import api_operations as api
 from harness.client import config_path
 from harness.errors import has_reason
 from harness.node import wait_until
+from harness.upgrade import next_release
 
 CONFIG = "dev/shop/default/a.txt"
 NOT_COMMANDS = api.MEMBERSHIP_OPERATIONS | api.DATABASE_OPERATIONS | api.COOKIE_OPERATIONS | api.LOGOUT_OPERATIONS
@@ -13,7 +14,7 @@ NOT_COMMANDS = api.MEMBERSHIP_OPERATIONS | api.DATABASE_OPERATIONS | api.COOKIE_
 
 def inject_failures(node):
     node.stop()
-    node.variables["CC_TEST_INJECT_FAILURES"] = "1"
+    node.program = next_release.PROGRAM
     node.start()
 
 
@@ -45,6 +46,11 @@ def test_a_failure_at_each_write_of_each_change_leaves_three_equal_nodes(make_cl
     cluster.start()
     cluster.wait_converged()
     assert cluster.client(2).read(CONFIG).body == b"still possible"
+
+
+def test_released_program_ignores_a_request_to_fail(make_cluster):
+    admin = make_cluster().client(1)
+    admin.put(config_path(CONFIG), b"made", headers={"X-Request-Id": "fail-write-1"}, expect=201)
 
 
 def test_node_on_which_alone_a_command_fails_fetches_the_state_again(make_cluster):

@@ -4,7 +4,7 @@ import dataclasses
 
 TIERS = ("short", "ci", "release", "stress")
 
-PROGRAM = "config-center shifted_clock"
+PROGRAM = "config-center next_release shifted_clock"
 PROGRAMS = f"{PROGRAM} config-center-agent"
 # The short tier builds only this, whatever the other tests of its areas need.
 SHORT_TARGETS = f"{PROGRAM} unit_tests"

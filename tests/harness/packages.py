@@ -6,6 +6,9 @@ import pathlib
 import subprocess
 
 from harness import ROOT
+from harness.node import BINARY
+
+AGENT = pathlib.Path(BINARY).with_name("config-center-agent")
 
 # With these variables Git also reads a repository that belongs to another user, whatever the home directory says.
 TRUST_REPOSITORY = {"GIT_CONFIG_COUNT": "1", "GIT_CONFIG_KEY_0": "safe.directory", "GIT_CONFIG_VALUE_0": "*"}
@@ -23,14 +26,13 @@ def packaging_environment():
 
 
 def build_packages(program, directory):
-    """Returns `directory` with the output of script/package for a program and the config-center-agent beside it.
+    """Returns `directory` with the output of script/package for a program and the agent of this build.
 
     Processes can share the directory: the first one builds, and the others wait for it. Callers only read it."""
-    agent = pathlib.Path(program).with_name("config-center-agent")
     with open(f"{directory}.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not (directory / "SHA256SUMS").exists():
-            command = [ROOT / "script/package", "--binary", program, "--agent", agent, "--output", directory]
+            command = [ROOT / "script/package", "--binary", program, "--agent", AGENT, "--output", directory]
             subprocess.run(command, env=packaging_environment(), check=True)
     return directory
 

@@ -16,11 +16,13 @@ from harness.client import Client, config_path
 from harness.cluster.followers import APP
 from harness.errors import has_reason
 from harness.kubernetes.guide import run_guide_section, use_as_default, values_file
+from harness.kubernetes.images import load_images
 from harness.kubernetes.kube import CHART, Release, eventually, run, url_host
 from harness.kubernetes.traffic import VALUES, Traffic
 from harness.object_stores import BUCKET, Swift
 from harness.upgrade.installed import under_real_clients
-from harness.upgrade.next_release import NEXT_RELEASE, assert_gate_is_closed, wait_until_gate_opens
+from harness.upgrade.next_release import PROGRAM as NEXT_RELEASE
+from harness.upgrade.next_release import assert_gate_is_closed, wait_until_gate_opens
 
 SITE = "config-center-far"  # the release of an observer beside the voters
 
@@ -125,6 +127,8 @@ def test_upgrade_to_a_newer_command_version_goes_back_only_by_the_backup(namespa
         return [name for name in release.pods if statuses.get(name) and statuses[name][0]["restartCount"]]
 
     address = "dev/shop/default/upgrade.txt"
+    repository, _, tag = load_images(NEXT_RELEASE, namespace.directory).server.rpartition(":")
+    next_release = {"image": {"repository": repository, "tag": tag}}
     release = install_for_production(namespace, object_store)
     site = install_observer(release)
     release.admin.publish(address, "before")
@@ -136,7 +140,6 @@ def test_upgrade_to_a_newer_command_version_goes_back_only_by_the_backup(namespa
         under_real_clients(namespace.directory / "clients", release.admin.token, http, grpc),
         Traffic(release) as traffic,
     ):
-        next_release = {"extraEnv": [{"name": NEXT_RELEASE, "value": "1"}]}
         release.upgrade(next_release)
         assert_gate_is_closed(Release(namespace).admin)
         site.upgrade(next_release)

@@ -20,9 +20,9 @@
 #include "server/service/secrets/secret_access.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/errors.h"
-#include "store/state/command_version.h"
 #include "store/state/errors.h"
 #include "store/state/outcome_error.h"
+#include "store/state/program_traits.h"
 
 namespace cc::service {
 namespace {
@@ -120,12 +120,11 @@ log::Outcome make_dry_run_outcome(const ServiceContext& services, const log::Com
   return outcome;
 }
 
-// Rejects a command that some node could not apply yet. Each command that is new in this release has a gate here.
+// Rejects a command that some node could not apply yet.
 Result<> check_command_version(const ServiceContext& services, const log::Command& command) {
-  if (state::max_supported_command_version() == state::kUpgradeTestCommandVersion &&
-      command.put_environment().name() == state::kUpgradeTestEnvironmentName)
-    return require_command_version(services, state::kUpgradeTestCommandVersion, state::kUpgradeTestEnvironmentName);
-  return {};
+  const auto required_version = state::program_traits.required_command_version;
+  return required_version == nullptr ? Result<>()
+                                     : require_command_version(services, required_version(command), "this request");
 }
 
 }  // namespace

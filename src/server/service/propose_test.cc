@@ -6,6 +6,7 @@
 #include "server/service/command_validation.h"
 #include "server/service/configs/configs.h"
 #include "server/service/test_node.h"
+#include "store/state/next_release_fixture.h"
 
 namespace cc::service {
 namespace {

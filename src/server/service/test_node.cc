@@ -14,6 +14,7 @@
 #include "server/identity/token.h"
 #include "server/service/access/user_directory_builder.h"
 #include "server/service/propose.h"
+#include "store/state/next_release_fixture.h"
 
 namespace cc::service {
 namespace {

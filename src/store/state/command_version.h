@@ -18,20 +18,10 @@
 #pragma once
 
 #include <cstdint>
-#include <string_view>
 
 namespace cc::state {
 
 // The version of release 2.0.0. A state restored from a 1.x backup has a lower one until the leader raises it.
 inline constexpr std::uint32_t kLatestCommandVersion = 3;
-
-// Simulates the next release in upgrade tests. No real release will reach this number, so all of them reject the data
-// of such a test. Its only new command is a put of the environment kUpgradeTestEnvironmentName.
-inline constexpr std::uint32_t kUpgradeTestCommandVersion = 1'000'000;
-inline constexpr std::string_view kUpgradeTestEnvironmentName = "next-release";
-
-// Returns the latest version that this process can apply: kLatestCommandVersion, or kUpgradeTestCommandVersion if the
-// environment variable CC_TEST_NEXT_RELEASE is set.
-std::uint32_t max_supported_command_version();
 
 }  // namespace cc::state

@@ -7,7 +7,6 @@
 #pragma once
 
 #include <cstdint>
-#include <cstdlib>
 #include <memory>
 #include <optional>
 #include <set>
@@ -25,7 +24,7 @@
 #include "model/roles.h"
 #include "model/team.h"
 #include "model/types.h"
-#include "store/state/command_version.h"
+#include "store/state/program_traits.h"
 #include "store/state/purge_watermark.h"
 #include "store/state/queries/login_record.h"
 #include "store/state/schemas/schema_rows.h"
@@ -109,11 +108,8 @@ struct IdentityUpdate {
 
 struct StateOptions {
   // The latest command version that this node can apply. Newer states, snapshots and commands are rejected.
-  std::uint32_t supported_command_version = max_supported_command_version();
-
-  // For tests: a command with the request ID "fail-write-N" throws at its Nth write. Any client could cause that, so it
-  // is off unless the environment variable CC_TEST_INJECT_FAILURES is set.
-  bool inject_failures = std::getenv("CC_TEST_INJECT_FAILURES") != nullptr;
+  std::uint32_t supported_command_version = program_traits.max_command_version;
+  BeforeWrite before_write = program_traits.before_write;
 
   // The limits below affect the state, so they must be equal on all nodes.
 

@@ -15,8 +15,8 @@ import yaml
 
 from harness import ROOT
 from harness.deployment.testbed import NETWORK
-from harness.packages import build_variants, repack_deb
-from harness.upgrade.next_release import NEXT_RELEASE
+from harness.packages import build_packages, build_variants, repack_deb
+from harness.upgrade import next_release
 
 BINARY = pathlib.Path(os.environ.get("CONFIG_CENTER_BINARY", ROOT / "build" / "release" / "config-center")).resolve()
 VIRTUAL_IP = f"{NETWORK}.100"
@@ -76,13 +76,11 @@ class Packages:
         """A package with a higher version, whose program supports a newer command version."""
 
         def change(tree):
-            control, program = tree / "DEBIAN/control", tree / "usr/bin/config-center"
+            control = tree / "DEBIAN/control"
             control.write_text(re.sub(r"(?m)^(Version: \d+)\..*", r"\1.999.0", control.read_text()))
-            program.rename(program.with_suffix(".real"))
-            program.write_text(f'#!/bin/sh\nexport {NEXT_RELEASE}=1\nexec "$(readlink -f "$0").real" "$@"\n')
-            program.chmod(0o755)
 
-        return repack_deb(self.good, self._directory, "next-release", change)
+        [package] = build_packages(next_release.PROGRAM, self._directory / "next-packages").glob("*.deb")
+        return repack_deb(package, self._directory, "next-release", change)
 
     def other_than(self, release):
         """A good package that upgrades an installation with this release."""

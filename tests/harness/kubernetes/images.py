@@ -7,7 +7,7 @@ import subprocess
 
 from harness import ROOT
 from harness.kubernetes.kube import TESTKUBE, run
-from harness.packages import build_packages
+from harness.packages import AGENT, build_packages
 
 
 @dataclasses.dataclass
@@ -23,11 +23,8 @@ def load_image(packages, kind, name):
 
 
 def load_images(program, directory):
-    """config-center-agent must be beside the program. The tag is a hash of both,
-    so that a cluster that stays up gets each build once."""
-    program = pathlib.Path(program)
-    agent = program.with_name("config-center-agent")
-    tag = "build-" + hashlib.sha256(program.read_bytes() + agent.read_bytes()).hexdigest()[:12]
+    """The tag is a hash of the program and the agent, so that a cluster that stays up gets each build once."""
+    tag = "build-" + hashlib.sha256(pathlib.Path(program).read_bytes() + AGENT.read_bytes()).hexdigest()[:12]
     images = Images(f"config-center:{tag}", f"config-center-agent:{tag}")
     if images.agent not in run(TESTKUBE, "images").stdout:
         packages = build_packages(program, directory / "packages")

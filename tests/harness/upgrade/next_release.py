@@ -1,20 +1,19 @@
-"""Runs the current program as the next release, with a newer command version: src/store/state/command_version.h."""
+"""The program of tests/next_release: it has a newer command version, and fails the writes that a request names."""
 
 import contextlib
+import pathlib
 import sqlite3
 
-from harness.node import wait_until
+from harness.node import BINARY, wait_until
 
-NEXT_RELEASE = "CC_TEST_NEXT_RELEASE"  # the environment variable
+PROGRAM = str(pathlib.Path(BINARY).parent / "tests/next-release/config-center")
 TEST_VERSION = 1_000_000
 GATED_PATH = "/v1/environments/next-release"  # a PUT is the command that only the next release has
 
 
 def install(node, *, upgraded):
     """Selects the release for the next start of the node."""
-    node.variables.pop(NEXT_RELEASE, None)
-    if upgraded:
-        node.variables[NEXT_RELEASE] = "1"
+    node.program = PROGRAM if upgraded else None
 
 
 def command_versions(cluster):

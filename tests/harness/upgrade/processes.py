@@ -7,7 +7,7 @@ from harness.cluster.network import LoopbackNetwork
 from harness.cluster.restore import latest_comparison
 from harness.command import Command
 from harness.load_balancer import LoadBalancer
-from harness.node import BINARY, free_port
+from harness.node import free_port
 from harness.released_data import BACKUP, NO_EXPIRY_SETTINGS, load_recorded
 from harness.upgrade import baseline, next_release
 
@@ -30,8 +30,7 @@ SETTINGS = {
 
 def install(node, *, upgraded):
     """Selects the baseline, or the program under test as the next release, for the next start of the node."""
-    node.program = BINARY if upgraded else baseline.PROGRAM
-    next_release.install(node, upgraded=upgraded)
+    node.program = next_release.PROGRAM if upgraded else baseline.PROGRAM
 
 
 class ManualCluster:

@@ -148,13 +148,6 @@ Result<std::string> replay_outcome(const log::Outcome& outcome) {
   return fail(std::move(error));
 }
 
-// Returns the write that a test wants to fail, or 0. See StateOptions::inject_failures.
-std::uint64_t injected_failure_number(const log::Command& command) {
-  constexpr std::string_view kPrefix = "fail-write-";
-  const std::string_view id = command.request_id();
-  return id.starts_with(kPrefix) ? parse_uint(id.substr(kPrefix.size()), "write").value_or(0) : 0;
-}
-
 // Applies the command or, if there is a `rejection`, records that as its outcome. Returns the encoded log::Outcome.
 std::string apply_once(ApplyContext& context, std::string_view bytes, Result<> rejection) {
   Database& database = context.db;
@@ -224,14 +217,15 @@ ApplyResult apply_command(Database& database, ApplyState& apply_state, const Sta
   }
 
   ApplyContext context(database, apply_state, options, command);
-  database.inject_write_failure(options.inject_failures && failure == nullptr ? injected_failure_number(command) : 0);
+  if (options.before_write != nullptr && failure == nullptr)
+    database.set_before_write([&, number = std::uint64_t{0}]() mutable { options.before_write(command, ++number); });
   try {
     std::string outcome =
         failure == nullptr ? apply_once(context, bytes, {}) : reject_failed_command(context, index, bytes, *failure);
-    database.inject_write_failure(0);
+    database.set_before_write({});
     return outcome;
   } catch (const std::exception& exception) {
-    database.inject_write_failure(0);
+    database.set_before_write({});
     if (is_local_failure(exception)) throw;
     return DeterministicFailure{.action = context.audit_action(),
                                 .target = context.audit_target(),

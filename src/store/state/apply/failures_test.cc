@@ -14,6 +14,7 @@
 #include "store/state/errors.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/state_fixture.h"
+#include "store/state/next_release_fixture.h"
 
 namespace cc::state {
 namespace {
@@ -37,7 +38,7 @@ class ThreeStates : public testing::Test {
  protected:
   ThreeStates() {
     for (std::size_t i = 0; i < states_.size(); ++i)
-      states_[i] = State::open(file(i), {.inject_failures = true}).value();
+      states_[i] = State::open(file(i), {.before_write = fail_requested_write}).value();
   }
 
   // Applies a command in protobuf's text format, first with a failure at each of its writes, and then without.
@@ -226,7 +227,7 @@ TEST_F(ThreeStates, StayEqualAfterAFailureAtEachWriteOfEachCommandType) {
 
 class FailingCommand : public StateTest {
  protected:
-  FailingCommand() : StateTest({.inject_failures = true}) { run_ok(commands.publish(kTestConfigAddress, "a: 1\n")); }
+  FailingCommand() : StateTest({.before_write = fail_requested_write}) { run_ok(commands.publish(kTestConfigAddress, "a: 1\n")); }
   void execute(const std::string& sql) {
     state.reset();
     Database(file, Database::OpenMode::write).execute_script(sql);
@@ -329,6 +330,20 @@ TEST_P(UnloadableConfig, IsRepairedByPublishingTheSameContentWithoutSteps) {
   log::Command publish = commands.publish(kTestConfigAddress, "a: 2\n");
   publish.mutable_publish_configs()->set_skip_unchanged(true);
   EXPECT_EQ(repair(publish)->content.unchecked_bytes(), "a: 2\n");
+}
+
+TEST_F(FailingCommand, DoesNotTakeCorruptStepsForNoSteps) {
+  log::Command policy = commands.make_command();
+  policy.mutable_put_environment()->set_name("prod");
+  policy.mutable_put_environment()->set_steps(serialize(Steps{1, {}, std::chrono::seconds(1)}));
+  run_ok(policy);
+  state.reset();
+  Database(file, Database::OpenMode::write).execute("UPDATE environment SET steps = '{' WHERE name = 'prod'");
+  reopen();
+
+  EXPECT_TRUE(has_failed(run(commands.publish(kTestConfigAddress, "a: 2\n"))));
+  EXPECT_EQ(find_release(kTestConfigAddress)->content.unchecked_bytes(), "a: 1\n");
+  EXPECT_FALSE(queries.list_environments());
 }
 
 TEST_P(UnloadableConfig, IsRepairedByARollback) {

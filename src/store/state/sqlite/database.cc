@@ -76,14 +76,14 @@ bool Database::is_writing() const {
 }
 
 void Database::defer_insert(std::string_view table, std::initializer_list<ColumnValue> row) {
-  count_write();
+  notify_before_write();
   deferred_writes_.insert(table, row);
   if (!is_writing()) deferred_writes_.flush_all();
 }
 
 void Database::defer_update(std::string_view table, std::string_view sql, const std::string& row_key,
                             std::initializer_list<std::uint64_t> values) {
-  count_write();
+  notify_before_write();
   deferred_writes_.update(table, sql, row_key, values);
   if (!is_writing()) deferred_writes_.flush_all();
 }

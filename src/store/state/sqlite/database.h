@@ -4,6 +4,7 @@
 
 #include <concepts>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -121,7 +122,7 @@ class Database {
   // Runs a write and returns the number of changed rows. `sql` must be a literal, as for query().
   template <std::size_t N, class... Values>
   int execute(const char (&sql)[N], const Values&... values) {
-    count_write();
+    notify_before_write();
     SQLite::Statement& statement = cached_statement(sql);
     const RowCursor reset_after(statement);
     int index = 0;
@@ -147,8 +148,8 @@ class Database {
   // Undoes the transaction, if there is one, including its deferred writes.
   void roll_back();
 
-  // For tests: makes the `number`th execute() or deferred write from now on throw InvariantViolation. 0 cancels that.
-  void inject_write_failure(std::uint64_t number) { writes_until_failure_ = number; }
+  // `callback` runs before each execute() and deferred write, and may throw. An empty one ends that.
+  void set_before_write(std::function<void()> callback) { before_write_ = std::move(callback); }
 
   bool in_transaction() const;
   sqlite3* handle() const { return database_.getHandle(); }
@@ -156,9 +157,8 @@ class Database {
  private:
   SQLite::Statement& cached_statement(const char* sql);
   bool is_writing() const;
-  void count_write() {
-    if (writes_until_failure_ == 0) return;
-    if (--writes_until_failure_ == 0) throw InvariantViolation("injected failure");
+  void notify_before_write() const {
+    if (before_write_) before_write_();
   }
 
   template <std::integral Number>
@@ -190,7 +190,7 @@ class Database {
   SQLite::Database database_;
   std::unordered_map<const char*, SQLite::Statement> statement_cache_;
   DeferredWrites deferred_writes_{handle()};
-  std::uint64_t writes_until_failure_ = 0;
+  std::function<void()> before_write_;
 };
 
 // Returns true if the exception comes from this node's disk, memory or operating system, so that other nodes may not

@@ -8,7 +8,7 @@
 
 #include "base/result.h"
 #include "base/system/file.h"
-#include "store/state/command_version.h"
+#include "store/state/program_traits.h"
 #include "store/state/sqlite/database.h"
 
 namespace cc::state {
@@ -27,7 +27,7 @@ Result<> check_schema_supported(Database& database, const Path& file,
 // Fails like check_schema_supported(), and with corruption if the state's command version is above
 // `supported_command_version`.
 Result<> migrate_schema(Database& database, const Path& file,
-                        std::uint32_t supported_command_version = max_supported_command_version(),
+                        std::uint32_t supported_command_version = program_traits.max_command_version,
                         std::span<const SchemaMigration> migrations = schema_migrations());
 
 }  // namespace cc::state

@@ -10,6 +10,7 @@
 
 #include "base/crypto/crypto.h"
 #include "model/changes/change.h"
+#include "store/state/tables/rule_columns.h"
 
 namespace cc::state {
 namespace {
@@ -72,7 +73,7 @@ std::vector<EncryptedItem> read_encrypted_items(ItemKind kind, const RowCursor& 
   std::vector<EncryptedItem> items;
   if (is_guard(kind)) {
     item.encryption_context = kGuardEncryptionContext;
-    const Steps steps = parse_steps(item.bytes).value_or(Steps());
+    const Steps steps = StepsCodec::parse(item.bytes).value_or(Steps());
     for (const Guard& guard : steps.guards)
       items.emplace_back(item).bytes = from_base64url(guard.encrypted_credentials).value_or("");
     return items;

@@ -25,10 +25,12 @@ struct FreezeWindowsCodec {
 };
 
 struct StepsCodec {
+  // Throws InvariantViolation if `text` is corrupt. Reading it as "no steps" would let changes skip them.
   static std::optional<Steps> parse(std::string_view text) {
     if (text.empty()) return std::nullopt;
     Result<Steps> steps = parse_steps(text);
-    return steps ? std::optional(*std::move(steps)) : std::nullopt;
+    if (!steps) throw InvariantViolation("the stored steps cannot be parsed");
+    return *std::move(steps);
   }
   static void read(const RowCursor& cursor, int column_index, std::optional<Steps>& value) {
     value = parse(cursor.get_string_view(column_index));
