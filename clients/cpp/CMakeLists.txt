@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.18)
-project(config_center VERSION 2.0.0 LANGUAGES CXX)
+project(config_center VERSION 2.1.0 LANGUAGES CXX)
 include(CMakePackageConfigHelpers)
 include(GNUInstallDirs)
 

@@ -35,7 +35,7 @@ import (
 )
 
 // Version is the version of this library.
-const Version = "2.0.0"
+const Version = "2.1.0"
 
 // The reasons why [Open] fails. Test for them with [errors.Is].
 var (

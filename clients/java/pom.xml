@@ -4,7 +4,7 @@
 
   <groupId>io.github.configcenter</groupId>
   <artifactId>config-center-parent</artifactId>
-  <version>2.0.0</version>
+  <version>2.1.0</version>
   <packaging>pom</packaging>
   <name>config-center for Java</name>
   <description>The Java client and the Spring Boot starter of config-center</description>

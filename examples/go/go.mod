@@ -2,6 +2,6 @@ module shop
 
 go 1.21
 
-require config-center.example/go/v2 v2.0.0
+require config-center.example/go/v2 v2.1.0
 
 replace config-center.example/go/v2 => ../../clients/go

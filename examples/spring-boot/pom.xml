@@ -15,7 +15,7 @@
     <dependency>
       <groupId>io.github.configcenter</groupId>
       <artifactId>config-center-spring-boot-starter</artifactId>
-      <version>2.0.0</version>
+      <version>2.1.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.github.configcenter</groupId>
     <artifactId>config-center-parent</artifactId>
-    <version>2.0.0</version>
+    <version>2.1.0</version>
   </parent>
 
   <artifactId>config-center-client</artifactId>

@@ -7,7 +7,7 @@ import { errorMessage } from "./error.js";
 import { type PollResult, parseResponse, type Report } from "./protocol.js";
 import { throwSettingsError, type Settings } from "./settings.js";
 
-const USER_AGENT = "config-center-node/2.0.0";
+const USER_AGENT = "config-center-node/2.1.0";
 const CONNECT_TIMEOUT_MS = 2000;
 const REQUEST_TIMEOUT_MS = 5000; // in addition to the wait
 const MAX_BODY_BYTES = 256 * 2 ** 20;

@@ -5,7 +5,7 @@ go 1.24
 require github.com/apolloconfig/agollo/v4 v4.4.0
 
 require (
-	config-center.example/go/v2 v2.0.0
+	config-center.example/go/v2 v2.1.0
 	github.com/fsnotify/fsnotify v1.4.9 // indirect
 	github.com/hashicorp/hcl v1.0.0 // indirect
 	github.com/magiconair/properties v1.8.5 // indirect

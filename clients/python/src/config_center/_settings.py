@@ -13,7 +13,7 @@ from urllib.parse import SplitResult, quote, urlsplit
 
 from ._errors import SettingsError
 
-VERSION = "2.0.0"
+VERSION = "2.1.0"
 LOGGER = logging.getLogger("config_center")
 
 

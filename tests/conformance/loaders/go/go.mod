@@ -3,7 +3,7 @@ module loaders
 go 1.21
 
 require (
-	config-center.example/go/v2 v2.0.0
+	config-center.example/go/v2 v2.1.0
 	gopkg.in/yaml.v3 v3.0.1
 )
 

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /** Options, variables and defaults, combined and validated. */
 final class Settings {
-  static final String VERSION = "2.0.0";
+  static final String VERSION = "2.1.0";
 
   final String application;
   final String path;
