@@ -21,7 +21,8 @@
 
 namespace cc::state {
 
-// The version of release 2.0.0. A state restored from a 1.x backup has a lower one until the leader raises it.
-inline constexpr std::uint32_t kLatestCommandVersion = 3;
+// Release 2.0.0 has version 3. A state restored from a 1.x backup has a lower one until the leader raises it.
+inline constexpr std::uint32_t kCommandVersion21 = 4;  // of release 2.1.0
+inline constexpr std::uint32_t kLatestCommandVersion = kCommandVersion21;
 
 }  // namespace cc::state
