@@ -272,8 +272,8 @@ def test_a_policy_takes_a_bake_time_and_a_guard(cli, admin, app):
     steps = admin.get(f"/v1/environments/{app}", expect=200).json()["steps"]
     assert (steps["interval"], steps["bake_time"], len(steps["guards"])) == ("5m", "30m", 1)
     assert "bake time 30m" in cli("env", "list").stdout
-    assert "--steps" in cli("env", "set", app, "--bake", "1h", expect=2).stderr
     cli("env", "set", app, "--steps", "none")
+    assert "--steps" in cli("env", "set", app, "--bake", "1h", expect=2).stderr
     assert not admin.get(f"/v1/environments/{app}", expect=200).json().get("steps")
 
 

@@ -271,19 +271,19 @@ def test_weakened_rules_are_asked_about_and_sent_by_default(admin, cli, app, hoo
     assert hook.wait_for_count(1)[0].json()["data"]["details"]["weakened"] == ["approvals"]
 
 
-def test_restating_a_guard_weakens_nothing_but_omitting_it_does(admin, cli, app, hook):
+def test_restating_a_guard_weakens_nothing_but_removing_it_does(admin, cli, app, hook):
     steps, guard = ["--steps", "default"], ["--guard-webhook", hook.at("/guard?key=hidden")]
     cli("env", "add", app, *steps, *guard)
     subscribe(admin, app, hook.at("/"), environment=app)
     restated = Terminal(cli, "env", "set", app, *steps, *guard, "--description", "restated")
     assert "Really" not in restated.read_until(lambda displayed: app in displayed)
     assert restated.end() == 0
-    omitted = Terminal(cli, "env", "set", app, *steps, "--description", "omitted")
-    omitted.read_until(lambda displayed: f"Really weaken the rules of {app} (steps)?" in displayed)
-    omitted.type("y\n")
-    assert omitted.end() == 0
+    removed = Terminal(cli, "env", "set", app, "--no-guard", "--description", "removed")
+    removed.read_until(lambda displayed: f"Really weaken the rules of {app} (steps)?" in displayed)
+    removed.type("y\n")
+    assert removed.end() == 0
     details = hook.wait_for_count(1)[0].json()["data"]["details"]
-    assert (details["description"], details["weakened"]) == ("omitted", ["steps"])
+    assert (details["description"], details["weakened"]) == ("removed", ["steps"])
 
 
 def test_reviews_are_sent_only_to_the_application_of_the_change(admin, app, hook):

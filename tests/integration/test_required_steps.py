@@ -207,7 +207,7 @@ def test_the_guard_of_a_policy_is_encrypted_and_shown_only_to_publishers(node, a
 
     assert scope.set(steps={**SLOW, "bake_time": "3h", "guard": shown})["steps"]["guards"] == [shown]
     assert "weakened" not in latest_update()["after"]
-    scope.set(steps={**SLOW, "bake_time": "3h"})
+    scope.set(steps={"guard": None})
     assert latest_update()["after"]["weakened"] == ["steps"]
     admin.put(f"/v1/environments/{scope.name}", {"steps": {"guard": shown}}, expect=400)
     assert not any(b"hidden-" in file.read_bytes() for file in node.data.rglob("*") if file.is_file())

@@ -22,21 +22,23 @@ namespace {
 struct EnvOptions {
   EnvironmentUpdate change;  // with the options that need no conversion
   bool production = false, no_production = false, anonymous_read = false, no_anonymous_read = false;
-  std::vector<std::string> refuse_warnings, exempt;
+  std::vector<std::string> refuse_warnings, exempt, no_exempt;
   std::string copy_from;
   ChangeRuleOptions rules;
 };
 
-Result<EnvironmentUpdate> build_environment_change(const EnvOptions& options) {
+Result<contract::PutEnvironmentRequest> build_environment_change(const EnvOptions& options) {
   EnvironmentUpdate change = options.change;
   if (change.color == "none") change.color = "";
   if (options.production || options.no_production) change.production = options.production;
   if (options.anonymous_read || options.no_anonymous_read) change.anonymous_read = options.anonymous_read;
   if (!options.refuse_warnings.empty()) change.refuse_warnings = options.refuse_warnings;
   if (options.refuse_warnings == std::vector<std::string>{"none"}) change.refuse_warnings.emplace();
-  if (!options.exempt.empty()) change.exempt_applications = options.exempt;
-  if (options.exempt == std::vector<std::string>{"none"}) change.exempt_applications.emplace();
-  return apply_change_rule_options(std::move(change), options.rules);
+  std::vector<std::string> exempt = options.exempt;
+  if (std::erase(exempt, "none") != 0) change.exempt_applications.emplace();
+  return apply_change_rule_options(
+      {.values = std::move(change), .added_exemptions = std::move(exempt), .removed_exemptions = options.no_exempt},
+      options.rules);
 }
 
 // Current and future freeze times, written as for --freeze.
@@ -78,7 +80,8 @@ std::string format_environment_copy(const contract::CopyEnvironmentResponse& cop
   return text + tr("warning: the copies keep the addresses and passwords from {}", from) + "\n";
 }
 
-Result<> copy_environment(Session& session, const std::string& from, const EnvironmentUpdate& created) {
+Result<> copy_environment(Session& session, const std::string& from, const contract::PutEnvironmentRequest& created) {
+  const std::string& name = created.values.name;
   contract::CopyEnvironmentRequest request{.target = created, .source = from};
   if (session.dry_run || !session.assume_yes) {
     TRY(const auto preview,
@@ -86,17 +89,17 @@ Result<> copy_environment(Session& session, const std::string& from, const Envir
     if (session.dry_run) {
       return session.print(preview.json, [&] {
         return format_environment_copy(preview, from) +
-               format_dry_run(tr("would add the environment \"{}\" as a copy of {}", created.name, from));
+               format_dry_run(tr("would add the environment \"{}\" as a copy of {}", name, from));
       });
     }
     fmt::print(stderr, "{}", format_environment_copy(preview, from));
-    TRYV(session.confirm(tr("Really add the environment \"{}\" as a copy of {}?", created.name, from)));
+    TRYV(session.confirm(tr("Really add the environment \"{}\" as a copy of {}?", name, from)));
     request.preview_revision = preview.revision;
   }
   TRY(const auto copy, session.call(contract::kCopyEnvironment, request));
   return session.print(copy.json, [&] {
     return (request.preview_revision ? "" : format_environment_copy(copy, from)) +
-           tr("added the environment {} as a copy of {}, revision {}\n", created.name, from, copy.revision);
+           tr("added the environment {} as a copy of {}, revision {}\n", name, from, copy.revision);
   });
 }
 
@@ -107,24 +110,26 @@ Result<> add_environment(Session& session, const EnvOptions& options) {
     return fail(Code::already_exists,
                 tr("the environment \"{0}\" already exists; to change it: config-center env set {0}", name));
   }
-  TRY(const EnvironmentUpdate change, build_environment_change(options));
+  TRY(const auto change, build_environment_change(options));
+  TRYV(check_steps_are_named(change.edits.steps, false));
   if (!options.copy_from.empty()) return copy_environment(session, options.copy_from, change);
   return session.call_and_print(contract::kPutEnvironment, change, tr("would add the environment \"{}\"", name),
                                 tr("added the environment {}\n", name));
 }
 
 Result<> set_environment(Session& session, const EnvOptions& options) {
-  TRY(const EnvironmentUpdate change, build_environment_change(options));
+  const std::string& name = options.change.name;
+  TRY(const auto change, build_environment_change(options));
   if (contract::to_json(change).as_object().empty()) {
     return usage_error(
         tr("no changes: specify --description, --order, --color, --production, --refuse-warnings, --approvals, "
            "--freeze, --steps, --exempt or --anonymous-read"));
   }
-  TRY(const auto before, session.call(contract::kReadEnvironment, {change.name}));
+  TRY(const auto before, session.call(contract::kReadEnvironment, {name}));
+  TRYV(check_steps_are_named(change.edits.steps, before.steps.has_value()));
   TRYV(confirm_if_rules_weakened(session, before, change));
-  return session.call_and_print(contract::kPutEnvironment, change,
-                                tr("would change the environment \"{}\"", change.name),
-                                tr("changed the environment {}\n", change.name));
+  return session.call_and_print(contract::kPutEnvironment, change, tr("would change the environment \"{}\"", name),
+                                tr("changed the environment {}\n", name));
 }
 
 Result<> remove_environment(Session& session, const std::string& name) {
@@ -154,8 +159,8 @@ void add_environment_options(CLI::App& command, EnvOptions& options) {
   add_change_rule_options(command, options.rules);
   command
       .add_option("--exempt", options.exempt,
-                  "Application whose writes through the Consul, Nacos and Apollo APIs skip the steps, or none; may be "
-                  "repeated, and replaces the list")
+                  "Application whose writes through the Consul, Nacos and Apollo APIs skip the steps; may be "
+                  "repeated, and adds to the list; none: remove all others")
       ->type_name("APP")
       ->allow_extra_args(false);
 }
@@ -192,11 +197,14 @@ void add_env_command(CLI::App& root, Session& session) {
                                    "config-center env add load-test --from staging --dry-run"}));
   set_handler(*command, session, [&session, options] { return add_environment(session, *options); });
 
-  command = add_named_command("set", "Change an environment's settings");
+  command = add_named_command("set", "Change an environment's settings; omitted options stay unchanged");
   add_environment_options(*command, *options);
   command->add_flag("--no-production", options->no_production, "Do not mark as production")->excludes("--production");
   command->add_flag("--no-anonymous-read", options->no_anonymous_read, "Require a credential again")
       ->excludes("--anonymous-read");
+  command->add_option("--no-exempt", options->no_exempt, "Remove the exemption of this application; may be repeated")
+      ->type_name("APP")
+      ->allow_extra_args(false);
   add_no_freezes_flag(*command, options->rules);
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);

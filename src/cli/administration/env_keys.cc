@@ -39,15 +39,12 @@ Result<> list_environment_keys(Session& session) {
   return print_environment_keys(session, keys);
 }
 
-// nullopt restores the defaults.
-Result<> put_environment_keys(Session& session, const EnvKeysOptions& options,
-                              std::optional<std::vector<std::string>> patterns) {
-  const contract::PutEnvironmentKeyPatternsRequest change{options.application, std::move(patterns)};
+Result<> put_environment_keys(Session& session, const contract::PutEnvironmentKeyPatternsRequest& change) {
   if (session.dry_run) {
     return session.validate_and_print_dry_run(
         contract::kPutEnvironmentKeyPatterns, change,
-        options.application.empty() ? tr("would change the environment-specific keys for all applications")
-                                    : tr("would change the environment-specific keys for {}", options.application));
+        change.application.empty() ? tr("would change the environment-specific keys for all applications")
+                                   : tr("would change the environment-specific keys for {}", change.application));
   }
   TRY(const auto keys, session.call(contract::kPutEnvironmentKeyPatterns, change));
   return print_environment_keys(session, keys);
@@ -63,13 +60,8 @@ Result<std::vector<std::string>> fetch_patterns(Session& session, const EnvKeysO
 }
 
 Result<> add_patterns(Session& session, const EnvKeysOptions& options) {
-  TRY(std::vector<std::string> patterns, fetch_patterns(session, options));
-  for (const std::string& pattern : options.patterns) {
-    std::erase(patterns, pattern);  // the last matching pattern has priority
-    patterns.push_back(pattern);
-  }
   warn_if_unknown_application(session, options.application);
-  return put_environment_keys(session, options, std::move(patterns));
+  return put_environment_keys(session, {.application = options.application, .added = options.patterns});
 }
 
 Result<> remove_patterns(Session& session, const EnvKeysOptions& options) {
@@ -81,7 +73,7 @@ Result<> remove_patterns(Session& session, const EnvKeysOptions& options) {
                                       pattern));
     }
   }
-  return put_environment_keys(session, options, std::move(patterns));
+  return put_environment_keys(session, {.application = options.application, .removed = options.patterns});
 }
 
 }  // namespace
@@ -119,7 +111,10 @@ void add_env_keys_command(CLI::App& parent, Session& session) {
 
   command = add_write_command("reset", "Restore the default patterns; for an application, remove its patterns", false);
   command->footer(format_examples({"config-center env keys reset", "config-center env keys reset --app shop"}));
-  set_handler(*command, session, [&session, options] { return put_environment_keys(session, *options, std::nullopt); });
+  set_handler(*command, session, [&session, options] {
+    return put_environment_keys(
+        session, {.application = options->application, .patterns = contract::Nullable<std::vector<std::string>>{}});
+  });
 }
 
 }  // namespace cc::cli

@@ -23,6 +23,24 @@ Environment without_guard_addresses(Environment rules) {
   return rules;
 }
 
+// Returns the steps that `request` leads to, except for the address of the guard.
+Result<std::optional<Steps>> predict_steps(const std::optional<contract::NullableSteps>& request,
+                                           const std::optional<Steps>& before) {
+  if (!request) return before;
+  if (!request->value) return std::nullopt;
+  TRY(Steps steps, contract::merge_policy_steps(*request->value, before));
+  const auto& named = request->value->guard;
+  if (!named || steps.guards.empty()) return steps;
+  if (!named->value) {
+    steps.guards.clear();
+    return steps;
+  }
+  Guard& guard = steps.guards.front();
+  guard.query = named->value->query.value_or(named->value->webhook_url ? "" : guard.query);
+  if (named->value->on_failure) guard.stop_on_failure = named->value->on_failure == "stop";
+  return steps;
+}
+
 }  // namespace
 
 void add_change_rule_options(CLI::App& command, ChangeRuleOptions& options) {
@@ -47,30 +65,29 @@ void add_no_freezes_flag(CLI::App& command, ChangeRuleOptions& options) {
                    "Remove existing freeze times, keeping only those in this command");
 }
 
-Result<EnvironmentUpdate> apply_change_rule_options(EnvironmentUpdate update, const ChangeRuleOptions& options) {
+Result<contract::PutEnvironmentRequest> apply_change_rule_options(contract::PutEnvironmentRequest request,
+                                                                  const ChangeRuleOptions& options) {
+  EnvironmentUpdate& update = request.values;
   update.approvals = options.required_approvals;
-  // Required steps always publish, which lets them consist of a number of instances alone.
-  const bool has_steps = !options.steps.steps.empty() && options.steps.steps.front() != "none";
-  TRY(const auto request, build_steps(options.steps, has_steps));
-  if (request) update.steps.emplace();
-  if (request && request->value) {
-    auto steps = contract::to_steps(*request->value);
-    if (!steps) return usage_error(std::move(steps).error());
-    update.steps->value = *std::move(steps);
-  }
+  TRY(request.edits.steps, build_steps(options.steps));
+  if (auto valid = predict_steps(request.edits.steps, std::nullopt); !valid)
+    return usage_error(std::move(valid).error());
   std::vector<FreezeWindow>& freezes = options.clear_freezes ? update.freezes.emplace() : update.added_freezes;
   for (const std::string& spec : options.freezes) {
     TRY(freezes.emplace_back(), parse_freeze_window(spec, SystemClock().wall_time()));
   }
-  return update;
+  return request;
 }
 
-Result<> confirm_if_rules_weakened(Session& session, const Environment& before, const EnvironmentUpdate& update) {
+Result<> confirm_if_rules_weakened(Session& session, const Environment& before,
+                                   const contract::PutEnvironmentRequest& request) {
+  const EnvironmentUpdate& update = request.values;
+  TRY(const std::optional<Steps> steps, predict_steps(request.edits.steps, before.steps));
   const Environment after{.refuse_warnings = update.refuse_warnings.value_or(before.refuse_warnings),
                           .approvals = static_cast<std::uint32_t>(update.approvals.value_or(before.approvals)),
                           .freezes = update.freezes.value_or(before.freezes),
-                          .steps = update.steps ? update.steps->value : before.steps,
-                          .exempt_applications = update.exempt_applications.value_or(before.exempt_applications)};
+                          .steps = steps,
+                          .exempt_applications = request.added_exemptions};
   const std::vector<std::string> rules =
       find_weakened_rules(without_guard_addresses(before), without_guard_addresses(after), SystemClock().wall_time());
   if (rules.empty() || !is_stdin_tty()) return {};

@@ -8,6 +8,7 @@
 
 #include "base/result.h"
 #include "cli/changes/audience_options.h"
+#include "contract/scopes/environments.h"
 #include "model/types.h"
 
 namespace CLI {
@@ -29,10 +30,12 @@ struct ChangeRuleOptions {
 void add_change_rule_options(CLI::App& command, ChangeRuleOptions& options);
 void add_no_freezes_flag(CLI::App& command, ChangeRuleOptions& options);
 
-// Returns `update` with the rules from the command line applied.
-Result<EnvironmentUpdate> apply_change_rule_options(EnvironmentUpdate update, const ChangeRuleOptions& options);
+// Returns `request` with the rules from the command line.
+Result<contract::PutEnvironmentRequest> apply_change_rule_options(contract::PutEnvironmentRequest request,
+                                                                  const ChangeRuleOptions& options);
 
 // Only prompts in interactive use, because scripts set rules deliberately.
-Result<> confirm_if_rules_weakened(Session& session, const Environment& before, const EnvironmentUpdate& update);
+Result<> confirm_if_rules_weakened(Session& session, const Environment& before,
+                                   const contract::PutEnvironmentRequest& request);
 
 }  // namespace cc::cli

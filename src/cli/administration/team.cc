@@ -27,7 +27,7 @@ struct TeamOptions {
   std::optional<std::string> description;
   std::vector<std::string> users, groups, environments;
   AccessScope scope;
-  bool admin = false, all_applications = false;
+  bool admin = false, no_admin = false, all_applications = false;
   ChangeRuleOptions rules;
   ListOptions page;
 };
@@ -97,11 +97,12 @@ Result<> apply_team_requests(Session& session, const contract::Operation<Request
 Result<> change_team_members(Session& session, const TeamOptions& options, bool remove) {
   std::vector<contract::TeamMemberRequest> requests;
   std::vector<std::string> names = options.users;
+  const auto admin = options.admin || options.no_admin ? std::optional(options.admin) : std::nullopt;
   requests.reserve(options.users.size() + options.groups.size());
   for (const std::string& user : options.users)
-    requests.push_back({.team = {options.name}, .user = user, .admin = options.admin});
+    requests.push_back({.team = {options.name}, .user = user, .admin = admin});
   for (const std::string& group : options.groups) {
-    requests.push_back({.team = {options.name}, .group = group, .admin = options.admin});
+    requests.push_back({.team = {options.name}, .group = group, .admin = admin});
     names.push_back(tr("group {}", group));
   }
   if (requests.empty()) return usage_error(tr("specify a user, or a group with --group"));
@@ -137,11 +138,12 @@ Result<> change_team_grants(Session& session, const TeamOptions& options, bool r
 }
 
 Result<> set_team_rules(Session& session, const TeamOptions& options) {
-  TRY(const EnvironmentUpdate rules, apply_change_rule_options({.name = options.environment}, options.rules));
+  TRY(const auto rules, apply_change_rule_options({.values = {.name = options.environment}}, options.rules));
   if (contract::to_json(rules).as_object().empty())
     return usage_error(tr("no changes: specify --approvals, --freeze, --no-freezes or --steps"));
   TRY(const auto team, session.call(contract::kReadTeam, {options.name}));
   const auto before = std::ranges::find(team.rules, options.environment, &TeamRules::environment);
+  TRYV(check_steps_are_named(rules.edits.steps, before != team.rules.end() && before->steps));
   if (before != team.rules.end()) {
     const Environment previous{
         .name = options.name, .approvals = before->approvals, .freezes = before->freezes, .steps = before->steps};
@@ -149,10 +151,10 @@ Result<> set_team_rules(Session& session, const TeamOptions& options) {
   }
   const contract::PutTeamRulesRequest change{.team = {options.name},
                                              .environment = options.environment,
-                                             .approvals = rules.approvals,
-                                             .freezes = rules.freezes,
-                                             .added_freezes = rules.added_freezes,
-                                             .steps = rules.steps};
+                                             .approvals = rules.values.approvals,
+                                             .freezes = rules.values.freezes,
+                                             .added_freezes = rules.values.added_freezes,
+                                             .edits = rules.edits};
   return session.call_and_print(contract::kPutTeamRules, change,
                                 tr("would change the rules of the team {} in {}", options.name, options.environment),
                                 tr("changed the rules of the team {} in {}\n", options.name, options.environment));
@@ -181,6 +183,7 @@ void add_team_member_commands(CLI::App& team, Session& session, const std::share
   CLI::App* command = add_member_command("add", "Add users or groups, or change whether they are team administrators");
   command->add_flag("--admin", options->admin,
                     "Make them team administrators, with the admin role for the team's applications");
+  command->add_flag("--no-admin", options->no_admin, "Make team administrators ordinary members")->excludes("--admin");
   command->footer(format_examples({"config-center team member add sales lilei --admin",
                                    "config-center team member add sales --group sales-developers"}));
   set_handler(*command, session,

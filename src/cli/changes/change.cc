@@ -138,6 +138,7 @@ Result<> open_change(Session& session, const ChangeOptions& options) {
                                       .reviewers = options.reviewers};
   TRY(request.targeting, build_targeting(options.audience));
   request.force = options.force && request.targeting;
+  if (request.targeting) TRYV(check_steps_are_named(request.targeting->steps, false));
   if (request.title.empty() && !request.targeting && options.from == 0)
     return usage_error(tr("--title is required, except for a gray release"));
   TRY(auto edits, collect_edits(session, options));
@@ -428,11 +429,14 @@ Result<> publish_change(Session& session, const ChangeOptions& options) {
   // A revision from the user replaces the confirmation, so the contents are not needed.
   TRY(const auto before,
       session.call(contract::kReadChange, {.number = options.number, .brief = options.if_match && !session.dry_run}));
+  if (request.targeting)
+    TRYV(check_steps_are_named(request.targeting->steps, is_in_progress(before.state) && before.steps));
   if (session.dry_run) return preview_publishing(session, before, request.targeting);
   if (!options.if_match) TRYV(confirm_unreviewed_edits(session, before));
   request.change = contract::make_change_ref(options.number, options.if_match.value_or(before.revision));
   TRY(ParsedChange change, session.call(contract::kPublishChange, request));
-  if (request.targeting && is_in_progress(change.state))
+  if ((request.targeting || (before.state == ChangeState::open && !change.name.empty())) &&
+      is_in_progress(change.state))
     return print_gray_release(session, change, before.state == ChangeState::open);
   if (!change.publish_at || change.state != ChangeState::open) return wait_and_print_change(session, std::move(change));
   return session.print(change.json,

@@ -78,7 +78,8 @@ Result<> validate_edit(const EditRequest& edit) {
 Result<> validate_open_change(const OpenChangeRequest& request) {
   if (request.edits.empty() && request.from == 0) return fail(errors::EditsEmpty{});
   if (!request.edits.empty() && request.from != 0) return fail(errors::EditsWithFrom{});
-  if (request.targeting && (!request.description.empty() || !request.reviewers.empty()))
+  if (request.targeting &&
+      (!request.gray_release.empty() || !request.description.empty() || !request.reviewers.empty()))
     return fail(errors::GrayReleaseWithReview{});
   return {};
 }
@@ -337,10 +338,7 @@ RecordDescriptor describe(TypeTag<EditRequest> tag) {
 RecordDescriptor describe(TypeTag<Targeting> tag) {
   using T = Targeting;
   return make_descriptor(
-      tag,
-      {.name = "Targeting",
-       .description = "An audience or steps set by hand. Absent members keep their value; labels, ip_ranges and "
-                      "members are replaced together"},
+      tag, {.name = "Targeting", .description = "An audience or steps set by hand. Absent members keep their value"},
       member<&T::percent>("percent",
                           "Above 0, with at most two decimals. Default for a new gray release: none if it has members, "
                           "otherwise the first of its steps, otherwise 100"),
@@ -348,7 +346,7 @@ RecordDescriptor describe(TypeTag<Targeting> tag) {
       member<&T::ip_ranges>("ip_ranges", "10.0.0.7, 10.0.0.0/24, 10.0.0.10-10.0.0.20"),
       member<&T::members>("members",
                           "Instances that get it in addition to the percentage: their names, or else addresses"),
-      member<&T::steps>("steps", "{}: the default steps; null: no steps"),
+      member<&T::steps>("steps", "{}: the default steps if there are none; null: no steps"),
       member<&T::name>("name", "Supersedes the gray release of this name that edits one of the same configs")
           .omit_empty()
           .with_schema(R"({"maxLength": 64})"));
@@ -369,6 +367,10 @@ RecordDescriptor describe(TypeTag<OpenChangeRequest> tag) {
           .with_schema(kReviewerLimits),
       member<&T::targeting>("targeting", "Start it as a gray release"),
       member<&T::force>("force", "With `targeting`: start even if previously encrypted values are now in clear text")
+          .omit_empty(),
+      member<&T::gray_release>("gray_release",
+                               "New content for the gray release of this name, after a review: publishing the change "
+                               "gives it to the instances of that gray release, and to no others")
           .omit_empty()));
 }
 

@@ -150,8 +150,7 @@ struct EditRequest {
 };
 RecordDescriptor describe(TypeTag<EditRequest>);
 
-// An audience or steps set by hand. Absent members keep their value; labels, addresses and members are replaced
-// together.
+// An audience or steps set by hand. Absent members keep their value.
 struct Targeting {
   std::optional<Percent> percent{};
   std::optional<std::vector<std::string>> labels{}, ip_ranges{}, members{};
@@ -169,6 +168,7 @@ struct OpenChangeRequest {
   std::vector<std::string> reviewers{};
   std::optional<Targeting> targeting{};  // Starts it as a gray release in the same commit.
   bool force = false;                    // With `targeting`, as for a publish.
+  std::string gray_release{};  // Publishing the change replaces the gray release of this name, for its instances only.
 };
 RecordDescriptor describe(TypeTag<OpenChangeRequest>);
 

@@ -6,6 +6,14 @@
 #include "contract/changes/errors.h"
 
 namespace cc::contract {
+namespace {
+
+Result<std::chrono::milliseconds> parse_duration_or(const std::string& text, std::chrono::milliseconds if_empty) {
+  if (text.empty()) return if_empty;
+  return parse_duration(text);
+}
+
+}  // namespace
 
 const Codec& get_codec(TypeTag<Percent>) {
   static constexpr Codec kCodec{
@@ -31,80 +39,78 @@ RecordDescriptor describe(TypeTag<GuardSettings> tag) {
       tag,
       {.name = "Guard",
        .description = "Monitoring that is queried before each step and in between. Responses have only the servers of "
-                      "the URLs, followed by /… if there is more, and only with permission to publish. Sending such a "
-                      "URL back keeps the stored one"},
-      member<&T::prometheus_url>("prometheus_url", "It can contain USER:PASSWORD@").omit_empty(),
+                      "the URLs, followed by /… if there is more, and only with permission to publish"},
+      member<&T::prometheus_url>("prometheus_url").omit_empty(),
       member<&T::query>("query", "A query that returns results only in case of failure").omit_empty(),
-      member<&T::webhook_url>("webhook_url", "Used instead of Prometheus, with POST: 200 means success, 409 failure")
-          .omit_empty(),
-      member<&T::on_failure>("on_failure", "Default: pause").omit_empty().with_schema(R"({"enum": ["pause", "stop"]})"),
-      member<&T::token>("token", "A bearer token. It is stored encrypted, and never returned").omit_empty());
+      member<&T::webhook_url>("webhook_url", "Used instead of Prometheus").omit_empty(),
+      member<&T::on_failure>("on_failure").omit_empty().with_schema(R"({"enum": ["pause", "stop"]})"),
+      member<&T::token>("token", "Never returned").omit_empty());
+}
+
+RecordDescriptor describe(TypeTag<GuardRequest> tag) {
+  using T = GuardRequest;
+  return make_descriptor(
+      tag,
+      {.description = "Monitoring that is queried before each step and in between. Absent members stay unchanged, and "
+                      "so does a URL that ends with /…, as in responses. null removes the guard"},
+      member<&T::prometheus_url>("prometheus_url", "It can contain USER:PASSWORD@"),
+      member<&T::query>("query", "A query that returns results only in case of failure"),
+      member<&T::webhook_url>("webhook_url", "Used instead of Prometheus, with POST: 200 means success, 409 failure"),
+      member<&T::on_failure>("on_failure", "Default: pause").with_schema(R"({"enum": ["pause", "stop"]})"),
+      member<&T::token>("token",
+                        R"(A bearer token; "": none. It is stored encrypted, and never returned. Required with a URL )"
+                        "if the guard has a token"));
 }
 
 RecordDescriptor describe(TypeTag<StepsRequest> tag) {
   using T = StepsRequest;
   return make_descriptor(
       tag,
-      {.description = "Without `instances`, `percents` and `then_publish`, the steps are 1 instance, 10, 50 and 100 %, "
-                      "and then the change is published"},
-      member<&T::instances>("instances", "The number of instances in the first step; the server chooses them")
-          .omit_empty()
+      {.description = "Absent members stay unchanged. New steps without `instances`, `percents` and `then_publish` are "
+                      "1 instance, 10, 50 and 100 %, and then the change is published"},
+      member<&T::instances>("instances", "The number of instances in the first step, which the server chooses; 0: none")
           .with_schema(R"({"maximum": 100})"),
-      member<&T::percents>("percents", "The percentages of the other steps").omit_empty(),
-      member<&T::interval>("interval", "The duration of each step: 30m. Default: 1m").omit_empty(),
+      member<&T::percents>("percents", "The percentages of the other steps"),
+      member<&T::interval>("interval", R"(The duration of each step: 30m. "": the default, 1m)"),
       member<&T::bake_time>("bake_time",
-                            "How long the change is watched after it is published. Default: for required steps ten "
-                            "intervals, at most 1h; otherwise not at all")
-          .omit_empty(),
+                            R"(How long the change is watched after it is published. "": the default, which is for )"
+                            "required steps ten intervals, at most 1h; otherwise not at all"),
       member<&T::auto_rollback>("auto_rollback", "false: a failure while baking only raises an alert. Default: true"),
-      member<&T::then_publish>("then_publish", "Publish after the last step. Required steps always do").omit_empty(),
+      member<&T::then_publish>("then_publish", "Publish after the last step. Required steps always do"),
       member<&T::guard>("guard"));
 }
 
-Result<Steps> to_steps(const StepsRequest& request) {
+Result<Steps> merge_steps(const StepsRequest& request, const std::optional<Steps>& before) {
   constexpr std::uint64_t kMaxInstances = 100;
   if (request.instances > kMaxInstances) return fail(errors::FirstStepTooLarge{.limit = kMaxInstances});
-  Steps steps{.instance_count = static_cast<std::uint32_t>(request.instances),
-              .interval = Steps::kDefaultInterval,
-              .publish = request.then_publish};
-  for (const Percent percent : request.percents)
-    steps.shares.push_back(percent.share);
-  if (steps.instance_count == 0 && steps.shares.empty() && !steps.publish) steps = Steps::defaults();
-  steps.auto_rollback = request.auto_rollback.value_or(true);
-  if (!request.interval.empty()) {
-    TRY(steps.interval, parse_duration(request.interval));
+  Steps steps = before.value_or(Steps{.interval = Steps::kDefaultInterval, .publish = false});
+  if (request.instances) steps.instance_count = static_cast<std::uint32_t>(*request.instances);
+  if (request.percents) {
+    steps.shares.clear();
+    for (const Percent percent : *request.percents)
+      steps.shares.push_back(percent.share);
   }
-  if (!request.bake_time.empty()) {
-    TRY(steps.bake_time, parse_duration(request.bake_time));
+  steps.publish = request.then_publish.value_or(steps.publish);
+  if (!before && steps.instance_count == 0 && steps.shares.empty() && !steps.publish) steps = Steps::defaults();
+  steps.auto_rollback = request.auto_rollback.value_or(steps.auto_rollback);
+  if (request.interval) {
+    TRY(steps.interval, parse_duration_or(*request.interval, Steps::kDefaultInterval));
   }
-  if (const std::optional<GuardSettings>& guard = request.guard) {
-    if (!guard->on_failure.empty() && guard->on_failure != "pause" && guard->on_failure != "stop")
-      return fail(errors::InvalidOnFailure{});
-    steps.guards.push_back({.prometheus_url = guard->prometheus_url,
-                            .query = guard->query,
-                            .webhook_url = guard->webhook_url,
-                            .encrypted_credentials = guard->token,
-                            .stop_on_failure = guard->on_failure == "stop"});
+  if (request.bake_time) {
+    TRY(steps.bake_time, parse_duration_or(*request.bake_time, {}));
   }
   return steps;
 }
 
-const Codec& get_codec(TypeTag<NullableSteps>) {
-  static constexpr Codec kCodec{
-      .kind = Codec::Kind::any,
-      .encode = [](const void* value) { return to_json(static_cast<const NullableSteps*>(value)->value); },
-      .decode = [](const json::value& input, void* out, std::string_view name, DecodeMode mode) -> Result<> {
-        if (input.is_null()) return {};
-        TRY(static_cast<NullableSteps*>(out)->value, from_json<StepsRequest>(input, mode, name));
-        return {};
-      },
-      .make_schema =
-          [](json::object& named_schemas) {
-            json::object schema = get_codec(TypeTag<StepsRequest>()).make_schema(named_schemas);
-            schema["type"] = json::array{"object", "null"};
-            return schema;
-          }};
-  return kCodec;
+Result<Steps> merge_policy_steps(StepsRequest request, const std::optional<Steps>& before) {
+  request.then_publish.reset();  // Alone, it would mean no steps at all.
+  TRY(Steps steps, merge_steps(request, before));
+  if (steps.instance_count == 0 && steps.shares.empty()) {
+    steps.instance_count = Steps::defaults().instance_count;
+    steps.shares = Steps::defaults().shares;
+  }
+  steps.publish = true;
+  return steps;
 }
 
 RecordDescriptor describe(TypeTag<StepsResponse> tag) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "contract/common.h"
+#include "contract/nullable.h"
 #include "model/changes/steps.h"
 
 namespace cc::contract {
@@ -17,33 +18,39 @@ struct Percent {
 };
 const Codec& get_codec(TypeTag<Percent>);
 
-// In responses, the URLs name only the server. Sending such a URL back keeps the stored one, and its token.
+// A guard in a response. The URLs name only the server.
 struct GuardSettings {
   std::string prometheus_url{}, query{}, webhook_url{};
-  std::string on_failure{};  // "pause" or "stop". Empty means "pause".
-  std::string token{};       // Never in responses.
+  std::string on_failure{};  // "pause" or "stop"
+  std::string token{};       // Always empty. It is part of the schema that /v1 has promised.
 };
 RecordDescriptor describe(TypeTag<GuardSettings>);
 
-// Without `instances`, `percents` and `then_publish`, a request means Steps::defaults(). Required steps always publish.
+// Absent members keep their value. service::prepare_steps() merges it with the stored guard.
+struct GuardRequest {
+  std::optional<std::string> prometheus_url{}, query{}, webhook_url{};
+  std::optional<std::string> on_failure{};  // "pause" or "stop". Empty means "pause".
+  std::optional<std::string> token{};       // Empty removes it.
+};
+RecordDescriptor describe(TypeTag<GuardRequest>);
+
+// Absent members keep their value.
 struct StepsRequest {
-  std::uint64_t instances = 0;
-  std::vector<Percent> percents{};
-  std::string interval{}, bake_time{};  // Durations such as "30m". Empty means the default.
+  std::optional<std::uint64_t> instances{};
+  std::optional<std::vector<Percent>> percents{};
+  std::optional<std::string> interval{}, bake_time{};  // Durations such as "30m". Empty means the default.
   std::optional<bool> auto_rollback{};
-  bool then_publish = false;
-  std::optional<GuardSettings> guard{};
+  std::optional<bool> then_publish{};
+  std::optional<Nullable<GuardRequest>> guard{};
 };
 RecordDescriptor describe(TypeTag<StepsRequest>);
-// Fails with invalid_argument. The guard has its whole URL, and its token in Guard::encrypted_credentials, until
-// service::prepare_steps() encrypts them.
-Result<Steps> to_steps(const StepsRequest& request);
+using NullableSteps = Nullable<StepsRequest>;
 
-// null in JSON if it is empty. With std::optional, a request can thus distinguish absent, null and steps.
-struct NullableSteps {
-  std::optional<StepsRequest> value{};
-};
-const Codec& get_codec(TypeTag<NullableSteps>);
+// Returns `before` with the members of `request`, except its guard. New steps without `instances`, `percents` and
+// `then_publish` are those of Steps::defaults(). Fails with invalid_argument.
+Result<Steps> merge_steps(const StepsRequest& request, const std::optional<Steps>& before);
+// Like merge_steps(), for the steps of a policy, which always publish.
+Result<Steps> merge_policy_steps(StepsRequest request, const std::optional<Steps>& before);
 
 struct StepsResponse {
   std::uint64_t instances = 0;

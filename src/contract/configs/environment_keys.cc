@@ -24,8 +24,10 @@ RecordDescriptor describe(TypeTag<PutEnvironmentKeyPatternsRequest> tag) {
       {.name = "EnvironmentKeysChange",
        .example = R"({"application": "order-service", "patterns": ["order.region", "!docs.url"]})"},
       member<&T::application>("application", "Absent: all applications").omit_empty(),
-      member<&T::patterns>("patterns", "null: restore the default; for an application, delete its patterns")
-          .nullable());
+      member<&T::patterns>("patterns",
+                           "Replaces all patterns. null: restore the default; for an application, delete its patterns"),
+      member<&T::added>("add_patterns", "Patterns to add at the end, or to move there").omit_empty(),
+      member<&T::removed>("remove_patterns", "Patterns to remove").omit_empty());
 }
 
 }  // namespace cc::contract

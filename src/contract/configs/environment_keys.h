@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "contract/common.h"
+#include "contract/nullable.h"
 
 namespace cc::contract {
 
@@ -20,7 +21,8 @@ RecordDescriptor describe(TypeTag<EnvironmentKeyPatternsResponse>);
 
 struct PutEnvironmentKeyPatternsRequest {
   std::string application;
-  std::optional<std::vector<std::string>> patterns;
+  std::optional<Nullable<std::vector<std::string>>> patterns{};  // Replaces all patterns. Absent keeps them.
+  std::vector<std::string> added{}, removed{};
 };
 RecordDescriptor describe(TypeTag<PutEnvironmentKeyPatternsRequest>);
 

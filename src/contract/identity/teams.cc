@@ -69,7 +69,7 @@ RecordDescriptor describe(TypeTag<TeamMemberRequest> tag) {
       flattened_member<&T::team>(), member<&T::user>("user", "A user that exists").omit_empty(),
       member<&T::group>("group", "A group of the directory or the provider, as it appears in its users' `groups`")
           .omit_empty(),
-      member<&T::admin>("admin", "Runs the team; ignored in a removal").omit_empty());
+      member<&T::admin>("admin", "Runs the team. Absent: unchanged, and false for a new member. Ignored in a removal"));
 }
 
 RecordDescriptor describe(TypeTag<TeamGrantRequest> tag) {
@@ -92,8 +92,7 @@ RecordDescriptor describe(TypeTag<PutTeamRulesRequest> tag) {
       member<&T::approvals>("approvals", "The minimum number of approvals that a change needs; 0: none")
           .with_schema(R"({"maximum": 10})"),
       member<&T::freezes>("freezes", "Replaces all freeze times of the team; []: none"),
-      member<&T::added_freezes>("add_freezes", "Freeze times to add").omit_empty(),
-      member<&T::steps>("steps", "Require steps for each change; {}: the default steps; null: none"));
+      member<&T::added_freezes>("add_freezes", "Freeze times to add").omit_empty(), flattened_member<&T::edits>());
 }
 
 }  // namespace cc::contract

@@ -39,7 +39,7 @@ RecordDescriptor describe(TypeTag<PutTeamRequest>);
 struct TeamMemberRequest {
   TeamRef team;
   std::string user{}, group{};
-  bool admin = false;
+  std::optional<bool> admin{};  // Absent keeps what a member is.
 };
 RecordDescriptor describe(TypeTag<TeamMemberRequest>);
 
@@ -56,7 +56,7 @@ struct PutTeamRulesRequest {
   std::optional<std::uint64_t> approvals{};
   std::optional<std::vector<FreezeWindow>> freezes{};
   std::vector<FreezeWindow> added_freezes{};
-  std::optional<StepsUpdate> steps{};
+  RuleEdits edits{};
 };
 RecordDescriptor describe(TypeTag<PutTeamRulesRequest>);
 

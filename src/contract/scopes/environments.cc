@@ -2,7 +2,6 @@
 
 #include <boost/json.hpp>
 
-#include "contract/changes/steps.h"
 #include "contract/scopes/errors.h"
 
 namespace cc::contract {
@@ -42,43 +41,23 @@ StepsRequest to_steps_request(const StepsResponse& steps) {
           .auto_rollback = steps.auto_rollback};
 }
 
-Result<Steps> to_required_steps(StepsRequest request) {
-  request.then_publish = false;  // Alone, it would mean no steps at all.
-  TRY(Steps steps, to_steps(request));
-  steps.publish = true;
-  return steps;
-}
-
 Result<Steps> required_steps_from_response(const StepsResponse& response) {
-  TRY(Steps steps, to_required_steps(to_steps_request(response)));
+  TRY(Steps steps, merge_policy_steps(to_steps_request(response), std::nullopt));
   for (const GuardSettings& guard : response.guards) {
-    TRY(const Steps guarded, to_steps({.guard = guard}));
-    steps.guards.push_back(guarded.guards.front());
+    steps.guards.push_back({.prometheus_url = guard.prometheus_url,
+                            .query = guard.query,
+                            .webhook_url = guard.webhook_url,
+                            .stop_on_failure = guard.on_failure == "stop"});
   }
   return steps;
-}
-
-NullableSteps steps_update_to_wire(const StepsUpdate& update) {
-  if (!update.value) return {};
-  const StepsResponse steps = to_steps_response(*update.value);
-  StepsRequest request = to_steps_request(steps);
-  if (!steps.guards.empty()) {
-    request.guard = steps.guards.front();
-    request.guard->token = update.value->guards.front().encrypted_credentials;  // See to_steps().
-  }
-  return {std::move(request)};
-}
-
-Result<StepsUpdate> steps_update_from_wire(NullableSteps wire) {
-  if (!wire.value) return StepsUpdate{};
-  TRY(Steps steps, to_required_steps(*std::move(wire.value)));
-  return StepsUpdate{std::move(steps)};
 }
 
 // The console fills its forms with these default steps.
-json::object steps_update_schema(json::object& named_schemas) {
+json::object required_steps_schema(json::object& named_schemas) {
   json::object schema = get_codec(TypeTag<NullableSteps>()).make_schema(named_schemas);
-  schema["x-default"] = to_json(steps_update_to_wire({Steps::defaults()}));
+  StepsRequest defaults = to_steps_request(to_steps_response(Steps::defaults()));
+  defaults.bake_time.reset();
+  schema["x-default"] = to_json(defaults);
   return schema;
 }
 
@@ -106,11 +85,6 @@ const Codec& get_codec(TypeTag<FreezeWindow>) {
 
 const Codec& get_codec(TypeTag<Steps>) {
   return converting_codec<Steps, StepsResponse, to_steps_response, required_steps_from_response>();
-}
-
-const Codec& get_codec(TypeTag<StepsUpdate>) {
-  return converting_codec<StepsUpdate, NullableSteps, steps_update_to_wire, steps_update_from_wire>(
-      steps_update_schema);
 }
 
 RecordDescriptor describe(TypeTag<Environment> tag) {
@@ -165,11 +139,7 @@ EnvironmentResponse to_environment_response(Environment environment, Timestamp n
 RecordDescriptor describe(TypeTag<EnvironmentUpdate> tag) {
   using T = EnvironmentUpdate;
   return make_descriptor(
-      tag,
-      {.name = "EnvironmentChange",
-       .description = "Absent members stay unchanged",
-       .example = R"({"description": "what customers use", "order": 3, "color": "red", "production": true})"},
-      environment_path_param<&T::name>(), member<&T::description>("description"),
+      tag, {}, environment_path_param<&T::name>(), member<&T::description>("description"),
       member<&T::sort_order>("order", "The position in lists; 0: none").with_schema(R"({"maximum": 1000000})"),
       member<&T::color>("color", R"("": none)")
           .with_schema(
@@ -179,10 +149,31 @@ RecordDescriptor describe(TypeTag<EnvironmentUpdate> tag) {
       member<&T::approvals>("approvals", "The number of approvals by other users that a change needs; 0: none")
           .with_schema(R"({"maximum": 10})"),
       member<&T::freezes>("freezes", "Replaces all freeze times; []: none"),
-      member<&T::added_freezes>("add_freezes", "Freeze times to add").omit_empty(),
-      member<&T::steps>("steps", "Require steps for each change; {}: the default steps; null: none"),
+      member<&T::added_freezes>("add_freezes", "Freeze times to add").omit_empty(), ignored_member<&T::steps>(),
       member<&T::exempt_applications>("exempt", kExemptDescription),
       member<&T::anonymous_read>("anonymous_read", kAnonymousReadDescription));
+}
+
+RecordDescriptor describe(TypeTag<RuleEdits> tag) {
+  using T = RuleEdits;
+  return make_descriptor(
+      tag, {},
+      member<&T::removed_freezes>("remove_freezes", "Freeze times to remove, as responses have them").omit_empty(),
+      member<&T::steps>(
+          "steps", "Require steps for each change, or alter them; {}: the default steps if there are none; null: none")
+          .with_codec(codec_with_schema<std::optional<NullableSteps>, required_steps_schema>()));
+}
+
+RecordDescriptor describe(TypeTag<PutEnvironmentRequest> tag) {
+  using T = PutEnvironmentRequest;
+  return make_descriptor(
+      tag,
+      {.name = "EnvironmentChange",
+       .description = "Absent members stay unchanged",
+       .example = R"({"description": "what customers use", "order": 3, "color": "red", "production": true})"},
+      flattened_member<&T::values>(), flattened_member<&T::edits>(),
+      member<&T::added_exemptions>("add_exempt", "Applications to add to `exempt`").omit_empty(),
+      member<&T::removed_exemptions>("remove_exempt", "Applications to remove from `exempt`").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<CopyEnvironmentRequest> tag) {

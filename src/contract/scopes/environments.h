@@ -6,15 +6,29 @@
 #include <string>
 #include <vector>
 
+#include "contract/changes/steps.h"
 #include "contract/common.h"
 
 namespace cc::contract {
 
 const Codec& get_codec(TypeTag<FreezeWindow>);
 const Codec& get_codec(TypeTag<Steps>);
-const Codec& get_codec(TypeTag<StepsUpdate>);  // null in JSON if it is empty
 RecordDescriptor describe(TypeTag<Environment>);
 RecordDescriptor describe(TypeTag<EnvironmentUpdate>);
+
+// The parts of an update of an environment's or a team's rules that the server merges with the stored ones.
+struct RuleEdits {
+  std::vector<FreezeWindow> removed_freezes{};
+  std::optional<NullableSteps> steps{};
+};
+RecordDescriptor describe(TypeTag<RuleEdits>);
+
+struct PutEnvironmentRequest {
+  EnvironmentUpdate values;  // Its steps are not in JSON: the server computes them from `edits`.
+  RuleEdits edits{};
+  std::vector<std::string> added_exemptions{}, removed_exemptions{};
+};
+RecordDescriptor describe(TypeTag<PutEnvironmentRequest>);
 
 // An environment's rules combined with a team's, evaluated at the time of the request.
 struct EffectiveTeamRules {
@@ -60,7 +74,7 @@ inline constexpr Operation<EnvironmentRef, EnvironmentResponse> kReadEnvironment
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The environment"}}}}};
 
-inline constexpr Operation<EnvironmentUpdate, EnvironmentResponse> kPutEnvironment{
+inline constexpr Operation<PutEnvironmentRequest, EnvironmentResponse> kPutEnvironment{
     {.method = Method::put,
      .path = "/v1/environments/{env}",
      .id = "putEnvironment",
@@ -71,7 +85,7 @@ inline constexpr Operation<EnvironmentUpdate, EnvironmentResponse> kPutEnvironme
      .excluded_statuses = {404}}};
 
 struct CopyEnvironmentRequest {
-  EnvironmentUpdate target;
+  PutEnvironmentRequest target;
   std::string source;
   std::optional<Revision> preview_revision{};
   bool dry_run = false;  // the service uses RequestContext::dry_run instead

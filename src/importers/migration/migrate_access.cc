@@ -315,7 +315,7 @@ Result<> open_environment(MigrationContext& context, EnvironmentMigration& envir
   TRYV(context.reconcile_property(
       mark, should_open ? "yes" : "", is_open ? "yes" : "",
       context.make_send_callback(contract::kPutEnvironment,
-                                 {.name = environment.name, .anonymous_read = should_open})));
+                                 {.values = {.name = environment.name, .anonymous_read = should_open}})));
   return {};
 }
 

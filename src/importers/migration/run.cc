@@ -75,7 +75,8 @@ Result<EnvironmentMigration> read_environment(MigrationContext& context, const s
 }
 
 Result<> create_environment(MigrationContext& context, const EnvironmentMigration& environment) {
-  const EnvironmentUpdate created{.name = environment.name, .description = environment.planned.description};
+  const contract::PutEnvironmentRequest created{
+      .values = {.name = environment.name, .description = environment.planned.description}};
   TRY(const bool exists, context.ensure_exists("environment/" + environment.name,
                                                context.inventory.environments.contains(environment.name),
                                                context.make_create_callback(contract::kPutEnvironment, created)));

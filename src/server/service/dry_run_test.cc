@@ -34,7 +34,8 @@ class DryRun : public testing::Test {
     return ctx;
   }
   void require_approvals() {
-    ASSERT_TRUE(node.run(put_environment(node.services(), node.admin_context(), {.name = "prod", .approvals = 1})));
+    ASSERT_TRUE(
+        node.run(put_environment(node.services(), node.admin_context(), {.values = {.name = "prod", .approvals = 1}})));
   }
   // All operations that change a published config.
   std::vector<Attempt> attempts() {

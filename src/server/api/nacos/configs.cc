@@ -132,7 +132,9 @@ Task<Result<service::PublishResult>> publish_beta(service::ServiceContext& servi
          co_await find_format(services, ctx, choose_formats(services, address, request), request.content));
   contract::OpenChangeRequest beta{.title = std::move(request.description),
                                    .targeting = contract::Targeting{.percent = contract::Percent{kSlotCount},
+                                                                    .labels = std::vector<std::string>(),
                                                                     .ip_ranges = std::move(rule.ip_ranges),
+                                                                    .members = std::vector<std::string>(),
                                                                     .steps = contract::NullableSteps{},
                                                                     .name = std::string(kBetaReleaseName)}};
   beta.edits.push_back({.address = address,
@@ -148,7 +150,7 @@ Task<Result<service::PublishResult>> publish_beta(service::ServiceContext& servi
 Task<bool> create_environment(service::ServiceContext& services, const service::RequestContext& ctx,
                               const ConfigAddress& address) {
   if (!ctx.caller->has_permission(Permission::manage_environments, address.environment)) co_return false;
-  const auto created = co_await service::put_environment(services, ctx, {.name = address.environment});
+  const auto created = co_await service::put_environment(services, ctx, {.values = {.name = address.environment}});
   co_return created && created->created;
 }
 

@@ -29,7 +29,8 @@ class Company {
     for (const char* const user : {"lead", "ann", "bob"})
       node.create_user(user, {});
     EXPECT_TRUE(add_member("admin", {.team = {"sales"}, .user = "lead", .admin = true}));
-    EXPECT_TRUE(run("admin", put_environment, EnvironmentUpdate{.name = "prod", .approvals = 1}));
+    EXPECT_TRUE(
+        run("admin", put_environment, contract::PutEnvironmentRequest{.values = {.name = "prod", .approvals = 1}}));
     EXPECT_TRUE(run("admin", put_team_rules,
                     contract::PutTeamRulesRequest{.team = {"retail"}, .environment = "prod", .approvals = 1}));
     EXPECT_TRUE(put_app("admin", {.name = "shop", .team = "sales"}));
@@ -340,7 +341,9 @@ class RandomTeamActions : private Company {
              }},
             {"lower the approvals", [this](Actor actor) {
                if (one_in(2))
-                 return run(actor, put_environment, EnvironmentUpdate{.name = "prod", .approvals = 0}).has_value();
+                 return run(actor, put_environment,
+                            contract::PutEnvironmentRequest{.values = {.name = "prod", .approvals = 0}})
+                     .has_value();
                const contract::PutTeamRulesRequest request{.team = {any_team()}, .environment = "prod", .approvals = 0};
                return run(actor, put_team_rules, request).has_value();
              }}};

@@ -15,9 +15,10 @@
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/propose.h"
+#include "server/service/scopes/rule_updates.h"
 #include "server/service/scopes/scopes.h"
 #include "store/proto/command.pb.h"
-#include "store/state/commands/environment_change.h"
+#include "store/state/command_version.h"
 #include "store/state/commands/grant_change.h"
 #include "store/state/errors.h"
 
@@ -111,7 +112,7 @@ bool promotes_user(const identity::UserDirectory& directory, const contract::Tea
   const Team* const team = directory.find_team(change.team.name);
   if (team == nullptr || change.user.empty()) return false;
   const auto member = std::ranges::find(team->members, change.user, &TeamMember::name);
-  return member == team->members.end() || (change.admin && !member->is_admin);
+  return member == team->members.end() || (change.admin == true && !member->is_admin);
 }
 
 // Returns true if `change` makes a group of `user` administrators of the team.
@@ -119,7 +120,8 @@ bool promotes_group_of(const identity::UserDirectory& directory, const contract:
                        std::string_view user) {
   const Team* const team = directory.find_team(change.team.name);
   const User* const found = directory.find_user(user);
-  return team != nullptr && found != nullptr && change.admin && std::ranges::count(found->groups, change.group) != 0 &&
+  return team != nullptr && found != nullptr && change.admin == true &&
+         std::ranges::count(found->groups, change.group) != 0 &&
          std::ranges::count(team->groups, TeamMember{.name = change.group, .is_admin = true}) == 0;
 }
 
@@ -130,6 +132,16 @@ bool extends_own_team(const identity::UserDirectory& directory, const identity::
   if (user == nullptr || scope.team == team || caller.application_team(scope.application) == team) return false;
   return std::ranges::any_of(directory.team_memberships().find_memberships(*user),
                              [&](const auto& membership) { return membership.team->name == team; });
+}
+
+// Returns the team's own rules as those of an environment. They are empty if there is no such team.
+Environment find_team_rules(const identity::UserDirectory& directory, const std::string& name,
+                            const std::string& environment) {
+  const Team* const team = directory.find_team(name);
+  if (team == nullptr) return {};
+  const auto rules = std::ranges::find(team->rules, environment, &TeamRules::environment);
+  if (rules == team->rules.end()) return {};
+  return {.approvals = rules->approvals, .freezes = rules->freezes, .steps = rules->steps};
 }
 
 Result<> validate_team_member(const SizeLimits& limits, const contract::TeamMemberRequest& change) {
@@ -231,7 +243,8 @@ Task<Result<CommitResult>> add_or_remove_team_member(ServiceContext& services, c
     payload.set_team(name);
     payload.set_name(request.group.empty() ? request.user : ldap::normalize_group_name(request.group));
     payload.set_group(!request.group.empty());
-    payload.set_admin(request.admin);
+    payload.set_admin(request.admin.value_or(false));
+    payload.set_keep_admin(!request.admin && services.command_version >= state::kCommandVersion21);
     payload.set_remove(remove);
     if (!remove) CO_TRYV(authorize_member_roles(services, ctx, payload));
     outcome = co_await propose(services, ctx, std::move(command));
@@ -271,22 +284,23 @@ Task<Result<CommitResult>> put_team_rules(ServiceContext& services, const Reques
                              request.environment));
   CO_TRYV(validate_name(name, "team"));
   CO_TRYV(validate_name(request.environment, "environment"));
-  EnvironmentUpdate rules{.name = request.environment,
-                          .approvals = request.approvals,
-                          .freezes = std::move(request.freezes),
-                          .added_freezes = std::move(request.added_freezes),
-                          .steps = std::move(request.steps)};
-  std::optional<Steps> steps_before;
-  if (const Team* const team = services.user_directory->find_team(name)) {
-    const auto before = std::ranges::find(team->rules, request.environment, &TeamRules::environment);
-    if (before != team->rules.end()) steps_before = before->steps;
-  }
-  CO_TRYV(validate_and_resolve_environment_rules(services, steps_before, rules));
-  log::Command command;
-  log::PutTeamRules& payload = *command.mutable_put_team_rules();
-  payload.set_team(name);
-  state::to_proto(rules, *payload.mutable_rules());
-  co_return co_await commit_command(services, ctx, std::move(command));
+  const contract::PutEnvironmentRequest rules{.values = {.name = request.environment,
+                                                         .approvals = request.approvals,
+                                                         .freezes = std::move(request.freezes),
+                                                         .added_freezes = std::move(request.added_freezes)},
+                                              .edits = std::move(request.edits)};
+  Result<log::Outcome> outcome;
+  ProposalRetryPolicy retry;
+  do {
+    log::Command command;
+    log::PutTeamRules& payload = *command.mutable_put_team_rules();
+    payload.set_team(name);
+    CO_TRY(*payload.mutable_rules(),
+           plan_rule_update(services, rules, find_team_rules(*services.user_directory, name, request.environment)));
+    outcome = co_await propose(services, ctx, std::move(command));
+  } while (co_await retry.should_retry(services, ctx, outcome));
+  CO_TRYV(outcome);
+  co_return CommitResult{.revision = outcome->revision(), .replayed = outcome->is_duplicate()};
 }
 
 }  // namespace cc::service

@@ -37,6 +37,7 @@ struct ChangeUpdate {
   std::optional<std::vector<std::string>> reviewers{};
   std::vector<ChangeNumber> supersedes{};  // For a rollback, the gray releases that it also stops.
   ChangeNumber copied_from = 0;  // The authors of this change become authors too, and so cannot approve the copy.
+  std::string gray_release{};    // As in contract::OpenChangeRequest.
 };
 
 // Opens a change for review, or updates an open one. Contents are checked as for publishing. In place of a new change,

@@ -23,6 +23,7 @@
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/state/changes/errors.h"
+#include "store/state/command_version.h"
 
 namespace cc::service {
 namespace {
@@ -352,6 +353,7 @@ Task<Result<ChangeResult>> put_change(ServiceContext& services, const RequestCon
     log::PutChange& payload = *command.mutable_put_change();
     payload.set_number(update.number);
     payload.set_copied_from(update.copied_from);
+    payload.set_gray_release(update.gray_release);
     if (update.title) payload.set_title(*update.title);
     if (update.description) payload.set_description(*update.description);
     if (update.expected) to_proto(*update.expected, *payload.mutable_expected());
@@ -408,6 +410,11 @@ Task<Result<ChangeResult>> open_change(ServiceContext& services, const RequestCo
                       .description = std::move(request.description),
                       .edits = std::move(request.edits),
                       .copied_from = request.from};
+  if (!request.gray_release.empty()) {
+    CO_TRYV(validate_change_name(request.gray_release));
+    CO_TRYV(require_command_version(services, state::kCommandVersion21, "this request"));
+    update.gray_release = std::move(request.gray_release);
+  }
   if (!request.reviewers.empty()) update.reviewers = std::move(request.reviewers);
   co_return co_await put_change(services, ctx, std::move(update));
 }

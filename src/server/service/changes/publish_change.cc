@@ -13,6 +13,7 @@
 #include "server/service/changes/errors.h"
 #include "server/service/changes/rebase.h"
 #include "server/service/changes/targeting.h"
+#include "server/service/changes/targeting_updates.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/public_error.h"
 #include "server/service/cluster/read_consistency.h"
@@ -212,6 +213,7 @@ Task<Result<ChangeResult>> publish_change(ServiceContext& services, const Reques
     const Revision revision = seen_revision.value_or(change.revision);
     // Otherwise the log recognizes a repeated request, or refuses contents that the user has not seen.
     const bool starts = change.state == ChangeState::open && change.revision == revision;
+    CO_TRYV(co_await target_named_gray_release(services, ctx, change, request));
     if (starts && !request.force) CO_TRYV(co_await check_no_stopped_values(services, ctx, change));
     log::Command command;
     if (request.publish_at) {

@@ -10,7 +10,7 @@
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/changes/change_access.h"
-#include "server/service/changes/guard.h"
+#include "server/service/changes/targeting_updates.h"
 #include "server/service/instances/instance_queries.h"
 #include "server/service/run_on_worker.h"
 #include "store/state/changes/targeting.h"
@@ -46,25 +46,6 @@ void inherit_audience(Change& change, const std::string& name, std::vector<Chang
   change.precedence = found->precedence;
   change.steps = found->steps;
   others.erase(found);
-}
-
-// Leaves the steps empty, because their guards must first be encrypted.
-Result<log::Targeting> targeting_to_proto(const contract::Targeting& targeting) {
-  log::Targeting out;
-  if (!targeting.name.empty()) TRYV(validate_change_name(targeting.name));
-  out.set_name(targeting.name);
-  if (targeting.steps) out.set_steps("");
-  if (targeting.percent) out.set_share(targeting.percent->share);
-  if (!targeting.labels && !targeting.ip_ranges && !targeting.members) return out;
-  const std::vector<std::string> none;
-  TRY(const Audience audience, normalize_audience({.labels = targeting.labels.value_or(none),
-                                                   .ip_ranges = targeting.ip_ranges.value_or(none),
-                                                   .members = targeting.members.value_or(none)}));
-  log::Targeting::Selector& selector = *out.mutable_selector();
-  selector.mutable_labels()->Assign(audience.labels.begin(), audience.labels.end());
-  selector.mutable_ip_ranges()->Assign(audience.ip_ranges.begin(), audience.ip_ranges.end());
-  selector.mutable_members()->Assign(audience.members.begin(), audience.members.end());
-  return out;
 }
 
 // Returns an edit without content and format, which suffices to find the instances of the config.
@@ -143,7 +124,6 @@ ReleasePtr find_gray_content(const ServiceContext& services, const ConfigAddress
 
 Task<Result<log::Targeting>> prepare_targeting(ServiceContext& services, const RequestContext& ctx, Change change,
                                                contract::Targeting targeting) {
-  CO_TRY(log::Targeting out, targeting_to_proto(targeting));
   const bool starts = !is_in_progress(change.state);
   for (const Edit& edit : change.edits) {
     const ReleasePtr published = services.view.find(edit.address.to_string());
@@ -153,11 +133,7 @@ Task<Result<log::Targeting>> prepare_targeting(ServiceContext& services, const R
   CO_TRY(const std::vector<Change> in_progress, co_await load_changes_in_progress(services, ctx, change));
   std::vector<Change> others = in_progress;
   inherit_audience(change, targeting.name, others);
-  if (targeting.steps && targeting.steps->value) {
-    CO_TRY(Steps steps, contract::to_steps(*targeting.steps->value));
-    CO_TRYV(prepare_steps(services, change.steps, steps));
-    out.set_steps(serialize(steps));
-  }
+  CO_TRY(const log::Targeting out, co_await merge_targeting(services, ctx, change, targeting));
   const std::uint32_t share_before = final_share(change);
   ChangeFacts facts;
   CO_TRY(change, state::apply_targeting(std::move(change), out, {}, {}, facts));
@@ -192,11 +168,9 @@ Task<Result<contract::AudiencePreview>> preview_audience(ServiceContext& service
     CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::change_read, edit.address));
   CO_TRY(std::vector<Change> others, co_await load_changes_in_progress(services, ctx, change));
   inherit_audience(change, request.targeting.name, others);
-  CO_TRY(log::Targeting targeting, targeting_to_proto(request.targeting));
-  if (request.targeting.steps && request.targeting.steps->value) {
-    CO_TRY(const Steps steps, contract::to_steps(*request.targeting.steps->value));
-    targeting.set_steps(serialize(steps));
-  }
+  // A guard selects no instances, and its errors are only for those who may publish.
+  if (request.targeting.steps && request.targeting.steps->value) request.targeting.steps->value->guard.reset();
+  CO_TRY(const log::Targeting targeting, co_await merge_targeting(services, ctx, change, request.targeting));
   ChangeFacts facts;
   CO_TRY(change, state::apply_targeting(std::move(change), targeting, {}, others, facts));
   std::ranges::sort(others, {}, precedence_key);

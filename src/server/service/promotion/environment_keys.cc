@@ -4,10 +4,11 @@
 #include <utility>
 
 #include "documents/keys/key_patterns.h"
-#include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
+#include "server/service/propose.h"
 #include "server/service/run_on_worker.h"
 #include "store/proto/command.pb.h"
+#include "store/state/command_version.h"
 
 namespace cc::service {
 namespace {
@@ -30,6 +31,32 @@ Task<Result<EnvironmentKeyPatternsResponse>> find_environment_keys(ServiceContex
   co_return found;
 }
 
+Result<log::PutEnvironmentKeys> plan_key_patterns(const ServiceContext& services,
+                                                  const contract::PutEnvironmentKeyPatternsRequest& request,
+                                                  const std::vector<EnvironmentSpecificKeyPatterns>& entries) {
+  log::PutEnvironmentKeys command;
+  command.set_application(request.application);
+  std::vector<std::string> patterns;
+  if (request.patterns) {
+    patterns = request.patterns->value.value_or(patterns);
+  } else {
+    const auto stored = std::ranges::find(entries, request.application, &EnvironmentSpecificKeyPatterns::application);
+    if (stored != entries.end()) patterns = stored->patterns;
+    if (services.command_version >= state::kCommandVersion21)
+      command.set_base_revision(stored == entries.end() ? 0 : stored->revision);
+  }
+  for (const std::string& pattern : request.removed)
+    std::erase(patterns, pattern);
+  for (const std::string& pattern : request.added) {
+    std::erase(patterns, pattern);  // The last matching pattern decides.
+    patterns.push_back(pattern);
+  }
+  TRYV(validate_key_patterns(patterns));
+  command.set_reset(patterns.empty() && !(request.patterns && request.patterns->value));
+  command.mutable_patterns()->Assign(patterns.begin(), patterns.end());
+  return command;
+}
+
 }  // namespace
 
 std::vector<std::string> environment_specific_key_patterns(const std::vector<EnvironmentSpecificKeyPatterns>& entries,
@@ -49,20 +76,22 @@ Task<Result<EnvironmentKeyPatternsResponse>> read_environment_key_patterns(Servi
 
 Task<Result<PutResult<EnvironmentKeyPatternsResponse>>> put_environment_key_patterns(
     ServiceContext& services, const RequestContext& ctx, contract::PutEnvironmentKeyPatternsRequest request) {
-  auto& [application, patterns] = request;
+  const std::string& application = request.application;
   CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::environment_keys_update,
                     application.empty() ? "*" : application, "", application));
-  if (patterns) CO_TRYV(validate_key_patterns(*patterns));
   if (!application.empty()) CO_TRYV(validate_name(application, "application"));
-  log::Command command;
-  auto& payload = *command.mutable_put_environment_keys();
-  payload.set_application(std::move(application));
-  payload.set_reset(!patterns.has_value());
-  for (std::string& pattern : patterns.value_or(std::vector<std::string>()))
-    payload.add_patterns(std::move(pattern));
-  CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
+  Result<log::Outcome> outcome;
+  ProposalRetryPolicy retry;
+  do {
+    CO_TRY(const std::vector<EnvironmentSpecificKeyPatterns> entries,
+           co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_environment_key_patterns));
+    log::Command command;
+    CO_TRY(*command.mutable_put_environment_keys(), plan_key_patterns(services, request, entries));
+    outcome = co_await propose(services, ctx, std::move(command));
+  } while (co_await retry.should_retry(services, ctx, outcome));
+  CO_TRYV(outcome);
   CO_TRY(EnvironmentKeyPatternsResponse found, co_await find_environment_keys(services, ctx));
-  co_return PutResult<EnvironmentKeyPatternsResponse>{.item = std::move(found), .replayed = result.replayed};
+  co_return PutResult<EnvironmentKeyPatternsResponse>{.item = std::move(found), .replayed = outcome->is_duplicate()};
 }
 
 }  // namespace cc::service

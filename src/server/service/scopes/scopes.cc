@@ -24,6 +24,7 @@
 #include "server/service/instances/instance_queries.h"
 #include "server/service/propose.h"
 #include "server/service/run_on_worker.h"
+#include "server/service/scopes/rule_updates.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/encryption/inline_values.h"
@@ -52,22 +53,6 @@ Result<> validate_appearance(const EnvironmentUpdate& change) {
     return fail(errors::InvalidEnvironmentOrder{.order = *change.sort_order, .last = kMaxOrder});
   if (change.color && !change.color->empty() && !is_environment_color(*change.color)) {
     return fail(errors::InvalidEnvironmentColor{.color = *change.color, .colors = kEnvironmentColors});
-  }
-  return {};
-}
-
-// Also looks up the offsets of its time zone.
-Result<> prepare_freeze(ServiceContext& services, FreezeWindow& freeze) {
-  const Timestamp now = services.clock.wall_time();
-  TRYV(validate_text_field(services.limits, freeze.reason, "reason of a freeze time"));
-  TRYV(validate_display_text(freeze.reason, "reason of a freeze time"));
-  if (freeze.weekly) {
-    TRY(freeze.weekly->zone_transitions, load_time_zone_transitions(freeze.weekly->time_zone, now));
-  } else if (freeze.ends_at <= freeze.starts_at) {
-    return fail(
-        errors::FreezeTimeEmpty{.from = format_timestamp(freeze.starts_at), .until = format_timestamp(freeze.ends_at)});
-  } else if (freeze.ends_at <= now) {
-    return fail(errors::FreezeTimeInPast{.until = format_timestamp(freeze.ends_at)});
   }
   return {};
 }
@@ -268,19 +253,14 @@ Result<> authorize_list(ServiceContext& services, const RequestContext& ctx, Aud
   return authorize_in_any_scope(services, ctx, Permission::read, action);
 }
 
-Task<Result<>> check_environment_change(ServiceContext& services, const RequestContext& ctx,
-                                        EnvironmentUpdate& change) {
-  CO_TRYV(authorize(services, ctx, Permission::manage_environments, AuditAction::environment_put, change.name,
-                    change.name));
-  CO_TRYV(validate_new_name(change.name, "environment"));
-  if (change.description) CO_TRYV(validate_text_field(services.limits, *change.description, "description"));
-  CO_TRYV(validate_appearance(change));
-  if (change.refuse_warnings) CO_TRYV(validate_warning_codes(*change.refuse_warnings));
-  std::optional<Environment> before;
-  if (change.steps) {
-    CO_TRY(before, co_await find_environment(services, ctx, change.name));
-  }
-  co_return validate_and_resolve_environment_rules(services, before ? before->steps : std::nullopt, change);
+Result<> check_environment_change(ServiceContext& services, const RequestContext& ctx,
+                                  const EnvironmentUpdate& change) {
+  TRYV(authorize(services, ctx, Permission::manage_environments, AuditAction::environment_put, change.name,
+                 change.name));
+  TRYV(validate_new_name(change.name, "environment"));
+  if (change.description) TRYV(validate_text_field(services.limits, *change.description, "description"));
+  TRYV(validate_appearance(change));
+  return change.refuse_warnings ? validate_warning_codes(*change.refuse_warnings) : Result<>();
 }
 
 struct CopyItem {
@@ -334,8 +314,8 @@ Task<Result<>> plan_copy(ServiceContext& services, const RequestContext& ctx,
                          CopyEnvironmentResult& copy) {
   copy = {};
   copy.revision = services.view.revision();
-  CO_TRY(const auto configs, list_copy_items(services, request.source, request.target.name));
-  state::to_proto(request.target, out);
+  CO_TRY(const auto configs, list_copy_items(services, request.source, request.target.values.name));
+  CO_TRY(out, plan_rule_update(services, request.target, {}));
   out.set_create_only(true);
   log::PublishConfigs& publishing = *out.mutable_configs();
   publishing.set_comment("Copied from " + request.source);
@@ -400,23 +380,6 @@ Task<Result<>> add_configs_in_use(ServiceContext& services, const RequestContext
 
 }  // namespace
 
-Result<> validate_and_resolve_environment_rules(ServiceContext& services, const std::optional<Steps>& steps_before,
-                                                EnvironmentUpdate& update) {
-  constexpr std::uint64_t kMaxApprovals = 10;
-  if (update.approvals > kMaxApprovals)
-    return fail(errors::InvalidApprovalCount{.approvals = *update.approvals, .limit = kMaxApprovals});
-  if (update.freezes) {
-    for (FreezeWindow& freeze : *update.freezes)
-      TRYV(prepare_freeze(services, freeze));
-  }
-  for (FreezeWindow& freeze : update.added_freezes)
-    TRYV(prepare_freeze(services, freeze));
-  for (const std::string& application : update.exempt_applications.value_or(std::vector<std::string>()))
-    TRYV(validate_name(application, "application"));
-  if (!update.steps || !update.steps->value) return {};
-  return prepare_steps(services, steps_before, *update.steps->value);
-}
-
 void redact_required_guards(const identity::Caller& caller, const AccessScope& scope, std::optional<Steps>& steps) {
   redact_guards(steps, caller.has_permission_anywhere_in_scope(Permission::publish, scope) ||
                            caller.has_permission_anywhere_in_scope(Permission::manage_environments, scope));
@@ -457,24 +420,31 @@ Task<Result<Environment>> read_environment(ServiceContext& services, const Reque
 // they return the given values, because the change was successful.
 
 Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, const RequestContext& ctx,
-                                                     EnvironmentUpdate update) {
-  CO_TRYV(co_await check_environment_change(services, ctx, update));
-  log::Command command;
-  state::to_proto(update, *command.mutable_put_environment());
-  const Environment fallback = state::merge_environment_update(
-      command.put_environment(), {.name = update.name,
-                                  .created_at = services.clock.wall_time(),
-                                  .freezes = update.freezes.value_or(update.added_freezes)});
-  CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
-  const auto stored = co_await find_environment(services, ctx, update.name);
-  co_return PutResult<Environment>{
-      .item = stored ? stored->value_or(fallback) : fallback, .created = result.created, .replayed = result.replayed};
+                                                     contract::PutEnvironmentRequest request) {
+  const std::string& name = request.values.name;
+  CO_TRYV(check_environment_change(services, ctx, request.values));
+  Environment fallback;
+  Result<log::Outcome> outcome;
+  ProposalRetryPolicy retry;
+  do {
+    CO_TRY(const auto found, co_await find_environment(services, ctx, name));
+    const Environment before = found.value_or(Environment{.name = name, .created_at = services.clock.wall_time()});
+    log::Command command;
+    CO_TRY(*command.mutable_put_environment(), plan_rule_update(services, request, before));
+    fallback = state::merge_environment_update(command.put_environment(), before);
+    outcome = co_await propose(services, ctx, std::move(command));
+  } while (co_await retry.should_retry(services, ctx, outcome));
+  CO_TRYV(outcome);
+  const auto stored = co_await find_environment(services, ctx, name);
+  co_return PutResult<Environment>{.item = stored ? stored->value_or(fallback) : fallback,
+                                   .created = outcome->created(),
+                                   .replayed = outcome->is_duplicate()};
 }
 
 Task<Result<CopyEnvironmentResult>> copy_environment(ServiceContext& services, const RequestContext& ctx,
                                                      contract::CopyEnvironmentRequest request) {
-  const std::string& name = request.target.name;
-  CO_TRYV(co_await check_environment_change(services, ctx, request.target));
+  const std::string& name = request.target.values.name;
+  CO_TRYV(check_environment_change(services, ctx, request.target.values));
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::environment_put, name, name));
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::environment_put, name, request.source));
   CO_TRYV(co_await read_environment(services, ctx, request.source));

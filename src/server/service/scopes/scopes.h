@@ -20,9 +20,6 @@ namespace cc::service {
 using contract::ConfigClusterRef;
 using contract::PutApplicationRequest;
 
-// Checks the approvals, freeze times and steps, encrypts the guard, and looks up the offsets of time zones.
-Result<> validate_and_resolve_environment_rules(ServiceContext& services, const std::optional<Steps>& steps_before,
-                                                EnvironmentUpdate& update);
 // Shows the guards that a scope requires only to those who may publish there, or change its rules.
 void redact_required_guards(const identity::Caller& caller, const AccessScope& scope, std::optional<Steps>& steps);
 
@@ -33,7 +30,7 @@ Task<Result<Page<Environment>>> list_environments(ServiceContext& services, cons
 Task<Result<std::vector<state::TeamRulesInfo>>> list_team_rules(ServiceContext& services, const RequestContext& ctx);
 Task<Result<Environment>> read_environment(ServiceContext& services, const RequestContext& ctx, std::string name);
 Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, const RequestContext& ctx,
-                                                     EnvironmentUpdate update);
+                                                     contract::PutEnvironmentRequest request);
 struct CopyEnvironmentResult : contract::CopyEnvironmentResponse {
   bool replayed = false;
 };

@@ -27,7 +27,7 @@ class ScopesTest : public testing::Test {
     return names;
   }
   Result<PutResult<Environment>> put_env(const RequestContext& ctx, EnvironmentUpdate change) {
-    return node.run(put_environment(node.services(), ctx, std::move(change)));
+    return node.run(put_environment(node.services(), ctx, {.values = std::move(change)}));
   }
   Result<PutResult<Application>> put_app(const RequestContext& ctx, PutApplicationRequest change) {
     return node.run(put_application(node.services(), ctx, std::move(change)));
@@ -55,7 +55,7 @@ TEST_F(ScopesTest, ACopyOfASecretNeedsThePermissionToRevealIt) {
     identity::Caller caller = *ctx.caller;
     caller.grants.push_back({.role = role, .scope = {.environment = environment, .application = {}, .team = {}}});
     ctx.caller = std::make_shared<const identity::Caller>(std::move(caller));
-    return node.run(copy_environment(node.services(), ctx, {.target = {.name = "test"}, .source = "dev"}));
+    return node.run(copy_environment(node.services(), ctx, {.target = {.values = {.name = "test"}}, .source = "dev"}));
   };
   const auto refused = copy_with(Role::admin, "test");
   ASSERT_FALSE(refused);

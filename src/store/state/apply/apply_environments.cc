@@ -12,6 +12,7 @@
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/apply/rule_merge.h"
 #include "store/state/changes/change_rows.h"
 #include "store/state/changes/policy_cache.h"
 #include "store/state/changes/transitions.h"
@@ -237,11 +238,8 @@ Result<> check_application_name_is_free(ApplyContext& context, const std::string
 }
 
 // Removes past freeze times when the others are changed.
-Result<std::vector<FreezeWindow>> merge_freezes(const ApplyContext& context, const log::PutEnvironment& op,
-                                                std::vector<FreezeWindow> freezes) {
-  if (op.has_freezes()) freezes.clear();
-  for (const log::Freeze& entry : op.freezes().items())
-    freezes.push_back(from_proto(entry));
+Result<std::vector<FreezeWindow>> add_freezes(const ApplyContext& context, const log::PutEnvironment& op,
+                                              std::vector<FreezeWindow> freezes) {
   for (const log::Freeze& entry : op.add_freezes())
     freezes.push_back(from_proto(entry));
   std::erase_if(freezes, [&](const FreezeWindow& entry) { return !entry.weekly && entry.ends_at <= context.now(); });
@@ -454,9 +452,10 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& op) {
       before && !op.create_only() ? AuditAction::environment_update : AuditAction::environment_create, op.name());
   if (before && op.create_only()) return fail(errors::EnvironmentExists{.name = op.name()});
   context.outcome.set_created(!before);
-  Environment after = merge_environment_update(op, before.value_or(new_record<Environment>(context, op.name())));
+  const Environment stored = before.value_or(new_record<Environment>(context, op.name()));
+  TRY(Environment after, keep_concurrent_rule_updates(context, op, stored, merge_environment_update(op, stored)));
   if (op.has_freezes() || !op.add_freezes().empty()) {
-    TRY(after.freezes, merge_freezes(context, op, after.freezes));
+    TRY(after.freezes, add_freezes(context, op, after.freezes));
   }
   if (before == after) return context.accept_as_no_op();
   for (const std::string& application : after.exempt_applications)
@@ -488,8 +487,10 @@ Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
   const TeamRules before =
       find_row<kTeamRulesTable, "WHERE team = ? AND environment = ?">(context.db, op.team(), change.name())
           .value_or(none);
-  Environment later = merge_environment_update(change, as_environment(before));
-  TRY(later.freezes, merge_freezes(context, change, later.freezes));
+  const Environment stored = as_environment(before);
+  TRY(Environment later,
+      keep_concurrent_rule_updates(context, change, stored, merge_environment_update(change, stored)));
+  TRY(later.freezes, add_freezes(context, change, later.freezes));
   const TeamRules after{
       .environment = change.name(), .approvals = later.approvals, .freezes = later.freezes, .steps = later.steps};
   if (before == after) return context.accept_as_no_op();

@@ -9,6 +9,7 @@
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/apply/promotion_rows.h"
+#include "store/state/command_version.h"
 #include "store/state/errors.h"
 #include "store/state/tables/draft_rows.h"
 #include "store/state/tables/environment_rows.h"
@@ -45,10 +46,15 @@ Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& op) {
   if (!op.application().empty() && !application_exists(context.db, op.application()))
     return fail(errors::UnknownApplication{.name = op.application()});
   std::optional<std::string> before;
+  Revision revision = 0;
   if (RowCursor rows =
-          context.db.query("SELECT patterns FROM environment_keys WHERE application = ?", op.application());
-      rows.next())
+          context.db.query("SELECT patterns, revision FROM environment_keys WHERE application = ?", op.application());
+      rows.next()) {
     before = rows.get_string(0);
+    revision = rows.get_uint(1);
+  }
+  if (op.has_base_revision() && op.base_revision() != revision && context.supports_command_version(kCommandVersion21))
+    return context.reject_as_outdated(errors::KeyPatternsWereChanged{});
   const std::string after = LineListCodec::write(op.patterns());
   if (op.reset() ? !before : before == after) return context.accept_as_no_op();
   if (op.reset()) {

@@ -9,6 +9,7 @@
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/command_version.h"
 #include "store/state/commands/grant_change.h"
 #include "store/state/errors.h"
 #include "store/state/tables/environment_rows.h"
@@ -129,7 +130,8 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamMember& op) {
   std::vector<TeamMember>& members = op.group() ? changed.groups : changed.members;
   const auto it = std::ranges::find(members, op.name(), &TeamMember::name);
   const std::optional<TeamMember> before = it == members.end() ? std::nullopt : std::optional(*it);
-  const TeamMember after{.name = op.name(), .is_admin = op.admin()};
+  const bool keeps_admin = op.keep_admin() && context.supports_command_version(kCommandVersion21);
+  const TeamMember after{.name = op.name(), .is_admin = keeps_admin ? before && before->is_admin : op.admin()};
   if (op.remove()) {
     if (!before) return fail(errors::TeamMemberNotFound{.team = team.name, .name = op.name()});
     members.erase(it);
@@ -144,7 +146,8 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamMember& op) {
       *it = after;
       add_team_dependents_to_outcome(context, team, changed);
     }
-    context.db.execute("REPLACE INTO team_member VALUES (?, ?, ?, ?)", team.name, op.group(), op.name(), op.admin());
+    context.db.execute("REPLACE INTO team_member VALUES (?, ?, ?, ?)", team.name, op.group(), op.name(),
+                       after.is_admin);
     touch_member_subscriptions(context, team.name);
   }
   bump_team_revision(context, team.name);

@@ -14,6 +14,7 @@
 #include "store/state/changes/publish.h"
 #include "store/state/changes/targeting.h"
 #include "store/state/changes/transitions.h"
+#include "store/state/command_version.h"
 
 namespace cc::state {
 namespace {
@@ -88,6 +89,9 @@ Result<> publish_open_change(ApplyContext& context, const Change& change, const 
 }
 
 Result<> alter_gray_release(ApplyContext& context, const Change& change, const log::PublishChange& op) {
+  if (const Revision base = op.targeting().base_state_revision();
+      base != 0 && base != change.state_revision && context.supports_command_version(kCommandVersion21))
+    return context.reject_as_outdated(errors::ChangeWasUpdated{.number = change.number});
   ChangeFacts facts;
   TRY(Change targeted,
       apply_targeting(change, op.targeting(), get_change_policy(context.db, context.apply_state.policies, change),

@@ -337,6 +337,7 @@ Result<> apply(ApplyContext& context, const log::PutChange& op) {
     ensure_application(context, change.application);
     context.outcome.set_created(true);
   }
+  if (!op.gray_release().empty()) change.name = op.gray_release();
   if (op.has_title()) change.title = op.title();
   if (op.has_description()) change.description = op.description();
   // An update asks for another review, unless it brings what was sent back, as each run of a pipeline does.

@@ -43,7 +43,7 @@ Task<Result<EnvironmentResponse>> read_environment(ServiceContext& services, con
 }
 
 Task<Result<Reply<EnvironmentResponse>>> put_environment(ServiceContext& services, const RequestContext& ctx,
-                                                         EnvironmentUpdate change) {
+                                                         contract::PutEnvironmentRequest change) {
   CO_TRY(const auto put, co_await service::put_environment(services, ctx, std::move(change)));
   co_return Reply{contract::to_environment_response(put.item, services.clock.wall_time()), make_reply_metadata(put)};
 }
