@@ -31,7 +31,8 @@ async function running(
   return { key, fleet, path: `/apps/${app}/${environment}/default/${name}` };
 }
 
-const requireSteps = (interval: string) => node.request("PUT", "environments/staging", { steps: { interval } });
+const requireSteps = (interval: string) =>
+  node.request("PUT", "environments/staging", { steps: { interval, guard: null } });
 
 async function publish(page: Page, pool: number) {
   await page.locator(".cm-line", { hasText: "pool" }).click();

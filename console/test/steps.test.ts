@@ -12,6 +12,9 @@ const gray = { state: "rolling_out", name: "canary", audience: { percent: 50 }, 
 
 const defaultSteps = api.components.schemas.EnvironmentChange.properties.steps["x-default"];
 
+// A new gray release names all fields, because it could inherit others.
+const whole = { ...steps, bake_time: "", guard: null };
+
 // As the node gets it.
 const sent = (changed: Partial<TargetingForm>, of?: Change) =>
   JSON.parse(JSON.stringify(toTargeting({ ...toTargetingForm(of, defaultSteps), ...changed }, of))) as ReturnType<
@@ -55,12 +58,11 @@ test("baking follows the publish, and lasts until the time that the node names",
 });
 
 test("the form proposes the default steps, and no share", () => {
-  assert.deepEqual(sent({}), { labels: [], ip_ranges: [], members: [], steps });
+  assert.deepEqual(sent({}), { labels: [], ip_ranges: [], members: [], steps: whole });
 });
 
 test("a share or ticked instances replace the first steps", () => {
-  const later: Partial<typeof steps> = { ...steps };
-  delete later.instances;
+  const later = { ...whole, instances: 0 };
   assert.deepEqual(sent({ percent: 50 }).steps, { ...later, percents: [100] });
   assert.deepEqual(sent({ members: ["shop-1"] }).steps, later);
 });
@@ -77,5 +79,12 @@ test("a text for a label reaches all its instances, and is not published unasked
 
 test("of a running gray release only the changed part is sent", () => {
   assert.deepEqual(sent({}, gray), {});
-  assert.deepEqual(sent({ percent: 60 }, gray), { percent: 60, labels: [], ip_ranges: [], members: [] });
+  assert.deepEqual(sent({ percent: 60 }, gray), { percent: 60 });
+  const guards = [{ webhook_url: "https://ops.example/…", on_failure: "stop" as const }];
+  const guarded = { ...gray, steps: { ...steps, guards } };
+  const sentSteps = (changed: Partial<TargetingForm["steps"]>) =>
+    sent({ steps: { ...toTargetingForm(guarded).steps, ...changed } }, guarded);
+  assert.deepEqual(sentSteps({ interval: "5m" }), { steps: { interval: "5m" } });
+  assert.deepEqual(sentSteps({ token: "new" }), { steps: { guard: { token: "new" } } });
+  assert.deepEqual(sentSteps({ guard: "none" }), { steps: { guard: null } });
 });

@@ -22,9 +22,8 @@ export function usePatterns() {
   const getPatterns = (all: typeof data, app: string) =>
     (app ? all?.applications.find(({ application }) => application === app)?.patterns : all?.patterns) ?? [];
   const change = useMutation({
-    mutationFn: async ({ app, edit }: { app: string; edit: (current: string[]) => string[] }) => {
-      const patterns = edit(getPatterns(await patternsQuery.queryFn(), app));
-      const body = { application: app || undefined, patterns: patterns.length > 0 ? patterns : null };
+    mutationFn: async ({ app, ...changed }: { app: string; add_patterns?: string[]; remove_patterns?: string[] }) => {
+      const body = { application: app || undefined, ...changed };
       client.setQueryData(patternsQuery.queryKey, await unwrap(api.PUT("/v1/environment-keys", { body })));
       await client.invalidateQueries({ queryKey: ["promote"] });
     },
@@ -34,11 +33,8 @@ export function usePatterns() {
     list: (app: string) => getPatterns(data, app),
     canChange: (app: string) =>
       app ? can("manage_applications", { environment: "", application: app }) : canEverywhere("manage_applications"),
-    // The last matching pattern decides.
-    add: (app: string, pattern: string) =>
-      change.mutate({ app, edit: (current) => [...current.filter((item) => item !== pattern), pattern] }),
-    remove: (app: string, pattern: string) =>
-      change.mutate({ app, edit: (current) => current.filter((item) => item !== pattern) }),
+    add: (app: string, pattern: string) => change.mutate({ app, add_patterns: [pattern] }),
+    remove: (app: string, pattern: string) => change.mutate({ app, remove_patterns: [pattern] }),
   };
 }
 

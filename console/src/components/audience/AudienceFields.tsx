@@ -148,6 +148,7 @@ export function AudienceFields({ form, onChange, configs, change, superseded }: 
                 steps={form.steps}
                 onChange={(steps) => onChange({ ...form, steps })}
                 withFirstStep={canChooseFirst(form)}
+                hasStoredGuard={Boolean(change?.steps?.guards?.length)}
               />
               <Switch
                 label={t("then_publish")}

@@ -1,4 +1,4 @@
-import { NativeSelect, NumberInput, SimpleGrid, Switch, TagsInput, TextInput } from "@mantine/core";
+import { Checkbox, NativeSelect, NumberInput, SimpleGrid, Switch, TagsInput, TextInput } from "@mantine/core";
 
 import { useMessages } from "../../i18n";
 import { defaultBakeTime } from "../changes/steps";
@@ -12,11 +12,18 @@ interface Props {
   steps: StepsForm;
   onChange: (steps: StepsForm) => void;
   withFirstStep?: boolean;
+  hasStoredGuard?: boolean; // It may have a token, which the node does not show.
   isRequired?: boolean; // Only required steps have a default bake time.
 }
 
 // The steps, bake time, automatic rollback and guard of a gray release, an environment or a team.
-export function StepFields({ steps, onChange, withFirstStep = true, isRequired = false }: Props) {
+export function StepFields({
+  steps,
+  onChange,
+  withFirstStep = true,
+  hasStoredGuard = false,
+  isRequired = false,
+}: Props) {
   const t = useMessages(messages);
   const set = (changed: Partial<StepsForm>) => onChange({ ...steps, ...changed });
   const field = (name: "interval" | "bakeTime" | "prometheus" | "query" | "webhook" | "token") => ({
@@ -82,7 +89,23 @@ export function StepFields({ steps, onChange, withFirstStep = true, isRequired =
         </>
       )}
       {steps.guard === "webhook" && <TextInput {...field("webhook")} placeholder="https://" />}
-      {steps.guard !== "none" && <TextInput {...field("token")} type="password" autoComplete="new-password" />}
+      {steps.guard !== "none" && (
+        <TextInput
+          {...field("token")}
+          type="password"
+          autoComplete="new-password"
+          description={hasStoredGuard && t("token_help")}
+          disabled={steps.hasNoToken}
+        />
+      )}
+      {steps.guard !== "none" && hasStoredGuard && (
+        <Checkbox
+          label={t("remove_token")}
+          checked={steps.hasNoToken}
+          onChange={(event) => set({ hasNoToken: event.currentTarget.checked })}
+          style={{ gridColumn: "1 / -1" }}
+        />
+      )}
     </SimpleGrid>
   );
 }

@@ -1,7 +1,8 @@
-// Converts between the fields of the forms and the audience and steps of the API. It imports only types, so that a test
+// Converts between the fields of the forms and the audience and steps of the API. It imports no components, so that a test
 // needs no browser.
 import type { Change, Targeting } from "../../api/changes";
 import type { RequiredSteps } from "../../api/publishRules";
+import { changedFields } from "../../api/updates";
 
 export interface StepsForm {
   instances: string | number; // of the first step
@@ -14,6 +15,7 @@ export interface StepsForm {
   query: string;
   webhook: string;
   token: string;
+  hasNoToken: boolean; // the user has chosen to remove the stored one, if there is one
   onFailure: "pause" | "stop";
 }
 
@@ -48,27 +50,35 @@ export function toStepsForm({
     query: guard?.query ?? "",
     webhook: guard?.webhook_url ?? "",
     token: "", // The server does not return it.
+    hasNoToken: false,
     onFailure: guard?.on_failure === "stop" ? "stop" : "pause",
   };
 }
 
+const toGuardRequest = (steps: StepsForm) => ({
+  ...(steps.guard === "webhook"
+    ? { webhook_url: steps.webhook }
+    : { prometheus_url: steps.prometheus, query: steps.query }),
+  on_failure: steps.onFailure,
+  token: steps.hasNoToken ? "" : steps.token || undefined,
+});
+
+// Has a value for each field of the form, which replaces the stored one.
 export const toStepsRequest = (steps: StepsForm) => ({
-  instances: Number(steps.instances) || undefined,
+  instances: Number(steps.instances),
   percents: steps.percents.map(Number),
   interval: steps.interval,
-  bake_time: steps.bakeTime || undefined,
+  bake_time: steps.bakeTime,
   auto_rollback: steps.autoRollback,
-  guard:
-    steps.guard === "none"
-      ? undefined
-      : {
-          ...(steps.guard === "webhook"
-            ? { webhook_url: steps.webhook }
-            : { prometheus_url: steps.prometheus, query: steps.query }),
-          on_failure: steps.onFailure,
-          token: steps.token || undefined,
-        },
+  guard: steps.guard === "none" ? null : toGuardRequest(steps),
 });
+
+// Returns what differs between two results of toStepsRequest().
+export function changedSteps<Steps extends ReturnType<typeof toStepsRequest>>(before: Steps, after: Steps) {
+  const { guard, ...changed } = changedFields(before, after);
+  if (guard === undefined) return changed;
+  return { ...changed, guard: guard && changedFields<ReturnType<typeof toGuardRequest>>(before.guard ?? {}, guard) };
+}
 
 // Returns the fields for a change in progress, or for a new gray release. They show `proposed` if it has no steps.
 export function toTargetingForm(running: Change | undefined, proposed: RequiredSteps = {}): TargetingForm {
@@ -114,20 +124,21 @@ export function toSteps(form: TargetingForm) {
   if (!hasSteps(form) || (percents.length === 0 && !form.thenPublish)) return null;
   return {
     ...steps,
-    instances: canChooseFirst(form) ? steps.instances : undefined,
+    instances: canChooseFirst(form) ? steps.instances : 0,
     percents,
     then_publish: form.thenPublish,
   };
 }
 
-// For a change in progress, it has only what the user has altered, because new steps begin their time again.
+// For a change in progress, it has only what the user has altered since the form showed `running`.
 export function toTargeting(form: TargetingForm, running?: Change): Targeting {
-  const before = running && toTargetingForm(running);
-  const differs = (part: (of: TargetingForm) => unknown) =>
-    !before || JSON.stringify(part(form)) !== JSON.stringify(part(before));
-  return {
-    ...(!running && form.name.trim() !== "" && { name: form.name.trim() }),
-    ...(differs(toAudience) && toAudience(form)),
-    ...(differs((of) => hasSteps(of) && [of.steps, of.thenPublish]) && { steps: toSteps(form) }),
-  };
+  const steps = toSteps(form);
+  if (!running) return { ...(form.name.trim() !== "" && { name: form.name.trim() }), ...toAudience(form), steps };
+  const before = toTargetingForm(running);
+  const audience = changedFields(toAudience(before), toAudience(form));
+  // New steps begin their time again, so another percentage alone must not send any.
+  const stepFields = (of: TargetingForm) => JSON.stringify(hasSteps(of) && [of.steps, of.thenPublish]);
+  if (stepFields(form) === stepFields(before)) return audience;
+  const stepsBefore = toSteps({ ...before, percent: form.percent });
+  return { ...audience, steps: steps && stepsBefore ? changedSteps(stepsBefore, steps) : steps };
 }

@@ -24,6 +24,8 @@ export const messages = defineMessages("audience", {
     query: "Query (any result means failure)",
     webhook: "Webhook URL (status 409 means failure)",
     token: "Bearer token (optional)",
+    token_help: "Leave it empty to keep the stored one. A new URL needs it again.",
+    remove_token: "Remove the stored token",
     on_failure: "On failure",
 
     save: "Save",
@@ -80,6 +82,8 @@ export const messages = defineMessages("audience", {
     query: "查询语句：有结果表示异常",
     webhook: "Webhook 地址：响应 409 表示异常",
     token: "Bearer 令牌（可选）",
+    token_help: "留空则保留已保存的令牌。更换 URL 时需要重新输入。",
+    remove_token: "移除已保存的令牌",
     on_failure: "异常时",
 
     save: "保存",

@@ -39,6 +39,8 @@ export function PublishDialog({ change: latest, action, onClose }: Props) {
     change.edits.map(({ address }) => address),
     change,
   );
+  // The node gives such a change to the instances of that gray release.
+  const grayRelease = state === "open" && !change.publisher ? change.name : undefined;
   const isEmergency = Boolean(refusal && emergency) && !isLater;
 
   const publish = useMutation({
@@ -61,7 +63,7 @@ export function PublishDialog({ change: latest, action, onClose }: Props) {
   return (
     <Modal opened onClose={onClose} title={title} size={action === "target" ? "lg" : "md"}>
       <Stack component="form" gap="md" onSubmit={handleSubmit}>
-        {action === "publish" && state === "open" && refusal?.reason !== "approvals_missing" && (
+        {action === "publish" && state === "open" && !grayRelease && refusal?.reason !== "approvals_missing" && (
           <SegmentedControl
             aria-label={t("when")}
             value={isLater ? "later" : "now"}
@@ -81,11 +83,13 @@ export function PublishDialog({ change: latest, action, onClose }: Props) {
         {action === "target" && <AudienceFields {...targeting} />}
         {action === "publish" && !refusal && (
           <Text size="sm">
-            {route === "wait"
-              ? t("will_wait")
-              : route === "steps" && steps
-                ? tStatus("rolls_out_in_steps", { env, plan: formatPlan(steps) })
-                : t(route === "steps" ? "will_take_steps" : "will_publish", { env })}
+            {grayRelease
+              ? t("will_replace_gray", { name: grayRelease })
+              : route === "wait"
+                ? t("will_wait")
+                : route === "steps" && steps
+                  ? tStatus("rolls_out_in_steps", { env, plan: formatPlan(steps) })
+                  : t(route === "steps" ? "will_take_steps" : "will_publish", { env })}
           </Text>
         )}
         {refusal && (

@@ -4,6 +4,7 @@ import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { IconCheck } from "@tabler/icons-react";
 
 import { isActive, isAllowed, updateChange, type Change } from "../../api/changes";
+import { changedItems } from "../../api/updates";
 import { ErrorAlert } from "../../components/ErrorAlert";
 import { useMessages } from "../../i18n";
 import { messages } from "./messages";
@@ -13,9 +14,14 @@ const maxNames = 12; // of the users who could approve; the field offers the oth
 function ReviewerPicker({ change, onClose }: { change: Change; onClose: () => void }) {
   const t = useMessages(messages);
   const client = useQueryClient();
-  const [reviewers, setReviewers] = useState(change.reviewers ?? []);
+  const [opened] = useState(change.reviewers ?? []);
+  const [reviewers, setReviewers] = useState(opened);
   const save = useMutation({
-    mutationFn: () => updateChange(change, { reviewers }),
+    mutationFn: () => {
+      const { added, removed } = changedItems(opened, reviewers);
+      const kept = (change.reviewers ?? []).filter((name) => !removed.includes(name));
+      return updateChange(change, { reviewers: [...new Set([...kept, ...added])] });
+    },
     onSuccess: () => client.invalidateQueries({ queryKey: ["changes"] }).then(onClose),
   });
   return (

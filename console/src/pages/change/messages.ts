@@ -26,6 +26,8 @@ export const messages = defineMessages("change", {
     request_review_again: "Request another review",
     edit_help: "Changing the content dismisses existing approvals.",
     joined: "Release {{version}} was published in the meantime and has been merged into your text. Check the result.",
+    conflicts: "Release {{version}} was published in the meantime, and conflicts with this change.",
+    their_release: "Release {{version}}",
     description: "Description",
     title_field: "Title",
 
@@ -131,6 +133,7 @@ export const messages = defineMessages("change", {
     will_wait: "Another change of these configs is rolling out. This one will follow it.",
     will_take_steps: "The change will take the steps that {{env}} requires.",
     will_publish: "All instances in {{env}} will get this change.",
+    will_replace_gray: "The instances of the gray release {{name}} will get this change.",
     blocked_by: "Waiting for change #{{number}}",
     publishes_when_approved: "The last approval publishes it.",
     publishes_when_allowed: "It will be published automatically, as soon as that is allowed.",
@@ -226,6 +229,8 @@ export const messages = defineMessages("change", {
     request_review_again: "重新请求评审",
     edit_help: "修改内容后，已有的批准将失效。",
     joined: "在此期间已发布版本 {{version}}，此处已与您的内容合并，请检查结果。",
+    conflicts: "在此期间已发布版本 {{version}}，它与此变更冲突。",
+    their_release: "版本 {{version}}",
     description: "说明",
     title_field: "标题",
 
@@ -325,6 +330,7 @@ export const messages = defineMessages("change", {
     will_wait: "这些配置的另一个变更正在分批发布，此变更将排在其后。",
     will_take_steps: "此变更将按 {{env}} 的要求分批发布。",
     will_publish: "{{env}} 的所有实例都将收到此变更。",
+    will_replace_gray: "灰度发布 {{name}} 的实例将收到此变更。",
     blocked_by: "正在等待变更 #{{number}}",
     publishes_when_approved: "获得全部批准后将自动发布。",
     publishes_when_allowed: "一旦允许发布，将自动发布。",

@@ -16,22 +16,28 @@ type Member = Schemas["TeamMemberRequest"];
 const addMember = (name: string, body: Member) =>
   unwrap(api.POST("/v1/teams/{name}/members", { params: { path: { name } }, body }));
 
-function AddForm({ team }: { team: string }) {
+function AddForm({ team }: { team: Schemas["Team"] }) {
   const t = useMessages(messages);
   const known = useQuery(usersQuery).data ?? [];
   const [users, setUsers] = useState<string[]>([]);
   const [input, setInput] = useState("");
-  const [admin, setAdmin] = useState(false);
+  const [admin, setAdmin] = useState<boolean>(); // absent: members stay what they are
   const group = input.trim();
+  const isAdminNow = (members: typeof team.members, name: string) =>
+    members.some((member) => member.name === name && member.admin);
+  const selected = [
+    ...users.map((user) => isAdminNow(team.members, user)),
+    ...(group ? [isAdminNow(team.groups, group)] : []),
+  ];
   const add = useMutation({
     mutationFn: async () => {
-      for (const user of users) await addMember(team, { user, admin });
-      if (group) await addMember(team, { group, admin });
+      for (const user of users) await addMember(team.name, { user, admin });
+      if (group) await addMember(team.name, { group, admin });
     },
     onSuccess: () => {
       setUsers([]);
       setInput("");
-      setAdmin(false);
+      setAdmin(undefined);
     },
   });
   return (
@@ -50,7 +56,7 @@ function AddForm({ team }: { team: string }) {
         <TextInput label={t("group")} value={input} onChange={(event) => setInput(event.currentTarget.value)} />
         <Checkbox
           label={t("admin")}
-          checked={admin}
+          checked={admin ?? (selected.length > 0 && selected.every(Boolean))}
           onChange={(event) => setAdmin(event.currentTarget.checked)}
           mb={8}
         />
@@ -85,7 +91,7 @@ export function TeamMembers({ team, isTeamAdmin }: { team: Schemas["Team"]; isTe
   return (
     <>
       <PillList items={items} removable={isTeamAdmin} />
-      {isTeamAdmin && <AddForm team={team.name} />}
+      {isTeamAdmin && <AddForm team={team} />}
     </>
   );
 }

@@ -5,7 +5,7 @@ import { useNavigate } from "@tanstack/react-router";
 
 import { openChange } from "../../../api/changes";
 import { api, unwrap } from "../../../api/client";
-import { readDraft, readPublished } from "../../../api/contents";
+import { readDraft } from "../../../api/contents";
 import { parseAddress } from "../../../api/address";
 import { useCan } from "../../../api/authorization";
 import { usePublishRules } from "../../../api/publishRules";
@@ -16,16 +16,20 @@ import { StepsNotice, useFollowChanges } from "../../../components/changes/publi
 import { RelativeTime } from "../../../components/RelativeTime";
 import { Diff } from "../../../editor/Diff";
 import { useMessages } from "../../../i18n";
+import { releaseQuery } from "../../config/queries";
 import { notifyCommitted } from "./notifyCommitted";
 import type { DraftItem } from "./matrix";
 import { messages } from "./changeMessages";
 
+// Shows the draft's own edits. The node merges them with what was published since its base.
 function DraftDiff({ draft, config }: DraftItem) {
   const t = useMessages(messages);
   const address = parseAddress(draft.address);
+  const base = config ? draft.base_release : 0;
   const both = useQuery({
-    queryKey: ["draft and published", draft.address, draft.revision, config?.revision],
-    queryFn: () => Promise.all([config ? readPublished(address) : null, readDraft(address)]),
+    queryKey: ["draft and base", draft.address, draft.revision, base],
+    queryFn: ({ client }) =>
+      Promise.all([base > 0 ? client.ensureQueryData(releaseQuery(address, base)) : null, readDraft(address)]),
     staleTime: Infinity,
     meta: { live: false },
   });
@@ -37,7 +41,7 @@ function DraftDiff({ draft, config }: DraftItem) {
       before={published?.content ?? ""}
       after={saved?.content ?? ""}
       format={draft.format}
-      beforeLabel={{ name: config ? t("published_release", { version: config.release }) : t("nothing_published") }}
+      beforeLabel={{ name: base > 0 ? t("published_release", { version: base }) : t("nothing_published") }}
       afterLabel={{ name: t("draft_of", { author: draft.author }) }}
       height="22rem"
     />
@@ -71,11 +75,8 @@ export default function PublishDraftsDialog({ items, onClose }: { items: DraftIt
     const address = parseAddress(item.draft.address);
     return !hasPermission("publish", item) || getRules(address.env, address.app).isBlocked;
   });
-  const configs = selected.map(({ draft, config }) => ({
-    address: draft.address,
-    draft_revision: draft.revision,
-    if_match: config?.revision ?? 0,
-  }));
+  // No revision of the config is expected: a draft has its own base, which may be older than the current release.
+  const configs = selected.map(({ draft }) => ({ address: draft.address, draft_revision: draft.revision }));
 
   const publish = useMutation({
     mutationFn: () =>
@@ -90,7 +91,7 @@ export default function PublishDraftsDialog({ items, onClose }: { items: DraftIt
     mutationFn: () =>
       openChange({
         title: comment.trim() || names.slice(0, 100),
-        edits: configs.map(({ if_match, ...edit }) => ({ ...edit, expected_revision: if_match })),
+        edits: configs,
       }),
     onSuccess: ({ number }) => navigate(changeRoute(number)),
   });
@@ -125,7 +126,7 @@ export default function PublishDraftsDialog({ items, onClose }: { items: DraftIt
                   {draft.author} · <RelativeTime at={draft.time} />
                 </Text>
                 {config && draft.base_release < config.release && (
-                  <Badge color="caution">{t("old_base", { version: draft.base_release })}</Badge>
+                  <Badge color="caution">{t("old_base", { version: config.release })}</Badge>
                 )}
               </Group>
               {config?.secret ? <Alert py="xs">{t("secret_hidden")}</Alert> : <DraftDiff {...item} />}

@@ -20,7 +20,7 @@ import { ErrorAlert } from "../../../components/ErrorAlert";
 import { notifyError } from "../../../components/notify";
 import { formatDateTime } from "../../../components/RelativeTime";
 import { getLanguage, useMessages } from "../../../i18n";
-import { updateRules, fetchFreezes, type RuleTarget } from "./mutations";
+import { updateRules, type RuleTarget } from "./mutations";
 import { messages } from "./messages";
 
 type Freeze = Schemas["Freeze"];
@@ -115,20 +115,12 @@ function AddForm({ target }: { target: RuleTarget }) {
   );
 }
 
-// The node takes all freeze times at once, and the page can still show one that has just been removed.
-const removeFreeze = async (target: RuleTarget, removed: Freeze) => {
-  const freezes = await fetchFreezes(target);
-  const text = JSON.stringify(removed);
-  return updateRules(target, { freezes: freezes.filter((freeze) => JSON.stringify(freeze) !== text) });
-};
-
 function RemoveButton({ target, freeze }: { target: RuleTarget; freeze: Freeze }) {
   const { name } = target;
   const t = useMessages(messages);
   const [isConfirming, setConfirming] = useState(false);
   const remove = useMutation({
-    scope: { id: `freeze times of ${name}` }, // one after the other
-    mutationFn: () => removeFreeze(target, freeze),
+    mutationFn: () => updateRules(target, { remove_freezes: [freeze] }),
     onMutate: () => setConfirming(false),
     onError: notifyError,
   });

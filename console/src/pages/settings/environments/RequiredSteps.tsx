@@ -5,7 +5,8 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import defaultSteps from "virtual:default-steps";
 
 import { applicationsQuery } from "../../../api/authorization";
-import { toStepsForm, toStepsRequest } from "../../../components/audience/form";
+import { changedItems } from "../../../api/updates";
+import { changedSteps, toStepsForm, toStepsRequest } from "../../../components/audience/form";
 import { messages as stepMessages } from "../../../components/audience/messages";
 import { StepFields } from "../../../components/audience/StepFields";
 import { ErrorAlert } from "../../../components/ErrorAlert";
@@ -17,15 +18,26 @@ function Form({ environment, onClose }: { environment: RuleTarget; onClose: () =
   const t = useMessages(messages);
   const tSteps = useMessages(stepMessages);
   const { name } = environment;
+  const [opened] = useState(environment); // The page follows what others change.
   const [isOn, setOn] = useState(environment.steps !== undefined);
   const [steps, setSteps] = useState(toStepsForm(environment.steps ?? defaultSteps));
   const [exempt, setExempt] = useState(environment.exempt ?? []);
   const applications = useQuery(applicationsQuery).data ?? [];
   const save = useMutation({
     mutationFn: async () => {
+      if (!isOn) {
+        if (!opened.steps) return;
+        if (environment.team) return updateRules(environment, { steps: null });
+        await updateEnvironment(name, { steps: null, remove_exempt: opened.exempt });
+        return;
+      }
       const requested = toStepsRequest(steps);
-      if (environment.team) return updateRules(environment, { steps: isOn ? requested : null });
-      await updateEnvironment(name, isOn ? { steps: requested, exempt } : { steps: null, exempt: [] });
+      const changed = changedSteps(toStepsRequest(toStepsForm(opened.steps ?? defaultSteps)), requested);
+      // If someone has removed the steps meanwhile, the node would fill in its defaults, not the values of the form.
+      const body = { steps: opened.steps && !environment.steps ? requested : changed };
+      if (environment.team) return updateRules(environment, body);
+      const { added, removed } = changedItems(opened.exempt ?? [], exempt);
+      await updateEnvironment(name, { ...body, add_exempt: added, remove_exempt: removed });
     },
     onSuccess: onClose,
   });
@@ -33,7 +45,7 @@ function Form({ environment, onClose }: { environment: RuleTarget; onClose: () =
     event.preventDefault();
     save.mutate();
   };
-  const isRemoved = !isOn && environment.steps !== undefined;
+  const isRemoved = !isOn && opened.steps !== undefined;
   return (
     <Stack component="form" gap="sm" onSubmit={handleSubmit}>
       <Text size="sm" c="dimmed">
@@ -42,7 +54,12 @@ function Form({ environment, onClose }: { environment: RuleTarget; onClose: () =
       <Switch label={t("require_steps")} checked={isOn} onChange={(event) => setOn(event.currentTarget.checked)} />
       {isOn && (
         <>
-          <StepFields steps={steps} onChange={setSteps} isRequired />
+          <StepFields
+            steps={steps}
+            onChange={setSteps}
+            hasStoredGuard={Boolean(environment.steps?.guards?.length)}
+            isRequired
+          />
           {!environment.team && (
             <TagsInput
               label={t("exempt")}

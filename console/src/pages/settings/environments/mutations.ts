@@ -13,13 +13,3 @@ export async function updateRules({ name, team }: RuleTarget, body: Schemas["Tea
   if (team) await unwrap(api.PUT("/v1/teams/{name}/rules/{env}", { params: { path: team }, body }));
   else await updateEnvironment(name, body);
 }
-
-export async function fetchFreezes({ name, team }: RuleTarget) {
-  const query = { consistency: "strong" as const };
-  if (!team) {
-    const environment = await unwrap(api.GET("/v1/environments/{env}", { params: { path: { env: name }, query } }));
-    return environment.freezes ?? [];
-  }
-  const current = await unwrap(api.GET("/v1/teams/{name}", { params: { path: { name: team.name }, query } }));
-  return current.rules.find((rule) => rule.environment === team.env)?.freezes ?? [];
-}

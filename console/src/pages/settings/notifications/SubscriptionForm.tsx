@@ -3,6 +3,7 @@ import { Button, Group, Modal, MultiSelect, NativeSelect, Select, Stack, Switch,
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 
 import { environmentsQuery, useCanEverywhere } from "../../../api/authorization";
+import { changedFields } from "../../../api/updates";
 import { ErrorAlert } from "../../../components/ErrorAlert";
 import { ScopeSelect } from "../../../components/ScopeSelect";
 import { getLanguage, languages, useMessages } from "../../../i18n";
@@ -41,6 +42,7 @@ export function SubscriptionForm({ subscription, onClose, onCreated }: Props) {
     language: subscription?.language ?? getLanguage(),
     values: subscription?.values ?? true,
   });
+  const [opened] = useState(subscription ? fields : {});
   const set = (changed: Partial<typeof fields>) => setFields({ ...fields, ...changed });
   const isSameForm = subscription?.form === fields.form;
   const isRobot = fields.form === "dingtalk" || fields.form === "feishu";
@@ -48,7 +50,11 @@ export function SubscriptionForm({ subscription, onClose, onCreated }: Props) {
 
   const save = useMutation({
     mutationFn: () => {
-      const body: SubscriptionChange = { ...fields, ...(address && { address }), ...(isRobot && secret && { secret }) };
+      const body: SubscriptionChange = {
+        ...changedFields(opened, fields),
+        ...(address && { address }),
+        ...(isRobot && secret && { secret }),
+      };
       return putSubscription(name.trim(), body);
     },
     onSuccess: async ({ secret: visible }) => {
