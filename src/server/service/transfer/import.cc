@@ -9,7 +9,6 @@
 #include <boost/json.hpp>
 
 #include "base/crypto/crypto.h"
-#include "base/error_json.h"
 #include "base/text/text.h"
 #include "base/zip.h"
 #include "documents/formats/format.h"
@@ -29,81 +28,18 @@
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "server/service/transfer/import_file.h"
 #include "server/service/transfer/migration.h"
+#include "server/service/transfer/migration_plan.h"
 #include "server/service/transfer/transfer_scope.h"
 #include "store/state/errors.h"
 
 namespace cc::service {
 namespace {
 
-namespace json = boost::json;
-
-constexpr std::size_t kMaxListedErrors = 100;
-constexpr std::size_t kMaxQuotedCommentBytes = 80, kMaxDerivedTitleBytes = 190;
+constexpr std::size_t kMaxDerivedTitleBytes = 190;
 // For one I/O thread. Each import may hold SizeLimits::max_transfer_bytes in memory until it is committed.
 constexpr unsigned kMaxConcurrentImports = 2;
-
-// One file of an import.
-struct ImportFile {
-  ConfigAddress address;
-  std::string name;  // in the zip
-  std::string content{};
-  std::optional<std::string> original_content{};  // set if values in `content` were encrypted since
-  ConfigFormat format = ConfigFormat::text;
-  bool secret = false;     // as marked in the manifest; see is_secret()
-  ReleasePtr published{};  // the published release or tombstone; null: the config has never existed
-  // 0 if the config did not exist at the time of the export. Unset if unknown or exported from another scope. In a
-  // migration, the revision that was compared.
-  std::optional<Revision> exported_revision{};
-  ContentPolicy policy{};
-  ContentCheckResult check_result{};
-  bool removed = false;                               // not in the zip: the config will be deleted
-  std::string declared_type{}, encrypted_data_key{};  // from the manifest
-  log::PublishConfigs::Item history{};                // only `origin` and `history` are set
-
-  bool exists() const { return published && !published->deleted; }
-  bool is_secret() const { return secret || (published && published->is_secret); }
-  Revision revision() const { return exists() ? published->revision : 0; }
-  Permission permission() const { return removed ? Permission::remove : Permission::publish; }
-  // requires: exists()
-  bool has_same_declarations() const {
-    const std::string_view type = published->declared_type;
-    return (declared_type.empty() || declared_type == (type.empty() ? to_string(format) : type)) &&
-           (encrypted_data_key.empty() || encrypted_data_key == published->encrypted_data_key);
-  }
-  bool is_unchanged() const {
-    if (removed) return !exists();
-    return exists() && published->format == format && published->sha256 == check_result.sha256 &&
-           (published->is_secret || !secret) && has_same_declarations();
-  }
-};
-
-// Collects the errors of an import, file by file. File names are untrusted.
-class ImportErrors {
- public:
-  void add(std::string_view file, const Error& error) {
-    if (++count_ > kMaxListedErrors) return;
-    json::object entry{{"name", escape_unprintable(file)}};
-    for (const auto& member : error_to_problem_json(error))
-      entry[member.key()] = member.value();
-    if (errors_.empty()) first_ = Error(error).with_context(escape_unprintable(file));
-    errors_.push_back(std::move(entry));
-  }
-
-  std::string to_details() const { return json::serialize(json::object{{"count", count_}, {"errors", errors_}}); }
-
-  // Fails with this reason when there are errors.
-  template <class Reason>
-  Result<> to_result(std::size_t files) const {
-    if (errors_.empty()) return {};
-    return fail(Reason{.count = count_, .total = files, .first = first_}, to_details());
-  }
-
- private:
-  std::size_t count_ = 0;
-  json::array errors_;  // the first errors
-  Error first_;
-};
 
 // Converts file names to config addresses. Invalid names are errors.
 std::vector<ImportFile> to_import_files(std::vector<ZipEntry> entries, const std::string& prefix,
@@ -186,136 +122,6 @@ Revision max_manifest_revision(const ExportManifest& manifest) {
   for (const auto& [name, config] : manifest.configs)
     latest = std::max(latest, config.revision);
   return latest;
-}
-
-// Describes the latest change of a config since the export: "alice published version 3 at 2026-12-21T08:00:00.000Z
-// (hotfix)".
-Error newer_change_error(const ImportFile& file) {
-  if (!file.published || file.published->revision == 0) return errors::ImportConfigGone{};
-  const Release& latest = *file.published;
-  const std::string time = format_timestamp(latest.published_at);
-  Error error = errors::ImportConfigPublished{.author = latest.author, .version = latest.number, .time = time};
-  if (latest.deleted) error = errors::ImportConfigDeleted{.author = latest.author, .time = time};
-  if (!latest.comment.empty())
-    error = std::move(error).with_advice(
-        errors::ImportReleaseComment{.comment = escape_unprintable(latest.comment, kMaxQuotedCommentBytes)});
-  error.details_json = json::serialize(json::object{{"address", latest.address_text},
-                                                    {"revision", latest.revision},
-                                                    {"release", latest.number},
-                                                    {"deleted", latest.deleted},
-                                                    {"author", latest.author},
-                                                    {"comment", latest.comment},
-                                                    {"time", time}});
-  return error;
-}
-
-bool is_hidden_from(const identity::Caller& caller, const ImportFile& file) {
-  return file.is_secret() && !can_reveal_secret(caller, file.address);
-}
-
-// Whether the config already is as in the import. Always false for hidden content, because the caller could verify a
-// guess of the secret.
-bool leaves_unchanged(const identity::Caller& caller, const ImportFile& file) {
-  return file.is_unchanged() && (file.removed || !is_hidden_from(caller, file));
-}
-
-// --- migrations ---
-
-enum class ChangedSide { source_or_none, local, both, unknown };
-
-bool was_imported(const encryption::Keyring* keyring, const state::ImportedRelease& last, const std::string& content) {
-  return sha256_hex(content) == last.sha256 ||
-         (keyring != nullptr && sha256_hex(keyring->encrypt(last.address, content)) == last.sha256);
-}
-
-// `last`: null if the config was never migrated. A caller who may not see the content learns nothing about it.
-ChangedSide changed_side(const encryption::Keyring* keyring, const RequestContext& ctx, const ImportFile& file,
-                         const state::ImportedRelease* last) {
-  if (!file.published || file.published->revision == 0 || (last == nullptr && !file.exists()))
-    return ChangedSide::source_or_none;
-  const bool is_hidden = is_hidden_from(*ctx.caller, file);
-  const bool has_same_content = !is_hidden && file.exists() && file.published->sha256 == sha256_hex(file.content);
-  if (last != nullptr && last->revision == file.revision()) return ChangedSide::source_or_none;
-  if (is_hidden) return ChangedSide::unknown;
-  const bool has_same_form = file.exists() && file.published->format == file.format && file.has_same_declarations();
-  if (has_same_content) return last == nullptr || has_same_form ? ChangedSide::source_or_none : ChangedSide::local;
-  if (last == nullptr) return ChangedSide::unknown;
-  if (has_same_form && was_imported(keyring, *last, reveal_content(ctx, *file.published)))
-    return ChangedSide::source_or_none;
-  return was_imported(keyring, *last, file.content) ? ChangedSide::local : ChangedSide::both;
-}
-
-// For a config that the source no longer has.
-bool can_be_removed(const ImportFile& file, std::string_view source, const state::ImportedRelease* last) {
-  return last != nullptr && is_same_migration_source(last->source, source) && last->revision == file.revision() &&
-         (!file.published || !file.published->overlay || file.published->overlay->changes().empty());
-}
-
-// Removes the files whose configs have changed only here, and names them in `result`. Returns conflict if another
-// file would overwrite a change, unless such files are skipped too.
-Result<> skip_locally_changed(const encryption::Keyring* keyring, const RequestContext& ctx, const ImportParams& params,
-                              const std::vector<state::ImportedRelease>& earlier, std::vector<ImportFile>& files,
-                              ImportResult& result) {
-  const std::size_t count = files.size();
-  ImportErrors changed, foreign;
-  std::erase_if(files, [&](const ImportFile& file) {
-    const std::string address = file.address.to_string();
-    const auto keep = [&] {
-      std::erase(result.deleted_addresses, address);
-      if (!file.removed || file.exists()) result.skipped_addresses.push_back(address);
-      return true;
-    };
-    const auto conflict = [&](ImportErrors& kind, const Error& error) {
-      if (params.skip_conflicts) {
-        result.conflicts.push_back({.address = address, .error = error});
-      } else {
-        kind.add(address, error);
-      }
-      return params.skip_conflicts;
-    };
-    const auto it = std::ranges::lower_bound(earlier, address, {}, &state::ImportedRelease::address);
-    const state::ImportedRelease* const last = it != earlier.end() && it->address == address ? &*it : nullptr;
-    if (file.removed) return !can_be_removed(file, params.source, last) && keep();
-    if (last != nullptr && !is_same_migration_source(last->source, params.source))
-      return file.exists() &&
-             conflict(foreign,
-                      errors::ImportFromOtherSource{
-                          .earlier = last->source, .source = params.source, .migration = migration_name(last->source)});
-    const ChangedSide side = changed_side(keyring, ctx, file, last);
-    if (side == ChangedSide::source_or_none) return false;
-    return side == ChangedSide::local ? keep() : conflict(changed, newer_change_error(file));
-  });
-  TRYV(foreign.to_result<errors::ImportMixesSources>(count));
-  return changed.to_result<errors::ImportOverwritesLocalChanges>(count);
-}
-
-std::set<std::string> find_sibling_sources(const identity::Caller& caller, std::string_view source,
-                                           const std::vector<state::ImportedRelease>& earlier) {
-  std::set<std::string> others;
-  for (const state::ImportedRelease& entry : earlier) {
-    if (!is_same_migration_source(entry.source, source) &&
-        migration_source_product(entry.source) == migration_source_product(source) &&
-        caller.has_permission(Permission::read_draft, ConfigAddress::from_parts(split_config_address(entry.address))))
-      others.insert(entry.source);
-  }
-  return others;
-}
-
-// Counts the earlier releases as a dry run reports them. requires: validate_import_files()
-Result<> add_histories(const SizeLimits& limits, const encryption::Keyring* keyring, const RequestContext& ctx,
-                       const ImportParams& params, const ExportManifest& manifest, std::vector<ImportFile>& files,
-                       ImportResult& result, const Deadline& deadline) {
-  for (ImportFile& file : files) {
-    const ManifestEntry* const listed = manifest.find(file.name);
-    if (listed == nullptr || file.removed || leaves_unchanged(*ctx.caller, file)) continue;
-    const HistoryImport history{params.source, file.address, *listed, file.published.get(), file.is_secret()};
-    TRY(const std::uint64_t missing,
-        add_imported_history(limits, keyring, *ctx.caller, history, deadline, file.history));
-    const auto taken = static_cast<std::uint64_t>(file.history.history_size());
-    result.imported_history_count += taken;
-    result.omitted_history_count += missing - taken;
-  }
-  return {};
 }
 
 // --- the checks and the command ---

@@ -1,0 +1,111 @@
+#include "server/service/transfer/migration_plan.h"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "base/crypto/crypto.h"
+#include "model/migration.h"
+#include "server/service/configs/errors.h"
+#include "server/service/secrets/secret_access.h"
+#include "server/service/transfer/migration.h"
+
+namespace cc::service {
+namespace {
+
+enum class ChangedSide { source_or_none, local, both, unknown };
+
+bool was_imported(const encryption::Keyring* keyring, const state::ImportedRelease& last, const std::string& content) {
+  return sha256_hex(content) == last.sha256 ||
+         (keyring != nullptr && sha256_hex(keyring->encrypt(last.address, content)) == last.sha256);
+}
+
+// `last`: null if the config was never migrated. A caller who may not see the content learns nothing about it.
+ChangedSide changed_side(const encryption::Keyring* keyring, const RequestContext& ctx, const ImportFile& file,
+                         const state::ImportedRelease* last) {
+  if (!file.published || file.published->revision == 0 || (last == nullptr && !file.exists()))
+    return ChangedSide::source_or_none;
+  const bool is_hidden = is_hidden_from(*ctx.caller, file);
+  const bool has_same_content = !is_hidden && file.exists() && file.published->sha256 == sha256_hex(file.content);
+  if (last != nullptr && last->revision == file.revision()) return ChangedSide::source_or_none;
+  if (is_hidden) return ChangedSide::unknown;
+  const bool has_same_form = file.exists() && file.published->format == file.format && file.has_same_declarations();
+  if (has_same_content) return last == nullptr || has_same_form ? ChangedSide::source_or_none : ChangedSide::local;
+  if (last == nullptr) return ChangedSide::unknown;
+  if (has_same_form && was_imported(keyring, *last, reveal_content(ctx, *file.published)))
+    return ChangedSide::source_or_none;
+  return was_imported(keyring, *last, file.content) ? ChangedSide::local : ChangedSide::both;
+}
+
+// For a config that the source no longer has.
+bool can_be_removed(const ImportFile& file, std::string_view source, const state::ImportedRelease* last) {
+  return last != nullptr && is_same_migration_source(last->source, source) && last->revision == file.revision() &&
+         (!file.published || !file.published->overlay || file.published->overlay->changes().empty());
+}
+
+}  // namespace
+
+Result<> skip_locally_changed(const encryption::Keyring* keyring, const RequestContext& ctx, const ImportParams& params,
+                              const std::vector<state::ImportedRelease>& earlier, std::vector<ImportFile>& files,
+                              ImportResult& result) {
+  const std::size_t count = files.size();
+  ImportErrors changed, foreign;
+  std::erase_if(files, [&](const ImportFile& file) {
+    const std::string address = file.address.to_string();
+    const auto keep = [&] {
+      std::erase(result.deleted_addresses, address);
+      if (!file.removed || file.exists()) result.skipped_addresses.push_back(address);
+      return true;
+    };
+    const auto conflict = [&](ImportErrors& kind, const Error& error) {
+      if (params.skip_conflicts) {
+        result.conflicts.push_back({.address = address, .error = error});
+      } else {
+        kind.add(address, error);
+      }
+      return params.skip_conflicts;
+    };
+    const auto it = std::ranges::lower_bound(earlier, address, {}, &state::ImportedRelease::address);
+    const state::ImportedRelease* const last = it != earlier.end() && it->address == address ? &*it : nullptr;
+    if (file.removed) return !can_be_removed(file, params.source, last) && keep();
+    if (last != nullptr && !is_same_migration_source(last->source, params.source))
+      return file.exists() &&
+             conflict(foreign,
+                      errors::ImportFromOtherSource{
+                          .earlier = last->source, .source = params.source, .migration = migration_name(last->source)});
+    const ChangedSide side = changed_side(keyring, ctx, file, last);
+    if (side == ChangedSide::source_or_none) return false;
+    return side == ChangedSide::local ? keep() : conflict(changed, newer_change_error(file));
+  });
+  TRYV(foreign.to_result<errors::ImportMixesSources>(count));
+  return changed.to_result<errors::ImportOverwritesLocalChanges>(count);
+}
+
+std::set<std::string> find_sibling_sources(const identity::Caller& caller, std::string_view source,
+                                           const std::vector<state::ImportedRelease>& earlier) {
+  std::set<std::string> others;
+  for (const state::ImportedRelease& entry : earlier) {
+    if (!is_same_migration_source(entry.source, source) &&
+        migration_source_product(entry.source) == migration_source_product(source) &&
+        caller.has_permission(Permission::read_draft, ConfigAddress::from_parts(split_config_address(entry.address))))
+      others.insert(entry.source);
+  }
+  return others;
+}
+
+Result<> add_histories(const SizeLimits& limits, const encryption::Keyring* keyring, const RequestContext& ctx,
+                       const ImportParams& params, const ExportManifest& manifest, std::vector<ImportFile>& files,
+                       ImportResult& result, const Deadline& deadline) {
+  for (ImportFile& file : files) {
+    const ManifestEntry* const listed = manifest.find(file.name);
+    if (listed == nullptr || file.removed || leaves_unchanged(*ctx.caller, file)) continue;
+    const HistoryImport history{params.source, file.address, *listed, file.published.get(), file.is_secret()};
+    TRY(const std::uint64_t missing,
+        add_imported_history(limits, keyring, *ctx.caller, history, deadline, file.history));
+    const auto taken = static_cast<std::uint64_t>(file.history.history_size());
+    result.imported_history_count += taken;
+    result.omitted_history_count += missing - taken;
+  }
+  return {};
+}
+
+}  // namespace cc::service
