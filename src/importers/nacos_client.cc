@@ -124,7 +124,7 @@ class NacosConfigReader {
         .time = time_field(detail, "modifyTime"),
         .comment = join_with_semicolons({string_field(detail, "desc"), tags.empty() ? "" : "tags: " + tags})};
     Result<> result = read_history_and_grays(needs_history(config_));
-    // A rerun would find the config unchanged and skip its history, so a transient error must abort the import.
+    // A rerun could not add the history below the config's release, so a transient error must abort the import.
     if (result || (result.error().code != Code::permission_denied && result.error().code != Code::not_found))
       return result;
     config_.unsupported_features.emplace_back(errors::ImportDetailsUnreadable{.cause = result.error()});

@@ -1,5 +1,7 @@
 """What the server makes of the history and the source that a migration sends."""
 
+import pytest
+
 from harness.client import Client, config_path, releases_path
 from harness.errors import has_reason
 from harness.migrations import REMOVED, day, make_history, migrate
@@ -41,6 +43,24 @@ def test_repetition_adds_only_newer_releases_and_is_one_change_of_the_importing_
     assert [(change["author"], len(change["edits"])) for change in changes] == [("admin", 1)] * 2
     cli("rollback", "--revision", str(second), "--yes")
     assert read_content(admin, address) == "a: 2"
+
+
+@pytest.mark.parametrize("year", ["2025", "2200"], ids=["same clock", "clock ahead"])
+def test_repetition_adds_newer_releases_that_end_in_the_same_content(admin, cli, address, year):
+    def repeat(*contents):
+        content, entry = make_history(*contents)
+        for release in (entry["release"], *entry["earlier"]):
+            release["time"] = year + release["time"][4:]
+        return migrate(admin, {address: (content, entry)})["published"][0]["unchanged"]
+
+    contents = ["a: 1", "a: 2"]
+    assert [repeat(*contents), repeat(*contents)] == [False, True]
+    for newer in (["a: 3", "a: 2"], ["a: 2"], ["a: 3", "a: 2"]):
+        contents += newer
+        assert [repeat(*contents), repeat(*contents)] == [False, True]
+    assert [admin.read(address, release=number).text for number in column(admin, address, "release")] == contents
+    cli("rollback", address, "--yes")
+    assert read_content(admin, address) == "a: 3"
 
 
 def test_an_open_application_does_not_show_its_imported_history(node, admin, make_user, app, address):

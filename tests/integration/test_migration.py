@@ -213,6 +213,22 @@ def test_a_repeated_move_follows_the_old_server(cli, node, admin, plan, pro):
     assert read_as_apollo(node, "prod", "shop/default/application?label=blue") == {"db": "db-2", "pool": "50"}
 
 
+@pytest.mark.parametrize("how", ["release", "rollback"])
+def test_a_repeated_move_brings_releases_that_end_in_the_same_content(cli, admin, plan, pro, how):
+    location = "shop/default/application"
+    pro.release(location, {"pool": "2"})
+    cli("migrate", "run", plan)
+    pro.release(location, {"pool": "3"})
+    if how == "rollback":
+        pro.roll_back(location)
+    else:
+        pro.release(location, {"pool": "2"})
+    for _ in range(2):
+        cli("migrate", "run", plan)
+        latest = admin.items(releases_path(SHOP))[:3]
+        assert ["pool=3" in admin.read(SHOP, release=item["release"]).text for item in latest] == [False, True, False]
+
+
 def test_a_repeated_move_takes_back_nothing_that_was_changed_here(cli, admin, plan, pro):
     cli("migrate", "run", plan)
     admin.publish("prod/shop/SHAJQ/application.properties", "db=hotfix\n")

@@ -24,6 +24,7 @@ struct EnvironmentMigration {
   SourceEnvironment source{};                                  // only the configs that the plan selects
   std::set<std::string> source_addresses{};                    // all source configs, whether selected or not
   std::map<std::string, std::string> target_md5_by_address{};  // the local configs
+  std::map<std::string, Timestamp> target_time_by_address{};   // when they were published
   std::map<std::string, MigratedConfig> migrated_by_address{};
   bool is_open = false;  // all its applications are read without a credential
 

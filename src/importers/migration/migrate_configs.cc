@@ -60,6 +60,16 @@ class ConfigMigrator {
  private:
   bool is_new() const { return !context_.inventory.environments.contains(environment_.name); }
 
+  bool has_same_content(const SourceConfig& config) const {
+    const auto existing = environment_.target_md5_by_address.find(format_target_address(config));
+    return existing != environment_.target_md5_by_address.end() && existing->second == md5_hex(config.content);
+  }
+
+  // requires: the config exists here
+  bool has_newer_release(const SourceConfig& config) const {
+    return config.release.time > environment_.target_time_by_address.at(format_target_address(config));
+  }
+
   // Also the empty ones, which pipelines expect.
   Result<> migrate_clusters() {
     std::set<std::pair<std::string, std::string>> existing;
@@ -104,13 +114,14 @@ class ConfigMigrator {
               context_.withheld_shared_configs.contains(config.name));
     });
     TRYV(environment_.source.fetch_configs(batch, [&](const SourceConfig& config) {
-      const auto existing = environment_.target_md5_by_address.find(format_target_address(config));
-      return !context_.target.is_dry_run &&
-             (existing == environment_.target_md5_by_address.end() || existing->second != md5_hex(config.content));
+      if (!has_same_content(config)) return !context_.target.is_dry_run;
+      // After a rollback, Apollo serves the old release with its old time, and keeps the newer items as unreleased.
+      return config.draft_content.has_value() || has_newer_release(config);
     }));
     const auto unreleased = std::ranges::partition(batch, &SourceConfig::is_released);
     const std::span released(batch.begin(), unreleased.begin());
     for (SourceConfig& config : released) {
+      if (has_same_content(config) && !has_newer_release(config)) config.history.clear();
       // Clients without a credential get no secret config, and only they can decrypt this one.
       if (!config.encrypted_data_key.empty() && context_.allows_anonymous_read(environment_, config.application))
         config.is_secret = false;

@@ -65,8 +65,10 @@ Result<EnvironmentMigration> read_environment(MigrationContext& context, const s
   select_configs(context, environment);
   if (!context.inventory.environments.contains(environment.name)) return environment;
   TRY(const auto configs, context.target.list_all(contract::kListConfigs, {{environment.name}}));
-  for (const contract::ConfigInfo& config : configs)
+  for (const contract::ConfigInfo& config : configs) {
     environment.target_md5_by_address.emplace(config.address, config.md5);
+    environment.target_time_by_address.emplace(config.address, config.time);
+  }
   for (const MigratedConfig& config : context.inventory.migrated_configs) {
     if (config.address.starts_with(environment.name + '/'))
       environment.migrated_by_address.emplace(config.address, config);

@@ -741,7 +741,8 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
   }
   Result<> losses, overwrites;
   CO_TRYV(co_await run_on_worker(
-      services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
+      services, ctx, WorkKind::parse,
+      [&, keyring = services.keyring, users = services.user_directory](const Deadline& deadline) -> Result<> {
         if (params.migration && !params.force)
           overwrites = skip_locally_changed(keyring.get(), ctx, params, earlier, files, result);
         result.other_migration_sources = find_sibling_sources(*ctx.caller, params.source, earlier);
@@ -752,7 +753,8 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
         if (!params.force) losses = check_data_loss(*ctx.caller, params.migration, files);
         find_plain_secrets(files, result);
         if (!params.title.empty()) return {};
-        return add_histories(services.limits, keyring.get(), ctx, params, manifest, files, result, deadline);
+        return add_histories(services.limits, services.queries.with_deadline(deadline), *users, keyring.get(), ctx,
+                             params, manifest, files, result, deadline);
       }));
   if (!losses && (ctx.dry_run || losses.error().code != Code::conflict)) co_return fail(std::move(losses).error());
   WarningCollector effects;

@@ -32,7 +32,7 @@ struct ImportFile {
   ContentCheckResult check_result{};
   bool removed = false;                               // not in the zip: the config will be deleted
   std::string declared_type{}, encrypted_data_key{};  // from the manifest
-  log::PublishConfigs::Item history{};                // only `origin` and `history` are set
+  log::PublishConfigs::Item history{};                // only `origin`, `history` and `force_release`
 
   bool exists() const { return published && !published->deleted; }
   bool is_secret() const { return secret || (published && published->is_secret); }
@@ -46,8 +46,8 @@ struct ImportFile {
   }
   bool is_unchanged() const {
     if (removed) return !exists();
-    return exists() && published->format == format && published->sha256 == check_result.sha256 &&
-           (published->is_secret || !secret) && has_same_declarations();
+    return exists() && !history.force_release() && published->format == format &&
+           published->sha256 == check_result.sha256 && (published->is_secret || !secret) && has_same_declarations();
   }
 };
 

@@ -75,7 +75,7 @@ Result<> validate_migration(const contract::ImportParams& params, const ExportMa
 Result<std::uint64_t> add_imported_history(const SizeLimits& limits, const encryption::Keyring* keyring,
                                            const identity::Caller& caller, const HistoryImport& history,
                                            const Deadline& deadline, log::PublishConfigs::Item& publish_item) {
-  const auto& [source, address, manifest_entry, published, is_secret] = history;
+  const auto& [source, address, manifest_entry, published, is_secret, known_until] = history;
   if (manifest_entry.earlier_releases.empty() && manifest_entry.release == ThirdPartyRelease{}) return 0;
   const bool is_trusted =
       caller.has_permission(Permission::manage_applications, address.environment, address.application);
@@ -93,7 +93,7 @@ Result<std::uint64_t> add_imported_history(const SizeLimits& limits, const encry
     earlier = releases_after(published->sha256, earlier);
   for (const ThirdPartyRelease& release : earlier) {
     if (deadline.is_expired()) return fail(errors::ImportCheckTimeout{});
-    if (published != nullptr && release.time <= published->published_at) continue;
+    if (published != nullptr && release.time <= known_until) continue;
     ++missing;
     if (!is_trusted || would_reveal || !can_enter_history(limits, release)) continue;
     log::PublishConfigs::Item& item = *publish_item.add_history();

@@ -25,6 +25,7 @@ struct HistoryImport {
   const ManifestEntry& manifest_entry;
   const Release* current_release;  // may be a tombstone or null
   bool is_secret;
+  Timestamp current_source_time{};  // when the source made `current_release`; older releases are here already
 };
 // Fills in `origin` and `history` of `publish_item`. Authors and times determine what a point-in-time rollback does, so
 // callers who do not administer the application can only set the comment. Returns the number of earlier releases that

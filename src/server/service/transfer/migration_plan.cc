@@ -1,13 +1,16 @@
 #include "server/service/transfer/migration_plan.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 
 #include "base/crypto/crypto.h"
+#include "base/text/text.h"
 #include "model/migration.h"
 #include "server/service/configs/errors.h"
 #include "server/service/secrets/secret_access.h"
 #include "server/service/transfer/migration.h"
+#include "store/state/apply/source_time_mark.h"
 
 namespace cc::service {
 namespace {
@@ -40,6 +43,25 @@ ChangedSide changed_side(const encryption::Keyring* keyring, const RequestContex
 bool can_be_removed(const ImportFile& file, std::string_view source, const state::ImportedRelease* last) {
   return last != nullptr && is_same_migration_source(last->source, source) && last->revision == file.revision() &&
          (!file.published || !file.published->overlay || file.published->overlay->changes().empty());
+}
+
+// Returns when the source made the release, by its own clock, or else when it was published here.
+Result<Timestamp> find_source_time(const state::Queries& queries, const Release& release) {
+  const std::string name = state::source_time_mark_name(release.address_text, release.revision);
+  TRY(const auto marks, queries.list_import_marks(name, {.limit = 1, .cursor = {}}));
+  if (marks.items.empty() || marks.items.front().name != name) return release.published_at;
+  const auto time_ms = parse_uint(marks.items.front().value, name);
+  return time_ms ? Timestamp(std::chrono::milliseconds(*time_ms)) : release.published_at;
+}
+
+// Whether the source has replaced the current release, although it serves the same content again. requires: there is
+// one
+bool has_newer_releases(const HistoryImport& history) {
+  const auto is_current = [&](const ThirdPartyRelease& release) {
+    return sha256_hex(release.content) == history.current_release->sha256;
+  };
+  return history.manifest_entry.release.time > history.current_source_time &&
+         std::ranges::any_of(history.manifest_entry.earlier_releases, is_current);
 }
 
 }  // namespace
@@ -92,15 +114,34 @@ std::set<std::string> find_sibling_sources(const identity::Caller& caller, std::
   return others;
 }
 
-Result<> add_histories(const SizeLimits& limits, const encryption::Keyring* keyring, const RequestContext& ctx,
-                       const ImportParams& params, const ExportManifest& manifest, std::vector<ImportFile>& files,
-                       ImportResult& result, const Deadline& deadline) {
+Result<> add_histories(const SizeLimits& limits, const state::Queries& queries, const identity::UserDirectory& users,
+                       const encryption::Keyring* keyring, const RequestContext& ctx, const ImportParams& params,
+                       const ExportManifest& manifest, std::vector<ImportFile>& files, ImportResult& result,
+                       const Deadline& deadline) {
   for (ImportFile& file : files) {
     const ManifestEntry* const listed = manifest.find(file.name);
-    if (listed == nullptr || file.removed || leaves_unchanged(*ctx.caller, file)) continue;
-    const HistoryImport history{params.source, file.address, *listed, file.published.get(), file.is_secret()};
+    if (listed == nullptr || file.removed) continue;
+    HistoryImport history{params.source, file.address, *listed, file.published.get(), file.is_secret()};
+    if (file.published && !listed->earlier_releases.empty()) {
+      TRY(history.current_source_time, find_source_time(queries, *file.published));
+    }
+    const bool is_same_content = leaves_unchanged(*ctx.caller, file);
+    if (is_same_content && !has_newer_releases(history)) continue;
     TRY(const std::uint64_t missing,
         add_imported_history(limits, keyring, *ctx.caller, history, deadline, file.history));
+    if (is_same_content) {
+      // A rollback skips the steps, so the history takes no content that has not passed them.
+      const bool needs_steps =
+          ctx.emergency_reason.empty() &&
+          users.requires_steps(file.address.environment, file.address.application, file.address.name);
+      const bool is_complete =
+          !file.history.origin().author().empty() && (missing == 0 || !file.history.history().empty());
+      if (is_complete && !needs_steps) {
+        file.history.set_force_release(true);
+      } else {
+        file.history.Clear();
+      }
+    }
     const auto taken = static_cast<std::uint64_t>(file.history.history_size());
     result.imported_history_count += taken;
     result.omitted_history_count += missing - taken;

@@ -9,6 +9,7 @@
 #include "base/async/deadline.h"
 #include "base/result.h"
 #include "documents/import/export_manifest.h"
+#include "server/identity/user_directory.h"
 #include "server/service/context.h"
 #include "server/service/transfer/import.h"
 #include "server/service/transfer/import_file.h"
@@ -26,10 +27,11 @@ Result<> skip_locally_changed(const encryption::Keyring* keyring, const RequestC
 std::set<std::string> find_sibling_sources(const identity::Caller& caller, std::string_view source,
                                            const std::vector<state::ImportedRelease>& earlier);
 
-// Fills in ImportFile::history, and counts the earlier releases as a dry run reports them. Requires
-// ImportFile::check_result.
-Result<> add_histories(const SizeLimits& limits, const encryption::Keyring* keyring, const RequestContext& ctx,
-                       const ImportParams& params, const ExportManifest& manifest, std::vector<ImportFile>& files,
-                       ImportResult& result, const Deadline& deadline);
+// Fills in ImportFile::history, and counts the earlier releases as a dry run reports them. A file with the published
+// content counts as changed if the source has made releases since. Requires ImportFile::check_result.
+Result<> add_histories(const SizeLimits& limits, const state::Queries& queries, const identity::UserDirectory& users,
+                       const encryption::Keyring* keyring, const RequestContext& ctx, const ImportParams& params,
+                       const ExportManifest& manifest, std::vector<ImportFile>& files, ImportResult& result,
+                       const Deadline& deadline);
 
 }  // namespace cc::service

@@ -1,11 +1,14 @@
 #include "store/state/apply/imported_history.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <optional>
 #include <utility>
 
 #include "model/migration.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/apply/source_time_mark.h"
+#include "store/state/command_version.h"
 #include "store/state/queries/address_scanner.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
@@ -52,6 +55,15 @@ void store_history_release(ApplyContext& context, const Release& current, const 
   context.outcome.set_imported_releases(context.outcome.imported_releases() + 1);
 }
 
+void record_source_time(ApplyContext& context, const PlannedRelease& planned, std::int64_t time_ms) {
+  const std::string& address = planned.release.address_text;
+  if (planned.before)
+    context.db.execute("DELETE FROM import_mark WHERE name = ?",
+                       source_time_mark_name(address, planned.before->revision));
+  context.db.execute("REPLACE INTO import_mark VALUES (?, ?)",
+                     source_time_mark_name(address, context.get_or_assign_revision()), std::to_string(time_ms));
+}
+
 }  // namespace
 
 Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item,
@@ -86,6 +98,8 @@ void store_imported_history(ApplyContext& context, PlannedRelease& planned_relea
   const Timestamp origin_time = from_unix_ms(origin.time_ms());
   advance_to(origin_time <= known || origin_time < time ? context.now() : origin_time);
   planned_release.authorship = Authorship{origin.author(), time};
+  if (origin_time > time && context.supports_command_version(kCommandVersion21))
+    record_source_time(context, planned_release, origin.time_ms());
 }
 
 void record_import(ApplyContext& context, const std::string& address, const std::string& source) {
