@@ -185,7 +185,7 @@ def test_a_change_by_hand_holds_until_git_has_it(job, admin):
     assert has_reason(job.apply("pool: 20\n", expect=1), "import_config_deleted", author="admin")
 
 
-def test_a_secret_config_stops_only_at_what_the_pipeline_wrote(job, cli, admin):
+def test_a_secret_config_is_compared_only_with_what_the_pipeline_wrote(job, cli, admin):
     admin.publish(job.config_address, "pin: 1111\n", secret="true")
     for content in ("pin: 2222\n", "pin: 2222\n", "pin: 3333\n"):
         job.apply(content)
@@ -194,10 +194,22 @@ def test_a_secret_config_stops_only_at_what_the_pipeline_wrote(job, cli, admin):
     assert has_reason(output, "pipeline_rolled_back") and "pin" not in output
     job.apply("pin: 2222\n")
     admin.publish(job.config_address, "pin: 4444\n")
-    admin.publish(job.config_address, "pin: 5555\n")
-    job.apply("pin: 2222\n", "--dry-run", expect=1)
-    for guess in ("4444", "5555", "6666"):
+    assert not has_reason(job.apply("pin: 2222\n", "--dry-run", expect=1), "pipeline_cannot_compare")
+    for guess in ("4444", "6666"):
         job.apply(f"pin: {guess}\n", "--dry-run")
+    admin.publish(job.config_address, "pin: 5555\n")
+    for guess in ("2222", "4444", "5555", "6666"):
+        assert has_reason(job.apply(f"pin: {guess}\n", "--dry-run", expect=1), "pipeline_cannot_compare")
+
+
+def test_the_first_run_does_not_bring_back_a_secret_that_was_changed_by_hand(job, admin):
+    admin.publish(job.config_address, "pin: 1111\n", secret="true")
+    admin.publish(job.config_address, "pin: 2222\n")
+    for guess in ("1111", "2222", "3333"):
+        assert has_reason(job.apply(f"pin: {guess}\n", expect=1), "pipeline_cannot_compare")
+    assert admin.read(job.config_address).text == "pin: 2222\n"
+    job.apply("pin: 2222\n", "--force")
+    job.apply("pin: 3333\n")
 
 
 def test_a_guess_that_resembles_an_old_secret_is_not_confirmed(job, admin):
@@ -222,7 +234,7 @@ def test_the_author_of_a_rollback_does_not_know_its_secret(job, admin):
     job.cli("rollback", job.config_address)
     admin.publish(job.config_address, "pin: 3333\n")
     for guess in ("9999", "1111"):
-        job.apply(f"pin: {guess}\n", "--dry-run")
+        assert has_reason(job.apply(f"pin: {guess}\n", "--dry-run", expect=1), "pipeline_cannot_compare")
 
 
 def test_a_restore_does_not_forget_a_stopped_rollout(make_node, command, tmp_path):

@@ -93,6 +93,8 @@ class Planner {
   bool sees_candidate(const std::string& key) const;
   Result<std::vector<view::PackedReleasePtr>> list_tree(const std::string& prefix, view::TombstonePolicy tombstones);
   void track_read(const std::string& text, bool prefix);
+  // Notes that the client has named the index of the published config, so that its write is a compare-and-set.
+  void track_comparison(const std::string& key, const Entry& entry);
   Result<> require(Permission permission, const std::string& key_or_prefix);
   Result<> require_for_key(Permission permission, const std::string& key);
 
@@ -110,6 +112,7 @@ class Planner {
   const std::uint64_t max_bytes_;
   std::size_t tree_config_count_ = 0;  // number of configs that get-tree and delete-tree have covered
   std::map<std::string, Entry, std::less<>> changed_;
+  std::map<std::string, Revision> compared_;
 };
 
 TxnResult make_result(const ReleasePtr& release, const identity::Caller& caller) {
@@ -154,6 +157,10 @@ void Planner::track_read(const std::string& text, bool prefix) {
   const auto known = [&](const view::WatchKey& item) { return item.is_prefix == prefix && item.address == text; };
   if (std::ranges::any_of(plan.read_set, known) || (!prefix && !ConfigAddress::parse(text))) return;
   plan.read_set.push_back({.address = text, .is_prefix = prefix, .after_revision = view_.revision()});
+}
+
+void Planner::track_comparison(const std::string& key, const Entry& entry) {
+  if (!changed_.contains(key) && !sees_candidate(key)) compared_.emplace(key, entry ? entry->modify_index : 0);
 }
 
 // A prefix requires the permission for all keys that could begin with it.
@@ -230,6 +237,7 @@ Result<> Planner::check(const TxnOperation& operation) {
   TRYV(require_for_key(Permission::read, operation.key));
   track_read(operation.key, false);
   auto entry = find(operation.key);
+  track_comparison(operation.key, entry);
   if (operation.verb == "check-not-exists") {
     if (entry) return fail(Code::conflict, fmt::format("key \"{}\" exists", operation.key));
     return {};
@@ -249,6 +257,7 @@ Result<> Planner::set(const TxnOperation& operation) {
   const auto before = find(operation.key);
   if (operation.verb == "cas") {
     track_read(operation.key, false);
+    track_comparison(operation.key, before);
     if (sees_candidate(operation.key) ||
         (before ? before->modify_index != operation.index || operation.index == 0 : operation.index != 0))
       return fail(Code::conflict, fmt::format("failed to set key \"{}\", index is stale", operation.key));
@@ -267,6 +276,7 @@ Result<> Planner::remove(const TxnOperation& operation) {
   const auto before = find(operation.key);
   if (operation.verb == "delete-cas") {
     track_read(operation.key, false);
+    track_comparison(operation.key, before);
     if (sees_candidate(operation.key) || (before && (before->modify_index != operation.index || operation.index == 0)))
       return fail(Code::conflict, fmt::format("failed to delete key \"{}\", index is stale", operation.key));
   }
@@ -308,6 +318,8 @@ TxnPlan Planner::take() {
     service::WriteOperation& write = plan.writes.emplace_back();
     write.address = ConfigAddress::from_parts(split_config_address(text));
     write.is_deletion = !entry;
+    if (const auto compared = compared_.find(text); compared != compared_.end())
+      write.expected_revision = service::ExpectedRevision(compared->second);
     if (!entry) continue;
     if (entry->value) write.content = *entry->value;
     write.consul_flags = entry->flags;

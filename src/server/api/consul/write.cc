@@ -20,6 +20,7 @@
 #include "server/api/gray_releases_header.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/read_consistency.h"
+#include "server/service/configs/errors.h"
 #include "server/service/configs/transaction.h"
 #include "server/service/response_queue.h"
 #include "server/service/secrets/secret_visibility.h"
@@ -60,6 +61,12 @@ Result<> authorize_prefix_write(service::ServiceContext& services, const service
                                 Permission permission, AuditAction action, std::string_view text) {
   const ConfigAddressParts scope = split_config_address(text);
   return service::authorize_in_any_scope(services, ctx, permission, action, scope.environment, scope.application);
+}
+
+// Such a conflict is no race, so another attempt would meet it too.
+bool undoes_a_change(const Error& error) {
+  return error.is<errors::AccessKeyUndoesChange>() || error.is<errors::AccessKeyUndoesDeletion>() ||
+         error.is<errors::PipelineUndoesChanges>();
 }
 
 struct TxnOutcome {
@@ -129,7 +136,8 @@ Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, 
       outcome.change = *std::move(change);
       co_return outcome;
     }
-    if (change.error().code != Code::conflict) co_return fail(std::move(change).error());
+    if (change.error().code != Code::conflict || undoes_a_change(change.error()))
+      co_return fail(std::move(change).error());
     if (attempt == kMaxAttempts) {
       co_return fail(Code::unavailable,
                      fmt::format("other clients changed the same keys {} times, and nothing was written: try again",

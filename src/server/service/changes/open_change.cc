@@ -302,6 +302,7 @@ Task<Result<ChangeResult>> start_gray_release(ServiceContext& services, const Re
       to_proto(edit.address, *item.mutable_address());
       if (edit.expected_revision) to_proto(ExpectedRevision(*edit.expected_revision), *item.mutable_expected());
       item.set_remove(edit.remove);
+      item.set_force_release(request.force);  // see check_ci_pipeline_conflicts()
       if (edit.remove) {
         warnings.add_deletion(edit.address);
         continue;

@@ -1,4 +1,5 @@
-// Keeps a pipeline from undoing what people did: docs/decisions/0067-git-and-people.md.
+// Keeps pipelines and all other uses of access keys from undoing what people did:
+// docs/decisions/0067-git-and-people.md.
 #pragma once
 
 #include <string>
@@ -21,22 +22,24 @@ std::string pipeline_name(const RequestContext& ctx);
 // Makes the directory part of pipeline_name(), so that one repository can have several pipelines. Call it at most once.
 void set_pipeline_directory(RequestContext& ctx, const std::string& directory);
 
-// Returns true if the command carries content from a pipeline and is not forced. An access key's publish through /v1
-// counts even without the pipeline header, but only rollbacks and stopped changes block it.
+// Returns true if the command is not forced, and publishes or deletes for a pipeline or an access key, in any protocol.
+// Rollbacks and migrations are exempt.
 bool needs_ci_pipeline_check(const ServiceContext& services, const RequestContext& ctx, const log::Command& command);
 
-// Fails with conflict if the command (PublishConfigs or PutChange) would bring back a value that was
-// rolled back, stopped or manually replaced since the pipeline last synced the config. A publish must not
-// overwrite a manually set value either. The error names keys but no values, and the result cannot confirm a guessed
-// secret.
+// Fails with conflict if the command (PublishConfigs, PutChange or DeleteConfig) would bring back a value that was
+// rolled back, stopped or manually replaced (see interventions.h), or if a secret cannot be compared. A pipeline's
+// publish must not overwrite a manually set value either. The error names keys but no values, and the result cannot
+// confirm a guessed secret. Where the protocol has no force, an item with an expected revision passes, so set that only
+// if the client has sent one.
 //
-// Stamps a pipeline's command with the checked revision, so that the state rejects it if such an intervention happens
-// before it is applied. The caller must have checked permissions.
+// Stamps the command with the checked revision, so that the state rejects it if such an intervention happens before it
+// is applied. The caller must have checked permissions.
 Task<Result<>> check_ci_pipeline_conflicts(ServiceContext& services, const RequestContext& ctx, log::Command& command);
 
 // Fails with conflict if an edit of the open change has a value of another change that was stopped after
 // Change::revision. Call it before a rebase, which sets that revision. It reads the contents itself, so `change` needs
-// only its edits.
+// only its edits. If an access key publishes edits of access keys that nobody has approved, they are also checked as by
+// check_ci_pipeline_conflicts().
 Task<Result<>> check_no_stopped_values(ServiceContext& services, const RequestContext& ctx, const Change& change);
 
 }  // namespace cc::service

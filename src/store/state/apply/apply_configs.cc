@@ -200,6 +200,7 @@ Result<> apply(ApplyContext& context, const log::DeleteConfig& op) {
   const std::string address = planned.release.address_text;
   context.set_audit_action(AuditAction::config_delete, address);
   TRY(planned.before, require_published(context, address));
+  TRYV(check_unchanged_since_ci_check(context, address));
   if (op.has_expected()) TRYV(check_config_precondition(context, op.expected(), address, planned.before));
   make_tombstone(*planned.before, planned.release);
   planned.release.comment = op.comment();

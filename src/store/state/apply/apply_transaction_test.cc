@@ -65,6 +65,21 @@ TEST_F(ApplyTransaction, RefusesAPipelineIfPeopleHaveActedSinceItsCheck) {
   EXPECT_THAT(run(pipeline_publish("3", checked)), IsRejected(Code::conflict));
 }
 
+TEST_F(ApplyTransaction, RefusesAScriptIfPeopleButNotIfAccessKeysHaveActedSinceItsCheck) {
+  const std::string address = "dev/shop/default/a";
+  const Revision checked = revision();
+  const auto by_script = [&](log::Command command) {
+    command.set_actor("key:ck_1");
+    command.set_pipeline_checked_revision(checked);
+    return command;
+  };
+  run_ok(by_script(commands.publish(address, "2", "text")));
+  run_ok(by_script(commands.publish(address, "3", "text")));
+  run_ok(commands.publish(address, "4", "text"));
+  EXPECT_THAT(run(by_script(commands.publish(address, "3", "text"))), IsRejected(Code::conflict));
+  EXPECT_THAT(run(by_script(commands.delete_config(address))), IsRejected(Code::conflict));
+}
+
 TEST_F(ApplyTransaction, KeepsFlagsAndTheFirstRevisionUntilADeletion) {
   const std::string address = "dev/shop/default/a";
   const Revision first = find_release(address)->revision;

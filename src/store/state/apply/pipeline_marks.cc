@@ -4,7 +4,9 @@
 
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/errors.h"
+#include "store/state/command_version.h"
 #include "store/state/queries/queries_impl.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {
@@ -34,11 +36,35 @@ std::string find_owning_pipeline(Database& db, const std::string& address) {
   return release.next() ? release.get_string(0) : owner;
 }
 
+// Returns true for the write of an access key that is no run of a pipeline.
+bool is_from_script(const ApplyContext& context) {
+  return context.command.pipeline().empty() && context.command.actor().starts_with("key:") &&
+         context.supports_command_version(kCommandVersion21);
+}
+
+// Scripts may write at a high rate, so the usual case needs no query of its own.
+bool has_intervention_since(ApplyContext& context, const std::string& address, Revision checked) {
+  const auto latest = find_latest_release(context, address);
+  if (!latest || latest->revision <= checked) return false;
+  RowCursor rows = context.db.query(
+      "SELECT revision, author, rolled_back_from IS NOT NULL FROM release WHERE config = ? ORDER BY version DESC, id "
+      "DESC",
+      latest->config_id);
+  while (rows.next() && rows.get_uint(0) > checked) {
+    if (!rows.get_string_view(1).starts_with("key:") || rows.get_bool(2)) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 Result<> check_unchanged_since_ci_check(ApplyContext& context, const std::string& address) {
   const log::Command& command = context.command;
   if (!command.has_pipeline_checked_revision()) return {};
+  if (is_from_script(context)) {
+    if (!has_intervention_since(context, address, command.pipeline_checked_revision())) return {};
+    return context.reject_as_outdated(errors::ConfigWasPublished{.key = address});
+  }
   const Revision manual = context.db.query_uint(
       "SELECT r.revision FROM config c JOIN release r ON r.id = c.release WHERE c.key = ? "
       "AND (r.source = '' OR r.rolled_back_from IS NOT NULL)",
@@ -50,6 +76,7 @@ Result<> check_unchanged_since_ci_check(ApplyContext& context, const std::string
 void record_ci_sync(ApplyContext& context, const std::string& address) {
   const log::Command& command = context.command;
   if (command.pipeline().empty() && (!command.has_pipeline_checked_revision() || command.source().empty())) return;
+  if (is_from_script(context)) return;
   Database& db = context.db;
   const Revision published =
       db.query_uint("SELECT r.revision FROM config c JOIN release r ON r.id = c.release WHERE c.key = ?", address);

@@ -11,7 +11,8 @@ namespace cc::state {
 class ApplyContext;
 
 // Rejects the command as outdated if, since the proposer's check, the config was changed manually or rolled back, or
-// a change that edits it was stopped. Accepts a command without `pipeline_checked_revision`.
+// a change that edits it was stopped. For an access key that is no pipeline, only rollbacks and the releases of
+// people count. Accepts a command without `pipeline_checked_revision`.
 Result<> check_unchanged_since_ci_check(ApplyContext& context, const std::string& address);
 
 // Records that the pipeline's file includes all changes so far. Call it for a config that gets no release because it
