@@ -143,6 +143,57 @@ def test_release_does_not_undo_a_publish_since_the_first_change(admin, namespace
     assert admin.read(address).text == "a=hotfix\n"
 
 
+def test_release_takes_only_the_items_of_its_caller(admin, namespace, app, address):
+    admin.publish(address, "image=1\npool=4\nb=1\n")
+    admin.put(draft_path(address), "image=1\npool=0\nb=1\n", expect=200)
+    client = namespace()
+    assert has_reason(client.release(expect=412)["message"], "apollo_items_of_another_author", author="admin")
+    client.set("image", "2")
+    with concurrent.futures.ThreadPoolExecutor(4) as threads:
+        list(threads.map(lambda number: client.set(f"k{number}", "v"), range(4)))
+    admin.publish(address, "image=1\npool=5\nb=1\n")
+    expected = {"image": "2", "pool": "5", "b": "1"} | {f"k{number}": "v" for number in range(4)}
+    assert client.items() == expected
+    assert client.release()["configurations"] == expected
+    assert "pool=0" in admin.get(draft_path(address), expect=200).text
+    assert admin.items("/v1/changes", application=app, state="open") == []
+
+
+def test_concurrent_first_items_beside_a_draft_are_all_kept(admin, namespace, address):
+    admin.put(draft_path(address), "pool=0\n", expect=200)
+    client = namespace()
+    with concurrent.futures.ThreadPoolExecutor(4) as threads:
+        list(threads.map(lambda number: client.set(f"k{number}", "v"), range(8)))
+    assert client.release()["configurations"] == {f"k{number}": "v" for number in range(8)}
+
+
+def test_items_beside_a_draft_do_not_undo_a_later_publish(admin, namespace, address):
+    admin.publish(address, "a=1\n")
+    admin.put(draft_path(address), "a=0\n", expect=200)
+    client = namespace()
+    client.set("a", "2")
+    admin.publish(address, "a=hotfix\n")
+    assert has_reason(client.release(expect=412)["message"], "apollo_items_outdated", author="admin")
+    assert admin.read(address).text == "a=hotfix\n"
+
+
+@pytest.mark.parametrize("has_draft", [False, True])
+def test_a_rollback_holds_after_the_release_of_another_item(admin, cli, namespace, address, has_draft):
+    client = namespace()
+    for pool in "40":
+        client.set("pool", pool)
+        client.release()
+    cli("rollback", address, "--yes")
+    if has_draft:
+        admin.put(draft_path(address), "pool=8\n", expect=200)
+    client.set("image", "2")
+    client.release()
+    client.set("pool", "0")
+    assert has_reason(client.release(expect=412)["message"], "pipeline_rolled_back", author="admin")
+    client.set("pool", "5")
+    assert client.release()["configurations"] == {"pool": "5", "image": "2"}
+
+
 def test_rollback_undoes_only_its_own_release(admin, namespace, address):
     client = namespace()
     client.set("a", "1")
@@ -172,6 +223,7 @@ def test_roles_apply(node, admin, namespace, app, address):
     reader.set("a", "2", expect=403)
     developer.set("a", "2")
     developer.release(expect=403)
+    namespace().set("a", "2")
     released = namespace().release()
     assert released["configurations"] == {"a": "2"}
     developer.roll_back(released["id"], expect=403)
@@ -198,7 +250,9 @@ def test_approvals_freeze_times_and_schemas_apply(node, admin, namespace, app):
         assert has_reason(client.roll_back(second, expect=403)["message"], reason)
         client.release(expect=403, isEmergencyPublish=True)
     assert admin.read(address).text == "a=2\n"
-    Namespace(node, admin.token, app, environment=app).release(isEmergencyPublish=True)
+    person = Namespace(node, admin.token, app, environment=app)
+    person.set("a", "3")
+    person.release(isEmergencyPublish=True)
     assert admin.read(address).text == "a=3\n"
 
 
@@ -211,6 +265,8 @@ def test_pipeline_cannot_see_or_take_over_a_secret_config(node, admin, namespace
             one.fetch("GET", path, expect=403)
         assert "items" not in one.send("GET", one.all)[0]
         admin_reads.set("b", "2")
+    assert has_reason(one.release(expect=412)["message"], "apollo_items_of_another_author")
+    admin_reads.release()
     assert "configurations" not in one.release()
     assert admin_reads.items() == {"password": "hunter2", "b": "2"}
     Client(node, one.token).get(config_path(address), expect=403)

@@ -15,10 +15,13 @@
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/configs.h"
 #include "server/service/configs/drafts.h"
+#include "server/service/configs/errors.h"
+#include "server/service/configs/transaction.h"
 #include "server/service/history/history.h"
 #include "server/service/history/revisions.h"
 #include "server/service/reads/config_lookup.h"
 #include "server/service/run_on_worker.h"
+#include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/state/apply/errors.h"
 
@@ -87,21 +90,68 @@ bool is_draft_conflict(const Error& error) {
   return error.is<errors::DraftChanged>() || error.is<errors::ExpectedDraftMissing>();
 }
 
-Task<Result<>> try_save_item(service::ServiceContext& services, const service::RequestContext& ctx,
-                             const NamespaceAddress& address, const ItemChange& change) {
+// Returns false if a concurrent request has changed the items first.
+Task<Result<bool>> try_save_item(service::ServiceContext& services, const service::RequestContext& ctx,
+                                 const NamespaceAddress& address, const ItemChange& change) {
   CO_TRY(const NamespaceDraft before, co_await read_namespace_draft(services, ctx, address));
   if (!before.content.text) CO_TRYV(check_is_linked(services, address));
   CO_TRY(std::string text,
          co_await service::run_on_worker(services, ctx, service::WorkKind::parse,
                                          [&](const Deadline&) { return apply_item_change(before.content, change); }));
-  CO_TRYV(co_await service::save_draft(services, ctx,
-                                       {.address = before.config_address,
-                                        .content = std::move(text),
-                                        .format = before.content.format,
-                                        .expected_revision = service::ExpectedRevision(before.draft_revision),
-                                        .base_release = before.base_release,
-                                        .allow_empty = change.kind == ItemChange::Kind::remove}));
-  co_return Result<>{};
+  const bool allow_empty = change.kind == ItemChange::Kind::remove;
+  if (before.pending) {
+    PendingItems items = *before.pending;
+    items.text = std::move(text);
+    co_return co_await save_pending_items(services, ctx, before.config_address, std::move(items), allow_empty);
+  }
+  const auto saved =
+      co_await service::save_draft(services, ctx,
+                                   {.address = before.config_address,
+                                    .content = std::move(text),
+                                    .format = before.content.format,
+                                    .expected_revision = service::ExpectedRevision(before.draft_revision),
+                                    .base_release = before.base_release,
+                                    .allow_empty = allow_empty});
+  if (!saved && !is_draft_conflict(saved.error())) co_return fail(saved.error());
+  co_return saved.has_value();
+}
+
+// Returns the draft in its stored form, whoever wrote it, or nullopt.
+Task<Result<std::optional<Draft>>> find_stored_draft(service::ServiceContext& services,
+                                                     const service::RequestContext& ctx, const ConfigAddress& address) {
+  auto draft =
+      co_await service::query_state(services, ctx, service::WorkKind::sql_query, &state::Queries::get_draft, address);
+  if (draft) co_return *std::move(draft);
+  if (draft.error().code == Code::not_found) co_return std::nullopt;
+  co_return fail(std::move(draft).error());
+}
+
+// Returns the number of the new release, or 0 if the items change nothing.
+Task<Result<ReleaseNumber>> publish_own_items(service::ServiceContext& services, const service::RequestContext& ctx,
+                                              const ConfigAddress& address, const std::string& comment) {
+  CO_TRY(const std::optional<PendingItems> items, co_await read_pending_items(services, ctx, address));
+  Result<service::PublishResult> change;
+  if (items) {
+    // The base is a read condition, because an expected revision would pass for the client's compare-and-set.
+    service::Transaction transaction{.comment = comment, .via_compat_protocol = true};
+    transaction.writes.push_back({.address = address, .content = items->text, .format = items->format});
+    transaction.read_set.push_back({.address = address.to_string(), .after_revision = items->base_revision});
+    change = co_await service::commit_transaction(services, ctx, std::move(transaction));
+    if (change) co_await close_pending_items(services, ctx, *items);
+  } else {
+    CO_TRY(const std::optional<Draft> draft, co_await find_stored_draft(services, ctx, address));
+    if (!draft) co_return 0;
+    if (!ctx.caller->matches_actor(draft->author))
+      co_return fail(errors::ApolloItemsOfAnotherAuthor{.key = draft->address, .author = draft->author});
+    change = co_await service::publish_draft(services, ctx,
+                                             {.address = address,
+                                              .comment = comment,
+                                              .expected_draft_revision = service::ExpectedRevision(draft->revision),
+                                              .via_compat_protocol = true});
+    if (!change && change.error().code == Code::not_found) co_return 0;  // A concurrent release has taken it.
+  }
+  CO_TRYV(change);
+  co_return change->published.at(0).unchanged ? 0 : change->published.at(0).release_number;
 }
 
 }  // namespace
@@ -219,11 +269,19 @@ Task<Result<NamespaceDraft>> read_namespace_draft(service::ServiceContext& servi
   NamespaceDraft found{
       .config_address = config_address,
       .content = {.is_text = address.name.is_text, .format = format_from_extension(config_address.name)}};
-  auto draft = co_await service::read_draft(services, ctx, config_address);
-  if (draft) {
-    // Saving a change would make the caller the author of the draft, who can see it.
-    if (service::is_draft_hidden(services, ctx, config_address, *draft))
-      CO_TRYV(service::authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, config_address));
+  CO_TRYV(service::authorize(services, ctx, Permission::read_draft, AuditAction::draft_read, config_address));
+  CO_TRY(found.pending, co_await read_pending_items(services, ctx, config_address));
+  if (found.pending) {
+    found.content.format = found.pending->format;
+    found.content.text = found.pending->text;
+    found.author = ctx.caller->name;
+    found.modified_at = found.pending->modified_at;
+    co_return found;
+  }
+  CO_TRY(std::optional<Draft> draft, co_await find_stored_draft(services, ctx, config_address));
+  if (draft && ctx.caller->matches_actor(draft->author)) {
+    CO_TRY(draft, service::reveal_draft(services.keyring.get(), ctx, *std::move(draft),
+                                        service::is_secret(services, config_address)));
     found.content.format = draft->format;
     found.content.text = std::move(draft->content);
     found.draft_revision = draft->revision;
@@ -232,10 +290,15 @@ Task<Result<NamespaceDraft>> read_namespace_draft(service::ServiceContext& servi
     found.modified_at = draft->saved_at;
     co_return found;
   }
-  if (draft.error().code != Code::not_found) co_return fail(std::move(draft).error());
   CO_TRY(const ReleasePtr published, reveal_for_editing(services, ctx, services.view.find(config_address.to_string())));
-  if (!published || published->deleted) co_return found;
-  found.content.format = published->format;
+  const bool exists = published && !published->deleted;
+  if (exists) found.content.format = published->format;
+  if (draft) {
+    found.pending = PendingItems{.base_revision = published ? published->revision : 0,
+                                 .is_base_published = exists,
+                                 .format = found.content.format};
+  }
+  if (!exists) co_return found;
   found.content.text = service::reveal_content(ctx, *published);
   found.base_release = published->number;
   found.author = published->author;
@@ -247,25 +310,25 @@ Task<Result<>> save_item(service::ServiceContext& services, const service::Reque
                          const NamespaceAddress& address, const ItemChange& change) {
   // In each round, one of the concurrent requests succeeds.
   constexpr int kMaxAttempts = 100;
-  for (int attempt = 1;; ++attempt) {
-    const auto saved = co_await try_save_item(services, ctx, address, change);
-    if (saved || !is_draft_conflict(saved.error()) || attempt == kMaxAttempts) co_return saved;
+  for (int attempt = 0; attempt < kMaxAttempts; ++attempt) {
+    CO_TRY(const bool is_saved, co_await try_save_item(services, ctx, address, change));
+    if (is_saved) co_return Result<>{};
     CO_TRYV(co_await service::await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
   }
+  co_return fail(Code::conflict, fmt::format("other requests changed the items {} times: try again", kMaxAttempts));
 }
 
 Task<Result<ReleaseNumber>> publish_namespace(service::ServiceContext& services, const service::RequestContext& ctx,
                                               const NamespaceAddress& address, const ConfigAddress& config_address,
                                               std::string comment) {
-  auto change = co_await service::publish_draft(
-      services, ctx, {.address = config_address, .comment = comment, .via_compat_protocol = true});
-  if (change ? change->published.at(0).unchanged : change.error().code == Code::not_found) {
+  CO_TRY(ReleaseNumber number, co_await publish_own_items(services, ctx, config_address, comment));
+  if (number == 0) {
     const ReleasePtr published = services.view.find(config_address.to_string());
     const bool exists = published && !published->deleted;
     if (!exists && (!address.exists_implicitly() || address.name.is_text))
       co_return fail(Code::not_found,
                      fmt::format("there is no config {}: create an item first", config_address.to_string()));
-    change = co_await service::publish_config(
+    const auto change = co_await service::publish_config(
         services, ctx,
         {.address = config_address,
          .content = exists ? service::read_content_for_validation(ctx, *published) : std::string(),
@@ -274,10 +337,11 @@ Task<Result<ReleaseNumber>> publish_namespace(service::ServiceContext& services,
          .expected_revision = service::ExpectedRevision(exists ? published->revision : 0),
          .force = true,
          .via_compat_protocol = true});
+    CO_TRYV(change);
+    number = change->published.at(0).release_number;
   }
-  CO_TRYV(change);
   service::end_secret_validation(ctx);
-  co_return change->published.at(0).release_number;
+  co_return number;
 }
 
 Task<Result<>> roll_back_release(service::ServiceContext& services, const service::RequestContext& ctx,

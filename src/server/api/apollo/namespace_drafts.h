@@ -1,7 +1,8 @@
-// The namespaces that Apollo's Open API changes. The unreleased items of a namespace are the draft of its config, or
-// the published config while there is no draft.
+// The namespaces that Apollo's Open API changes. A caller's unreleased items are the draft of the config, unless that
+// is another author's (see pending_items.h). A caller without any sees the published config.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -10,6 +11,7 @@
 #include "model/audit_action.h"
 #include "model/types.h"
 #include "server/api/apollo/items.h"
+#include "server/api/apollo/pending_items.h"
 #include "server/api/apollo/request.h"
 #include "server/service/context.h"
 
@@ -64,17 +66,18 @@ struct NamespaceDraft {
   ReleaseNumber base_release = 0;
   std::string author;
   Timestamp modified_at{};
+  std::optional<PendingItems> pending{};  // set if changes of items go there, and not into the draft
 };
 // Fails with permission_denied if the config is secret and the caller may not see it.
 Task<Result<NamespaceDraft>> read_namespace_draft(service::ServiceContext& services, const service::RequestContext& ctx,
                                                   const NamespaceAddress& address);
 
-// Saves the change as a draft. Concurrent changes of other items are kept.
+// Saves the change without releasing it. Concurrent changes of other items are kept.
 Task<Result<>> save_item(service::ServiceContext& services, const service::RequestContext& ctx,
                          const NamespaceAddress& address, const ItemChange& change);
 
-// Publishes the unreleased items and returns the release number. Like Apollo, it always creates a release, so that
-// rolling that release back cannot undo an earlier one.
+// Publishes the caller's unreleased items and returns the release number. Like Apollo, it always creates a release, so
+// that rolling that release back cannot undo an earlier one. Fails with conflict if only another author has items.
 Task<Result<ReleaseNumber>> publish_namespace(service::ServiceContext& services, const service::RequestContext& ctx,
                                               const NamespaceAddress& address, const ConfigAddress& config_address,
                                               std::string comment);
