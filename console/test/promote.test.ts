@@ -25,8 +25,12 @@ test("after a publish the config is promoted; addresses stay, and each row says 
 
   const row = (key: string) => page.getByRole("dialog").getByRole("group", { name: key, exact: true });
   await row("nodes").getByText("Keeps its value in staging").waitFor();
-  await row("pool").getByText("Differs, and this is the first promotion").waitFor();
+  await row("Conflict: pool").getByText("Differs, and this is the first promotion").waitFor();
   assert.deepEqual(await findViolations(page), []);
+  for (const key of ["ttl", "pool"]) {
+    await row(`Conflict: ${key}`).getByRole("button", { name: "Take from dev" }).click();
+    await row(key).getByText("Your choice").waitFor();
+  }
   await row("pool").getByRole("button", { name: "Always keep this key" }).click();
   await row("pool").getByText("Keeps its value in staging").waitFor();
   await row("docs").getByRole("checkbox").click();
@@ -64,6 +68,23 @@ test("a key that both environments have changed needs a decision", async () => {
   await page.getByRole("button", { name: "Save as drafts" }).click();
   await page.getByText("1 draft saved in prod").waitFor();
   assert.equal(await node.request("GET", "drafts/prod/mail/default/a.yaml"), "pool: 2\nttl: 3\n");
+});
+
+test("a promotion keeps the edits of the draft, and the comments and keys of the target", async () => {
+  await node.publish("staging/bank/default/a.yaml", "# staging\npool: 1\nttl: 1\n");
+  await node.publish("prod/bank/default/a.yaml", "# prod\nown: 1\npool: 1\n");
+  await node.request("PUT", "drafts/prod/bank/default/a.yaml", "# prod\nmine: 1\nown: 1\npool: 1\n");
+  const page = await console.open("/compare?from=staging/bank&to=prod/bank");
+  await page.getByRole("button", { name: "Promote to prod" }).click();
+  const row = (key: string) => page.getByRole("dialog").getByRole("group", { name: key, exact: true });
+  await row("mine").getByText("Already in your draft in prod").waitFor();
+  await row("own").getByText("Only in prod").waitFor();
+  await page.getByRole("button", { name: "Save as drafts" }).click();
+  await page.getByText("1 draft saved in prod").waitFor();
+  assert.equal(
+    await node.request("GET", "drafts/prod/bank/default/a.yaml"),
+    "# prod\nmine: 1\nown: 1\npool: 1\nttl: 1\n",
+  );
 });
 
 test("a config that differs only in its addresses is not marked as different", async () => {

@@ -149,6 +149,8 @@ test("what is promoted keeps addresses, and asks for those that the target lacks
   const opened = await console.open("/compare?from=staging/cart&to=prod/cart");
   await opened.getByRole("button", { name: "Promote to prod" }).click();
   const dialog = opened.getByRole("dialog");
+  await dialog.getByRole("button", { name: "Take from staging" }).click();
+  await dialog.getByText("Your choice").waitFor();
   await dialog.getByRole("textbox", { name: "spring.datasource.url" }).fill("jdbc:mysql://db/cart");
   assert.deepEqual(await findViolations(opened), []);
   await dialog.getByRole("button", { name: "Save as drafts" }).click();
@@ -165,6 +167,7 @@ test("what is promoted can be reviewed first", async () => {
   await node.publish("prod/till/default/a.yaml", "a: 1\n");
   const opened = await console.open("/compare?from=staging/till&to=prod/till");
   await opened.getByRole("button", { name: "Promote to prod" }).click();
+  await opened.getByRole("dialog").getByRole("button", { name: "Take from staging" }).click();
   await opened.getByRole("dialog").getByRole("button", { name: "Open a change for review" }).click();
   await opened.getByRole("textbox", { name: "Title" }).fill("Raise a");
   await opened.getByRole("textbox", { name: "Reason" }).fill("One is too few");

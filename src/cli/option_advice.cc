@@ -28,7 +28,7 @@ std::vector<OptionAdvice> option_advice_table() {
       {errors::AddForceOption{},
        {"import_mixes_sources", "import_overwrites_local_changes", "import_changed_since_export", "import_files_blank",
         "pipeline_undoes_changes", "promotion_would_replace_draft", "promotion_own_draft_invalid",
-        "rollback_with_force", "encrypted_value_replaced_by_plain"}},
+        "promotion_own_draft_outdated", "rollback_with_force", "encrypted_value_replaced_by_plain"}},
       {errors::AddGuardTokenOptions{}, {"guard_token_required"}},
       {errors::AddNameOption{}, {"import_mixes_sources"}},
       {errors::AddEmptyOption{}, {"empty_content_replaces_version", "empty_content_replaces_draft"}},

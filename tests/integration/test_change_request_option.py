@@ -104,7 +104,8 @@ def test_a_gray_release_needs_its_review_too(author, address):
 
 def test_promote_names_reviewers(admin, author, address, app):
     admin.publish(f"dev/{app}/default/a.yaml", b"a: 2\nb: 1\n")
-    request = author.json("promote", f"dev/{app}", ENVIRONMENT, "--change-request", "Release", "--reviewer", "admin")
+    review = ("--change-request", "Release", "--reviewer", "admin")
+    request = author.json("promote", f"dev/{app}", ENVIRONMENT, "--take", "a", *review)
     assert request["reviewers"] == ["admin"]
 
 

@@ -148,7 +148,8 @@ def test_every_way_to_publish_warns(admin, cli, app, publish, tmp_path):
 def test_promotion_warns(admin, cli, app):
     admin.publish(f"staging/{app}/default/a.yaml", "v: 1\n")
     admin.publish(f"dev/{app}/default/a.yaml", "v: x\n")
-    assert "v was a number and is now text" in cli("promote", f"dev/{app}", "staging", "--dry-run").stderr
+    preview = cli("promote", f"dev/{app}", "staging", "--take", "v", "--dry-run")
+    assert "v was a number and is now text" in preview.stderr
 
 
 def test_warnings_tell_nothing_about_secret_configs_and_quote_no_value(admin, app, publish):

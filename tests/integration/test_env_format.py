@@ -55,7 +55,7 @@ def test_writers_of_nacos_keep_writing_text(make_node, app):
 def test_promotion_keeps_the_address_of_the_target(admin, cli, app):
     admin.publish(f"dev/{app}/default/.env", "DB_HOST=10.0.0.1\nPOOL=9\nNEW=1\n")
     admin.publish(f"prod/{app}/default/.env", "DB_HOST=10.9.9.9\nPOOL=8\n")
-    cli("promote", f"dev/{app}", "prod")
+    cli("promote", f"dev/{app}", "prod", "--take", "POOL")
     assert admin.get(draft_path(f"prod/{app}/default/.env"), expect=200).text == "DB_HOST=10.9.9.9\nPOOL=9\nNEW=1\n"
 
 

@@ -30,8 +30,9 @@ PROMOTED = SOURCE.replace(b"jdbc:staging", b"jdbc:prod").replace(b"staging-passw
 
 @pytest.fixture
 def keys(admin, app):
-    """The same config in two environments."""
+    """A config that was equal in two environments, and has then been changed in staging."""
     source, target = (f"{environment}/{app}/default/application.yaml" for environment in ("staging", "prod"))
+    admin.publish(source, TARGET)
     admin.publish(source, SOURCE)
     admin.publish(target, TARGET)
     return source, target
@@ -59,12 +60,12 @@ def test_application_becomes_drafts_with_the_addresses_of_the_target(admin, cli,
     }
     changed = by_name(planned)["application.yaml"]
     assert changed["keys"] == [
-        {"key": "cache", "after": "on-disk", "reason": "differs"},
-        {"key": "old", "before": "1", "reason": "differs"},
-        {"key": "server.port", "before": "8080", "after": "8090", "reason": "differs"},
+        {"key": "cache", "after": "on-disk", "reason": "changed_in_source"},
+        {"key": "old", "before": "1", "reason": "changed_in_source"},
+        {"key": "server.port", "before": "8080", "after": "8090", "reason": "changed_in_source"},
     ]
     assert changed["kept"] == ["spring.datasource.url", "spring.datasource.password"]
-    assert (changed["from_release"], changed["release"]) == (1, 1)
+    assert (changed["from_release"], changed["release"]) == (2, 1)
     assert admin.items("/v1/drafts", application=app) == []
 
     output = cli("promote", f"staging/{app}", "prod", "--dry-run", "--diff").stdout
@@ -116,12 +117,30 @@ def test_selected_keys_are_copied_into_the_text_of_the_target(admin, cli, app, k
     cli("promote", f"staging/{app}", "prod", "--config", "none.yaml", expect=1)
 
 
-def test_whole_config_replaces_an_outdated_draft(admin, cli, app, keys):
-    admin.put(draft_path(keys[1]), b"mine: 1\n", expect=200)
-    admin.publish(keys[1], TARGET.replace(b"old", b"new"))
+def test_promotion_keeps_the_edits_of_the_own_draft(admin, cli, app, keys):
+    admin.put(draft_path(keys[1]), TARGET.replace(b"server:\n", b"server:\n  mine: 1\n"), expect=200)
+    admin.publish(keys[1], TARGET.replace(b"prod-password", b"rotated"))
+    [planned] = promote(admin, app, dry_run=True)["configs"]
+    assert [row["key"] for row in planned["keys"] if row["reason"] == "in_draft"] == ["server.mine"]
     cli("promote", f"staging/{app}", "prod")
     cli("draft", "publish", keys[1])
-    assert admin.read(keys[1]).body == PROMOTED
+    assert admin.read(keys[1]).text == (
+        "server:\n  mine: 1\n  port: 8090\n"
+        "spring:\n  datasource:\n    url: jdbc:prod\n    password: rotated\n"
+        "cache: on-disk\n"
+    )
+
+
+def test_key_that_the_draft_and_the_source_have_changed_needs_a_decision(admin, app, keys):
+    admin.put(draft_path(keys[1]), TARGET.replace(b"8080", b"80"), expect=200)
+    assert has_reason(promote(admin, app, expect=400), "promotion_has_conflicts", key="server.port")
+
+
+def test_draft_that_gets_nothing_is_no_part_of_the_promotion(admin, app):
+    path = publish_both(admin, app, "a.yaml", "a: 1\n", "a: 1\n")
+    admin.put(path, b"a: 1\nmine: 1\n", expect=200)
+    assert [config["result"] for config in promote(admin, app)["configs"]] == ["unchanged"]
+    assert admin.get(path, expect=200).text == "a: 1\nmine: 1\n"
 
 
 def test_promotion_can_open_a_change(admin, cli, app, keys):
@@ -402,8 +421,9 @@ def test_addresses_and_credentials_are_kept_in_all_formats(admin, app):
         publish_both(admin, app, name, text.format("staging", 9), text.format("prod", 5)): text.format("prod", 9)
         for name, text in TEXTS.items()
     }
-    promote(admin, app)
-    assert {path: admin.get(path, expect=200).text for path in drafts} == drafts
+    promote(admin, app, take_conflicts=True)
+    for path, text in drafts.items():
+        assert admin.get(path, expect=200).text == text.replace("# version 9", "# version 5"), "with its own comments"
 
 
 @pytest.mark.parametrize("name", TEXTS)
@@ -426,7 +446,7 @@ def test_new_config_gets_no_value_of_the_source_without_a_decision(admin, app, n
 )
 def test_keeps_what_only_the_target_shows_to_be_specific(admin, app, name, source, target, result):
     path = publish_both(admin, app, name, source, target)
-    promote(admin, app)
+    promote(admin, app, take_conflicts=True)
     assert admin.get(path, expect=200).text == result
 
 
@@ -434,7 +454,8 @@ def test_single_keys_of_single_configs_are_taken_or_kept(admin, cli, app):
     a, b = (
         publish_both(admin, app, f"{name}.yaml", "host: s\npool: 2\nnew: 1\n", "host: p\npool: 1\n") for name in "ab"
     )
-    cli("promote", f"staging/{app}", "prod", "--take", "a.yaml:host", "--keep", "b.yaml:pool", "--keep", "a.yaml:new")
+    choices = ("--take", "a.yaml:host", "--take", "a.yaml:pool", "--keep", "b.yaml:pool", "--keep", "a.yaml:new")
+    cli("promote", f"staging/{app}", "prod", *choices)
     assert admin.get(a, expect=200).text == "host: s\npool: 2\n"
     assert admin.get(b, expect=200).text == "host: p\npool: 1\nnew: 1\n"
     assert has_reason(
@@ -450,7 +471,7 @@ def test_single_keys_of_single_configs_are_taken_or_kept(admin, cli, app):
 def test_rows_lead_to_the_result_and_kept_values_from_there_to_the_source(admin, app):
     source = "routes:\n- {id: new, n: 1}\n- {id: a, host: s, n: 2}\n"
     path = publish_both(admin, app, "a.yaml", source, "routes:\n- {id: a, host: p, n: 1}\n")
-    [planned] = promote(admin, app, dry_run=True)["configs"]
+    [planned] = promote(admin, app, dry_run=True, take_conflicts=True)["configs"]
     assert planned["keys"] == [
         {"key": "routes[0]", "after": "{id: new, n: 1}", "item": "new", "reason": "differs"},
         {"key": "routes[1].n", "before": "1", "after": "2", "item": "a", "reason": "differs"},
@@ -458,8 +479,9 @@ def test_rows_lead_to_the_result_and_kept_values_from_there_to_the_source(admin,
     assert planned["kept_values"] == [
         {"key": "routes[1].host", "before": "p", "after": "s", "item": "a", "reason": "environment_specific"}
     ]
-    promote(admin, app)
+    promote(admin, app, take_conflicts=True)
     assert admin.get(path, expect=200).text == source.replace("host: s", "host: p")
+    admin.delete(path, expect=200)
     [planned] = promote(admin, app, dry_run=True, keep=["routes"])["configs"]
     assert [value["key"] for value in planned["kept_values"]] == ["routes[0]", "routes[1].host", "routes[1].n"]
 
@@ -485,8 +507,11 @@ def test_kept_values_are_paired_as_the_promotion_pairs_them(admin, app):
         ("metadata.name", "web-prod", "web-staging"),
         ("metadata.name (document 2)", "web-prod", "web-staging"),
     ]
-    assert rows("a.sh", "keys") == [("DB_PASSWORD", "line 1", "line 3")]
-    assert rows("a.sh", "kept_values") == [("DB_PASSWORD", "DB_PASSWORD=***", "DB_PASSWORD=*** # rotated")]
+    assert rows("a.sh", "keys") == []
+    assert rows("a.sh", "kept_values") == [
+        ("DB_PASSWORD", "line 1", "line 3"),
+        ("DB_PASSWORD", "DB_PASSWORD=***", "DB_PASSWORD=*** # rotated"),
+    ]
 
 
 def test_history_shows_each_change_in_a_long_value(admin, cli, app):
@@ -522,7 +547,8 @@ def test_preview_shows_all_of_a_large_new_document(admin, app):
 def test_choices_can_name_a_document(admin, app):
     source, target = "a: 2\nhost: s\n---\nkind: B\na: 2\nhost: s\n", "a: 1\nhost: p\n---\nkind: B\na: 1\nhost: p\n"
     publish_both(admin, app, "a.yaml", source, target)
-    [planned] = promote(admin, app, dry_run=True, keep=["a (document 2)"], take=["host (document 2)"])["configs"]
+    choices = {"keep": ["a (document 2)"], "take": ["host (document 2)"], "take_conflicts": True}
+    [planned] = promote(admin, app, dry_run=True, **choices)["configs"]
     assert [row["key"] for row in planned["keys"]] == ["a", "host (document 2)"]
 
 
@@ -543,7 +569,39 @@ def test_outdated_preview_is_rejected(admin, app, keys, changed):
     assert promote(admin, app, fingerprint=promote(admin, app, dry_run=True)["fingerprint"])["saved"]
 
 
+def test_force_replaces_only_the_draft_that_was_previewed(admin, make_user, app, keys):
+    other = make_user("developer", application=app)
+    fingerprint = promote(admin, app, dry_run=True)["fingerprint"]
+    other.put(draft_path(keys[1]), b"mine: 1\n", expect=200)
+    refusal = promote(admin, app, expect=412, fingerprint=fingerprint, force=True)
+    assert has_reason(refusal, "promotion_preview_outdated")
+    assert admin.get(draft_path(keys[1]), expect=200).body == b"mine: 1\n"
+
+
 # --- the base ---
+
+
+def test_first_promotion_asks_about_values_and_keeps_the_text_of_the_target(admin, cli, app):
+    target = "# prod\nreplicas: 10  # load\nallowed: [a, own]\nold: 1\nhost: p\n"
+    path = publish_both(admin, app, "a.yaml", "# staging\nhost: s\ncache: 1\nreplicas: 1\nallowed: [a]\n", target)
+    [planned] = promote(admin, app, dry_run=True)["configs"]
+    assert [(row["key"], row["reason"]) for row in planned["conflicts"]] == [
+        ("allowed", "differs"),
+        ("replicas", "differs"),
+    ]
+    assert [row["key"] for row in planned["keys"]] == ["cache"]
+    assert {row["key"]: row["reason"] for row in planned["kept_values"]} == {
+        "host": "environment_specific",
+        "old": "only_in_target",
+    }
+    command = ("promote", f"staging/{app}", "prod")
+    assert has_reason(cli(*command, expect=1).stderr, "promotion_has_conflicts", count=2)
+    assert has_reason(cli(*command, "--key", "repl*", expect=1).stderr, "promotion_has_conflicts", count=1)
+    admin.get(path, expect=404)
+    cli(*command, "--key", "replicas")
+    assert admin.get(path, expect=200).text == target.replace("10", "1")
+    cli(*command, "--keep", "allowed")
+    assert admin.get(path, expect=200).text == target.replace("10", "1") + "cache: 1\n"
 
 
 class Pair:
@@ -553,7 +611,7 @@ class Pair:
         self.admin, self.cli, self.app = admin, cli, app
         self.source, self.target = (f"{environment}/{app}/default/a.yaml" for environment in ("staging", "prod"))
         publish_both(admin, app, "a.yaml", "host: s\na: 1\nb: 1\n", "host: p\na: 0\nb: 0\n")
-        self.promote_and_publish(*options)
+        self.promote_and_publish("--take-conflicts", *options)
 
     def set(self, address, **values):
         for key, value in values.items():
@@ -618,7 +676,7 @@ def test_selected_keys_move_only_their_base(admin, cli, app):
 def test_secret_that_was_left_out_is_not_asked_for_again(admin, cli, app):
     encrypted = cli("secret", "encrypt", f"staging/{app}", input="correct-horse\n").stdout.strip()
     draft = publish_both(admin, app, "a.yaml", f"pin: {encrypted}\na: 1\n", "a: 0\n")
-    promote(admin, app, values={"pin": None})
+    promote(admin, app, values={"pin": None}, take=["a"])
     cli("draft", "publish", f"prod/{app}/default/a.yaml")
     admin.publish(f"staging/{app}/default/a.yaml", f"pin: {encrypted}\na: 2\n".encode())
     promote(admin, app)

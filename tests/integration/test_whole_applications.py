@@ -27,7 +27,8 @@ def test_environment_is_promoted_in_one_revision_with_the_patterns_of_each_appli
         admin.publish(f"{source}/{name}/default/a.yaml", b"pool: 2\nttl: 2\n")
         admin.publish(f"prod/{name}/default/a.yaml", b"pool: 1\nttl: 1\n")
     admin.put("/v1/environment-keys", {"application": app, "patterns": ["pool"]}, expect=200)
-    assert f"{app}-b/default/a.yaml" in cli("promote", source, "prod", "--keep", f"{app}-b/default/a.yaml:ttl").stdout
+    promoted = cli("promote", source, "prod", "--keep", f"{app}-b/default/a.yaml:ttl", "--take-conflicts")
+    assert f"{app}-b/default/a.yaml" in promoted.stdout
     assert admin.get(draft_path(f"prod/{app}/default/a.yaml")).body == b"pool: 1\nttl: 2\n"
     assert admin.get(draft_path(f"prod/{app}-b/default/a.yaml")).body == b"pool: 2\nttl: 1\n"
     assert len({draft["revision"] for draft in admin.items("/v1/drafts", environment="prod")}) == 1

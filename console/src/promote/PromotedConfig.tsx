@@ -35,7 +35,7 @@ export function PromotedConfig({ config, showApplication, from, to, onToggleKey,
   const { name: user } = useUser();
   const { app, cluster, name } = parseAddress(config.address);
   const explain = (reason: Schemas["PromotedConfig"]["keys"][number]["reason"]) =>
-    t(`reason_${reason}`, { from, release: config.base_release ?? 0 });
+    t(`reason_${reason}`, { from, to, release: config.base_release ?? 0 });
   const rows = [
     ...config.keys.map((row) => ({ ...row, isPromoted: true })),
     ...(config.kept_values ?? []).map((row) => ({ ...row, isPromoted: false })),
@@ -90,7 +90,7 @@ export function PromotedConfig({ config, showApplication, from, to, onToggleKey,
             size="xs"
             mt={2}
             checked={isPromoted}
-            disabled={!hasPattern(key)}
+            disabled={!hasPattern(key) || reason === "in_draft"}
             onChange={() => onToggleKey(key, !isPromoted)}
             aria-label={t("take", { key })}
           />
@@ -109,7 +109,7 @@ export function PromotedConfig({ config, showApplication, from, to, onToggleKey,
                 {t("kept", { environment: to })}
               </Text>
             )}
-            {isPromoted && onAlwaysKeep && hasPattern(key) && (
+            {isPromoted && reason !== "in_draft" && onAlwaysKeep && hasPattern(key) && (
               <Anchor component="button" size="xs" onClick={() => onAlwaysKeep(key)}>
                 {t("always_keep")}
               </Anchor>

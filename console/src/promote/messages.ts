@@ -18,6 +18,8 @@ export const messages = defineMessages("promote", {
     reason_changed_in_both: "Changed in both environments",
     reason_base_lost: "Release {{release}} of {{from}}, which was last promoted, cannot be read",
     reason_undecided: "Depends on the conflicts",
+    reason_only_in_target: "Only in {{to}}",
+    reason_in_draft: "Already in your draft in {{to}}",
     conflict: "Conflict: {{key}}",
     conflict_of_lines:
       "This config cannot be merged. It can get the items and lines of {{from}}, or stay as it is in {{to}}.",
@@ -76,6 +78,8 @@ export const messages = defineMessages("promote", {
     reason_changed_in_both: "两个环境都已修改",
     reason_base_lost: "无法读取上次同步的 {{from}} 版本 {{release}}",
     reason_undecided: "取决于冲突的处理结果",
+    reason_only_in_target: "仅 {{to}} 有",
+    reason_in_draft: "已在您的 {{to}} 草稿中",
     conflict: "冲突：{{key}}",
     conflict_of_lines: "此配置无法合并。可以采用 {{from}} 的列表项和行，或保持它在 {{to}} 中的现状。",
     conflict_values: "{{key}}：{{to}} 为 {{before}}，{{from}} 为 {{after}}",

@@ -35,7 +35,7 @@ struct PromoteOptions {
   std::string from, to;
   ReviewOptions review;
   std::vector<std::string> configs, keys, take, keep, set, unset;
-  bool force = false, diff = false, prune = false;
+  bool take_conflicts = false, force = false, diff = false, prune = false;
 };
 
 Result<contract::PromotionRequest> build_promotion_request(const PromoteOptions& options) {
@@ -45,6 +45,7 @@ Result<contract::PromotionRequest> build_promotion_request(const PromoteOptions&
                                   .keys = options.keys,
                                   .overwrite_keys = options.take,
                                   .keep_keys = options.keep,
+                                  .takes_conflicts = options.take_conflicts,
                                   .force = options.force,
                                   .with_diff = options.diff};
   for (const std::string& assignment : options.set) {
@@ -127,6 +128,10 @@ std::string describe_reason(contract::PromotionReason reason, const PromotedConf
       return tr("changed in both environments");
     case base_lost:
       return tr("release {} of {}, which was last promoted, cannot be read", to_cell(config.base_release), source);
+    case only_in_target:
+      return tr("only in {}", config.address.environment);
+    case in_draft:
+      return tr("already in your draft");
     case undecided:
       break;
   }
@@ -453,7 +458,9 @@ void add_promote_command(CLI::App& root, Session& session) {
   command->add_option("--unset", options->unset, "Promote without this key; may be repeated")
       ->allow_extra_args(false)
       ->type_name("KEY");
-  command->add_flag("--force", options->force, "Replace drafts of other users, and your own outdated ones");
+  command->add_flag("--take-conflicts", options->take_conflicts,
+                    "Decide all other conflicts for the source; environment-specific keys keep their values");
+  command->add_flag("--force", options->force, "Replace drafts of other users, and your own that cannot be merged");
   command->add_flag("--diff", options->diff, "Also show a text diff");
   CLI::Option* request = add_review_options(*command, options->review);
   command->add_flag("--prune", options->prune, "With --change-request: delete configs that exist only in the target")

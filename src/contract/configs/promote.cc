@@ -65,11 +65,14 @@ RecordDescriptor describe(TypeTag<PromotionRequest> tag) {
           .with_codec(promoted_values_codec())
           .omit_empty()
           .with_schema(R"({"additionalProperties": {"type": ["string", "null"]}})"),
+      member<&T::takes_conflicts>(
+          "take_conflicts", "Decide all other conflicts for the source. Environment-specific keys keep their values")
+          .omit_empty(),
       member<&T::dry_run>("dry_run", "Only show the changes").omit_empty(),
       member<&T::fingerprint>("fingerprint",
                               "The fingerprint from a dry run: refuse the promotion if that preview is outdated")
           .omit_empty(),
-      member<&T::force>("force", "Also replace drafts of other users").omit_empty(),
+      member<&T::force>("force", "Replace drafts of other users, and an own one that cannot be merged").omit_empty(),
       member<&T::with_diff>("diff", "Also return the differences of the texts").omit_empty(),
       member<&T::changes>("changes",
                           "Also open a change with the drafts of each application. No drafts are saved if one would be "
@@ -100,14 +103,15 @@ const Codec& get_codec(TypeTag<PromotionOutcome>) {
 }
 
 std::string_view to_string(PromotionReason reason) noexcept {
-  constexpr std::array<std::string_view, 9> kNames{
-      "changed_in_source", "differs",   "chosen",   "unchanged_in_source", "environment_specific", "names_source",
-      "changed_in_both",   "base_lost", "undecided"};
+  constexpr std::array<std::string_view, 11> kNames{
+      "changed_in_source", "differs",         "chosen",    "unchanged_in_source", "environment_specific",
+      "names_source",      "changed_in_both", "base_lost", "undecided",           "only_in_target",
+      "in_draft"};
   return kNames[static_cast<std::size_t>(reason)];
 }
 
 const Codec& get_codec(TypeTag<PromotionReason>) {
-  return lenient_enum_codec<PromotionReason::undecided, PromotionReason::differs>();
+  return lenient_enum_codec<PromotionReason::in_draft, PromotionReason::differs>();
 }
 
 RecordDescriptor describe(TypeTag<PromotedKey> tag) {
@@ -116,10 +120,11 @@ RecordDescriptor describe(TypeTag<PromotedKey> tag) {
       tag, {}, member<&T::key>("key"), member<&T::before>("before"), member<&T::after>("after"),
       member<&T::item_name>("item", "The name of the list item or document around the key").omit_empty(),
       member<&T::moved>("moved", "`before` and `after` are the places of a list item or document").omit_empty(),
-      member<&T::reason>("reason",
-                         "Why the key is taken, kept or in conflict. differs: there is no base. chosen: by `take`, "
-                         "`keep` or `values`. names_source: the value names the source environment. base_lost: the "
-                         "base cannot be read. undecided: it depends on the conflicts"));
+      member<&T::reason>(
+          "reason",
+          "Why the key is taken, kept or in conflict. differs: there is no base. chosen: by `take`, "
+          "`keep` or `values`. names_source: the value names the source environment. base_lost: the "
+          "base cannot be read. undecided: it depends on the conflicts. in_draft: the caller's draft has the value"));
 }
 
 RecordDescriptor describe(TypeTag<PromotionConflict> tag) {
@@ -151,7 +156,7 @@ RecordDescriptor describe(TypeTag<PromotedConfig> tag) {
           .with_schema(kPositiveIntegerSchema),
       member<&T::base_release>("base_release",
                                "The release of the source at the last promotion, or else one that both configs had; "
-                               "absent: all differences are promoted")
+                               "absent: this is the first promotion")
           .with_schema(kPositiveIntegerSchema),
       member<&T::keys>("keys", "The keys whose values differ from those published in the target; secrets are masked"),
       member<&T::retained_keys>("kept", "Environment-specific keys, which keep their values"),
@@ -187,7 +192,8 @@ RecordDescriptor describe(TypeTag<PromotionResponse> tag) {
       member<&T::revision>("revision", "The revision of the commit; the latest one if nothing was saved"),
       member<&T::missing>("missing", "Environment-specific keys that have no value in the target"),
       member<&T::configs>("configs"),
-      member<&T::fingerprint>("fingerprint", "Changes with the releases of both environments and with the patterns")
+      member<&T::fingerprint>("fingerprint",
+                              "Changes with the releases of both environments, the drafts of others and the patterns")
           .omit_empty(),
       member<&T::rejection>("refused",
                             "Only in a dry run: the error that the promotion itself would get, because values are "

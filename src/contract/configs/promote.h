@@ -33,7 +33,7 @@ struct PromotionRequest {
   std::vector<std::string> overwrite_keys{}, keep_keys{};
   ValueOverrides values{};
   bool dry_run = false;  // the service uses RequestContext::dry_run instead
-  bool force = false, with_diff = false;
+  bool takes_conflicts = false, force = false, with_diff = false;
   std::vector<PromotionChange> changes{};
   std::string fingerprint{};
 };
@@ -53,7 +53,7 @@ const Codec& get_codec(TypeTag<PromotionOutcome>);
 // Why a key gets the value of the source, or does not.
 enum class PromotionReason {
   changed_in_source,
-  differs,  // taken, because there is no base
+  differs,  // there is no base: taken if only the source has the key, and a conflict if both do
   chosen,   // taken, set or kept at the user's request
   unchanged_in_source,
   environment_specific,
@@ -61,6 +61,8 @@ enum class PromotionReason {
   changed_in_both,
   base_lost,  // a conflict, because the base cannot be read
   undecided,  // depends on how the conflicts are decided
+  only_in_target,
+  in_draft,  // the caller's draft already has this value
 };
 std::string_view to_string(PromotionReason reason) noexcept;
 const Codec& get_codec(TypeTag<PromotionReason>);
@@ -136,7 +138,8 @@ inline constexpr Operation<PromotionRequest, PromotionResponse> kPromoteConfigs{
      .tag = "Drafts",
      .summary = "Copy configs or keys from one environment to another, as drafts",
      .description = "Nothing is published. The target gets what has changed in the source since the last published "
-                    "promotion. Environment-specific keys (addresses, credentials, secrets, and "
+                    "promotion, on top of the caller's draft. At the first one, a key that both sides have with "
+                    "different values is a conflict. Environment-specific keys (addresses, credentials, secrets, and "
                     "`/v1/environment-keys`) keep the values of the target. If the target has no value for one, it "
                     "must be given: 400 with `details.missing`, as in the response of a dry run. Conflicts must be "
                     "decided with `take`, `keep` or `values`: 400 with `details.conflicts`. All drafts are saved in "

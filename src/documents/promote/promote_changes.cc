@@ -1,10 +1,12 @@
 // The source and the base first get the target's environment-specific values, so that these are no differences. Then
 // the target's own values are copied into the source's text. A merge by lines adds the rest: the target's comments,
-// list items and documents. It is used only if its keys are as expected.
+// list items and documents. Without a base, or if the lines conflict, the merged keys and lines are written into the
+// target's text instead. Either result is used only if its keys are as expected.
 #include "documents/promote/promote_changes.h"
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "documents/diff/key_diff.h"
 #include "documents/diff/merge.h"
@@ -12,6 +14,7 @@
 #include "documents/formats/format.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/value_kind.h"
+#include "documents/promote/splice_lines.h"
 
 namespace cc {
 namespace {
@@ -20,6 +23,11 @@ struct Difference : ChangedKey {
   std::string path{}, document{};  // the parts of `key`; `path` is "" for a whole document or a line without a key
   std::string unit{};              // what is taken or kept as a whole: the key, its list or its rule
   bool is_item = false;            // `unit` is a list
+
+  bool is_addition() const { return !before; }
+  bool is_removal() const { return !after; }
+  // Whether it is about an item of a list of maps. That of a move is not known.
+  bool is_map_item() const { return is_item && !item_values.empty() && !item_values.back().key.ends_with(']'); }
 
   // Equal for the same edit of two texts. Only what is removed has the indexes of the old text.
   auto signature() const {
@@ -31,33 +39,50 @@ using Differences = std::vector<Difference>;
 
 class ThreeWayMerge {
  public:
-  ThreeWayMerge(ConfigFormat format, std::string_view target, const PromotionRules& rules, const Deadline& deadline)
-      : format_(format), target_(target), rules_(rules), deadline_(deadline) {}
+  // `decided` has the conflicts that are decided for the source.
+  ThreeWayMerge(ConfigFormat format, std::string_view target, const PromotionRules& rules,
+                const std::set<std::string>& decided, const Deadline& deadline)
+      : format_(format), target_(target), rules_(rules), decided_(decided), deadline_(deadline) {}
 
   // Returns the merged text, and adds the conflicts to `out`. Discard both if the deadline has passed.
   std::string merge(std::string_view name, const std::optional<std::string>& base, const std::string& source,
                     TextPromotionResult& out) {
+    const bool is_first = !base && !rules_.is_base_lost;
+    const bool takes_config = rules_.overwrite_keys.matches(name) || decided_.contains(std::string(name));
+    if (is_first && takes_config && !can_flatten(format_)) return source;
     const Differences differences = diff(target_, source);
-    const std::set<std::string> selected = note_choices(differences);
+    const std::set<std::string> selected = note_choices(differences, is_first);
     if (source == target_ || (source == base && taken_.empty())) return std::string(target_);
-    for (const Difference& row : base ? diff(*base, source) : Differences()) {
+    const std::set<std::string> contested = is_first ? find_contested(source, differences) : std::set<std::string>();
+    changed_.insert(contested.begin(), contested.end());
+    Differences edits = base ? diff(*base, source) : Differences();
+    for (const Difference& row : is_first ? differences : Differences())
+      if (row.is_addition() && !contested.contains(row.unit) && !is_comment(row)) edits.push_back(row);
+    for (const Difference& row : edits) {
       source_edits_.insert(row.signature());
       note_changed(row);
     }
-    const auto is_changed = [&](const Difference& row) { return !base || changed_.contains(row.unit); };
+    const auto is_changed = [&](const Difference& row) { return rules_.is_base_lost || changed_.contains(row.unit); };
     std::set<std::string> kept;
     for (const Difference& row : without_source_edits(differences)) {
       // Where both sides have changed a list, or the lines with one key, the merge by lines may succeed.
-      if (row.path.empty() || (is_changed(row) && (row.is_item || !can_flatten(format_)))) continue;
+      const bool has_lines = (row.is_item || !can_flatten(format_)) && !contested.contains(row.unit);
+      if (row.path.empty() || (is_changed(row) && has_lines)) continue;
       kept.insert(row.unit);
       if (is_changed(row) && selected.contains(row.unit) && !rules_.overrides.contains(row.unit))
         out.conflicts.insert(row.unit);
     }
-    std::string merged = keep_target_values(source, differences, [&](const auto& unit) { return kept.contains(unit); });
+    const std::string merged =
+        copy_values(target_, source, differences, [&](const Difference& row) { return kept.contains(row.unit); });
     Differences rest = without_source_edits(diff(target_, merged));
     if (auto text = base ? merge_rest(*base, merged, rest) : std::nullopt) return *std::move(text);
+    if (!rules_.is_base_lost) std::erase_if(rest, [&](const Difference& row) { return is_comment(row); });
+    if (!rest.empty() && !rules_.is_base_lost && can_keep_beside(edits, rest)) {
+      if (auto text = write_into_target(merged, rest)) return *std::move(text);
+    }
     std::erase_if(rest, [&](const Difference& row) { return !selected.contains(row.unit); });
-    if (rest.empty() || rules_.overwrite_keys.matches(name)) return merged;
+    if (takes_config && !can_flatten(format_)) return merged;
+    if (rest.empty() || takes_config) return write_into_target(merged, {}).value_or(merged);
     if (rules_.keep_keys.matches(name)) {
       out.conflicts.clear();
       out.matched_keep_keys.emplace_back(name);
@@ -65,8 +90,7 @@ class ThreeWayMerge {
     }
     // To take a list of maps would take the addresses in it, too.
     std::erase_if(rest, [&](const Difference& row) {
-      const bool is_map = row.is_item && !row.item_values.empty() && !row.item_values.back().key.ends_with(']');
-      return row.path.empty() || is_map || !is_changed(row) || rules_.keep_keys.matches(row.path);
+      return row.path.empty() || row.is_map_item() || !is_changed(row) || rules_.keep_keys.matches(row.path);
     });
     for (const Difference& row : rest)
       out.conflicts.insert(row.unit);
@@ -99,6 +123,59 @@ class ThreeWayMerge {
     return key;
   }
 
+  // In XML and text, a comment is a difference like any other line.
+  bool is_comment(const Difference& row) const {
+    return !can_flatten(format_) && row.kind == ChangedKey::Kind::item_added_or_removed &&
+           is_comment_line(format_, row.before.value_or(row.after.value_or("")));
+  }
+
+  // The keys, lists and rules that the text has, without indexes.
+  std::set<std::string> list_units(std::string_view text) const {
+    std::set<std::string> units;
+    if (!can_flatten(format_)) return units;
+    for (const FlatDocument& document : flatten_config(format_, text).value_or(FlatDocuments())) {
+      for (const FlatKeyValue& entry : document.keys) {
+        const std::string_view rule = enclosing_targeting_rule_key(entry.key);
+        units.insert(rule.empty() ? strip_list_indexes(entry.key) : std::string(rule));
+      }
+    }
+    return units;
+  }
+
+  // The units that both sides have, with different values.
+  std::set<std::string> find_contested(std::string_view source, const Differences& rows) const {
+    const std::set<std::string> in_source = list_units(source), in_target = list_units(target_);
+    std::set<std::string> contested;
+    for (const Difference& row : rows) {
+      const std::string_view rule = can_flatten(format_) ? enclosing_targeting_rule_key(row.path) : "";
+      const std::string unit = rule.empty() ? strip_list_indexes(row.path) : std::string(rule);
+      const bool is_part = (row.is_item || !rule.empty()) && in_source.contains(unit) && in_target.contains(unit);
+      if (!row.path.empty() && (is_part || (row.kind == ChangedKey::Kind::value_changed && row.before && row.after)))
+        contested.insert(row.unit);
+    }
+    return contested;
+  }
+
+  // Whether `rest` is only what the target has in addition, and none of the source's `edits` may be meant to replace
+  // it.
+  bool can_keep_beside(const Differences& edits, const Differences& rest) const {
+    std::set<std::string> own, added;
+    for (const Difference& row : rest) {
+      if (row.kind == ChangedKey::Kind::moved) continue;
+      if (!row.is_removal()) return false;
+      own.insert(row.unit);
+    }
+    for (const Difference& row : edits) {
+      if (row.kind != ChangedKey::Kind::item_added_or_removed || is_comment(row)) continue;
+      if (row.is_removal()) return false;
+      added.insert(row.unit);
+    }
+    if (can_flatten(format_) || own.empty() || added.empty()) return true;
+    // Nothing says what a line without a key stands for.
+    return !own.contains("") && !added.contains("") &&
+           std::ranges::none_of(added, [&](const std::string& unit) { return own.contains(unit); });
+  }
+
   void note_changed(const Difference& row) {
     changed_.insert(row.unit);
     for (const std::size_t at : find_list_index_offsets(row.path))
@@ -106,14 +183,15 @@ class ThreeWayMerge {
   }
 
   // Notes the units that the user takes or sets, and returns those that are selected.
-  std::set<std::string> note_choices(const Differences& rows) {
+  std::set<std::string> note_choices(const Differences& rows, bool is_first) {
     std::set<std::string> selected;
     for (const Difference& row : rows) {
       if (rules_.selected_keys.empty() || rules_.selected_keys.matches_key_or_parent_list(row.path))
         selected.insert(row.unit);
       const auto own = rules_.overwrite_keys_by_document.find(row.document);
       const KeyPatterns& take = own == rules_.overwrite_keys_by_document.end() ? rules_.overwrite_keys : own->second;
-      if (!take.matches_key_or_parent_list(row.path) &&
+      if (!take.matches_key_or_parent_list(row.path) && !decided_.contains(row.unit) &&
+          !(is_first && rules_.named_keys.matches_key_or_parent_list(row.path)) &&
           !take.matches(row.unit.substr(0, row.unit.size() - row.document.size())) &&
           !(rules_.overrides.contains(row.unit) && (row.after || row.is_item)))
         continue;
@@ -130,21 +208,22 @@ class ThreeWayMerge {
     return rows;
   }
 
-  // Undoes the `rows` from the target to `text` whose unit is to be kept, as far as that is possible.
-  std::string keep_target_values(const std::string& text, Differences rows,
-                                 const std::function<bool(const std::string&)>& should_keep) const {
-    std::erase_if(rows, [&](const Difference& row) { return row.path.empty() || !should_keep(row.unit); });
+  // Gives `text` the values of `from` for those of the `rows` from `from` to `text` that are to be copied. Returns
+  // `text` if that is not possible.
+  std::string copy_values(std::string_view from, const std::string& text, Differences rows,
+                          const std::function<bool(const Difference&)>& should_copy) const {
+    std::erase_if(rows, [&](const Difference& row) { return row.path.empty() || !should_copy(row); });
     if (rows.empty()) return text;
     if (!can_flatten(format_)) {
       std::vector<std::string> keys, none{"!*"};
       for (const Difference& row : rows)
         if (row.kind == ChangedKey::Kind::value_changed) keys.push_back(row.key);
       const PromotionRules rules{.environment_specific_keys = KeyPatterns(none), .keep_keys = KeyPatterns(keys)};
-      return promote_config_text(format_, "", text, target_, rules, deadline_)
+      return promote_config_text(format_, "", text, from, rules, deadline_)
           .value_or(TextPromotionResult{.content = text})
           .content;
     }
-    const auto old = flatten_config(format_, target_), current = flatten_config(format_, text);
+    const auto old = flatten_config(format_, from), current = flatten_config(format_, text);
     if (!old || !current || old->empty() || current->empty()) return text;
     const KeyMatching matching(*old, *current, {}, deadline_, rules_.name_normalizer());
     std::map<std::pair<std::size_t, std::string>, KeyCopySpec> by_key;
@@ -170,30 +249,66 @@ class ThreeWayMerge {
       const auto is_copied = [&](std::size_t at) { return by_key.contains({name.first, name.second.substr(0, at)}); };
       if (std::ranges::none_of(find_list_index_offsets(name.second), is_copied)) copies.push_back(copy);
     }
-    return copy_keys(format_, text, target_, copies, deadline_).value_or(text);
+    return copy_keys(format_, text, from, copies, deadline_).value_or(text);
+  }
+
+  // Whether `text` is valid, and differs from `merged` by just the rows in `rest`.
+  bool differs_only_by(const std::string& text, const std::string& merged, const Differences& rest) const {
+    const auto values = [&](const Differences& rows) {
+      std::multiset<std::pair<std::optional<std::string>, std::optional<std::string>>> all;
+      for (const Difference& row : rows)
+        if (!is_comment(row) && (row.kind != ChangedKey::Kind::moved || rest.empty()))
+          all.emplace(row.before, row.after);
+      return all;
+    };
+    return validate_syntax(format_, text) && values(diff(text, merged)) == values(rest);
+  }
+
+  static std::set<std::string> collect_units(const Differences& rows) {
+    std::set<std::string> units;
+    for (const Difference& row : rows)
+      units.insert(row.unit);
+    return units;
   }
 
   // Adds to `merged` what else the target has changed. Returns nullopt unless that undoes just the rows in `rest`.
   std::optional<std::string> merge_rest(const std::string& base, const std::string& merged,
                                         const Differences& rest) const {
-    std::set<std::string> units;
-    for (const Difference& row : rest)
-      units.insert(row.unit);
-    auto text = merge_lines(
-        keep_target_values(base, diff(target_, base), [&](const auto& unit) { return !units.contains(unit); }), merged,
-        target_, CompetingInsertions::keep_both);
-    const auto values = [](const Differences& rows) {
-      std::multiset<std::pair<std::optional<std::string>, std::optional<std::string>>> all;
-      for (const Difference& row : rows)
-        if (row.kind != ChangedKey::Kind::moved) all.emplace(row.before, row.after);
-      return all;
+    const std::set<std::string> units = collect_units(rest);
+    const auto is_merged = [&](const Difference& row) { return !units.contains(row.unit); };
+    auto text = merge_lines(copy_values(target_, base, diff(target_, base), is_merged), merged, target_,
+                            CompetingInsertions::keep_both);
+    return text && differs_only_by(*text, merged, rest) ? text : std::nullopt;
+  }
+
+  // Edits the target until it differs from `merged` by just the rows in `rest`, which it has in addition. Single values
+  // come first, then lists, and then lines, because each step disturbs the layout more.
+  std::optional<std::string> write_into_target(const std::string& merged, const Differences& rest) const {
+    const std::set<std::string> units = collect_units(rest);
+    const auto copy = [&](const std::string& text, const std::function<bool(const Difference&)>& should_copy) {
+      return copy_values(merged, text, diff(merged, text), should_copy);
     };
-    return text && validate_syntax(format_, *text) && values(diff(*text, merged)) == values(rest) ? text : std::nullopt;
+    std::string text = copy(std::string(target_), [](const Difference& row) { return !row.is_item; });
+    if (differs_only_by(text, merged, rest)) return text;
+    // A list is copied as a whole, without the comments that it had.
+    if (std::string lists = copy(text, [&](const Difference& row) { return !units.contains(row.unit); });
+        lists != text) {
+      std::string commented = splice_lines(format_, text, lists, TargetOnlyLines::drop);
+      text = differs_only_by(commented, lists, {}) ? std::move(commented) : std::move(lists);
+      if (differs_only_by(text, merged, rest)) return text;
+    }
+    for (const std::string& lines : {copy(text, [](const Difference&) { return true; }), merged}) {
+      std::string spliced =
+          splice_lines(format_, text, lines, rest.empty() ? TargetOnlyLines::drop : TargetOnlyLines::keep);
+      if (differs_only_by(spliced, merged, rest)) return spliced;
+    }
+    return std::nullopt;
   }
 
   ConfigFormat format_;
   std::string_view target_;
   const PromotionRules& rules_;
+  const std::set<std::string>& decided_;
   const Deadline& deadline_;
   std::set<decltype(Difference().signature())> source_edits_;
   std::set<std::string> taken_, changed_;  // units; the latter also has the lists around them
@@ -220,8 +335,14 @@ Result<TextPromotionResult> promote_config_changes(ConfigFormat format, std::str
     adapted_base = promoted ? std::move(promoted->content) : std::string(*base);
   }
   TextPromotionResult merged{.content = {}, .matched_keep_keys = std::move(adapted.matched_keep_keys)};
-  merged.content =
-      ThreeWayMerge(format, target, rules, deadline).merge(config_name, adapted_base, adapted.content, merged);
+  // A decision can bring up another conflict: first keys, then lists, then the config.
+  for (std::set<std::string> decided;;) {
+    merged.content = ThreeWayMerge(format, target, rules, decided, deadline)
+                         .merge(config_name, adapted_base, adapted.content, merged);
+    if (!rules.takes_conflicts || std::ranges::includes(decided, merged.conflicts) || deadline.is_expired()) break;
+    decided.merge(std::exchange(merged.conflicts, {}));
+    merged.is_unmerged = false;
+  }
   if (deadline.is_expired()) return fail(errors::CopyingKeysTimedOut{});
   TextPromotionResult result{.content = merged.content};
   if (merged.content != target || !rules.overrides.empty()) {

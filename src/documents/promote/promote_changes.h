@@ -8,10 +8,14 @@
 
 namespace cc {
 
-// Like promote_config_text(), but the target keeps all that the source has not changed since `base`, its text at the
-// last promotion. What both have changed differently is a conflict, unless `rules` decide it. So is every difference
-// if `base` is nullopt. A conflict that no key describes, as between two edits of a list of maps, has the key
-// `config_name`: to take that drops the target's own items, documents and lines.
+// Like promote_config_text(), but the result is `target`, with its comments, and with what the source has changed since
+// `base`, its text at the last promotion. What both have changed differently is a conflict, unless `rules` decide it.
+//
+// Without a base, the target gets what only the source has, and keeps what only it has. A key, a list of values or a
+// rule that both have with different values is a conflict. If the base is lost, so is every other difference.
+//
+// A conflict that no key describes, as between two edits of a list of maps, has the key `config_name`: to take that
+// drops the target's own items, documents and lines.
 // requires: all texts pass validate_syntax()
 Result<TextPromotionResult> promote_config_changes(ConfigFormat format, std::string_view config_name,
                                                    std::optional<std::string_view> base, std::string_view source,

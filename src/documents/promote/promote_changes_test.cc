@@ -12,13 +12,16 @@ struct ThreeTexts {
   std::optional<std::string_view> base;
   std::string_view source, target;
   ConfigFormat format = ConfigFormat::yaml;
+  bool is_base_lost = false, takes_conflicts = false;
 
   TextPromotionResult promote(const std::vector<std::string>& take = {},
                               const std::vector<std::string>& keep = {}) const {
     const PromotionRules rules{.keep_keys = KeyPatterns(keep),
                                .overwrite_keys = KeyPatterns(take),
                                .source_environment = "staging",
-                               .target_environment = "prod"};
+                               .target_environment = "prod",
+                               .is_base_lost = is_base_lost,
+                               .takes_conflicts = takes_conflicts};
     return promote_config_changes(format, "config", base, source, target, rules).value();
   }
   // The content, if it needs no decision.
@@ -92,8 +95,66 @@ TEST(PromoteChanges, NeverTakesANewAddressOrNameOfTheSource) {
 }
 
 TEST(PromoteChanges, AsksAboutEachDifferenceIfTheBaseIsLost) {
-  EXPECT_THAT((ThreeTexts{std::nullopt, "a: 1\nb: 1\nhost: s\n", "a: 2\nb: 1\nhost: p\n"}.promote().conflicts),
-              ElementsAre("a"));
+  const ThreeTexts texts{
+      .base = {}, .source = "a: 1\nb: 1\nc: 1\nhost: s\n", .target = "a: 2\nb: 1\nhost: p\n", .is_base_lost = true};
+  EXPECT_THAT(texts.promote().conflicts, ElementsAre("a", "c"));
+}
+
+TEST(PromoteChanges, KeepsTheTargetsCommentsIfTheLinesConflict) {
+  EXPECT_EQ((ThreeTexts{"# s\na: 1\nb: 1\n", "# s\na: 2\nb: 1\nc: 1\n", "# p\nb: 1\na: 1  # why\n"}.merged()),
+            "# p\nb: 1\nc: 1\na: 2  # why\n");
+  EXPECT_EQ((ThreeTexts{"a: 1\n", "a: 2\n", "a: 1  # why\n---\nkind: B\n"}.merged()), "a: 2  # why\n---\nkind: B\n");
+  EXPECT_EQ((ThreeTexts{"l:\n- a\n", "l:\n- a\n- b\n", "l:\n- a  # why\n"}.merged()), "l:\n- a  # why\n- b\n");
+}
+
+TEST(FirstPromotion, NeedsADecisionForAKeyWithDifferentValues) {
+  for (const ConfigFormat format : {ConfigFormat::properties, ConfigFormat::env, ConfigFormat::text}) {
+    ThreeTexts texts{std::nullopt, "# s\nA=1\nB=1\nNEW=1\nDB_HOST=s\n", "# p\nOWN=1\nA=2\n# why\nB=1\nDB_HOST=p\n",
+                     format};
+    EXPECT_THAT(texts.promote().conflicts, ElementsAre("A"));
+    EXPECT_EQ(texts.merged({}, {"A"}), "# p\nOWN=1\nA=2\n# why\nB=1\nNEW=1\nDB_HOST=p\n");
+    const std::string taken = "# p\nOWN=1\nA=1\n# why\nB=1\nNEW=1\nDB_HOST=p\n";
+    EXPECT_EQ(texts.merged({"A"}), taken);
+    texts.takes_conflicts = true;
+    EXPECT_EQ(texts.merged(), taken);
+  }
+}
+
+TEST(FirstPromotion, DecidesAListOfValuesAndARuleAsAWhole) {
+  const ThreeTexts texts{std::nullopt, "l: [a]\nm: [a, b]\nn: [a]\ntargeting:\n  a: 1\n",
+                         "l:\n- a  # why\n- own\nm: [a]\ntargeting:\n  b: 1\n"};
+  EXPECT_THAT(texts.promote().conflicts, ElementsAre("l", "m", "targeting"));
+  EXPECT_EQ(texts.merged({"m"}, {"l", "targeting"}), "l:\n- a  # why\n- own\nm: [a, b]\ntargeting:\n  b: 1\nn: [a]\n");
+}
+
+TEST(FirstPromotion, KeepsWhatOnlyTheTargetHasUnlessThatIsTaken) {
+  const ThreeTexts texts{std::nullopt, "# s\nl:\n- id: new\n- id: a\n  n: 1\n",
+                         "# p\nold: 1\nl:\n- id: a  # why\n  n: 2\n# for us\n- id: own\n---\nkind: B\n"};
+  EXPECT_THAT(texts.promote().conflicts, ElementsAre("l[1].n"));
+  EXPECT_EQ(texts.merged({"old", "l[1].n"}),
+            "# p\nl:\n- id: new\n- id: a  # why\n  n: 1\n# for us\n- id: own\n---\nkind: B\n");
+}
+
+TEST(FirstPromotion, AddsADocumentOrAnElement) {
+  EXPECT_EQ((ThreeTexts{std::nullopt, "# s\na: 1\n---\nkind: B\n", "# p\na: 1  # why\n"}.merged()),
+            "# p\na: 1  # why\n---\nkind: B\n");
+  EXPECT_EQ((ThreeTexts{std::nullopt, "<c>\n<!-- s -->\n<a>1</a>\n<b>1</b>\n</c>\n",
+                        "<c>\n<!-- p -->\n<own>1</own>\n<a>1</a>\n</c>\n", ConfigFormat::xml}
+                 .merged()),
+            "<c>\n<!-- p -->\n<own>1</own>\n<a>1</a>\n<b>1</b>\n</c>\n");
+}
+
+TEST(FirstPromotion, NamesTheConfigIfLinesWithoutKeysDiffer) {
+  const ThreeTexts texts{std::nullopt, "hello\n", "welcome\n", ConfigFormat::text};
+  EXPECT_THAT(texts.promote().conflicts, ElementsAre("config"));
+  EXPECT_EQ(texts.merged({"config"}), texts.source);
+  EXPECT_EQ(texts.merged({}, {"config"}), texts.target);
+}
+
+TEST(FirstPromotion, TakesNoNameOfTheSourceWithAllConflicts) {
+  const ThreeTexts texts{
+      .base = {}, .source = "e: a-staging > 2\nn: 2\n", .target = "e: a-prod > 1\nn: 1\n", .takes_conflicts = true};
+  EXPECT_THAT(texts.promote().conflicts, ElementsAre("e"));
 }
 
 }  // namespace

@@ -37,6 +37,10 @@ struct PromotionRules {
   // Per-document replacements for `keep_keys` and `overwrite_keys`, indexed by format_document_number_suffix().
   std::map<std::string, KeyPatterns> keep_keys_by_document{}, overwrite_keys_by_document{};
   bool may_remove_documents = false;  // even if they have environment-specific keys
+  // The rest is for promote_config_changes().
+  KeyPatterns named_keys{};      // the selected keys without a wildcard: to name one decides it at a first promotion
+  bool is_base_lost = false;     // there was an earlier promotion, but its base cannot be read
+  bool takes_conflicts = false;  // decides for the source, except where that would promote its addresses or names
 
   // Returns true if the value is environment-specific, judging by one side alone.
   bool is_environment_specific(std::string_view key, std::string_view value) const;

@@ -53,7 +53,7 @@ log::Command make_promote_command(const ServiceContext& services, const Promotio
     set_command_content(services.keyring.get(), planned.target_address, planned.content, md5_hex(planned.content),
                         draft);
     draft.set_base_release(planned.base_release);
-    if (!request.force) to_proto(ExpectedRevision(planned.draft_revision), *draft.mutable_expected());
+    to_proto(ExpectedRevision(planned.draft_revision), *draft.mutable_expected());
     item.set_source_address(planned.source_address.to_string());
     item.set_source_release(planned.source_release);
     item.set_secret(planned.is_secret);
@@ -70,17 +70,14 @@ log::Command make_promote_command(const ServiceContext& services, const Promotio
   return command;
 }
 
-// Hashes the release numbers and patterns that a promotion is computed from. Omits contents, which may be secret.
-std::string promotion_fingerprint(const PromotionResult& promotion,
-                                  const std::vector<EnvironmentSpecificKeyPatterns>& keys) {
-  std::string inputs;
-  for (const PromotedConfig& config : promotion.configs) {
-    inputs += fmt::format("{} {} {} {} {}\n{}\n", config.address.to_string(), config.source_release.value_or(0),
-                          config.target_release.value_or(0), config.base_release.value_or(0),
-                          config.result == PromotionOutcome::hidden,
-                          fmt::join(environment_specific_key_patterns(keys, config.address.application), "\n"));
-  }
-  return md5_hex(inputs);
+// For the fingerprint: the releases, drafts and patterns that a config's promotion is computed from. Omits contents,
+// which may be secret. It also omits the caller's own draft: that is not lost, and a repeated request has changed it.
+std::string describe_inputs(const PromotionJob& job, const PromotedConfig& config,
+                            const std::vector<std::string>& patterns) {
+  return fmt::format("{} {} {} {} {} {}\n{}\n", config.address.to_string(), config.source_release.value_or(0),
+                     config.target_release.value_or(0), job.bases.empty() ? 0 : job.bases.front().source_release,
+                     job.draft && !job.is_own_draft ? job.draft->revision : 0,
+                     config.result == PromotionOutcome::hidden, fmt::join(patterns, "\n"));
 }
 
 Result<> check_complete(const PromotionResult& promotion, const PromotionRequest& request) {
@@ -255,19 +252,25 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
         const state::Queries queries = services.queries.with_deadline(deadline);
         const HistorySource history(*ctx.caller, queries, nullptr, keyring.get(), deadline);
         PromotionPlanner planner(ctx, request, keyring.get(), services.limits, deadline);
+        std::string inputs;
         for (auto& [key, job] : jobs) {
           if (const auto draft = target_state.drafts.find(key); draft != target_state.drafts.end()) {
             job.draft = draft->second;
             job.is_own_draft = ctx.caller->matches_actor(draft->second.author);
           }
           if (job.is_own_draft && job.source) TRYV(load_caller_draft(ctx, queries, keyring.get(), job));
-          planner.set_environment_specific_key_patterns(
-              environment_specific_key_patterns(target_state.environment_key_patterns, job.target_address.application));
+          const std::vector<std::string> patterns =
+              environment_specific_key_patterns(target_state.environment_key_patterns, job.target_address.application);
+          planner.set_environment_specific_key_patterns(patterns);
           TRYV(load_promotion_bases(history, job));
+          const std::size_t count = promotion.configs.size();
           TRYV(planner.plan(job, promotion));
+          if (promotion.configs.size() > count) inputs += describe_inputs(job, promotion.configs.back(), patterns);
           job.bases.clear();
+          job.draft_bases.clear();
+          job.draft_origin.reset();
         }
-        promotion.fingerprint = promotion_fingerprint(promotion, target_state.environment_key_patterns);
+        promotion.fingerprint = md5_hex(inputs);
         if (!request.fingerprint.empty() && request.fingerprint != promotion.fingerprint)
           return fail(errors::PromotionPreviewOutdated{});
         return planner.check_all_keys_matched();

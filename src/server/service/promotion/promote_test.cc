@@ -19,6 +19,7 @@ const ConfigAddress kPromotedTo{"prod", "shop", "default", "application.yaml"};
 class Promote : public testing::Test {
  protected:
   Promote() {
+    put(kPromotedFrom, "pool: 10\ndb.url: prod\n");  // the base
     put(kPromotedFrom, "pool: 20\ndb.url: dev\n");
     put(kPromotedTo, "pool: 10\ndb.url: prod\n");
   }
@@ -60,14 +61,13 @@ TEST_F(Promote, SavesNothingInADryRunAndReturnsMissingKeys) {
   EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kPromotedTo)).error().code, Code::not_found);
 }
 
-TEST_F(Promote, TakesValuesOfTheEnvironmentFromThePublishedConfigAndNotFromAnEarlierDraft) {
-  for (const std::optional<std::string>& value : {std::optional<std::string>("typo"), std::optional<std::string>()}) {
-    const PromotionRequest earlier{.from = "dev/shop", .to = "prod", .values = {{"db.url", value}}};
-    ASSERT_TRUE(node.run(promote_configs(node.services(), node.admin_context(), earlier)));
-    const PromotionResult planned = plan().value();
-    ASSERT_EQ(planned.planned_writes.size(), 1u);
-    EXPECT_EQ(planned.planned_writes.front().content, "pool: 20\ndb.url: prod\n");
-  }
+TEST_F(Promote, ContinuesTheDraftOfAnEarlierPromotion) {
+  const PromotionRequest earlier{.from = "dev/shop", .to = "prod", .values = {{"db.url", std::string("given")}}};
+  ASSERT_TRUE(node.run(promote_configs(node.services(), node.admin_context(), earlier)));
+  put(kPromotedFrom, "pool: 30\ndb.url: dev\n");
+  const PromotionResult planned = plan().value();
+  ASSERT_EQ(planned.planned_writes.size(), 1u);
+  EXPECT_EQ(planned.planned_writes.front().content, "pool: 30\ndb.url: given\n");
 }
 
 TEST_F(Promote, KeepsTheGivenValuesOfANewConfig) {
@@ -124,29 +124,30 @@ TEST_F(Promote, CreatesADraftFromTheVersionOfItsKeys) {
       promote_configs(node.services(), node.admin_context(), {.from = "dev/shop", .to = "prod", .keys = {"pool"}}));
   ASSERT_TRUE(promoted) << promoted.error().message;
   put(kPromotedTo, "pool: 11\ndb.url: prod\n");
-  EXPECT_EQ(plan({.from = "dev/shop", .to = "prod", .keys = {"pool"}})->planned_writes.front().base_release, 1u);
+  EXPECT_EQ(plan({.from = "dev/shop", .to = "prod", .keys = {"pool"}}).error().reason, "promotion_own_draft_outdated");
   const auto published = node.run(publish_draft(node.services(), node.admin_context(), {.address = kPromotedTo}));
   EXPECT_EQ(published.error().code, Code::conflict) << "it would undo version 2";
 }
 
-TEST_F(Promote, ReplacesAnOlderDraftWithAWholeConfigThatCanBePublished) {
-  ASSERT_TRUE(
-      node.run(save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .content = "pool: 12\n"})));
-  put(kPromotedTo, "pool: 11\ndb.url: new\n");
+TEST_F(Promote, MergesAnOlderDraftWithWhatWasPublishedSince) {
+  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(),
+                                  {.address = kPromotedTo, .content = "pool: 10\ndb.url: prod\nmine: 1\n"})));
+  put(kPromotedTo, "pool: 10\ndb.url: new\n");
   const auto promoted =
       node.run(promote_configs(node.services(), node.admin_context(), {.from = "dev/shop", .to = "prod"}));
   ASSERT_TRUE(promoted) << promoted.error().message;
-  EXPECT_EQ(promoted->planned_writes.front().content, "pool: 20\ndb.url: new\n");
+  EXPECT_EQ(promoted->planned_writes.front().content, "pool: 20\ndb.url: new\nmine: 1\n");
   const auto published = node.run(publish_draft(node.services(), node.admin_context(), {.address = kPromotedTo}));
   ASSERT_TRUE(published) << published.error().message;
   EXPECT_EQ(node.view().find(kPromotedTo.to_string())->number, 3u);
 }
 
-TEST_F(Promote, ReplacesAnOlderDraftWithSelectedKeysOnlyWithForce) {
+TEST_F(Promote, ReplacesADraftThatCannotBeMergedOnlyWithForce) {
   ASSERT_TRUE(
       node.run(save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .content = "pool: 12\n"})));
   put(kPromotedTo, "pool: 11\ndb.url: prod\n");
-  const PromotionRequest forced{.from = "dev/shop", .to = "prod", .keys = {"pool"}, .force = true};
+  EXPECT_EQ(plan().error().reason, "promotion_own_draft_outdated");
+  const PromotionRequest forced{.from = "dev/shop", .to = "prod", .overwrite_keys = {"pool"}, .force = true};
   EXPECT_EQ(plan(forced)->planned_writes.front().base_release, 2u);
   EXPECT_EQ(plan(forced)->planned_writes.front().content, "pool: 20\ndb.url: prod\n");
 }
@@ -159,7 +160,9 @@ TEST_F(Promote, RejectsSelectedKeysBetweenTwoFormats) {
   };
   publish_as(from, "a: 1\n", ConfigFormat::yaml);
   publish_as(to, "a=2\n", ConfigFormat::properties);
-  EXPECT_EQ(plan({.from = "dev/shop/default/a.conf", .to = "prod"})->planned_writes.front().format, ConfigFormat::yaml);
+  EXPECT_THAT(plan({.from = "dev/shop/default/a.conf", .to = "prod"})->planned_writes, IsEmpty()) << "it is a conflict";
+  const PromotionRequest taken{.from = "dev/shop/default/a.conf", .to = "prod", .overwrite_keys = {"a.conf"}};
+  EXPECT_EQ(plan(taken)->planned_writes.front().format, ConfigFormat::yaml);
   publish_as(to, "a=2\ndb.url=x\n", ConfigFormat::properties);
   EXPECT_EQ(plan({.from = "dev/shop/default/a.conf", .to = "prod"}).error().code, Code::invalid_argument);
 }

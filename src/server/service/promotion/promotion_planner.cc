@@ -101,8 +101,7 @@ Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& c
 }
 
 // Gives each row its reason, and moves the rows in conflict to config.conflicts.
-void explain_rows(const TextPromotionResult& promoted, const PromotionRules& rules, bool is_base_lost,
-                  PromotedConfig& config) {
+void explain_rows(const TextPromotionResult& promoted, const PromotionRules& rules, PromotedConfig& config) {
   using enum contract::PromotionReason;
   const auto is_named = [](const KeyPatterns& patterns, const auto& by_document, const std::string& key) {
     const std::string path = strip_document_suffix(key);
@@ -122,15 +121,17 @@ void explain_rows(const TextPromotionResult& promoted, const PromotionRules& rul
     if (is_named(rules.keep_keys, rules.keep_keys_by_document, row.key) ||
         rules.keep_keys.matches(config.address.name)) {
       row.reason = chosen;
-    } else if (contains_key_or_parent(kept, row.key) || !config.base_release) {
+    } else if (contains_key_or_parent(kept, row.key)) {
       row.reason = has_source_name(row) ? names_source : environment_specific;
+    } else if (promoted.is_unmerged) {
+      row.reason = undecided;
     } else {
-      row.reason = promoted.is_unmerged ? undecided : unchanged_in_source;
+      row.reason = config.base_release ? unchanged_in_source : row.after ? differs : only_in_target;
     }
   }
   std::map<std::string, contract::PromotionConflict> conflicts;
   for (const std::string& key : promoted.conflicts) {
-    auto reason = is_base_lost ? base_lost : config.base_release ? changed_in_both : environment_specific;
+    auto reason = rules.is_base_lost ? base_lost : config.base_release ? changed_in_both : differs;
     if (key == config.address.name && !promoted.is_unmerged) reason = names_source;
     conflicts.emplace(key, contract::PromotionConflict{.key = key, .reason = reason});
   }
@@ -161,17 +162,31 @@ void explain_rows(const TextPromotionResult& promoted, const PromotionRules& rul
 }  // namespace
 
 Result<> load_promotion_bases(const HistorySource& history, PromotionJob& job) {
-  if (!job.source || !job.target) return {};
-  const ReleasePtr source = job.source->unpack(), target = job.target->unpack();
-  TRY(auto bases,
-      history.local_queries().list_promotion_bases(source->address_text, target->address_text, target->number));
-  for (state::PromotionBase& base : bases) {
-    auto loaded = history.load_release(source->address, base.source_release);
+  if (!job.source) return {};
+  const auto load = [&](const ConfigAddress& address, ReleaseNumber number) -> Result<ReleasePtr> {
+    auto loaded = history.load_release(address, number);
     if (!loaded && loaded.error().code != Code::not_found && !loaded.error().is<errors::ImportedReleaseNeedsRole>())
       return fail(std::move(loaded).error());
-    job.bases.push_back({std::move(base), loaded ? loaded->value : nullptr});
+    return loaded ? loaded->value : nullptr;
+  };
+  const auto load_all = [&](Result<std::vector<state::PromotionBase>> found,
+                            std::vector<PromotionJob::Base>& bases) -> Result<> {
+    TRYV(found);
+    for (state::PromotionBase& base : *found) {
+      TRY(ReleasePtr release, load(job.source_address, base.source_release));
+      bases.push_back({std::move(base), std::move(release)});
+    }
+    return {};
+  };
+  const state::Queries& queries = history.local_queries();
+  const std::string source = job.source_address.to_string(), target = job.target_address.to_string();
+  const ReleaseNumber published = job.target ? job.target->unpack()->number : 0;
+  if (job.target) TRYV(load_all(queries.list_promotion_bases(source, target, published), job.bases));
+  if (!job.is_own_draft) return {};
+  if (job.draft->base_release != published && job.draft->base_release != 0) {
+    TRY(job.draft_origin, load(job.target_address, job.draft->base_release));
   }
-  return {};
+  return load_all(queries.list_draft_promotions(source, target, job.draft->revision), job.draft_bases);
 }
 
 Result<> load_caller_draft(const RequestContext& ctx, const state::Queries& queries, const encryption::Keyring* keyring,
@@ -276,33 +291,58 @@ bool PromotionPlanner::has_selected_key(const Release& source, const ReleasePtr&
   return any;
 }
 
-Result<PromotionPlanner::TargetText> PromotionPlanner::load_target_text(const PromotionJob& job,
-                                                                        const ReleasePtr& target) const {
-  TargetText text;
-  if (target)
-    text = {.content = reveal_content(ctx_, *target), .format = target->format, .base_release = target->number};
-  if (!job.draft || !job.is_own_draft) return text;
-  if (auto valid = validate_syntax(job.draft->format, job.draft->content); !valid) {
-    if (request_.force) return text;
-    return fail(errors::PromotionOwnDraftInvalid{.key = job.target_address.to_string()});
-  }
-  // Selected keys are added to those that the draft already contains. A whole config replaces the draft, so values that
-  // belong to the environment come from the published release. Only a new config has none but those of the draft.
-  if (selected_keys_.empty() && target) return text;
-  // If the draft is older than the published release, it lacks a change of another user. With selected keys, the user
-  // compares the two before publishing.
-  const bool is_outdated = job.draft->base_release != text.base_release;
-  if (is_outdated && (selected_keys_.empty() || request_.force)) return text;
-  return TargetText{.content = job.draft->content,
-                    .format = job.draft->format,
-                    .base_release = job.draft->base_release,
-                    .is_draft = true};
+std::optional<std::string> PromotionPlanner::rebase_draft(const PromotionJob& job, const ReleasePtr& target) const {
+  const Draft& draft = *job.draft;
+  if (draft.base_release == (target ? target->number : 0)) return draft.content;
+  const ReleasePtr& origin = job.draft_origin;
+  if (!target || target->format != draft.format) return std::nullopt;
+  if (reveal_content(ctx_, *target) == draft.content) return draft.content;
+  if (!origin || origin->format != draft.format || is_hidden_from_caller(ctx_, *origin) ||
+      !validate_syntax(draft.format, reveal_content(ctx_, *origin)))
+    return std::nullopt;
+  const std::vector<std::string> none{"!*"};
+  auto merged = promote_config_changes(draft.format, "", reveal_content(ctx_, *origin), reveal_content(ctx_, *target),
+                                       draft.content, {.environment_specific_keys = KeyPatterns(none)}, deadline_);
+  if (!merged || !merged->conflicts.empty()) return std::nullopt;
+  return std::move(merged->content);
 }
 
-std::optional<std::string> PromotionPlanner::load_base_text(const PromotionJob& job, ConfigFormat format,
+Result<PromotionPlanner::TargetText> PromotionPlanner::load_target_text(const PromotionJob& job,
+                                                                        const ReleasePtr& target) const {
+  TargetText text{.content = {}, .bases = job.bases};
+  if (target) {
+    text.content = reveal_content(ctx_, *target);
+    text.format = target->format;
+    text.base_release = target->number;
+  }
+  if (!job.draft || !job.is_own_draft) return text;
+  const bool is_valid = validate_syntax(job.draft->format, job.draft->content).has_value();
+  std::optional<std::string> draft = is_valid ? rebase_draft(job, target) : std::nullopt;
+  TRYV(check_deadline(deadline_));
+  if (!draft) {
+    if (request_.force) return text;
+    if (!is_valid) return fail(errors::PromotionOwnDraftInvalid{.key = job.target_address.to_string()});
+    return fail(errors::PromotionOwnDraftOutdated{.key = job.target_address.to_string()});
+  }
+  text.content = std::move(draft);
+  text.format = job.draft->format;
+  text.is_draft = true;
+  // An outdated draft has just got the promotions that were published since, which may be later than its own.
+  const bool has_later = job.draft_origin && !job.bases.empty() && job.bases.front().is_recorded;
+  const ReleaseNumber promoted_since = has_later ? job.bases.front().source_release : 0;
+  for (const PromotionJob::Base& base : job.draft_bases) {
+    if (base.source_release < promoted_since) continue;
+    if (base.selected_keys.empty()) text.bases.clear();
+    if (base.selected_keys.empty() || !text.bases.empty()) text.bases.push_back(base);
+  }
+  return text;
+}
+
+std::optional<std::string> PromotionPlanner::load_base_text(const PromotionJob& job, const TargetText& target_text,
                                                             const std::string* source_content) const {
+  const ConfigFormat format = target_text.format;
   std::optional<std::string> text;
-  for (const PromotionJob::Base& base : job.bases) {
+  for (const PromotionJob::Base& base : target_text.bases) {
     if (!base.release || base.release->format != format || is_hidden_from_caller(ctx_, *base.release) ||
         !validate_syntax(format, reveal_content(ctx_, *base.release)))
       return std::nullopt;
@@ -316,7 +356,7 @@ std::optional<std::string> PromotionPlanner::load_base_text(const PromotionJob& 
     }
   }
   if (source_content == nullptr || !encryption::has_encrypted_values(*text)) return text;
-  authorize_secret_reveal(ctx_, job.source_address.to_string(), job.bases.front().source_release);
+  authorize_secret_reveal(ctx_, job.source_address.to_string(), target_text.bases.front().source_release);
   return encryption::reencrypt_values_for_target(*keyring_, job.source_address, *text, job.target_address,
                                                  *source_content);
 }
@@ -331,7 +371,11 @@ PromotionRules PromotionPlanner::make_rules(const PromotionJob& job, bool is_sec
                        .source_environment = job.source_address.environment,
                        .target_environment = job.target_address.environment,
                        .keep_keys_by_document = patterns_by_document(job.target_address, request_.keep_keys),
-                       .overwrite_keys_by_document = patterns_by_document(job.target_address, request_.overwrite_keys)};
+                       .overwrite_keys_by_document = patterns_by_document(job.target_address, request_.overwrite_keys),
+                       .takes_conflicts = request_.takes_conflicts};
+  std::vector<std::string> named = request_.keys;
+  std::erase_if(named, [](const std::string& key) { return key.contains('*') && !key.starts_with('!'); });
+  rules.named_keys = KeyPatterns(named);
   if (hide_values) rules.is_value_hidden = encryption::has_encrypted_values;
   for (const auto& [name, value] : request_.values)
     if (std::string key = strip_config_prefix(job.target_address, name); key != name)
@@ -370,25 +414,27 @@ Result<std::optional<PlannedPromotionWrite>> PromotionPlanner::plan_text(const P
     content = encryption::reencrypt_values_for_target(*keyring_, job.source_address, content, job.target_address,
                                                       target_text.content.value_or(""));
   }
-  const PromotionRules rules = make_rules(job, config.secret, hide_values);
-  if (target_text.content && target_text.format != source.format) TRYV(check_format_change(source, target_text, rules));
-  const bool same_format = target_text.content && target_text.format == source.format;
+  PromotionRules rules = make_rules(job, config.secret, hide_values);
   TextPromotionResult promoted;
-  bool is_base_lost = false;
-  if (same_format && !job.bases.empty()) {
-    config.base_release = job.bases.front().source_release;
-    const std::optional<std::string> base = load_base_text(job, source.format, reencrypts ? &content : nullptr);
-    is_base_lost = !base;
+  if (target_text.content && target_text.format == source.format) {
+    std::optional<std::string> base;
+    if (!target_text.bases.empty()) {
+      config.base_release = target_text.bases.front().source_release;
+      base = load_base_text(job, target_text, reencrypts ? &content : nullptr);
+      rules.is_base_lost = !base;
+    }
     TRY(promoted, promote_config_changes(source.format, job.target_address.name, base, content, *target_text.content,
                                          rules, deadline_));
   } else {
-    TRY(promoted,
-        promote_config_text(source.format, job.target_address.name, content,
-                            same_format ? std::optional<std::string_view>(*target_text.content) : std::nullopt, rules,
-                            deadline_));
+    TRY(promoted, plan_whole_text(source, content, target_text, rules));
   }
   mark_rules_used(job.target_address, promoted);
   if (promoted.is_config_omitted) return std::nullopt;
+  // A draft to which the promotion adds nothing is no part of it.
+  const bool is_draft_untouched = target && target_text.is_draft && job.draft_bases.empty() &&
+                                  promoted.content == target_text.content && promoted.conflicts.empty() &&
+                                  promoted.matched_keep_keys.empty() &&
+                                  promoted.content != reveal_content(ctx_, *target);
   for (std::size_t i = 0; i < promoted.missing_keys.size(); ++i) {
     const std::string& key = promoted.missing_keys[i];
     const std::string& value = promoted.missing_key_values[i];
@@ -406,6 +452,10 @@ Result<std::optional<PlannedPromotionWrite>> PromotionPlanner::plan_text(const P
     });
   }
   config.retained_keys = std::move(promoted.kept_keys);
+  if (is_draft_untouched) {
+    explain_rows(promoted, rules, config);
+    return std::nullopt;
+  }
   config.missing = std::move(promoted.missing_keys);
   TRYV(validate_content_size(limits_, promoted.content, job.target_address.name));
   if (config.missing.empty() && promoted.conflicts.empty()) {
@@ -432,9 +482,39 @@ Result<std::optional<PlannedPromotionWrite>> PromotionPlanner::plan_text(const P
                                 .draft_revision = job.draft ? job.draft->revision : 0,
                                 .extends_draft = target_text.is_draft && !selected_keys_.empty()};
   TRYV(compare_with_target(target, planned, config));
-  explain_rows(promoted, rules, is_base_lost, config);
+  explain_rows(promoted, rules, config);
+  if (target_text.is_draft && !config.keys.empty()) TRYV(mark_rows_of_draft(target_text, planned, config));
   if (!config.conflicts.empty()) config.diff.clear();
   return planned;
+}
+
+Result<TextPromotionResult> PromotionPlanner::plan_whole_text(const Release& source, std::string_view content,
+                                                              const TargetText& target_text,
+                                                              const PromotionRules& rules) const {
+  const std::string& name = source.address.name;
+  if (target_text.content) {
+    if (rules.keep_keys.matches(name))
+      return TextPromotionResult{.content = {}, .matched_keep_keys = {name}, .is_config_omitted = true};
+    TRYV(check_format_change(source, target_text, rules));
+  }
+  TRY(TextPromotionResult promoted, promote_config_text(source.format, name, content, std::nullopt, rules, deadline_));
+  if (target_text.content && !rules.takes_conflicts && !rules.overwrite_keys.matches(name)) {
+    promoted.conflicts.insert(name);
+    promoted.is_unmerged = true;
+  }
+  return promoted;
+}
+
+Result<> PromotionPlanner::mark_rows_of_draft(const TargetText& draft, const PlannedPromotionWrite& planned,
+                                              PromotedConfig& config) const {
+  TRY(const auto rows, promoted_rows(config, draft.format, *draft.content, planned.format, planned.content, false,
+                                     environment_keys_, deadline_));
+  std::set<std::string_view> promoted;
+  for (const contract::PromotedKey& row : rows)
+    promoted.insert(row.key);
+  for (contract::PromotedKey& row : config.keys)
+    if (!promoted.contains(row.key)) row.reason = contract::PromotionReason::in_draft;
+  return {};
 }
 
 Result<> PromotionPlanner::check_format_change(const Release& source, const TargetText& target_text,

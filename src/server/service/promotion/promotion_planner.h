@@ -24,7 +24,7 @@ namespace cc::service {
 Result<> load_caller_draft(const RequestContext& ctx, const state::Queries& queries, const encryption::Keyring* keyring,
                            PromotionJob& job);
 
-// Loads job.bases. Blocks.
+// Loads job.bases, job.draft_bases and job.draft_origin. Call it after load_caller_draft(). Blocks.
 Result<> load_promotion_bases(const HistorySource& history, PromotionJob& job);
 
 // Plans one promotion. It blocks, so use it on a worker. Not thread-safe. The constructor's arguments must outlive it.
@@ -55,18 +55,27 @@ class PromotionPlanner {
     ConfigFormat format = ConfigFormat::text;
     ReleaseNumber base_release = 0;
     bool is_draft = false;
+    std::vector<PromotionJob::Base> bases{};  // the promotions that `content` has
   };
 
   // Whether the config has one of the selected keys, in the source or in the target.
   bool has_selected_key(const Release& source, const ReleasePtr& target);
+  // Returns the caller's draft with what has been published since, or nullopt if these cannot be merged.
+  std::optional<std::string> rebase_draft(const PromotionJob& job, const ReleasePtr& target) const;
   Result<TargetText> load_target_text(const PromotionJob& job, const ReleasePtr& target) const;
   // Returns nullopt if the user has omitted the config.
   Result<std::optional<PlannedPromotionWrite>> plan_text(const PromotionJob& job, const Release& source,
                                                          const ReleasePtr& target, bool hide_values,
                                                          PromotedConfig& config, PromotionResult& promotion);
+  // For a config that is new in the target, or has another format there. To replace that needs a decision.
+  Result<TextPromotionResult> plan_whole_text(const Release& source, std::string_view content,
+                                              const TargetText& target_text, const PromotionRules& rules) const;
+  // Tells the rows that come from the caller's draft from those that the promotion adds.
+  Result<> mark_rows_of_draft(const TargetText& draft, const PlannedPromotionWrite& planned,
+                              PromotedConfig& config) const;
   // Returns the source as the target has last taken it into account, or nullopt if that cannot be read. Encrypted
   // values that `source_content` also has get the same text, unless that is null.
-  std::optional<std::string> load_base_text(const PromotionJob& job, ConfigFormat format,
+  std::optional<std::string> load_base_text(const PromotionJob& job, const TargetText& target_text,
                                             const std::string* source_content) const;
   PromotionRules make_rules(const PromotionJob& job, bool is_secret, bool hide_values) const;
   void mark_rules_used(const ConfigAddress& address, const TextPromotionResult& promoted);

@@ -27,7 +27,9 @@ struct PromotionJob {
   struct Base : state::PromotionBase {
     ReleasePtr release{};  // null if it was purged, or the caller may not read it
   };
-  std::vector<Base> bases{};  // as in Queries::list_promotion_bases()
+  std::vector<Base> bases{};        // of `target`, as in Queries::list_promotion_bases()
+  std::vector<Base> draft_bases{};  // the promotions that the caller's draft has in addition
+  ReleasePtr draft_origin{};        // the release that the caller's draft is based on, if that is not `target`
 
   bool is_secret_in_target() const { return policy.is_secret || (draft && draft->secret); }
 };

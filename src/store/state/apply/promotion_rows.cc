@@ -90,4 +90,21 @@ Result<std::vector<PromotionBase>> Queries::list_promotion_bases(const std::stri
   });
 }
 
+Result<std::vector<PromotionBase>> Queries::list_draft_promotions(const std::string& source, const std::string& target,
+                                                                  Revision draft) const {
+  return query([&](Database& db) -> Result<std::vector<PromotionBase>> {
+    std::vector<PromotionBase> bases;
+    RowCursor rows = db.query(
+        "SELECT source_version, selected_keys FROM promotion INDEXED BY promotion_of_config "
+        "WHERE key = ? AND source = ? AND version = 0 AND last_draft = ? ORDER BY id DESC",
+        target, source, draft);
+    while ((bases.empty() || !bases.front().selected_keys.empty()) && rows.next()) {
+      PromotionBase base{.source_release = rows.get_uint(0),
+                         .selected_keys = LineListCodec::parse(rows.get_string_view(1))};
+      if (base.selected_keys.empty() || bases.size() < kMaxPartialBases) bases.insert(bases.begin(), std::move(base));
+    }
+    return bases;
+  });
+}
+
 }  // namespace cc::state

@@ -184,6 +184,10 @@ class Queries {
   // whole config, a recent release that both configs had takes its place. Without that too, the result is empty.
   Result<std::vector<PromotionBase>> list_promotion_bases(const std::string& source, const std::string& target,
                                                           ReleaseNumber target_release) const;
+  // Like list_promotion_bases(), for the unpublished promotions in the draft with this revision. The first one may be
+  // of selected keys.
+  Result<std::vector<PromotionBase>> list_draft_promotions(const std::string& source, const std::string& target,
+                                                           Revision draft) const;
   // Returns all config changes in one revision.
   Result<std::vector<ConfigChange>> list_changes_in_revision(Revision revision) const;
   // Counts the revision's releases, including purged ones, in the environment and application of `address_prefix`.
