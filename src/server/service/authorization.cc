@@ -34,20 +34,26 @@ std::vector<MessageArg> list_team_admins(const Team& team) {
 Error add_denial_advice(const ServiceContext& services, const identity::Caller& caller, Error denial,
                         Permission permission, AuditAction action, const ConfigAddress& address) {
   const std::string &environment = address.environment, &application = address.application;
-  if (denial.code != Code::permission_denied || application.empty()) return denial;
+  if (denial.code != Code::permission_denied) return denial;
   const bool is_user = caller.kind == identity::Caller::Kind::user;
   const bool publishes = permission == Permission::publish || permission == Permission::remove;
+  // A request that names a change, a revision or a larger scope is refused before its configs are known.
+  if (publishes && address.name.empty() && can_be_proposed(action) &&
+      !caller.has_permission(Permission::edit_draft, address) &&
+      caller.has_permission_anywhere(Permission::edit_draft, environment, application))
+    return std::move(denial).with_advice(errors::ProposeInsteadAdvice{});
   if (publishes && caller.has_permission(Permission::edit_draft, address)) {
     if (action == AuditAction::change_publish || action == AuditAction::change_approve)
       return std::move(denial).with_advice(errors::AskPublisherAdvice{});
     if (can_be_proposed(action)) {
-      if (!is_user) return std::move(denial).with_advice(errors::ProposeInsteadAdvice{});
+      if (!is_user || application.empty()) return std::move(denial).with_advice(errors::ProposeInsteadAdvice{});
       const AccessScope scope{.environment = environment, .application = application};
       return Error(errors::UserMayOnlyPropose{.name = caller.name, .scope = caller.describe_scope(scope)})
           .with_advice(errors::ProposeInsteadAdvice{});
     }
   }
-  if (!is_user || !caller.has_permission(Permission::read, environment, application)) return denial;
+  if (!is_user || application.empty() || !caller.has_permission(Permission::read, environment, application))
+    return denial;
   if (permission == Permission::emergency) return denial;  // The team's administrators cannot grant it.
   const bool has_owner = applies_to_team_shared_configs(permission) && application == caller.shared_application &&
                          caller.config_teams && caller.config_teams->contains(address.name);
