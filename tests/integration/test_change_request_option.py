@@ -69,6 +69,28 @@ def test_the_rejection_names_the_option_that_opens_a_request(admin, author, addr
         assert admin.read(address).body == b"a: 2\nb: 1\n"
 
 
+@pytest.mark.parametrize(
+    "words", ["{key}", "{key} 1", "{scope}", "--change {change}", "--revision {revision}", "{scope} --to {before}"]
+)
+def test_developer_who_rolls_back_is_told_of_the_option(node, admin, make_user, app, tmp_path, words):
+    key = f"prod/{app}/default/a.yaml"
+    before = admin.publish(key, b"a: 1\n")["revision"]
+    latest = admin.publish(key, b"a: 2\n")
+    developer = Command(tmp_path / "dev", node, CONFIG_CENTER_TOKEN=make_user("developer", application=app).token)
+    viewer = Command(tmp_path / "viewer", node, CONFIG_CENTER_TOKEN=make_user("viewer", application=app).token)
+    arguments = ["rollback", *words.format(key=key, scope=f"prod/{app}", before=before, **latest).split(), "--yes"]
+    assert "--change-request" not in viewer(*arguments, expect=1).stderr
+    assert has_reason(developer(*arguments, expect=1).stderr, "add_change_request_option")
+    assert "opened change" in developer(*arguments, "--change-request", "Back").stdout
+
+
+def test_approval_of_an_outdated_change_says_so(admin, cli, author, address):
+    change = author.json("set", address, "b=2", "--change-request", "Raise b")
+    approve = ("change", "approve", change["number"], "--if-match", change["revision"])
+    admin.put(config_path(address), b"a: 1\nb: 3\n", headers={"X-Config-Emergency": "test"}, expect=200)
+    assert f"change {change['number']} is outdated and cannot be published" in cli(*approve).stderr
+
+
 def test_commands_with_the_same_title_build_one_request(admin, author, address):
     def run(*arguments):
         return author.json(*arguments, "--change-request", "Tune")

@@ -20,6 +20,7 @@
 #include "cli/configs/recent_changes.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/time_option.h"
+#include "cli/configs/unseen_changes.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/i18n.h"
 #include "cli/option_validators.h"
@@ -41,7 +42,7 @@ struct ChangeOptions {
   std::string title, file, format, text, comment_location, scope, author, at;
   std::optional<std::string> description;
   AudienceOptions audience;
-  std::optional<std::uint64_t> if_match;
+  std::optional<std::uint64_t> if_match, base_release;
   bool secret = false, allow_empty = false, force = false, waiting = false, undo = false;
   ListOptions page;
 };
@@ -64,6 +65,9 @@ Result<std::vector<contract::EditRequest>> collect_edits(Session& session, const
     TRY(config.content, read_content(options.file, options.allow_empty));
     TRY(config.format, parse_format_option(options.format));
     if (options.secret) config.secret = true;
+    if (!options.force && !options.base_release) {
+      TRY(config.expected_revision, check_file_undoes_nothing(session, address, *config.content));
+    }
     configs.push_back(std::move(config));
   } else {
     if (!options.format.empty() || options.secret || options.allow_empty)
@@ -329,6 +333,17 @@ std::string format_review_result(std::string_view verdict, const std::string& ch
   return tr("closed {}\n", change);
 }
 
+// An approval does not fail for an outdated change, although that cannot be published.
+void warn_if_outdated(Session& session, const ChangeResponse& change) {
+  const auto edit = std::ranges::find_if(change.edits, &contract::EditResponse::outdated);
+  const auto publish = std::ranges::find(change.actions, "publish", &contract::ActionResponse::action);
+  if (edit == change.edits.end() || publish == change.actions.end() || !publish->refusal) return;
+  session.add_notice(
+      tr("warning: change {0} is outdated and cannot be published as it is, because {1} was published after it was "
+         "written; its author must update it: config-center change update {0} {1} --file FILE",
+         change.number, edit->address.to_string()));
+}
+
 Result<> submit_review(Session& session, const ChangeOptions& options, std::string_view verdict) {
   std::optional<std::uint64_t> seen = options.if_match;
   std::vector<std::string> configs;
@@ -342,6 +357,7 @@ Result<> submit_review(Session& session, const ChangeOptions& options, std::stri
                                      .configs = std::move(configs)};
   set_review_location(options.comment_location, body);
   TRY(const auto change, session.call(contract::kReviewChange, body));
+  if (verdict == "approve") warn_if_outdated(session, change);
   return session.print(change.json, [&] {
     std::string text = format_review_result(verdict, summarize_change(change));
     if (verdict != "approve" || (change.state == ChangeState::open && change.publisher.empty())) return text;
@@ -515,7 +531,8 @@ void add_content_options(CLI::App& command, ChangeOptions& options) {
   command.add_flag("--secret", options.secret, "With --file: make the config secret");
   add_allow_empty_flag(command, options.allow_empty);
   command.add_flag("--force", options.force,
-                   "Allow previously encrypted values in plain text, and let a pipeline overwrite manual changes");
+                   "Allow previously encrypted values in plain text, and let a file or a pipeline undo the changes of "
+                   "others");
 }
 
 void add_reviewer_option(CLI::App& command, ChangeOptions& options) {

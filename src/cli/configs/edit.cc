@@ -13,6 +13,7 @@
 #include "cli/configs/confirm_new_application.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
+#include "cli/configs/seen_releases.h"
 #include "cli/deferred_signals.h"
 #include "cli/i18n.h"
 #include "cli/session.h"
@@ -118,6 +119,11 @@ Result<> finish_edit(Session& session, const EditOptions& options, const ConfigA
                                                 .comment = options.message,
                                                 .allow_empty = options.allow_empty,
                                                 .precondition = contract::make_precondition(base.published_revision)}));
+    // The user has seen all of the content.
+    const bool is_published = release.release_number != 0 && !release.unchanged;
+    SeenReleases::for_session(session).remember(address.to_string(),
+                                                is_published ? SeenRelease{release.release_number, release.revision}
+                                                             : SeenRelease{base.base_release, base.published_revision});
     return wait_and_print_publish_result(session, release);
   }
   if (content == base.published_content) return propose_edits(session, options.review, options.message, {}, {address});

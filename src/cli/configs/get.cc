@@ -8,6 +8,7 @@
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/release_output.h"
+#include "cli/configs/seen_releases.h"
 #include "cli/i18n.h"
 #include "cli/name_validation.h"
 #include "cli/option_validators.h"
@@ -107,7 +108,12 @@ Result<> run_get(Session& session, const GetOptions& options) {
       .change_number = options.change_number,
       .if_none_match = format_etag(options.if_none_match),
       .value_mode = options.encrypted ? contract::kValueModeEncrypted : default_mode};
-  TRY(const http::ClientResponse response, session.call_raw(contract::kReadConfig, request, options.read_consistency));
+  const auto read = session.call_raw(contract::kReadConfig, request, options.read_consistency);
+  // The user now knows that the config is deleted.
+  if (!read && read.error().code == Code::not_found && !options.release_number && !options.change_number)
+    SeenReleases::for_session(session).forget(address.to_string());
+  TRYV(read);
+  const http::ClientResponse& response = *read;
   const bool human_readable = session.output_format == OutputFormat::table;
   if (response.status == 304) {
     if (!human_readable) return session.print({{"address", options.address}, {"changed", false}});
@@ -119,18 +125,21 @@ Result<> run_get(Session& session, const GetOptions& options) {
   // Only JSON and YAML can say that the content is a placeholder.
   if (masked && (to_file || human_readable)) return fail(reveal_required_error(options.address));
   if (masked) fmt::print(stderr, "{}\n", reveal_required_error(options.address).message);
-  if (to_file) {
+  if (to_file)
     TRYV(write_output_file(options.output_file, response.body, secret ? kPrivateFileMode : kDefaultFileMode));
-    if (human_readable) {
-      fmt::print(stderr, "{}",
-                 tr("wrote {}: release {}, revision {}\n", options.output_file, response.header("X-Config-Release"),
-                    response.header("X-Config-Revision")));
-      return {};
-    }
-  }
-  const auto number = [&](std::string_view name) {
-    return boost::json::value(std::strtoull(std::string(response.header(name)).c_str(), nullptr, 10));
+  const auto number = [&](std::string_view name) -> std::uint64_t {
+    return std::strtoull(std::string(response.header(name)).c_str(), nullptr, 10);
   };
+  if (!masked && response.header("X-Config-Change").empty()) {
+    SeenReleases::for_session(session).remember(address.to_string(),
+                                                {number("X-Config-Release"), number("X-Config-Revision")});
+  }
+  if (to_file && human_readable) {
+    fmt::print(stderr, "{}",
+               tr("wrote {}: release {}, revision {}\n", options.output_file, response.header("X-Config-Release"),
+                  response.header("X-Config-Revision")));
+    return {};
+  }
   boost::json::object output = {{"address", options.address},
                                 {"release", number("X-Config-Release")},
                                 {"revision", number("X-Config-Revision")},

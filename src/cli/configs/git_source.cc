@@ -44,11 +44,11 @@ std::optional<std::string> run_git(const std::filesystem::path& directory, std::
   return result && result->succeeded() ? std::optional(std::string(trim(result->stdout_text))) : std::nullopt;
 }
 
+}  // namespace
+
 bool is_running_in_ci() {
   return !ci_variable({"CI", "GITHUB_ACTIONS", "GITHUB_SHA", "CI_COMMIT_SHA", "JENKINS_URL"}).empty();
 }
-
-}  // namespace
 
 ReleaseProvenance detect_release_source(const std::filesystem::path& path) {
   ReleaseProvenance source = release_source_from_ci();

@@ -9,12 +9,15 @@
 #include "cli/configs/content_option.h"
 #include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
+#include "cli/configs/seen_releases.h"
+#include "cli/configs/unseen_changes.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/i18n.h"
 #include "cli/option_validators.h"
 #include "cli/session.h"
 #include "contract/configs/configs.h"
 #include "contract/configs/drafts.h"
+#include "contract/configs/releases.h"
 #include "model/formats.h"
 
 namespace cc::cli {
@@ -22,7 +25,7 @@ namespace {
 
 struct PublishOptions {
   std::string address, file, message, format;
-  std::optional<std::uint64_t> if_match;
+  std::optional<std::uint64_t> if_match, base_release;
   ReviewOptions review;
   bool only_new = false, from_draft = false, secret = false, not_secret = false, force = false, allow_empty = false;
 };
@@ -57,7 +60,8 @@ Result<> preview_publish(Session& session, const PublishOptions& options,
   return print_release_preview(session, dry_run_message, address, before, content, hidden);
 }
 
-Result<> propose_config(Session& session, const PublishOptions& options, const contract::PublishConfigRequest& config) {
+Result<> propose_config(Session& session, const PublishOptions& options, const contract::PublishConfigRequest& config,
+                        std::optional<Revision> checked_revision) {
   const ConfigAddress& address = config.address;
   contract::EditRequest proposed{.address = address,
                                  .format = config.format,
@@ -76,7 +80,55 @@ Result<> propose_config(Session& session, const PublishOptions& options, const c
       config.secret.value_or(before->is_secret) == before->is_secret)
     return propose_edits(session, options.review, options.message, {}, {address});
   proposed.content = config.content;
+  if (checked_revision) proposed.expected_revision = checked_revision;
   return propose_edits(session, options.review, options.message, {proposed});
+}
+
+using PublishOutcome = Result<api_client::ParsedResponse<contract::PublishResponse>>;
+
+// The first run of a command that is repeated with its --idempotency-key expected an earlier revision, or none. The
+// node knows the key, so each of these requests gets the first response or a refusal.
+PublishOutcome repeat_first_request(Session& session, contract::PublishConfigRequest config, Error refusal) {
+  constexpr std::size_t kMaxEarlierReleases = 10;
+  TRY(const auto history,
+      session.call(contract::kReadReleaseHistory, {.address = config.address, .page = {.limit = kMaxEarlierReleases}}));
+  std::vector<std::optional<Revision>> expected{std::nullopt};
+  for (const ReleaseInfo& release : history.items)
+    expected.emplace_back(release.deleted ? 0 : release.revision);
+  for (const std::optional<Revision>& revision : expected) {
+    config.precondition = contract::make_precondition(revision);
+    session.reuse_idempotency_key();
+    auto outcome = session.call(contract::kPublishConfig, config);
+    if (outcome || outcome.error().reason != refusal.reason) return outcome;
+  }
+  return fail(std::move(refusal));
+}
+
+// Publishes only if the config is still as it was when the file was checked.
+PublishOutcome publish_checked_file(Session& session, contract::PublishConfigRequest config, Revision revision) {
+  config.precondition = contract::make_precondition(revision);
+  auto outcome = session.call(contract::kPublishConfig, config);
+  if (outcome) return outcome;
+  if (outcome.error().reason == "idempotency_key_reused" && !session.idempotency_key.empty())
+    return repeat_first_request(session, std::move(config), std::move(outcome).error());
+  // Whoever has won a race is named like anyone who was earlier.
+  if (outcome.error().code == Code::conflict) TRYV(check_file_undoes_nothing(session, config.address, config.content));
+  return outcome;
+}
+
+// After a merge the file still lacks the changes of others, so it stays based on the same release. A change that is not
+// published yet may still be merged.
+void remember_published_file(Session& session, const PublishOptions& options, const contract::PublishResponse& result,
+                             bool was_checked) {
+  SeenReleases seen = SeenReleases::for_session(session);
+  const ReleaseNumber number = result.release_number;
+  if (options.base_release && *options.base_release + (result.unchanged ? 0 : 1) != number) {
+    seen.remember(result.address, {.number = *options.base_release});
+  } else if (number != 0) {
+    seen.remember(result.address, {number, result.unchanged ? 0 : result.revision});
+  } else if (!was_checked) {
+    seen.forget(result.address);
+  }
 }
 
 Result<> publish_config(Session& session, const PublishOptions& options) {
@@ -103,9 +155,16 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
   session.pipeline_header = make_ci_pipeline_header(options.file, options.force);
   TRYV(confirm_new_application(session, address));
 
-  if (options.review.is_set()) return propose_config(session, options, config);
+  std::optional<Revision> checked_revision;
+  if (!options.from_draft && !options.force && !options.if_match && !options.only_new && !options.base_release) {
+    TRY(checked_revision, check_file_undoes_nothing(session, address, config.content));
+  }
+
+  if (options.review.is_set()) return propose_config(session, options, config, checked_revision);
   if (session.dry_run) return preview_publish(session, options, config);
-  TRY(const auto outcome, session.call(contract::kPublishConfig, config));
+  TRY(const auto outcome, checked_revision ? publish_checked_file(session, config, *checked_revision)
+                                           : session.call(contract::kPublishConfig, config));
+  if (!options.from_draft) remember_published_file(session, options, outcome, checked_revision.has_value());
   return wait_and_print_publish_result(session, outcome);
 }
 
@@ -135,8 +194,8 @@ void add_publish_command(CLI::App& root, Session& session) {
   add_allow_empty_flag(*command, options->allow_empty);
   command->add_flag("--from-draft", options->from_draft, "Publish the draft");
   command->add_flag("--force", options->force,
-                    "Publish even if the content is unchanged, the draft is based on an older release, or a pipeline "
-                    "would overwrite manual changes");
+                    "Publish even if the content is unchanged, the file would undo the changes of others, the draft is "
+                    "based on an older release, or a pipeline would overwrite manual changes");
   add_publishing_options(*command, session, options->review);
   command->footer(format_examples({
       "config-center publish dev/shop/application.yaml --file application.yaml -m \"raise pool size\"",

@@ -11,6 +11,7 @@
 #include "cli/address.h"
 #include "cli/changes/change_wait.h"
 #include "cli/configs/diff_escaping.h"
+#include "cli/configs/seen_releases.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/i18n.h"
 #include "cli/terminal.h"
@@ -48,9 +49,19 @@ Result<> print_dry_run_diff(Session& session, std::string_view dry_run_message, 
 
 }  // namespace
 
+void remember_own_releases(Session& session, const std::vector<contract::PublishResponse>& published) {
+  SeenReleases seen = SeenReleases::for_session(session);
+  for (const contract::PublishResponse& config : published) {
+    if (!config.unchanged && !config.deleted.value_or(false))
+      seen.remember_if_unknown(config.address, {config.release_number, config.revision});
+  }
+}
+
 Result<> print_publish_result(Session& session, const api_client::ParsedResponse<contract::PublishResponse>& result,
                               const std::string& success_message) {
-  report_warnings(session, {static_cast<const contract::PublishResponse&>(result)});
+  const std::vector<contract::PublishResponse> published{static_cast<const contract::PublishResponse&>(result)};
+  remember_own_releases(session, published);
+  report_warnings(session, published);
   return session.print(result.json, [&] {
     if (!result.unchanged) return success_message;
     return tr("unchanged {}: same content as release {}; nothing was published (to publish it anyway: --force)\n",
@@ -68,6 +79,7 @@ Result<> wait_and_print_publish_result(Session& session, api_client::ParsedRespo
 
 Result<> wait_and_print_commit_result(Session& session, api_client::ParsedResponse<contract::CommitResponse> result) {
   TRYV(wait_for_commit(session, result));
+  remember_own_releases(session, result.published);
   report_warnings(session, result.published);
   return session.print(result.json, [&] {
     TextTable table(translate_table_headers({"CONFIG", "RELEASE"}));

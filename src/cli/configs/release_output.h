@@ -3,12 +3,16 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "cli/session.h"
 #include "contract/configs/publish_response.h"
 #include "model/types.h"
 
 namespace cc::cli {
+
+// See SeenReleases::remember_if_unknown(). The functions below that print a result call it.
+void remember_own_releases(Session& session, const std::vector<contract::PublishResponse>& published);
 
 // Waits for the change, unless it is published. Prints "published prod/shop/default/a.yaml: release 3, revision 17".
 Result<> wait_and_print_publish_result(Session& session, api_client::ParsedResponse<contract::PublishResponse> result);

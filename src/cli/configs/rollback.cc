@@ -125,6 +125,7 @@ Result<> print_rollback(Session& session, const RollbackOptions& options, api_cl
   Result<> stopped;
   for (std::size_t i = 0; stopped && i < commit.published.size(); ++i)
     stopped = offer_to_stop_gray_releases(session, options, commit.published[i], commit.json.at("published").at(i));
+  remember_own_releases(session, commit.published);
   report_warnings(session, commit.published);
   const auto format_text = [&] {
     std::string text;

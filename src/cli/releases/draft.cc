@@ -15,6 +15,8 @@
 #include "cli/configs/content_option.h"
 #include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
+#include "cli/configs/seen_releases.h"
+#include "cli/configs/unseen_changes.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/errors.h"
 #include "cli/i18n.h"
@@ -61,6 +63,12 @@ Result<> run_draft_save(Session& session, const DraftOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.address));
   TRY(std::string content, read_content(options.file, options.allow_empty));
   TRYV(confirm_new_application(session, address));
+  std::optional<ReleaseNumber> base_release = options.base_release;
+  if (!base_release) {
+    TRY(const FileBase base, find_file_base(session, address, content));
+    if (base.refusal && !base.release && !options.force) return fail(*base.refusal);
+    base_release = base.release;
+  }
   if (session.dry_run) {
     TRYV(check_draft(session, options, address));
     return session.print_dry_run(tr_plural(content.size(), "would save the draft of {} ({} byte)",
@@ -71,7 +79,7 @@ Result<> run_draft_save(Session& session, const DraftOptions& options) {
       add_force_advice(session.call(contract::kSaveDraft, {.address = address,
                                                            .content = std::move(content),
                                                            .format = format,
-                                                           .base_release = options.base_release,
+                                                           .base_release = base_release,
                                                            .allow_empty = options.allow_empty,
                                                            .force = options.force,
                                                            .precondition = {format_etag(options.if_match), {}}})));
@@ -92,7 +100,12 @@ Result<> show_draft(Session& session, const DraftOptions& options) {
   TRY(const http::ClientResponse response, session.call_raw(contract::kReadDraft, {address}, options.read_consistency));
   if (is_secret_masked(response) && session.output_format == OutputFormat::table)
     return fail(reveal_required_error(options.address));
-  if (is_secret_masked(response)) session.add_notice(reveal_required_error(options.address).message);
+  if (is_secret_masked(response)) {
+    session.add_notice(reveal_required_error(options.address).message);
+  } else {
+    SeenReleases::for_session(session).remember(
+        address.to_string(), {.number = parse_uint(response.header("X-Config-Base-Release"), "release").value_or(0)});
+  }
   return session.print({{"address", options.address},
                         {"format", response.header("X-Config-Format")},
                         {"base_release", response.header("X-Config-Base-Release")},
@@ -223,7 +236,8 @@ void add_draft_command(CLI::App& root, Session& session) {
       ->type_name("FORMAT");
   add_if_match_option(*command, options->if_match, "Only if the draft is still at this revision");
   command
-      ->add_option("--base-release", options->base_release, "Release that the content is based on; default: the latest")
+      ->add_option("--base-release", options->base_release,
+                   "Release that the content is based on; default: the one that you last read or wrote, or the latest")
       ->check(non_negative_integer())
       ->type_name("RELEASE");
   command->add_flag("--force", options->force, "Overwrite the draft even if it belongs to another user");

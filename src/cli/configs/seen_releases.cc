@@ -1,0 +1,110 @@
+#include "cli/configs/seen_releases.h"
+
+#include <system_error>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "cli/configs/git_source.h"
+#include "cli/credential_store.h"
+#include "cli/session.h"
+
+namespace cc::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+// The subject of a JWT, which stays the same after a new login, or else the part of an access key before its secret.
+std::string token_owner(std::string_view token) {
+  const auto parts = split(token, '.');
+  if (parts.size() != 3) return std::string(token.substr(0, token.find('_', token.find('_') + 1)));
+  boost::system::error_code error;
+  const boost::json::value claims = boost::json::parse(from_base64url(parts[1]).value_or(""), error);
+  const boost::json::value* const subject = claims.is_object() ? claims.get_object().if_contains("sub") : nullptr;
+  return subject != nullptr && subject->is_string() ? std::string(subject->get_string()) : "";
+}
+
+}  // namespace
+
+SeenReleases SeenReleases::for_session(Session& session) {
+  if (is_running_in_ci()) return {{}, {}, {}};
+  return {user_directory("XDG_STATE_HOME", ".local/state") / "releases",
+          session.server_urls().value_or(std::vector<std::string>()), token_owner(session.token().value_or(""))};
+}
+
+std::optional<SeenRelease> SeenReleases::find(std::string_view address) const {
+  std::optional<SeenRelease> latest;
+  auto latest_time = fs::file_time_type::min();
+  for (const std::string& server : servers_) {
+    const Path path = file(server, address);
+    std::error_code error;
+    const fs::file_time_type time = fs::last_write_time(path, error);
+    SeenRelease release;
+    if (error || time < latest_time || !(std::ifstream(path) >> release.number >> release.revision)) continue;
+    latest = release;
+    latest_time = time;
+  }
+  return latest;
+}
+
+void SeenReleases::remember(std::string_view address, const SeenRelease& release) {
+  if (release.number == 0 || servers_.empty() || !make_directories(directory_, 0700)) return;
+  for (const std::string& server : servers_) {
+    const Path path = file(server, address), temporary = directory_ / random_id();
+    std::error_code error;
+    if (!fs::exists(path, error)) make_room();
+    // Unlike write_file(), this does not make each `get` wait for the disk.
+    std::ofstream out(temporary);
+    out << release.number << ' ' << release.revision << '\n';
+    out.close();
+    if (out) fs::rename(temporary, path, error);
+    if (!out || error) {
+      // On a full disk, an outdated memory would refuse each publish.
+      fs::remove(temporary, error);
+      fs::remove(path, error);
+    }
+  }
+}
+
+void SeenReleases::remember_if_unknown(std::string_view address, const SeenRelease& release) {
+  if (!find(address)) remember(address, release);
+}
+
+void SeenReleases::forget(std::string_view address) {
+  std::error_code error;
+  for (const std::string& server : servers_)
+    fs::remove(file(server, address), error);
+}
+
+Path SeenReleases::file(std::string_view server, std::string_view address) const {
+  constexpr std::size_t kNameLength = 32;
+  return directory_ / sha256_hex(fmt::format("{}\n{}\n{}", server, user_, address)).substr(0, kNameLength);
+}
+
+void SeenReleases::make_room() {
+  if (file_count_ && ++*file_count_ <= kMaxFiles) return;
+  std::vector<std::pair<fs::file_time_type, Path>> files;
+  std::error_code error;
+  for (fs::directory_iterator entry(directory_, error); !error && entry != fs::directory_iterator();
+       entry.increment(error))
+    files.emplace_back(fs::file_time_type(), entry->path());
+  file_count_ = files.size() + 1;
+  if (*file_count_ <= kMaxFiles) return;
+  for (auto& [time, path] : files)
+    time = fs::last_write_time(path, error);
+  std::ranges::sort(files);
+  // A quarter goes at once, so that the files are seldom sorted.
+  constexpr std::size_t kKeptFiles = kMaxFiles / 4 * 3;
+  files.resize(files.size() - kKeptFiles);
+  for (const auto& [time, path] : files)
+    fs::remove(path, error);
+  file_count_ = kKeptFiles + 1;
+}
+
+}  // namespace cc::cli

@@ -1,0 +1,55 @@
+// Remembers which release of each config the user last read or wrote, in $XDG_STATE_HOME/config-center/releases.
+//
+// Each server, user and config has a file of its own with two numbers, so concurrent commands need no lock. The memory
+// is only a safeguard: if it cannot be read or written, nothing fails.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/system/file.h"
+#include "model/types.h"
+
+namespace cc::cli {
+
+class Session;
+
+struct SeenRelease {
+  ReleaseNumber number = 0;
+  Revision revision = 0;  // tells it from the release that has its number after a restore; 0 if it is not known
+  bool operator==(const SeenRelease&) const = default;
+};
+
+class SeenReleases {
+ public:
+  // Beyond this, the files that were written longest ago are deleted.
+  static constexpr std::size_t kMaxFiles = 2000;
+
+  // `servers` are the URLs of one installation.
+  SeenReleases(Path directory, std::vector<std::string> servers, std::string user)
+      : directory_(std::move(directory)), servers_(std::move(servers)), user_(std::move(user)) {}
+  // Sends no request. Remembers nothing in a pipeline: its files come from Git, and the node compares them with those
+  // of its earlier runs.
+  static SeenReleases for_session(Session& session);
+
+  std::optional<SeenRelease> find(std::string_view address) const;
+  void remember(std::string_view address, const SeenRelease& release);
+  // For a write that was not made from a file, such as `set`: the user's file is still based on the earlier release.
+  void remember_if_unknown(std::string_view address, const SeenRelease& release);
+  void forget(std::string_view address);
+
+ private:
+  Path file(std::string_view server, std::string_view address) const;
+  void make_room();
+
+  Path directory_;
+  std::vector<std::string> servers_;
+  std::string user_;
+  std::optional<std::size_t> file_count_;  // counted when the first file is added
+};
+
+}  // namespace cc::cli

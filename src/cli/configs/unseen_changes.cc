@@ -1,0 +1,167 @@
+#include "cli/configs/unseen_changes.h"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+
+#include "cli/changes/change_format.h"
+#include "cli/configs/release_output.h"
+#include "cli/configs/seen_releases.h"
+#include "cli/i18n.h"
+#include "cli/option_validators.h"
+#include "cli/table_output.h"
+#include "cli/terminal.h"
+#include "contract/configs/releases.h"
+#include "contract/identity/login.h"
+#include "documents/diff/key_diff.h"
+#include "documents/diff/merge.h"
+#include "documents/formats/format.h"
+#include "documents/keys/flat_keys.h"
+
+namespace cc::cli {
+namespace {
+
+using History = std::vector<contract::HistoryEntry>;
+
+// The newest is first. Empty if the config is not known, or the caller may not read its history.
+Result<History> read_recent_history(Session& session, const ConfigAddress& address, std::size_t limit) {
+  auto page = session.call(contract::kReadReleaseHistory, {.address = address, .page = {.limit = limit}});
+  if (page) return std::move(page->items);
+  if (page.error().code == Code::not_found || page.error().code == Code::permission_denied) return History();
+  return fail(std::move(page).error());
+}
+
+// Revisions only increase, even in a restore, after which release numbers are used again.
+bool is_published_after(const ReleaseInfo& release, const SeenRelease& seen) {
+  if (seen.revision != 0) return release.revision > seen.revision;
+  return release.number > seen.number || (release.deleted && release.number == seen.number);
+}
+
+std::optional<PublishedConfig> try_fetch_release(Session& session, const ConfigAddress& address, ReleaseNumber number) {
+  auto response = fetch_release(session, address, number);
+  if (!response) return std::nullopt;
+  auto release = parse_published_config(*std::move(response));
+  return release && !release->is_masked ? std::optional(*std::move(release)) : std::nullopt;
+}
+
+// Returns the keys that were changed from `seen` to `latest` and that `file` has otherwise, or nullopt if it has all
+// changes. The list is empty if no key describes what would be lost.
+std::optional<std::vector<std::string>> find_undone_keys(const PublishedConfig& seen, const PublishedConfig& latest,
+                                                         std::string_view file) {
+  if (merge_lines(seen.content, latest.content, file) == file) return std::nullopt;
+  const ConfigFormat format = latest.format;
+  if (!validate_syntax(seen.format, seen.content) || !validate_syntax(format, latest.content))
+    return std::vector<std::string>();
+  const auto list_keys = [&](ConfigFormat other_format, std::string_view other) {
+    std::set<std::string> keys;
+    for (ChangedKey& row : diff_keys(other_format, other, format, latest.content).value_or(std::vector<ChangedKey>()))
+      keys.insert(std::move(row.key));
+    return keys;
+  };
+  const std::set<std::string> changed = list_keys(seen.format, seen.content);
+  std::vector<std::string> undone(changed.begin(), changed.end());
+  if (changed.empty() || !can_flatten(format) || !validate_syntax(format, file)) return undone;
+  // The numbers of list items and documents differ between the texts, so these are compared as a whole.
+  const auto outer_key = [](const std::string& key) { return key.substr(0, std::min(key.find('['), key.find(" ("))); };
+  std::set<std::string> differing;
+  for (const std::string& key : list_keys(format, file))
+    differing.insert(key.starts_with('(') ? "" : outer_key(key));
+  if (differing.contains("")) return undone;
+  std::erase_if(undone, [&](const std::string& key) { return !differing.contains(outer_key(key)); });
+  return undone.empty() ? std::nullopt : std::optional(std::move(undone));
+}
+
+std::string format_first_names(std::vector<std::string> names) {
+  constexpr std::size_t kMaxNames = 10;
+  if (names.size() > kMaxNames) {
+    names.resize(kMaxNames);
+    names.emplace_back("…");
+  }
+  return escape_for_terminal(format_list(names));
+}
+
+Error make_refusal(const ReleaseInfo& latest, const std::vector<std::string>& authors,
+                   const std::vector<std::string>& keys, std::optional<ReleaseNumber> base) {
+  const std::string& address = latest.address_text;
+  if (latest.deleted) {
+    return {Code::conflict, tr("{} deleted {} after you last read or wrote it; nothing was changed\n"
+                               "to create it again, add --force",
+                               format_actor(latest.author), address)};
+  }
+  const std::string names = format_first_names(authors);
+  const std::string problem =
+      keys.empty() ? tr("{} changed {} after you last read or wrote it, and this file would undo that; nothing was "
+                        "changed\n",
+                        names, address)
+                   : tr("{} changed {} after you last read or wrote it, and this file would undo that for {}; nothing "
+                        "was changed\n",
+                        names, address, format_first_names(keys));
+  return {Code::conflict, problem + (base ? tr("to merge your edits with theirs, add --base-release {}", *base)
+                                          : tr("get the config again, and repeat your edits in that content"))};
+}
+
+}  // namespace
+
+Result<FileBase> find_file_base(Session& session, const ConfigAddress& address, std::string_view content) {
+  const std::optional<SeenRelease> seen = SeenReleases::for_session(session).find(address.to_string());
+  if (!seen) return FileBase();
+  TRY(History history, read_recent_history(session, address, 1));
+  if (!history.empty() && is_published_after(history.front(), *seen)) {
+    TRY(history, read_recent_history(session, address, PageRequest::kMaxLimit));
+  }
+  if (history.empty()) return FileBase();
+  const ReleaseInfo& latest = history.front();
+  const FileBase up_to_date{.checked_revision = latest.deleted ? 0 : latest.revision,
+                            .release = latest.deleted ? 0 : latest.number};
+  if (!is_published_after(latest, *seen)) return up_to_date;
+
+  TRY(const auto caller, session.call(contract::kWhoAmI));
+  const auto is_own = [&](const ReleaseInfo& release) {
+    return (release.draft_author.empty() ? release.author : release.draft_author) == caller.name;
+  };
+  std::vector<std::string> authors;
+  auto release = history.begin();
+  for (; release != history.end() && is_published_after(*release, *seen); ++release) {
+    const std::string author = format_actor(release->draft_author.empty() ? release->author : release->draft_author);
+    if (!is_own(*release) && std::ranges::count(authors, author) == 0) authors.push_back(author);
+  }
+  if (authors.empty() || (latest.deleted && is_own(latest))) return up_to_date;
+
+  // A purge or a restore may have removed the release that the user has seen.
+  const bool has_base = !latest.deleted && release != history.end() && !release->deleted &&
+                        release->number == seen->number && (seen->revision == 0 || release->revision == seen->revision);
+  const auto before = has_base ? try_fetch_release(session, address, seen->number) : std::nullopt;
+  const auto current = latest.deleted ? std::nullopt : try_fetch_release(session, address, latest.number);
+  if (current && current->content == content) return up_to_date;
+  std::vector<std::string> keys;
+  if (before && current) {
+    auto undone = find_undone_keys(*before, *current, content);
+    if (!undone) return up_to_date;
+    // The message may end up in a log.
+    if (!before->is_secret && !current->is_secret) keys = *std::move(undone);
+  }
+  const auto base = before ? std::optional(seen->number) : std::nullopt;
+  return FileBase{.release = base, .refusal = make_refusal(latest, authors, keys, base)};
+}
+
+Result<std::optional<Revision>> check_file_undoes_nothing(Session& session, const ConfigAddress& address,
+                                                          std::string_view content) {
+  TRY(FileBase base, find_file_base(session, address, content));
+  if (base.refusal) return fail(*std::move(base.refusal));
+  return base.checked_revision;
+}
+
+CLI::Option* add_base_release_option(CLI::App& command, std::optional<ReleaseNumber>& release) {
+  return command
+      .add_option("--base-release", release,
+                  "Release that the file was edited from: merge its edits with what has been published since")
+      ->check(positive_integer())
+      ->needs("--file")
+      ->type_name("RELEASE");
+}
+
+}  // namespace cc::cli

@@ -1,0 +1,36 @@
+// Keeps a file from undoing what others have published since its user last read or wrote the config (seen_releases.h).
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "base/result.h"
+#include "cli/session.h"
+#include "model/types.h"
+
+namespace CLI {
+class Option;
+}
+
+namespace cc::cli {
+
+// What a file is based on, as far as the command line knows. All members are empty if it knows nothing.
+struct FileBase {
+  // The revision that the config must still have when the file is sent; 0 if it is deleted.
+  std::optional<Revision> checked_revision{};
+  // The latest release if the file undoes nothing. Otherwise the one that the user has seen, if it still exists.
+  std::optional<ReleaseNumber> release{};
+  // Set if the file would undo the change of another user. Names the keys, that user and the way out.
+  std::optional<Error> refusal{};
+};
+
+// Compares `content` with what others have published. Sends no request if nothing is remembered of the config.
+Result<FileBase> find_file_base(Session& session, const ConfigAddress& address, std::string_view content);
+
+// Returns FileBase::checked_revision, or fails with FileBase::refusal.
+Result<std::optional<Revision>> check_file_undoes_nothing(Session& session, const ConfigAddress& address,
+                                                          std::string_view content);
+
+CLI::Option* add_base_release_option(CLI::App& command, std::optional<ReleaseNumber>& release);
+
+}  // namespace cc::cli

@@ -1,0 +1,154 @@
+"""A file that the command line sends does not undo what others have published since its user read the config."""
+
+import concurrent.futures
+
+import pytest
+
+from harness.backups import back_up
+from harness.client import config_path, draft_path, log_in
+from harness.command import Command
+from harness.faulty_proxy import FaultyProxy
+from harness.node import free_port
+
+CONTENT = "pool: 4\na: 1\ntimeout: 1\n"
+HOTFIX = CONTENT.replace("pool: 4", "pool: 8")
+EDITED = CONTENT.replace("timeout: 1", "timeout: 9")
+BOTH = HOTFIX.replace("timeout: 1", "timeout: 9")
+
+
+@pytest.fixture
+def li(node, admin, make_user, address, tmp_path):
+    """The command line of a publisher who has read the config."""
+    admin.publish(address, CONTENT)
+    li = Command(tmp_path / "li", node, CONFIG_CENTER_TOKEN=make_user("publisher").token)
+    assert li("get", address).stdout == CONTENT
+    return li
+
+
+def publish(command, address, content, *options, expect=0):
+    return command("publish", address, "--file", "-", *options, input=content, expect=expect)
+
+
+@pytest.mark.parametrize(
+    "words", ["publish", "publish --dry-run", "publish --change-request Longer", "change open --title Longer"]
+)
+def test_refusal_names_the_key_the_author_and_the_way_out(admin, li, address, words):
+    admin.publish(address, HOTFIX)
+    refusal = li(*words.split(), address, "--file", "-", input=EDITED, expect=1).stderr
+    assert f"admin changed {address}" in refusal and "undo that for pool;" in refusal and "--base-release 1" in refusal
+    assert admin.read(address).text == HOTFIX
+
+
+@pytest.mark.parametrize("words", ["get {} pool", "set {} a=2", "history {}", "get {} --release 1"])
+def test_command_that_does_not_show_the_latest_content_does_not_count_as_reading_it(admin, li, address, words):
+    admin.publish(address, HOTFIX)
+    li(*words.format(address).split())
+    assert "--base-release 1" in publish(li, address, EDITED, expect=1).stderr
+
+
+def test_file_passes_after_a_new_read_with_force_or_if_it_has_the_change(admin, li, address):
+    admin.publish(address, HOTFIX)
+    publish(li, address, BOTH)
+    admin.publish(address, HOTFIX)
+    li("get", address)
+    publish(li, address, EDITED)
+    admin.publish(address, HOTFIX)
+    publish(li, address, EDITED, expect=1)
+    publish(li, address, EDITED, "--force")
+    publish(li, address, CONTENT)
+
+
+def test_own_releases_are_no_obstacle_even_if_another_user_published_the_change(admin, cli, li, address):
+    li("set", address, "pool=5")
+    number = li.json("change", "open", address, "--file", "-", "--title", "Longer", input=EDITED)["number"]
+    cli("change", "publish", number, "--yes")
+    publish(li, address, CONTENT)
+
+
+@pytest.mark.parametrize("words", ["set {} a=2", "rollback {} 1", "edit {}"])
+def test_write_is_remembered(admin, cli, make_user, address, words):
+    admin.publish(address, CONTENT)
+    admin.publish(address, EDITED)
+    cli.variables["EDITOR"] = "sed -i 's/a: 1/a: 2/'"
+    cli(*words.format(address).split())
+    make_user("publisher").publish(address, HOTFIX)
+    assert "--base-release 3" in publish(cli, address, EDITED, expect=1).stderr
+
+
+def test_memory_belongs_to_one_user_and_survives_a_login(node, admin, cli, make_user, address):
+    admin.publish(address, CONTENT)
+    cli("get", address)
+    other = make_user("publisher")
+    other.publish(address, HOTFIX)
+    Command(cli.home, node, CONFIG_CENTER_TOKEN=other.token)("get", address)
+    publish(Command(cli.home, node, CONFIG_CENTER_TOKEN=admin.token), address, EDITED, expect=1)
+
+
+def test_deleted_config_is_not_created_again_unnoticed(admin, li, address):
+    admin.delete(config_path(address), expect=200)
+    assert f"admin deleted {address}" in publish(li, address, EDITED, expect=1).stderr
+    li("get", address, expect=1)
+    publish(li, address, EDITED)
+
+
+def test_keys_of_a_secret_config_are_not_named(admin, cli, make_user, address):
+    admin.publish(address, CONTENT, secret="true")
+    cli("get", address)
+    make_user("admin").publish(address, HOTFIX)
+    assert "pool" not in publish(cli, address, EDITED, expect=1).stderr
+
+
+def test_draft_is_based_on_the_release_that_was_read(admin, li, address):
+    admin.publish(address, HOTFIX)
+    for content, base in ((EDITED, "1"), (BOTH, "2")):
+        li("draft", "save", address, "--file", "-", input=content)
+        assert admin.get(draft_path(address), expect=200).headers["X-Config-Base-Release"] == base
+
+
+def test_publish_between_the_check_and_the_request_is_noticed(node, admin, li, address, closing):
+    proxy = closing(FaultyProxy(node.port))
+    server = ("--server", f"http://127.0.0.1:{proxy.port}")
+    li("get", address, *server)
+    proxy.fault("held", method="PUT")
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        refusal = pool.submit(publish, li, address, EDITED, *server, expect=1)
+        assert proxy.held.wait(120)
+        admin.publish(address, HOTFIX)
+        proxy.release.set()
+        assert "undo that for pool;" in refusal.result().stderr
+    assert admin.read(address).text == HOTFIX
+
+
+def test_repeated_command_gets_the_first_result(li, address, app):
+    results = [publish(li, address, EDITED, "--idempotency-key", f"once-{app}").stdout for _ in range(2)]
+    assert results[0] == results[1] and "release 2" in results[0]
+
+
+def test_state_directory_that_cannot_be_written_breaks_nothing(li, address):
+    (li.home / "file").write_text("")
+    li.variables["XDG_STATE_HOME"] = str(li.home / "file")
+    assert li("get", address).stderr == publish(li, address, EDITED).stderr == ""
+
+
+def test_release_number_that_a_restore_has_freed_is_not_taken_for_the_base(make_node, tmp_path):
+    node = make_node(server_port=free_port())
+    admin = log_in(node)
+    same, changed = (f"dev/shop/default/{name}.yaml" for name in ("same", "changed"))
+    admin.put("/v1/users/li", {"password": "password of li"}, expect=201)
+    admin.post("/v1/users/li/grants", {"role": "publisher"}, expect=200)
+    for address in (same, changed):
+        admin.publish(address, CONTENT)
+    cli = Command(tmp_path / "admin", node, CONFIG_CENTER_TOKEN=admin.token)
+    backup = back_up(cli, node, tmp_path / "backups")
+    cli("get", same)
+    publish(cli, changed, EDITED)
+    since = tmp_path / "since.json"
+    since.write_text(cli("backup", "compare", backup["file"], "--data-dir", node.data, "-o", "json").stdout)
+    node.stop()
+    cli("backup", "restore", backup["file"], "--data-dir", node.data, "--since", since, "--replace", "--yes")
+    node.start()
+    cli.variables["CONFIG_CENTER_TOKEN"] = log_in(node).token
+    publish(cli, same, EDITED)
+    log_in(node, "li", "password of li").publish(changed, HOTFIX)
+    refusal = publish(cli, changed, EDITED, expect=1).stderr
+    assert f"li, restore changed {changed}" in refusal and "--base-release" not in refusal
