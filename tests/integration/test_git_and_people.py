@@ -157,6 +157,7 @@ def test_a_job_that_publishes_a_draft_of_a_person_or_sets_a_value_leaves_the_rol
     job.apply("pool: 0\nb: 1\n")
     cli("rollback", job.config_address)
     job.cli("set", job.config_address, "b=2")
+    cli("get", job.config_address)
     cli("draft", "save", job.config_address, "--file", "-", input="pool: 20\nb: 3\n")
     job.cli("draft", "publish", job.config_address)
     assert has_reason(job.apply("pool: 0\nb: 3\n", expect=1), "pipeline_rolled_back")
