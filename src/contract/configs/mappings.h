@@ -62,8 +62,8 @@ RecordDescriptor describe(TypeTag<DeleteNameMappingResponse>);
 
 inline constexpr std::string_view kNameMappingChangeDescription =
     "Needs an administrator of all environments. If clients would get other configs of an environment that needs "
-    "approvals or is frozen, it also needs an emergency reason. If instances would lose configs, a dry run names them, "
-    "with status 200.";
+    "approvals or is frozen, or running instances other contents where steps are required, it also needs an emergency "
+    "reason. If instances would lose configs, a dry run names them, with status 200.";
 
 inline constexpr Operation<Empty, ListNameMappingsResponse> kListNameMappings{
     {.path = "/v1/mappings",

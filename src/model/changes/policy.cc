@@ -111,14 +111,30 @@ std::unexpected<Error> keeps_its_steps_error(const Policy& policy, const Change&
               kStepsRuleDetails);
 }
 
+// Returns true if a person may publish a rollout without its remaining steps, which takes a pause that no publisher can
+// bring about. Publishers choose their own guards, may administer their team, and control their access keys, schemas
+// and instances. That leaves the guard of the environment, and a restore.
+bool can_overrule_pause(const Policy& policy, const Change& change, const ChangeFacts& facts) {
+  if (change.state != ChangeState::paused || !change.stop) return false;
+  const Stop& stop = *change.stop;
+  if (facts.can_overrule_any_automatic_pause) return stop.kind != Stop::Kind::manual;
+  if (stop.kind == Stop::Kind::restore) return true;
+  const boost::json::value* const reason = stop.cause.if_contains("reason");
+  const bool is_guard_silent =
+      reason != nullptr && reason->is_string() && reason->get_string() == errors::GuardSilent::kReason;
+  if (stop.kind != Stop::Kind::guard && !is_guard_silent) return false;
+  // The record does not say which guard it was.
+  return !change.steps->guards.empty() && std::ranges::all_of(change.steps->guards, [&](const Guard& guard) {
+    return std::ranges::count(policy.steps->guards, guard) != 0 && std::ranges::count(policy.team_guards, guard) == 0;
+  });
+}
+
 Result<Route> route_publish(const Policy& policy, const Change& change, const ChangeFacts& facts) {
   const bool is_exempt =
       facts.from_compat_protocol && std::ranges::count(policy.exempt_applications, change.application);
   if (!policy.steps || facts.is_emergency || is_exempt || change.kind == ChangeKind::rollback) return Route::now;
   if (is_in_progress(change.state) && change.is_rollout()) {
-    // A person may overrule the leader's doubt, but cannot skip the steps by pausing them first.
-    if (change.state == ChangeState::paused && change.stop && change.stop->kind != Stop::Kind::manual)
-      return Route::now;
+    if (can_overrule_pause(policy, change, facts)) return Route::now;
     return keeps_its_steps_error(policy, change);
   }
   if (!facts.reaches_instances && facts.blocked_by == 0) return Route::now;
@@ -193,6 +209,9 @@ Policy merge_team_rules(Policy policy, std::string team, const TeamRules& team_r
   policy.freezes.insert(policy.freezes.end(), team_rules.freezes.begin(), team_rules.freezes.end());
   if (team_rules.steps) {
     policy.team_requires_steps = true;
+    for (const Guard& guard : team_rules.steps->guards) {
+      if (!policy.steps || std::ranges::count(policy.steps->guards, guard) == 0) policy.team_guards.push_back(guard);
+    }
     policy.steps = policy.steps ? merge_required_steps(*policy.steps, *team_rules.steps) : *team_rules.steps;
     policy.exempt_applications.clear();
   }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/clock.h"
 #include "base/result.h"
@@ -22,6 +23,7 @@ inline constexpr std::size_t kMaxEditsInProgress = 1000;
 struct Policy : Environment {
   std::string team{};  // The team that contributed rules, or empty.
   bool team_requires_steps = false;
+  std::vector<Guard> team_guards{};  // The guards of `steps` that the environment does not have.
 };
 
 // Combines both so that the stricter rule wins. If the team requires steps, exemptions no longer apply.
@@ -61,7 +63,8 @@ struct ChangeFacts {
   ChangeNumber blocked_by = 0;
   // For `target`, the change as it would be afterwards. Null asks whether any audience can be set.
   const Change* targeted = nullptr;
-  std::uint32_t other_manual_share = 0;  // What overlapping gray releases without a selector reach, or will.
+  std::uint32_t other_manual_share = 0;           // What overlapping gray releases without a selector reach, or will.
+  bool can_overrule_any_automatic_pause = false;  // The rule of release 2.0.0, whose commands must keep their results.
 };
 
 // How an allowed action takes effect.

@@ -38,6 +38,14 @@ TEST(RulesOfATeam, AddTheirGuardAndBakeTime) {
   EXPECT_TRUE(parse_steps(serialize(merged)).value() == merged);
 }
 
+TEST(RequiredSteps, CanBeSkippedAfterAnyAutomaticPauseOnlyInTheLogsOfOldReleases) {
+  const Policy prod{{.name = "prod", .steps = Steps::defaults()}};
+  const Change paused{
+      .number = 1, .state = ChangeState::paused, .steps = prod.steps, .stop = Stop{.kind = Stop::Kind::blocked}};
+  EXPECT_FALSE(evaluate_policy(prod, paused, ChangeAction::publish, {}));
+  EXPECT_TRUE(evaluate_policy(prod, paused, ChangeAction::publish, {.can_overrule_any_automatic_pause = true}));
+}
+
 TEST(RequiredSteps, AreSatisfiedOnlyByStepsThatNeverReachMoreAndEndNoEarlier) {
   using std::chrono::minutes;
   const Steps required = Steps::defaults();

@@ -129,7 +129,7 @@ std::string listing_json(const http::Request& request, const std::vector<view::P
   return json;
 }
 
-// An instance of a directory that is too large for that is still one of its configs with an overlay.
+// The reader of a large directory gets records of its own only for the configs with an overlay.
 void record_prefix_read(service::ServiceContext& services, const service::RequestContext& ctx,
                         const http::Request& request, const service::ConfigListing& listing) {
   const std::string_view prefix = requested_key(request);
@@ -143,6 +143,7 @@ void record_prefix_read(service::ServiceContext& services, const service::Reques
     service::record_instance_reads(services, requester, service::list_tracked_configs(services, *ctx.caller, prefix),
                                    !request.is_long_polling());
   } else {
+    service::record_bulk_read(services, requester, prefix);
     const std::size_t count = std::min(listing.overlay_addresses.size(), service::kMaxTrackedConfigsPerPrefix);
     service::record_instance_reads(services, requester, std::span(listing.overlay_addresses).first(count),
                                    !request.is_long_polling());

@@ -22,6 +22,8 @@
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/errors.h"
 #include "server/service/configs/transaction.h"
+#include "server/service/instances/instance_record.h"
+#include "server/service/instances/instance_tracking.h"
 #include "server/service/response_queue.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/state/errors.h"
@@ -92,14 +94,18 @@ void audit_plan(service::ServiceContext& services, const service::RequestContext
 void record_transaction_read(service::ServiceContext& services, const service::RequestContext& ctx,
                              const http::Request& request, const TxnPlan& plan) {
   const bool is_large = plan.results.size() > service::kMaxTrackedConfigsPerPrefix;
+  const service::Requester requester = make_requester(request, *ctx.caller, kProtocol.name, ctx.instance);
   std::vector<std::string> keys;
+  std::string_view last_scope;
   for (const TxnResult& result : plan.results) {
+    const std::string_view scope = service::leading_scope(result.address());
+    if (is_large && (result.value || result.packed_release) && std::exchange(last_scope, scope) != scope)
+      service::record_bulk_read(services, requester, scope);
     if ((result.value || result.packed_release) && (result.is_candidate || !is_large) &&
         keys.size() < service::kMaxTrackedConfigsPerPrefix)
       keys.emplace_back(result.address());
   }
-  service::record_instance_reads(services, make_requester(request, *ctx.caller, kProtocol.name, ctx.instance), keys,
-                                 true);
+  service::record_instance_reads(services, requester, keys, true);
 }
 
 // Plans with the latest data of all nodes, and commits if none of it has changed in the meantime; otherwise plans

@@ -67,6 +67,22 @@ Task<Result<>> admit_query(service::ServiceContext& services, service::RequestCo
                              quote_for_message(label)));
 }
 
+// A client with several labels goes on to the next, and would come back to this one if it were served. So it is an
+// instance of any config that creates the cluster.
+void record_refused_label(service::ServiceContext& services, const service::RequestContext& ctx,
+                          const http::Request& request, const PropertySourcesRequest& query,
+                          const service::RequestedScopeNames& names) {
+  // The name of a Git branch need not be that of a cluster, but it can be mapped to one.
+  const std::string cluster = validate_name(query.cluster, "cluster") ? query.cluster : percent_encode(query.cluster);
+  std::vector<std::string> directories;
+  directories.reserve(query.applications.size());
+  for (const std::string& application : query.applications)
+    directories.push_back(fmt::format("{}/{}/{}/", query.environment, application, cluster));
+  service::Requester requester = make_requester(request, *ctx.caller, kProtocol.name, ctx.instance);
+  requester.requested_names = names;
+  service::record_future_reads(services, requester, directories, nullptr);
+}
+
 // Returns the configs in use, and the tombstones that changes in progress put in place of others.
 std::vector<ReleasePtr> find_followed_releases(const service::ServiceContext& services,
                                                const service::RequestContext& ctx,
@@ -310,7 +326,10 @@ Task<Result<http::Response>> read_path(service::ServiceContext& services, http::
 
   const service::RequestedScopeNames names = names_with_label(query);
   CO_TRY(service::RequestContext ctx, authenticate(services, request, extract_authorization(request)));
-  CO_TRYV(co_await admit_query(services, ctx, query));
+  if (Result<> admitted = co_await admit_query(services, ctx, query); !admitted) {
+    if (admitted.error().code == Code::not_found) record_refused_label(services, ctx, request, query, names);
+    co_return fail(std::move(admitted).error());
+  }
   if (service::is_property_source_lookup_expensive(services, ctx, query) && request.try_defer_to_background())
     co_return http::Response();
   if (is_file) co_return co_await read_file(services, ctx, request, query, names);

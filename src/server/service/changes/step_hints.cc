@@ -6,6 +6,7 @@
 
 #include "server/service/configs/command_conversion.h"
 #include "server/service/instances/instance_queries.h"
+#include "server/service/scopes/redirection.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/proto/command.pb.h"
@@ -30,6 +31,7 @@ bool keeps_text(const ServiceContext& services, const RequestContext& ctx, const
 }  // namespace
 
 Task<> add_step_hints(ServiceContext& services, const RequestContext& ctx, log::Command& command) {
+  co_await add_redirection(services, ctx, command);
   EditedConfigs configs;
   if (command.has_delete_config()) {
     if (!requires_steps(services, command.delete_config().address())) co_return;

@@ -6,14 +6,14 @@
 #include <utility>
 
 #include "base/text/text.h"
-#include "model/changes/errors.h"
-#include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/changes/change_access.h"
+#include "server/service/changes/gray_reach.h"
 #include "server/service/changes/targeting_updates.h"
 #include "server/service/instances/instance_queries.h"
 #include "server/service/run_on_worker.h"
 #include "store/state/changes/targeting.h"
+#include "store/state/command_version.h"
 #include "store/state/errors.h"
 
 namespace cc::service {
@@ -21,18 +21,17 @@ namespace {
 
 constexpr std::size_t kMaxSampledInstances = 10'000;
 
-Task<Result<std::vector<Change>>> load_changes_in_progress(ServiceContext& services, const RequestContext& ctx,
-                                                           const Change& change) {
-  CO_TRY(auto changes, co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_active_changes,
-                                            change.environment, change.application));
-  std::erase_if(changes, [](const Change& other) { return !is_in_progress(other.state); });
-  co_return changes;
+Task<Result<std::vector<Change>>> load_active_changes(ServiceContext& services, const RequestContext& ctx,
+                                                      const Change& change) {
+  co_return co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::list_active_changes,
+                                 change.environment, change.application);
 }
 
 // Gives `change` the audience and steps that the targeting starts from: its own, or those of the gray release that it
 // supersedes by name. Removes that change from `others`.
 void inherit_audience(Change& change, const std::string& name, std::vector<Change>& others) {
   const auto found = std::ranges::find_if(others, [&](const Change& other) {
+    if (!is_in_progress(other.state)) return false;
     return is_in_progress(change.state) ? other.number == change.number
                                         : !name.empty() && other.name == name && other.overlaps(change);
   });
@@ -64,33 +63,6 @@ Task<Result<ProgramPage>> sample_programs(ServiceContext& services, const Reques
                                [](const MergedInstance& config) { return config.state == InstanceState::lost; });
   });
   co_return page;
-}
-
-Task<Result<>> check_coverage(ServiceContext& services, RequestContext ctx, const Change& change,
-                              const std::vector<Change>& in_progress) {
-  ctx.caller = system_caller();
-  for (const Edit& edit : change.edits) {
-    const ConfigAddress& address = edit.address;
-    if (!services.user_directory->requires_steps(address.environment, address.application, address.name)) continue;
-    std::vector<AudienceMatcher> gray_releases{AudienceMatcher(change.audience)};
-    for (const Change& other : in_progress) {
-      if (!other.is_rollout() && other.find_edit(address) != nullptr) gray_releases.emplace_back(other.audience);
-    }
-    Change part{.environment = change.environment, .application = change.application};
-    part.edits.push_back(make_blank_edit(services, address));
-    CO_TRY(const ProgramPage page, co_await sample_programs(services, ctx, part));
-    const auto reached = static_cast<std::size_t>(std::ranges::count_if(page.items, [&](const Program& program) {
-      return std::ranges::any_of(gray_releases, [&](const AudienceMatcher& audience) {
-        return audience.matches(program.configs.front().identity);
-      });
-    }));
-    if (reached <= 1 || reached * kSlotCount <= page.items.size() * kMaxManualShare) continue;
-    co_return fail(
-        errors::GrayReachesTooMany{
-            .environment = address.environment, .key = address.to_string(), .limit = format_percent(kMaxManualShare)},
-        R"({"rule":"steps"})");
-  }
-  co_return Result<>{};
 }
 
 // Returns true if the instance gets one of `earlier`, which are sorted by precedence, and that overlaps `change`.
@@ -130,19 +102,29 @@ Task<Result<log::Targeting>> prepare_targeting(ServiceContext& services, const R
     if (published && published->load_error)
       co_return fail(Error(*published->load_error));  // No instance would get the edit.
   }
-  CO_TRY(const std::vector<Change> in_progress, co_await load_changes_in_progress(services, ctx, change));
-  std::vector<Change> others = in_progress;
+  CO_TRY(std::vector<Change> others, co_await load_active_changes(services, ctx, change));
+  Revision audiences_revision = 0;
+  for (const Change& other : others)
+    audiences_revision = std::max(audiences_revision, other.state_revision);
   inherit_audience(change, targeting.name, others);
-  CO_TRY(const log::Targeting out, co_await merge_targeting(services, ctx, change, targeting));
+  CO_TRY(log::Targeting out, co_await merge_targeting(services, ctx, change, targeting));
   const std::uint32_t share_before = final_share(change);
+  const std::uint32_t count_before = change.steps ? change.steps->instance_count : 0;
+  const Audience audience_before = change.audience;
   ChangeFacts facts;
   CO_TRY(change, state::apply_targeting(std::move(change), out, {}, {}, facts));
-  // The policy limits plain percentages, and the later steps of a rollout.
-  Audience& audience = change.audience;
-  if (!ctx.emergency_reason.empty() || (!audience.has_selector() && audience.members.empty())) co_return out;
-  if (!change.is_rollout()) CO_TRYV(allocate_slots(audience, final_share(change), {}));
-  if (starts || out.has_selector() || audience.share() > share_before)
-    CO_TRYV(co_await check_coverage(services, ctx, change, in_progress));
+  const bool may_widen = starts || out.has_selector() || final_share(change) > share_before ||
+                         change.audience.share() > audience_before.share() ||
+                         (change.steps && change.steps->instance_count > count_before);
+  const auto requires_steps = [&](const Edit& edit) {
+    return services.user_directory->requires_steps(change.environment, change.application, edit.address.name);
+  };
+  if (!may_widen || !ctx.emergency_reason.empty() || std::ranges::none_of(change.edits, requires_steps)) co_return out;
+  // The state will choose the further slots among those that the others leave.
+  const std::uint32_t share = change.audience.share();
+  change.audience.slots = audience_before.slots;
+  CO_TRYV(co_await check_gray_reach(services, ctx, std::move(change), share, std::move(others)));
+  if (services.command_version >= state::kCommandVersion21) out.set_audiences_revision(audiences_revision);
   co_return out;
 }
 
@@ -166,7 +148,8 @@ Task<Result<contract::AudiencePreview>> preview_audience(ServiceContext& service
   }
   for (const Edit& edit : change.edits)
     CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::change_read, edit.address));
-  CO_TRY(std::vector<Change> others, co_await load_changes_in_progress(services, ctx, change));
+  CO_TRY(std::vector<Change> others, co_await load_active_changes(services, ctx, change));
+  std::erase_if(others, [](const Change& other) { return !is_in_progress(other.state); });
   inherit_audience(change, request.targeting.name, others);
   // A guard selects no instances, and its errors are only for those who may publish.
   if (request.targeting.steps && request.targeting.steps->value) request.targeting.steps->value->guard.reset();

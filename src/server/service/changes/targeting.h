@@ -12,8 +12,7 @@
 namespace cc::service {
 
 // Validates the targeting of `change`, which needs only its scope and the addresses of its edits if it has not started.
-// Where steps are required, refuses an audience by which more than kMaxManualShare of the known instances of a config,
-// and more than one, would have gray releases. Check permissions first.
+// Where steps are required, an audience that may widen must pass check_gray_reach(). Check permissions first.
 Task<Result<log::Targeting>> prepare_targeting(ServiceContext& services, const RequestContext& ctx, Change change,
                                                contract::Targeting targeting);
 

@@ -128,6 +128,21 @@ TEST_F(FanOutTest, NamesTheNodesThatDoNotAnswer) {
               ElementsAre(ReleaseInstanceCounts{.address = kKey, .release_number = 1, .state_counts = {.unknown = 1}}));
 }
 
+TEST_F(FanOutTest, AnInstanceThatWasEvictedForLackOfRoomIsNotAbsent) {
+  InstanceRegistry small(1);
+  node.services().instances = &small;
+  const InstanceDescriptor sender{.instance_name = "a", .credential_id = "key:1"};
+  for (const char* address : {kKey, "dev/bill/default/a"})
+    small.record_read(sender, address, {}, true, {.time = node.clock().wall_time()});
+  EXPECT_THAT(node.run(find_configs_without_instances(node.services(), admin,
+                                                      {{kKey, std::nullopt}, {"prod/mail/default/a", std::nullopt}})),
+              ElementsAre("prod/mail/default/a"));
+  const FanOutDependencies own{.clock = node.clock(), .cluster = node.cluster(), .instances = &small};
+  EXPECT_FALSE(query_config_instances(own, {{kKey, std::nullopt}}).at(kKey).is_known_to_have_no_instances());
+  EXPECT_THAT(small.forgotten_scopes("dev/", 10, node.clock().wall_time() + 16min), IsEmpty());
+  node.services().instances = &tables[1];
+}
+
 TEST_F(FanOutTest, AConfigHasInstancesUntilAWholeListHasNotEvenLostOnes) {
   const auto without = [&] {
     return node.run(find_configs_without_instances(node.services(), admin, {{kKey, std::nullopt}}));

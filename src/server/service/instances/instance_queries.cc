@@ -36,6 +36,8 @@ class InstanceScanner {
     std::size_t batch_size = 0;                                   // records of a node in one round; 0: as many as fit
     bool is_brief = false;                                        // only contents and states are needed
     std::map<std::string, CreatedConfig, std::less<>> created{};  // among the addresses in `prefixes`
+    std::set<std::string> with_bulk_readers{};  // addresses for which bulk records count as instances too
+    bool keeps_prefix_records = false;
   };
 
   InstanceScanner(FanOut& fan_out, const Clock& clock) : fan_out_(fan_out), clock_(clock) {}
@@ -46,8 +48,8 @@ class InstanceScanner {
     std::map<std::string, Group> future = fetch_future_readers(query);
     bool wants_more = true;
     const auto visit = [&](std::vector<Group>& groups) {
-      std::erase_if(groups, [](const Group& group) {
-        return parse_prefix_record_address(group.front().config_address()).has_value();
+      std::erase_if(groups, [&](const Group& group) {
+        return !query.keeps_prefix_records && parse_prefix_record_address(group.front().config_address()).has_value();
       });
       for (Group& group : groups) {
         if (auto same = future.extract(group.front().record_key))
@@ -75,6 +77,12 @@ class InstanceScanner {
   }
   InstanceQueryCoverage coverage() const {
     return {.missing_nodes = fan_out_.missing_nodes(), .is_warming_up = is_warming_up_};
+  }
+  // Whether a node lacked the room for instances whose addresses start with `prefix`, which was part of a query.
+  bool has_forgotten(std::string_view prefix) const {
+    return std::ranges::any_of(forgotten_scopes_, [&](const std::string& scope) {
+      return prefix.starts_with(scope) || scope.starts_with(prefix);
+    });
   }
   // Whether a node has sent a part of its records, and not the rest.
   bool is_truncated() const {
@@ -134,6 +142,7 @@ class InstanceScanner {
     cursor.after = parsed->next_cursor();
     cursor.is_done = cursor.after.empty();
     is_warming_up_ = is_warming_up_ || parsed->is_warming_up();
+    forgotten_scopes_.insert(parsed->forgotten_scopes().begin(), parsed->forgotten_scopes().end());
     last_start_ = std::max(last_start_, decode_relative_timestamp(parsed->started_at(), created_at));
     return true;
   }
@@ -224,7 +233,8 @@ class InstanceScanner {
     return selected;
   }
 
-  // Returns records without contents for the programs that would read Query::created, by the keys that they would have.
+  // Returns records without contents for the programs that would read Query::created, and for those of
+  // Query::with_bulk_readers, by the keys that they would have.
   std::map<std::string, Group> fetch_future_readers(const Query& query) {
     Query sources{.scopes = query.scopes, .is_brief = query.is_brief};
     std::map<std::string, std::vector<std::string_view>, std::less<>> overrides;  // by the address in `default`
@@ -235,8 +245,20 @@ class InstanceScanner {
       sources.prefixes.insert(hidden.to_string() + '\n');
       overrides[hidden.to_string()].push_back(address);
     }
+    for (const std::string& address : query.with_bulk_readers) {
+      for (std::string& range : bulk_record_ranges(address))
+        sources.prefixes.insert(std::move(range));
+    }
     std::map<std::pair<std::string, MergeSelectionPtr>, std::vector<std::string_view>> selected;  // by prefix
+    std::vector<std::string_view> in_bulk;
     const auto find_targets = [&](const Group& group) -> std::span<const std::string_view> {
+      if (const auto prefix = parse_bulk_record_address(group.front().config_address())) {
+        in_bulk.clear();
+        for (auto next = query.with_bulk_readers.lower_bound(*prefix);
+             next != query.with_bulk_readers.end() && next->starts_with(*prefix); ++next)
+          in_bulk.emplace_back(*next);
+        return in_bulk;
+      }
       if (auto prefix = parse_prefix_record_address(group.front().config_address())) {
         // The other nodes may remember an earlier selection.
         const MergeSelectionPtr& latest = std::ranges::max_element(group, {}, &InstanceRecord::last_seen_at)->selection;
@@ -294,6 +316,7 @@ class InstanceScanner {
   const Clock& clock_;
   std::vector<std::pair<NodeId, std::string>> nodes_;  // with their sites, by InstanceRecord::node_index
   bool is_warming_up_ = false;
+  std::set<std::string> forgotten_scopes_;
   Timestamp last_start_{};
 };
 
@@ -396,6 +419,16 @@ void add_edits(const ServiceContext& services, const Change& change, InstanceSca
   }
 }
 
+// Asks for everyone who would read something else if the config got new content in this format, or was deleted.
+void add_readers(const ServiceContext& services, const std::string& address, std::optional<ConfigFormat> format,
+                 InstanceScanner::Query& query) {
+  query.prefixes.insert(address + '\n');
+  query.with_bulk_readers.insert(address);
+  const view::PackedRelease* const published = services.view.find_packed(address);
+  if (published == nullptr || published->is_deleted() || (format && can_gain_keys(services, address, *format)))
+    query.created.emplace(address, CreatedConfig{});
+}
+
 // Call follow_publishes() first.
 bool has_edit(const MergedInstance& instance, const Change& change, const Edit& edit) {
   if (edit.content_id != 0 && instance.content_id == edit.content_id) return true;
@@ -416,6 +449,21 @@ std::vector<ReleaseInstanceCounts> aggregate_counts(const ServiceContext& servic
   }
   const auto sums = totals | std::views::values;
   return {sums.begin(), sums.end()};
+}
+
+// Returns the bytes that it has added to `out`.
+std::size_t add_forgotten_scopes(const InstanceRegistry& registry, const peer::InstancesQuery& request, Timestamp now,
+                                 peer::InstancesResponse& out) {
+  constexpr std::size_t kMaxScopes = 20;
+  std::set<std::string> scopes;
+  for (const std::string& prefix : request.prefixes()) {
+    for (std::string& scope : registry.forgotten_scopes(prefix, kMaxScopes + 1, now))
+      scopes.insert(std::move(scope));
+  }
+  if (scopes.size() > kMaxScopes) scopes = {""};
+  const std::size_t bytes_before = out.ByteSizeLong();
+  out.mutable_forgotten_scopes()->Add(scopes.begin(), scopes.end());
+  return out.ByteSizeLong() - bytes_before;
 }
 
 FanOut make_job_fan_out(const FanOutDependencies& dependencies) {
@@ -611,10 +659,7 @@ Task<std::set<std::string>> find_configs_without_instances(ServiceContext& servi
     for (; next != configs.end() && part.size() < kAddressesPerRequest; ++next) {
       const auto& [address, format] = *next;
       part.insert(address);
-      query.prefixes.insert(address + '\n');
-      const view::PackedRelease* const published = services.view.find_packed(address);
-      if (published == nullptr || published->is_deleted() || (format && can_gain_keys(services, address, *format)))
-        query.created.emplace(address, CreatedConfig{});
+      add_readers(services, address, format, query);
     }
     const auto query_nodes = [&](const Deadline& deadline) -> Result<bool> {
       FanOut fan_out(services, deadline);
@@ -623,6 +668,7 @@ Task<std::set<std::string>> find_configs_without_instances(ServiceContext& servi
         part.erase(instance.config_address);
         return !part.empty();
       });
+      std::erase_if(part, [&](const std::string& address) { return instances.has_forgotten(address); });
       return !instances.coverage().is_incomplete();
     };
     const RequestContext short_ctx = with_short_fan_out_deadline(services, ctx);
@@ -631,6 +677,43 @@ Task<std::set<std::string>> find_configs_without_instances(ServiceContext& servi
     found.merge(part);
   }
   co_return found;
+}
+
+Task<Result<ConfigReaders>> find_config_readers(ServiceContext& services, const RequestContext& ctx,
+                                                std::string address) {
+  InstanceScanner::Query query;
+  // The format is not known yet, and may have keys.
+  add_readers(services, address, ConfigFormat::yaml, query);
+  const auto query_nodes = [&](const Deadline& deadline) -> Result<ConfigReaders> {
+    ConfigReaders readers;
+    FanOut fan_out(services, deadline);
+    InstanceScanner instances(fan_out, services.clock);
+    std::set<std::string> programs;
+    instances.run(query, [&](MergedInstance& instance) {
+      if (!instance.was_replaced && instance.state != InstanceState::lost &&
+          programs.insert(instance.program_key()).second)
+        readers.instances.push_back(std::move(instance.identity));
+      return true;
+    });
+    readers.has_forgotten = instances.has_forgotten(address) || instances.is_truncated();
+    return readers;
+  };
+  co_return co_await run_on_worker(services, ctx, WorkKind::fan_out, query_nodes);
+}
+
+Task<bool> visit_all_readers(ServiceContext& services, const RequestContext& ctx, std::string prefix,
+                             std::function<void(MergedInstance&)> visitor) {
+  const auto query_nodes = [&](const Deadline& deadline) -> Result<bool> {
+    FanOut fan_out(services, deadline);
+    InstanceScanner instances(fan_out, services.clock);
+    instances.run({.prefixes = {prefix}, .keeps_prefix_records = true}, [&](MergedInstance& instance) {
+      if (!instance.was_replaced) visitor(instance);
+      return true;
+    });
+    return !instances.coverage().is_incomplete() && !instances.has_forgotten(prefix);
+  };
+  const Result<bool> is_complete = co_await run_on_worker(services, ctx, WorkKind::fan_out, query_nodes);
+  co_return is_complete.value_or(false);
 }
 
 RequestContext with_short_fan_out_deadline(const ServiceContext& services, RequestContext ctx) {
@@ -662,11 +745,22 @@ InstancesByConfig query_config_instances(const FanOutDependencies& dependencies,
     fleets.merge(query_config_instances(dependencies, {middle, configs.end()}));
     return fleets;
   }
+  InstanceScanner::Query without_instances{.is_brief = true};
+  for (auto& [address, fleet] : fleets) {
+    if (!fleet.instances.empty()) continue;
+    without_instances.with_bulk_readers.insert(address);
+    fleet.has_unlisted_readers = instances.has_forgotten(address);
+  }
+  const bool is_truncated = instances.is_truncated();
+  instances.run(without_instances, [&](const MergedInstance& instance) {
+    fleets[instance.config_address].has_unlisted_readers = true;
+    return true;
+  });
   for (ConfigInstancesSnapshot& fleet : fleets | std::views::values) {
     fleet.has_missing_nodes = !fan_out.missing_nodes().empty();
     fleet.missing_sites = fan_out.missing_sites();
     fleet.is_warming_up = instances.coverage().is_warming_up;
-    fleet.is_truncated = instances.is_truncated();
+    fleet.is_truncated = is_truncated;
   }
   return fleets;
 }
@@ -742,6 +836,9 @@ std::string handle_instances_request(const FanOutDependencies& dependencies, con
   out.set_now_ms(now.time_since_epoch().count());
   out.set_started_at(encode_relative_timestamp(dependencies.instances->started_at(), now));
   out.set_is_warming_up(dependencies.instances->is_warming_up(now));
+  const std::size_t reserved_bytes =
+      kReserveBytes +
+      (scopes.contains({"", ""}) ? add_forgotten_scopes(*dependencies.instances, request, now, out) : 0);
   InstanceRecordEncoder encoder(out, now, request.is_brief());
   const auto add = [&](const InstanceRecord& record) {
     encoder.add(record);
@@ -750,7 +847,7 @@ std::string handle_instances_request(const FanOutDependencies& dependencies, con
         !can_send_to_peer(*record.reports->refusal_reason, peer_environments))
       out.mutable_records(out.records_size() - 1)->mutable_reports()->clear_reason();
     return std::cmp_not_equal(out.records_size(), request.limit()) &&
-           encoder.encoded_bytes() + kReserveBytes < max_bytes;
+           encoder.encoded_bytes() + reserved_bytes < max_bytes;
   };
   for (const std::string& start : request.prefixes()) {
     out.set_next_cursor(dependencies.instances->visit_records(start, request.after(), scopes, now, add));

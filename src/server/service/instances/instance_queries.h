@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -107,6 +108,21 @@ using EditedConfigs = std::map<std::string, std::optional<ConfigFormat>>;
 Task<std::set<std::string>> find_configs_without_instances(ServiceContext& services, const RequestContext& ctx,
                                                            EditedConfigs configs);
 
+struct ConfigReaders {
+  std::vector<InstanceIdentity> instances{};
+  bool has_forgotten = false;  // a node lacked the room for some of them
+};
+// Returns all instances of a config that may or may not exist, including those with a bulk record, except lost ones.
+// Checks no permissions.
+Task<Result<ConfigReaders>> find_config_readers(ServiceContext& services, const RequestContext& ctx,
+                                                std::string address);
+
+// Calls `visitor`, on a worker, for each instance whose address starts with `prefix`. That includes those of missing
+// configs, and prefix and bulk records under their pseudo-addresses. Returns false if some may be missing. Checks no
+// permissions.
+Task<bool> visit_all_readers(ServiceContext& services, const RequestContext& ctx, std::string prefix,
+                             std::function<void(MergedInstance&)> visitor);
+
 // Returns a copy of `ctx` that waits only briefly for other nodes. Used to add details to the response of a change that
 // is already committed.
 RequestContext with_short_fan_out_deadline(const ServiceContext& services, RequestContext ctx);
@@ -124,11 +140,14 @@ struct ConfigInstancesSnapshot {
   bool has_missing_nodes = false;
   std::vector<std::string> missing_sites{};  // see FanOut::missing_sites()
   bool is_warming_up = false;
-  bool is_truncated = false;  // a node sent only part of its records, perhaps for lack of time
+  bool is_truncated = false;          // a node sent only part of its records, perhaps for lack of time
+  bool has_unlisted_readers = false;  // it has no `instances`, but a bulk record, or a node has forgotten some
 
   // Returns true if the config certainly has no instances. A stopped one still counts: a proxy may only have
   // disconnected it, and Apollo's client then waits up to two minutes before retrying.
-  bool is_known_to_have_no_instances() const { return instances.empty() && !has_missing_nodes && !is_warming_up; }
+  bool is_known_to_have_no_instances() const {
+    return instances.empty() && !has_missing_nodes && !is_warming_up && !has_unlisted_readers;
+  }
 };
 // A config that a change creates, or gives keys to. The programs that would read it are its instances.
 struct CreatedConfig {

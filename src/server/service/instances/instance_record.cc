@@ -336,6 +336,30 @@ std::optional<std::string> parse_prefix_record_address(std::string_view address)
   return std::string(address.substr(0, address.rfind('\r'))).erase(first, 1);
 }
 
+std::string_view leading_scope(std::string_view prefix) {
+  const std::size_t first = prefix.find('/');
+  if (first == std::string_view::npos) return {};
+  const std::size_t second = prefix.find('/', first + 1);
+  return prefix.substr(0, (second == std::string_view::npos ? first : second) + 1);
+}
+
+// No name contains '\t' either, so the ranges of different scopes do not overlap.
+std::string make_bulk_record_address(std::string_view prefix) {
+  const std::string_view scope = leading_scope(prefix);
+  return fmt::format("\r{}\t{}\r", scope, prefix.substr(scope.size()));
+}
+
+std::optional<std::string> parse_bulk_record_address(std::string_view address) {
+  if (!address.starts_with('\r') || !address.ends_with('\r') || !address.contains('\t')) return std::nullopt;
+  std::string prefix(address.substr(1, address.size() - 2));
+  return prefix.erase(prefix.find('\t'), 1);
+}
+
+std::vector<std::string> bulk_record_ranges(std::string_view address) {
+  return {"\r\t", fmt::format("\r{}/\t", split_config_address(address).environment),
+          fmt::format("\r{}\t", leading_scope(address))};
+}
+
 std::string linked_record_key(std::span<const InstanceRecord> records) {
   const InstanceRecord& record = most_detailed_record(records);
   if (is_directory_reader(records))

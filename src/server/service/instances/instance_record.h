@@ -85,6 +85,16 @@ std::optional<std::string> parse_prefix_record_address(std::string_view address)
 // Returns how the addresses of the prefix records begin that can stand for the config at `address`.
 std::string prefix_record_range(std::string_view address);
 
+// A *bulk record* says that an instance reads any config whose address starts with `prefix`, existing or new. It stands
+// in for records that would be too many. Returns its pseudo-address, which is also that of a prefix record.
+std::string make_bulk_record_address(std::string_view prefix);
+// Returns nullopt for the address of any other record.
+std::optional<std::string> parse_bulk_record_address(std::string_view address);
+// Returns how the addresses of the bulk records begin that can stand for the config at `address`.
+std::vector<std::string> bulk_record_ranges(std::string_view address);
+// Returns the complete environment and application with which `prefix` begins: "prod/shop/", "prod/" or "".
+std::string_view leading_scope(std::string_view prefix);
+
 // What an instance has reported about applying a config.
 struct ApplyReportSummary {
   ReportedApplyState last_state = ReportedApplyState::none;

@@ -121,6 +121,14 @@ struct InstanceRegistry::Table {
     bool operator()(const auto& a, const auto& b) const { return key_of(a) == key_of(b); }
   };
 
+  struct Forgotten {
+    Timestamp until{};       // when the last dropped record would have expired
+    bool is_pinned = false;  // a wait, which can last for days, may still hold one of them
+  };
+  bool is_current(const Forgotten& mark, Timestamp now) const REQUIRES(mutex) {
+    return mark.until >= now || (mark.is_pinned && evicted != 0);
+  }
+
   explicit Table(std::size_t limit) : max_records(limit) {}
 
   Entry& touch(std::string record_key, const InstanceDescriptor& descriptor, RecordDetail detail, TimeAndRevision now,
@@ -129,6 +137,7 @@ struct InstanceRegistry::Table {
   bool has_capacity(std::string_view owner_name) const REQUIRES(mutex);
   void mark_seen(Entry& entry, Timestamp now) REQUIRES(mutex);
   void evict(Entry& entry) REQUIRES(mutex);
+  void mark_forgotten(std::string_view address, bool is_pinned, Timestamp now) REQUIRES(mutex);
   DeliveredContentPtr intern(const DeliveredContent& content) REQUIRES(mutex);
   void set_current_content(InstanceRecord& record, const DeliveredContent& content, Timestamp now) REQUIRES(mutex);
   void record_notified(InstanceRecord& record, const DeliveredContent& content, Timestamp now) REQUIRES(mutex);
@@ -157,13 +166,18 @@ struct InstanceRegistry::Table {
   std::set<std::pair<std::size_t, std::string_view>> shares GUARDED_BY(mutex);  // number of entries, and their owner
   std::array<DeliveredContentPtr, 256> contents GUARDED_BY(mutex);              // recent ones, for sharing
   std::map<std::string, Timestamp, std::less<>> changed GUARDED_BY(mutex);      // by address
+  std::map<std::string, Forgotten, std::less<>> forgotten GUARDED_BY(mutex);    // by leading_scope()
   // Last seen, by application_prefix().
   std::map<std::string, std::map<ClientLanguage, Timestamp>, std::less<>> runtimes GUARDED_BY(mutex);
 };
 
 InstanceRegistry::Entry& InstanceRegistry::Table::add(std::string record_key, const std::string& owner_name,
                                                       TimeAndRevision now) {
-  if (entries.size() >= max_records) evict(owners.find(shares.rbegin()->second)->second.entries.front());
+  if (entries.size() >= max_records) {
+    Entry& oldest = owners.find(shares.rbegin()->second)->second.entries.front();
+    mark_forgotten(oldest.record.config_address(), oldest.handle_count != 0, now.time);
+    evict(oldest);
+  }
   const auto owner = owners.try_emplace(owner_name).first;
   owner->second.name = owner->first;
   auto created = std::make_unique<Entry>();
@@ -206,6 +220,22 @@ void InstanceRegistry::Table::evict(Entry& entry) {
   }
   idle.erase(idle.iterator_to(entry));
   const std::unique_ptr<Entry> last(&entry);
+}
+
+void InstanceRegistry::Table::mark_forgotten(std::string_view address, bool is_pinned, Timestamp now) {
+  constexpr std::size_t kMaxScopes = 10'000;
+  if (address == kConsulDirectoryWildcard) return;
+  const std::optional<std::string> bulk = parse_bulk_record_address(address);
+  std::string_view scope = leading_scope(bulk ? *bulk : address);
+  if (forgotten.size() >= kMaxScopes && !forgotten.contains(scope)) {
+    // One mark for everything replaces all others.
+    forgotten.clear();
+    scope = {};
+    is_pinned = true;
+  }
+  auto mark = forgotten.find(scope);
+  if (mark == forgotten.end()) mark = forgotten.emplace(scope, Forgotten()).first;
+  mark->second = {.until = now + kIdleInstanceTtl, .is_pinned = is_pinned || (mark->second.is_pinned && evicted != 0)};
 }
 
 // Rejecting only the largest owner would not be enough, because two owners could alternate.
@@ -433,7 +463,10 @@ InstanceRegistry::RecordHandle InstanceRegistry::record_poll(const InstanceDescr
   std::string record_key = descriptor_record_key(address, descriptor);
 
   const MutexLock lock(table_->mutex);
-  if (!table_->has_capacity(descriptor.quota_owner.id())) return {};
+  if (!table_->has_capacity(descriptor.quota_owner.id())) {
+    table_->mark_forgotten(address, true, observed_at.time);
+    return {};
+  }
   Entry& entry = table_->touch(std::move(record_key), descriptor,
                                is_partial(descriptor.instance) ? RecordDetail::without_labels : RecordDetail::full,
                                observed_at, release != nullptr);
@@ -615,6 +648,9 @@ void InstanceRegistry::finish_poll(RecordHandle handle, bool client_aborted, boo
   if (entry.owner != nullptr) return table_->idle.push_back(entry);
   --table_->evicted;
   const std::unique_ptr<Entry> evicted(&entry);
+  // The instance may take a moment to wait again.
+  if (const auto mark = table_->forgotten.find(leading_scope(record.config_address())); mark != table_->forgotten.end())
+    mark->second.until = now + kIdleInstanceTtl;
 }
 
 std::string InstanceRegistry::visit_records(std::string_view prefix, std::string_view after_key, const ScopeSet& scopes,
@@ -646,6 +682,25 @@ std::string InstanceRegistry::visit_records(std::string_view prefix, std::string
     // Resume by key, because the iterator may become invalid once the lock is released.
     from = it->record.record_key;
   }
+}
+
+std::vector<std::string> InstanceRegistry::forgotten_scopes(std::string_view prefix, std::size_t limit,
+                                                            Timestamp now) const {
+  std::vector<std::string> scopes;
+  const MutexLock lock(table_->mutex);
+  const std::string_view environment = prefix.substr(0, prefix.find('/') + 1);
+  for (const std::string_view scope : {std::string_view(), environment, leading_scope(prefix)}) {
+    const auto mark = table_->forgotten.find(scope);
+    if (mark != table_->forgotten.end() && table_->is_current(mark->second, now) &&
+        std::ranges::count(scopes, scope) == 0)
+      scopes.emplace_back(scope);
+  }
+  for (auto mark = table_->forgotten.upper_bound(prefix);
+       mark != table_->forgotten.end() && mark->first.starts_with(prefix) && scopes.size() < limit; ++mark) {
+    if (table_->is_current(mark->second, now)) scopes.push_back(mark->first);
+  }
+  if (scopes.size() > limit) scopes.resize(limit);
+  return scopes;
 }
 
 std::vector<std::string> InstanceRegistry::recently_changed_configs(Timestamp now) const {

@@ -146,6 +146,9 @@ class InstanceRegistry {
   // need, so it must be fast and must not call the registry.
   std::string visit_records(std::string_view prefix, std::string_view after_key, const ScopeSet& scopes, Timestamp now,
                             const Visitor& visitor) const;
+  // Returns up to `limit` scopes, as from leading_scope(), in which the registry may have dropped or refused the record
+  // of a running instance for lack of room. Considers only those that can hold keys which start with `prefix`.
+  std::vector<std::string> forgotten_scopes(std::string_view prefix, std::size_t limit, Timestamp now) const;
   // See query_changed_configs().
   std::vector<std::string> recently_changed_configs(Timestamp now) const;
   // Guesses from their User-Agent which parsers an application's clients use (see documents/lint/parser.h). Returns

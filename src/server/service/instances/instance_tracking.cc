@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 #include <ranges>
+#include <set>
 #include <utility>
 
 #include <boost/container/small_vector.hpp>
@@ -141,6 +142,18 @@ bool can_record_missing(const ServiceContext& services, const Requester& request
          counts_as_instance(requester, address, nullptr, true);
 }
 
+// Returns the parts of `prefix` of which the requester counts as an instance.
+std::vector<std::string> list_bulk_prefixes(const ServiceContext& services, const Requester& requester,
+                                            std::string_view prefix, bool waits) {
+  // No config has such an address.
+  if (!fits_record_key(services, prefix) || prefix.find_first_of("\r\t") != std::string_view::npos) return {};
+  std::vector<std::string> prefixes = readable_prefixes(services.view, requester.caller, prefix);
+  std::erase_if(prefixes,
+                [&](const std::string& part) { return !is_program(requester, split_config_address(part), waits); });
+  if (prefixes.size() > kMaxConfigsPerWait) return {std::string(prefix)};
+  return prefixes;
+}
+
 // A change that creates a config is judged like any other: by the past work of those who would read it, and by the work
 // of those who have not got it yet. Returns whether the work is being judged.
 bool record_prefix_report(ServiceContext& services, const Requester& requester, InstanceDescriptor descriptor,
@@ -237,6 +250,15 @@ void record_future_reads(ServiceContext& services, const Requester& requester, s
       services.instances->record_future_reader(descriptor, make_prefix_record_address(directory, selection),
                                                request_stamp(services));
   }
+  for (const std::string& directory : directories | std::views::drop(kMaxDirectoriesPerWait))
+    record_bulk_read(services, requester, leading_scope(directory));
+}
+
+void record_bulk_read(ServiceContext& services, const Requester& requester, std::string_view prefix) {
+  if (services.instances == nullptr) return;
+  const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  for (const std::string& part : list_bulk_prefixes(services, requester, prefix, false))
+    services.instances->record_future_reader(descriptor, make_bulk_record_address(part), request_stamp(services));
 }
 
 std::vector<std::string> list_tracked_configs(const ServiceContext& services, const identity::Caller& caller,
@@ -274,7 +296,17 @@ struct InstanceWaitGuard::State {
   ServiceContext& services;
   const Revision start_revision;
   boost::container::small_vector<InstanceRegistry::RecordHandle, 1> handles;
+  std::set<std::string, std::less<>> bulk_prefixes;  // those that have one of the handles
   bool is_pending = false;
+
+  void record_poll(const InstanceDescriptor& descriptor, std::string_view address, const view::PackedRelease* release,
+                   PollRequest poll) {
+    if (handles.size() == handles.capacity())
+      handles.reserve(2 * handles.size());  // so that a failed allocation cannot leak the handle
+    const InstanceRegistry::RecordHandle handle =
+        services.instances->record_poll(descriptor, address, release, poll, request_stamp(services));
+    if (handle.entry != nullptr) handles.push_back(handle);
+  }
 };
 
 InstanceWaitGuard::InstanceWaitGuard() = default;
@@ -286,13 +318,17 @@ void InstanceWaitGuard::acquire_handle(ServiceContext& services, const InstanceD
                                        std::string_view address, const view::PackedRelease* release, PollRequest poll) {
   if (release == nullptr && !fits_record_key(services, address)) return;
   if (!state_) state_ = std::make_unique<State>(services);
-  auto& handles = state_->handles;
-  if (handles.size() >= kMaxConfigsPerWait) return;
-  if (handles.size() == handles.capacity())
-    handles.reserve(2 * handles.size());  // so that a failed allocation cannot leak the handle
-  const InstanceRegistry::RecordHandle handle =
-      services.instances->record_poll(descriptor, address, release, poll, request_stamp(services));
-  if (handle.entry != nullptr) handles.push_back(handle);
+  if (state_->handles.size() < kMaxConfigsPerWait) return state_->record_poll(descriptor, address, release, poll);
+  acquire_bulk_handle(services, descriptor, leading_scope(address), poll.kind);
+}
+
+void InstanceWaitGuard::acquire_bulk_handle(ServiceContext& services, const InstanceDescriptor& descriptor,
+                                            std::string_view prefix, PollRequest::Kind kind) {
+  if (!state_) state_ = std::make_unique<State>(services);
+  auto& prefixes = state_->bulk_prefixes;
+  if (prefixes.size() >= kMaxConfigsPerWait && !prefixes.contains(prefix)) prefix = {};
+  if (prefixes.emplace(prefix).second)
+    state_->record_poll(descriptor, make_bulk_record_address(prefix), nullptr, {.kind = kind});
 }
 
 void InstanceWaitGuard::track(ServiceContext& services, const Requester& requester, std::string_view address,
@@ -307,7 +343,6 @@ void InstanceWaitGuard::track_prefix(ServiceContext& services, const Requester& 
                                      MergeSelectionPtr selection) {
   std::string address(prefix);
   if (std::ranges::count(address, '/') == 1 && !address.ends_with('/')) address += '/';
-  // Whoever reads several applications with one prefix is a mirror or a tool.
   if (services.instances == nullptr || !can_record_missing(services, requester, address)) return;
   address = make_prefix_record_address(address, selection);
   InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
@@ -328,21 +363,33 @@ void InstanceWaitGuard::track(ServiceContext& services, const Requester& request
   };
   if (requester.reads_consul_directories)
     acquire_handle(services, descriptor, kConsulDirectoryWildcard, nullptr, {.kind = kind});
+  const bool waits = kind != PollRequest::Kind::immediate;
+  const auto add_bulk = [&](std::string_view prefix) {
+    for (const std::string& part : list_bulk_prefixes(services, requester, prefix, waits))
+      acquire_bulk_handle(services, descriptor, part, kind);
+  };
   std::size_t directories = 0;
   for (const view::WatchKey& watch_key : watch_keys) {
-    if (state_ && state_->handles.size() >= kMaxConfigsPerWait) break;
+    const std::string& address = watch_key.address;
     if (!watch_key.is_prefix) {
-      add_config(watch_key.address, watch_key.after_revision);
-    } else if (++directories <= kMaxDirectoriesPerWait) {
-      const std::vector<std::string> addresses = list_tracked_configs(services, requester.caller, watch_key.address);
-      for (const std::string& address : addresses)
-        add_config(address, watch_key.after_revision);
-      // The list is also empty if the prefix has too many configs to track.
-      if (kind != PollRequest::Kind::immediate &&
-          (!addresses.empty() ||
-           list_readable_configs(services.view, requester.caller, watch_key.address, "", 1).empty()))
-        track_prefix(services, requester, watch_key.address);
+      add_config(address, watch_key.after_revision);
+      continue;
     }
+    if (++directories > kMaxDirectoriesPerWait || (state_ && state_->handles.size() >= kMaxConfigsPerWait)) {
+      add_bulk(address);
+      continue;
+    }
+    const std::vector<std::string> addresses = list_tracked_configs(services, requester.caller, address);
+    for (const std::string& config : addresses)
+      add_config(config, watch_key.after_revision);
+    // The list is also empty if the prefix has too many configs to track.
+    const bool is_too_large = addresses.empty() && !list_readable_configs(services.view, requester.caller, address, "",
+                                                                          1, view::TombstonePolicy::with_overlay)
+                                                        .empty();
+    // A prefix record cannot stand for the new configs of several applications.
+    const bool spans_applications = std::ranges::count(address, '/') < 2;
+    if (is_too_large || (waits && spans_applications)) add_bulk(address);
+    if (!is_too_large && waits) track_prefix(services, requester, address);
   }
 }
 

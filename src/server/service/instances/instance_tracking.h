@@ -22,8 +22,8 @@
 
 namespace cc::service {
 
-// The reader of a directory or prefix counts as an instance of its configs only up to this many. Beyond that it is a
-// mirror or a tool, and the cost of tracking each poll would grow with the installation.
+// The reader of a directory or prefix gets a record for each config only up to this many, because the cost of a poll
+// would otherwise grow with the installation. Beyond that it gets a bulk record.
 inline constexpr std::size_t kMaxTrackedConfigsPerPrefix = 100;
 
 // The sender of a request, which may be an instance. Does not own the caller or the viewed strings.
@@ -83,6 +83,8 @@ void record_instance_reads(ServiceContext& services, const Requester& requester,
 // Records that an instance which does not wait would read the new configs of `selection` in these directories.
 void record_future_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> directories,
                          const MergeSelectionPtr& selection);
+// Records that an instance has read configs below `prefix` that are too many to record one by one.
+void record_bulk_read(ServiceContext& services, const Requester& requester, std::string_view prefix);
 // Returns the addresses to track for the reader of a directory, or none if they exceed kMaxTrackedConfigsPerPrefix.
 std::vector<std::string> list_tracked_configs(const ServiceContext& services, const identity::Caller& caller,
                                               std::string_view prefix);
@@ -124,6 +126,8 @@ class InstanceWaitGuard {
   struct State;
   void acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor, std::string_view address,
                       const view::PackedRelease* release, PollRequest poll);
+  void acquire_bulk_handle(ServiceContext& services, const InstanceDescriptor& descriptor, std::string_view prefix,
+                           PollRequest::Kind kind);
   void record_event(std::string_view address, void (InstanceRegistry::*method)(InstanceRegistry::RecordHandle,
                                                                                const view::PackedRelease&, Timestamp));
 

@@ -1,6 +1,7 @@
 #include "server/service/scopes/mappings.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -14,10 +15,9 @@
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/instances/instance_queries.h"
-#include "server/service/instances/instance_tracking.h"
 #include "server/service/reads/config_lookup.h"
-#include "server/service/reads/property_sources.h"
 #include "server/service/reads/readable_configs.h"
+#include "server/service/scopes/read_simulator.h"
 #include "server/service/scopes/scopes.h"
 #include "store/proto/command.pb.h"
 
@@ -49,58 +49,6 @@ std::set<std::pair<NameMappingKind, std::string_view>> foreign_targets(const Ser
   }
   return foreign;
 }
-
-// Repeats the requests of instances with other mappings.
-class MappingSimulator {
- public:
-  MappingSimulator(ServiceContext& services, const RequestContext& ctx) : services_(services), ctx_(ctx) {}
-
-  // Returns the address that the instance would receive under `mappings`, or "" if none.
-  Task<std::string> resolve(const MergedInstance& instance, const NameMappings& mappings) {
-    const RequestedScopeNames& sent = instance.requested_names;
-    ConfigAddress address = ConfigAddress::from_parts(split_config_address(instance.config_address));
-    if (instance.protocol == "nacos") {
-      const auto either = [](const std::string& name, const std::string& part) { return name.empty() ? part : name; };
-      address = mappings.resolve_nacos_address(either(sent.nacos_tenant, address.environment),
-                                               either(sent.nacos_group, address.application),
-                                               either(sent.nacos_data_id, address.name));
-    } else if (!sent.spring_label.empty()) {
-      address.cluster = mappings.resolve(NameMappingKind::spring_label, sent.spring_label);
-      auto [it, is_new] = clusters_.try_emplace({address.environment, sent.spring_applications, address.cluster});
-      if (is_new) {
-        const std::vector<std::string> applications = parse_name_list(sent.spring_applications);
-        it->second =
-            co_await is_config_cluster_served(services_, ctx_, address.environment, applications, address.cluster);
-      }
-      if (!it->second) co_return "";
-      if (!is_published(address)) address.cluster = kDefaultCluster;
-    } else if (!sent.datacenter.empty() && std::ranges::count(mappings.consul_datacenters(), sent.datacenter) == 0) {
-      co_return "";
-    }
-    co_return is_published(address) && can_get(instance, address.to_string()) ? address.to_string() : "";
-  }
-
- private:
-  bool is_published(const ConfigAddress& address) const {
-    const view::PackedRelease* const release = services_.view.find_packed(address.to_string());
-    return release != nullptr && !release->is_deleted();
-  }
-
-  bool can_get(const MergedInstance& instance, const std::string& address) {
-    const view::PackedRelease& release = *services_.view.find_packed(address);
-    if (address == instance.config_address) return true;
-    if (instance.is_anonymous) return !release.is_secret();
-    auto [it, is_new] = callers_.try_emplace(instance.principal_name);
-    if (is_new)
-      it->second = services_.user_directory->find_caller_by_name(instance.principal_name, services_.clock.wall_time());
-    return it->second && can_read_content(*it->second, release);
-  }
-
-  ServiceContext& services_;
-  const RequestContext& ctx_;
-  std::map<std::tuple<std::string, std::string, std::string>, bool> clusters_;  // results of is_config_cluster_served()
-  std::map<std::string, identity::CallerPtr> callers_;
-};
 
 }  // namespace
 
@@ -153,18 +101,17 @@ Task<Result<contract::NameMappingPreview>> preview_mapping(ServiceContext& servi
   const NameMappings changed = current->with_mapping(mapping);
   contract::NameMappingPreview preview;
   if (changed == *current) co_return preview;
-  MappingSimulator simulator(services, ctx);
+  ReadSimulator before(services, ctx, *current), after(services, ctx, changed);
   std::map<std::pair<std::string, std::string>, contract::NameMappingImpact> losses;
   InstanceQueryRange range{.address = "", .is_prefix = true};
   do {
     CO_TRY(const InstancePage page, co_await list_instances(services, ctx, range, kPageSize));
     if (page.is_warming_up || !page.missing_nodes.empty()) preview.instances_incomplete = true;
     for (const MergedInstance& instance : page.items) {
-      const std::string replacement = co_await simulator.resolve(instance, changed);
+      const std::string replacement = co_await after.resolve(instance);
       if (replacement == instance.config_address) continue;
       // It is still listed for a config that an earlier change has taken away.
-      if (const std::string before = co_await simulator.resolve(instance, *current); before != instance.config_address)
-        continue;
+      if (const std::string address = co_await before.resolve(instance); address != instance.config_address) continue;
       if (losses.size() == kMaxLosses && !losses.contains({instance.config_address, replacement})) {
         preview.instances_incomplete = true;
         continue;
@@ -186,8 +133,13 @@ Task<bool> is_config_cluster_served(ServiceContext& services, const RequestConte
                                     const std::vector<std::string>& applications, const std::string& cluster) {
   if (cluster.empty() || cluster == kDefaultCluster || is_default_git_branch(cluster)) co_return true;
   for (const std::string& application : applications) {
-    if (!services.view.list_by_prefix(fmt::format("{}/{}/{}/", environment, application, cluster), {}, 1).empty())
-      co_return true;
+    const std::string directory = fmt::format("{}/{}/{}/", environment, application, cluster);
+    if (!services.view.list_by_prefix(directory, {}, 1).empty()) co_return true;
+    // The change that creates a cluster takes the instances there step by step.
+    for (const view::PackedReleasePtr& release :
+         services.view.list_by_prefix(directory, {}, SIZE_MAX, view::TombstonePolicy::with_overlay)) {
+      if (!view::is_deleted_for(*release, ctx.instance)) co_return true;
+    }
   }
   for (const std::string& application : applications) {
     const auto clusters = co_await list_clusters(services, ctx, environment, application, {});

@@ -17,7 +17,8 @@ namespace cc::service {
 Result<std::vector<NameMappingEntry>> list_mappings(ServiceContext& services, const RequestContext& ctx);
 
 // Both require an administrator of all environments. If clients would get different configs in an environment that
-// needs approvals or is frozen, they also require RequestContext::emergency_reason.
+// needs approvals or is frozen, or running instances other contents where steps are required, they also require
+// RequestContext::emergency_reason.
 Task<Result<CommitResult>> put_mapping(ServiceContext& services, const RequestContext& ctx, NameMappingEntry mapping);
 Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const RequestContext& ctx, NameMappingKind kind,
                                           std::string name);
@@ -27,7 +28,8 @@ Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const Reques
 Task<Result<contract::NameMappingPreview>> preview_mapping(ServiceContext& services, const RequestContext& ctx,
                                                            NameMappingEntry mapping);
 
-// Returns true if a Spring client of `applications` would be served when its label maps to `cluster`.
+// Returns true if the instance of `ctx`, a Spring client of `applications`, would be served when its label maps to
+// `cluster`.
 Task<bool> is_config_cluster_served(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
                                     const std::vector<std::string>& applications, const std::string& cluster);
 

@@ -15,6 +15,7 @@
 #include "store/state/apply/rule_merge.h"
 #include "store/state/changes/change_rows.h"
 #include "store/state/changes/policy_cache.h"
+#include "store/state/changes/redirection.h"
 #include "store/state/changes/transitions.h"
 #include "store/state/commands/environment_change.h"
 #include "store/state/commands/freeze_codec.h"
@@ -266,19 +267,22 @@ std::string describe_revocations(int grants, int keys) {
 // A Spring client with several labels reads the first one that is a cluster, even an empty one. So if the application
 // has other clusters than this one and the default, its creation or deletion can change what instances read.
 Result<> check_cluster_change_allowed(ApplyContext& context, const std::string& environment,
-                                      const std::string& application, const std::string& name) {
+                                      const std::string& application, const std::string& name,
+                                      const log::Redirection& redirection) {
   const bool has_alternative =
       name != "default" &&
       context.db.has_row(
           "SELECT 1 FROM cluster WHERE environment = ? AND application = ? AND name NOT IN ('default', ?)", environment,
           application, name);
-  if (!has_alternative) return {};
+  if (!has_alternative) return check_known_redirection(context, redirection);
   Result<> allowed = check_change_allowed(context, ConfigAddress{environment, application, name, {}});
   if (!allowed && is_missing_approvals_error(allowed.error()))
     return fail(errors::EmptyClusterNeedsApprovals{.environment = describe_policy_scope(get_policy(
                                                        context, ConfigAddress{environment, application, {}, {}}))},
                 allowed.error().details_json);
-  return allowed;
+  TRYV(allowed);
+  TRYV(check_known_redirection(context, redirection));
+  return check_unknown_redirection(context, redirection, ConfigAddress{environment, application, {}, {}});
 }
 
 // Applies the part of a command that changes configs. Call it after all other checks, and before all other writes.
@@ -650,7 +654,8 @@ Result<> apply(ApplyContext& context, const log::PutCluster& op) {
   ConfigCluster after = before.value_or(new_cluster(context, op.environment(), op.application(), op.name()));
   if (op.has_description()) after.description = op.description();
   if (before == after) return context.accept_as_no_op();
-  if (!before) TRYV(check_cluster_change_allowed(context, op.environment(), op.application(), op.name()));
+  if (!before)
+    TRYV(check_cluster_change_allowed(context, op.environment(), op.application(), op.name(), op.redirection()));
   ensure_application(context, op.application());
   save_record<kClusterTable>(context, after);
   context.audit_change(before ? describe(*before) : "", describe(after));
@@ -664,7 +669,7 @@ Result<> apply(ApplyContext& context, const log::DeleteCluster& op) {
   if (!before) return fail(errors::NoClusterToDelete{.name = scope});
   TRYV(require_empty(count_with_prefix(context.db, scope + "/"), errors::NamedCluster{.name = scope}));
   TRYV(require_no_active_changes(context.db, scope + "/", errors::NamedCluster{.name = scope}));
-  TRYV(check_cluster_change_allowed(context, op.environment(), op.application(), op.name()));
+  TRYV(check_cluster_change_allowed(context, op.environment(), op.application(), op.name(), op.redirection()));
   context.db.execute("DELETE FROM cluster WHERE environment = ? AND application = ? AND name = ?", op.environment(),
                      op.application(), op.name());
   context.audit_change(describe(*before), "");

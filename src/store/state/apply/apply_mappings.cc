@@ -12,6 +12,7 @@
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/changes/policy_cache.h"
+#include "store/state/changes/redirection.h"
 #include "store/state/tables/mapping_rows.h"
 
 namespace cc::state {
@@ -96,9 +97,10 @@ class GroupPatternChange {
 // Retargeting a name changes which contents clients get, so the rules for those contents apply. `changed` has no target
 // if it is being deleted. `before` is its previous target, or its name if it had none.
 Result<> check_mapping_change_allowed(const ApplyContext& context, const NameMappingEntry& changed,
-                                      const std::string& before) {
+                                      const std::string& before, const log::Redirection& redirection) {
   const std::string& after = changed.target.empty() ? changed.name : changed.target;
-  if (before == after) return {};
+  // Even a mapping of a name to itself can change which data centers are served.
+  if (before == after) return check_known_redirection(context, redirection);
   const auto part = parse_nacos_group_pattern(changed.kind, changed.name);
   std::optional<GroupPatternChange> part_change;
   const auto affects = [&](const std::string& environment, const std::string& application) {
@@ -111,13 +113,15 @@ Result<> check_mapping_change_allowed(const ApplyContext& context, const NameMap
   while (rows.next()) {
     const std::string environment = rows.get_string(0), application = rows.get_string(1);
     auto allowed = check_change_allowed(context, ConfigAddress{environment, application, {}, {}});
-    if (allowed || !affects(environment, application)) continue;
+    auto is_known = check_unknown_redirection(context, redirection, ConfigAddress{environment, application, {}, {}});
+    if ((allowed && is_known) || !affects(environment, application)) continue;
+    if (allowed) return is_known;
     // A change cannot contain a mapping, so the usual advice does not apply.
     return fail(errors::MappingNeedsEmergency{.environment = describe_policy_scope(get_policy(
                                                   context, ConfigAddress{environment, application, {}, {}}))},
                 allowed.error().details_json);
   }
-  return {};
+  return check_known_redirection(context, redirection);
 }
 
 }  // namespace
@@ -160,7 +164,8 @@ Result<> apply(ApplyContext& context, const log::PutMapping& op) {
   if (before == op.target()) return context.accept_as_no_op();
   if (!before && context.db.query_uint("SELECT count(*) FROM name_mapping") >= kMaxNameMappings)
     return fail(errors::TooManyMappings{.limit = kMaxNameMappings});
-  TRYV(check_mapping_change_allowed(context, {kind, op.name(), op.target()}, before.value_or(op.name())));
+  TRYV(check_mapping_change_allowed(context, {kind, op.name(), op.target()}, before.value_or(op.name()),
+                                    op.redirection()));
   store_name_mapping(context, op);
   record_mapping_change(context, op.kind(), op.name(), before.value_or(""));
   context.outcome.set_created(!before);
@@ -173,7 +178,7 @@ Result<> apply(ApplyContext& context, const log::DeleteMapping& op) {
   TRY(const NameMappingKind kind, parse_mapping_kind(op.kind()));
   const auto before = find_mapping_target(context.db, op.kind(), op.name());
   if (!before) return fail(errors::MappingNotFound{.kind = op.kind(), .name = op.name()});
-  TRYV(check_mapping_change_allowed(context, {kind, op.name(), ""}, *before));
+  TRYV(check_mapping_change_allowed(context, {kind, op.name(), ""}, *before, op.redirection()));
   context.db.execute("DELETE FROM name_mapping WHERE kind = ? AND name = ?", op.kind(), op.name());
   record_mapping_change(context, op.kind(), op.name(), *before);
   context.apply_state.pending_changes.mappings_changed = true;

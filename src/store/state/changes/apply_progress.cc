@@ -92,10 +92,12 @@ Result<> alter_gray_release(ApplyContext& context, const Change& change, const l
   if (const Revision base = op.targeting().base_state_revision();
       base != 0 && base != change.state_revision && context.supports_command_version(kCommandVersion21))
     return context.reject_as_outdated(errors::ChangeWasUpdated{.number = change.number});
+  const std::vector<Change> in_progress = load_changes_in_progress(context.db, change.environment, change.application);
+  TRYV(check_audiences_unchanged(context, change, op.targeting(), in_progress));
   ChangeFacts facts;
   TRY(Change targeted,
       apply_targeting(change, op.targeting(), get_change_policy(context.db, context.apply_state.policies, change),
-                      load_changes_in_progress(context.db, change.environment, change.application), facts));
+                      in_progress, facts));
   facts.targeted = &targeted;
   TRYV(check_action(context, change, ChangeAction::target, facts));
   if (op.targeting().has_selector() || targeted.audience.share() > change.audience.share())
@@ -190,7 +192,7 @@ bool outweighs(const Stop& stop, const Change& change) {
 
 Result<> apply(ApplyContext& context, const log::PublishChange& op) {
   const AuditAction action = op.has_targeting() ? AuditAction::change_start : AuditAction::change_publish;
-  TRY(const Change change, begin_change_command(context, action, op.number()));
+  TRY(Change change, begin_change_command(context, action, op.number()));
   if (op.is_due() && (!change.is_pending() || change.publish_at.value_or(context.now()) > context.now())) {
     report_change(context, change);
     return {};
@@ -205,6 +207,9 @@ Result<> apply(ApplyContext& context, const log::PublishChange& op) {
   if (is_running && context.command.emergency_reason().empty() &&
       get_change_policy(context.db, context.apply_state.policies, change).steps)
     return report_no_op(context, change);
+  // The required steps start afresh. Otherwise they would inherit a pause, and with it the right to skip them.
+  if (!change.is_rollout() && context.supports_command_version(kCommandVersion21))
+    change.state = ChangeState::rolling_out;
   return publish_edits(context, change, op.schema_revision(), nullptr);
 }
 

@@ -1,4 +1,5 @@
 // What model_test.cc leaves out: first steps, percentages set by hand, secrets, limits and the records of stops.
+#include "model/changes/errors.h"
 #include "store/state/changes/change_fixture.h"
 
 namespace cc::state {
@@ -134,15 +135,53 @@ TEST_F(Progress, NeverMixesSecretAndClearContentOfOneConfig) {
   EXPECT_EQ(refusal(as_secret(start_gray(edits, to_label("blue")))), "cannot_change_secrecy_for_some");
 }
 
-TEST_F(Progress, CannotBeSkippedByHandUnlessTheLeaderHasPausedIt) {
+TEST_F(Progress, CannotBeSkippedAfterAPauseThatAPublisherCanCause) {
   const ChangeNumber change = start_rollout(edits);
   EXPECT_EQ(refusal(publish(change, to_percent(100))), "rollout_keeps_its_steps");
-  run_ok(stop(change, "pause"));
-  EXPECT_EQ(refusal(publish(change)), "rollout_keeps_its_steps");
-  run_ok(stop(change, "resume"));
-  run_ok(stop(change, "pause", {.kind = Stop::Kind::guard}));
-  run_ok(publish(change));
-  EXPECT_EQ(read(change).state, ChangeState::published);
+  for (const Stop::Kind kind : {Stop::Kind::manual, Stop::Kind::guard, Stop::Kind::blocked, Stop::Kind::refused}) {
+    run_ok(stop(change, "pause", {.kind = kind}));
+    EXPECT_EQ(refusal(publish(change)), "rollout_keeps_its_steps") << to_string(kind);
+    run_ok(stop(change, "resume"));
+  }
+}
+
+TEST_F(Progress, CanBeSkippedIfTheGuardOfTheEnvironmentFailsOrIsSilent) {
+  Steps guarded = Steps::defaults();
+  guarded.guards = {{.webhook_url = "https://checks"}};
+  run_ok(set_policy(0, guarded));
+  Stop silence{.kind = Stop::Kind::blocked};
+  silence.set_cause(errors::GuardSilent{});
+  for (const auto& [rolled_out, why] : {std::pair(edits, Stop{.kind = Stop::Kind::guard}), {other_edits, silence}}) {
+    const ChangeNumber change = make(publish(rolled_out));
+    run_ok(stop(change, "pause", why));
+    run_ok(publish(change));
+    EXPECT_EQ(read(change).state, ChangeState::published);
+  }
+}
+
+TEST_F(Progress, RejectsAnAudienceThatWasCountedWithoutAnotherGrayRelease) {
+  log::Targeting counted = to_label("green");
+  counted.set_audiences_revision(revision());
+  make(start_gray(edits, to_label("blue")));
+  EXPECT_EQ(refusal(start_gray(other_edits, counted)), "outdated");
+  counted.set_audiences_revision(revision());
+  run_ok(start_gray(other_edits, counted));
+}
+
+TEST_F(Progress, NeedsAnEmergencyForAMappingWhoseInstancesAreUnknown) {
+  run_ok(set_policy(0, Steps::defaults()));
+  const auto map_to = [&](const std::string& application) {
+    log::Command command = commands.make_command();
+    log::PutMapping& op = *command.mutable_put_mapping();
+    op.set_kind("nacos-group");
+    op.set_name("DEFAULT_GROUP");
+    op.set_target(application);
+    op.mutable_redirection()->set_is_incomplete(true);
+    return command;
+  };
+  run_ok(map_to("empty"));
+  EXPECT_EQ(refusal(map_to("shop")), "redirection_unknown");
+  run_ok(in_emergency(map_to("shop")));
 }
 
 TEST_F(Progress, KeepsGrayReleasesAwayFromMostInstancesWhereStepsAreRequired) {

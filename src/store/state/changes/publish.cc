@@ -23,6 +23,7 @@
 #include "store/state/changes/overlay_rows.h"
 #include "store/state/changes/targeting.h"
 #include "store/state/changes/transitions.h"
+#include "store/state/command_version.h"
 #include "store/state/tables/draft_rows.h"
 
 namespace cc::state {
@@ -251,6 +252,7 @@ ChangeFacts collect_facts(ApplyContext& context, const PlannedChange& planned, c
                           std::span<const Change> in_progress) {
   ChangeFacts facts{
       .now = context.now(), .is_emergency = is_emergency(context), .from_compat_protocol = commit.from_compat_protocol};
+  facts.can_overrule_any_automatic_pause = !context.supports_command_version(kCommandVersion21);
   if (commit.stored) add_state_facts(context.db, *planned.change, in_progress, facts);
   if (!commit.stored) facts.blocked_by = find_blocker(*planned.change, in_progress);
   facts.empties_application =
@@ -366,6 +368,7 @@ Result<> plan_change(ApplyContext& context, PlannedChange& planned, const Commit
     return {};
   }
 
+  if (commit.targeting != nullptr) TRYV(check_audiences_unchanged(context, change, *commit.targeting, others));
   const Policy policy = get_change_policy(context.db, context.apply_state.policies, change);
   const ChangeFacts facts = collect_facts(context, planned, commit, others);
   const ChangeAction action = commit.has_taken_steps ? ChangeAction::advance : ChangeAction::publish;

@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "store/state/apply/apply_context.h"
 #include "store/state/changes/errors.h"
 
 namespace cc::state {
@@ -67,6 +68,17 @@ Result<Change> apply_targeting(Change change, const log::Targeting& targeting, c
       facts.other_manual_share += final_share(other);
   }
   return change;
+}
+
+Result<> check_audiences_unchanged(ApplyContext& context, const Change& change, const log::Targeting& targeting,
+                                   std::span<const Change> in_progress) {
+  if (!targeting.has_audiences_revision()) return {};
+  for (const Change& other : in_progress) {
+    if (other.state_revision > targeting.audiences_revision() && other.number != change.number &&
+        (!other.is_rollout() || other.pinned_audience) && other.overlaps(change))
+      return context.reject_as_outdated(errors::ChangeWasUpdated{.number = other.number});
+  }
+  return {};
 }
 
 void begin_required_steps(Change& change, const Steps& steps) {
