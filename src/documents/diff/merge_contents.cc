@@ -1,0 +1,214 @@
+// The keys decide what the result must be. The text comes from a merge by lines, which keeps comments and layout, and
+// is accepted only if it has exactly those keys.
+#include "documents/diff/merge_contents.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "documents/diff/key_diff.h"
+#include "documents/diff/merge.h"
+#include "documents/edit/copy_keys.h"
+#include "documents/formats/format.h"
+#include "documents/keys/key_patterns.h"
+#include "documents/keys/verbatim_keys.h"
+
+namespace cc {
+namespace {
+
+using MergeResult = std::expected<std::string, MergeConflict>;
+
+// The index of a document, and a key in it. All items of a list belong to the key of the list.
+using MergeKey = std::pair<std::size_t, std::string>;
+using MergeValue = std::set<std::tuple<std::string, std::string, FlatValueType>>;
+using MergeValues = std::map<MergeKey, MergeValue>;
+
+struct MergeSide {
+  std::string_view text;
+  MergeValues values{};
+  std::size_t document_count = 0;
+
+  const MergeValue& find(const MergeKey& key) const {
+    static const MergeValue kAbsent;
+    const auto found = values.find(key);
+    return found == values.end() ? kAbsent : found->second;
+  }
+};
+
+std::optional<MergeSide> parse_merge_side(ConfigFormat format, std::string_view text) {
+  MergeSide side{.text = text};
+  if (text.empty()) return side;
+  const auto flat = flatten_verbatim(format, text);
+  if (!flat) return std::nullopt;
+  for (const FlatDocument& document : flat->documents) {
+    for (const FlatKeyValues* const entries : {&document.keys, &document.empty_maps}) {
+      for (const FlatKeyValue& entry : *entries) {
+        const MergeKey key{side.document_count, entry.key.substr(0, find_list_index_offset(entry.key))};
+        side.values[key].emplace(entry.key, entry.value, entry.type);
+      }
+    }
+    ++side.document_count;
+  }
+  return side;
+}
+
+std::set<MergeKey> find_changed_keys(const MergeSide& before, const MergeSide& after) {
+  std::set<MergeKey> changed;
+  for (const MergeSide* const side : {&before, &after}) {
+    for (const auto& [key, value] : side->values) {
+      if (before.find(key) != after.find(key)) changed.insert(key);
+    }
+  }
+  return changed;
+}
+
+std::string to_display_key(const MergeKey& key) {
+  return key.second + format_document_number_suffix(key.first);
+}
+
+class ContentMerge {
+ public:
+  ContentMerge(ConfigFormat format, MergeSide base, MergeSide theirs, MergeSide ours, const Deadline& deadline)
+      : format_(format),
+        base_(std::move(base)),
+        theirs_(std::move(theirs)),
+        ours_(std::move(ours)),
+        deadline_(deadline),
+        their_keys_(find_changed_keys(base_, theirs_)),
+        our_keys_(find_changed_keys(base_, ours_)) {}
+
+  MergeResult run(ContestedKeys rule) {
+    MergeConflict conflict;
+    bool are_all_lists = true;
+    for (const MergeKey& key : our_keys_) {
+      if (!their_keys_.contains(key) || theirs_.find(key) == ours_.find(key)) continue;
+      conflict.keys.push_back(to_display_key(key));
+      are_all_lists = are_all_lists && is_list(base_, key) && is_list(theirs_, key) && is_list(ours_, key);
+    }
+    std::ranges::sort(conflict.keys);
+    // Once documents have moved, an index no longer says which one a key is in.
+    if (moves_documents(theirs_) || moves_documents(ours_)) {
+      if (auto merged = merge_items()) return *std::move(merged);
+      return std::unexpected(MergeConflict());
+    }
+    if (!conflict.keys.empty()) {
+      if (auto merged = are_all_lists ? merge_items() : std::nullopt) return *std::move(merged);
+      if (rule == ContestedKeys::conflict) return std::unexpected(std::move(conflict));
+    }
+    std::erase_if(their_keys_, [&](const MergeKey& key) { return our_keys_.contains(key); });
+    if (auto merged = merge_keys()) return *std::move(merged);
+    return std::unexpected(std::move(conflict));
+  }
+
+ private:
+  static bool is_list(const MergeSide& side, const MergeKey& key) {
+    const MergeValue& value = side.find(key);
+    return !value.empty() && std::get<0>(*value.begin()) != key.second;
+  }
+
+  bool moves_documents(const MergeSide& side) const {
+    if (std::max(base_.document_count, side.document_count) < 2) return false;
+    const auto rows = diff_keys(format_, base_.text, format_, side.text, deadline_);
+    return base_.document_count != side.document_count || !rows ||
+           std::ranges::any_of(*rows, [](const ChangedKey& row) { return row.key.starts_with("(document "); });
+  }
+
+  // Describes edits without the positions of items and documents, which the other side can shift.
+  auto describe_edits(std::string_view before, std::string_view after) const {
+    using Edit = std::tuple<std::string, std::string, std::optional<std::string>, std::optional<std::string>>;
+    std::optional<std::multiset<Edit>> edits;
+    const auto rows = diff_keys(format_, before, format_, after, deadline_);
+    if (!rows) return edits;
+    edits.emplace();
+    for (const ChangedKey& row : *rows) {
+      const std::string key = strip_list_indexes(row.key.substr(0, row.key.find("(document ")));
+      edits->emplace(key.substr(0, key.find_last_not_of(' ') + 1), row.item_name, row.before, row.after);
+    }
+    return edits;
+  }
+
+  // Merges by lines, and checks that the result differs from each side by just the edits of the other.
+  std::optional<std::string> merge_items() const {
+    auto merged = merge_lines(base_.text, theirs_.text, ours_.text);
+    const auto adds_edits = [&](const MergeSide& to, const MergeSide& from) {
+      const auto added = describe_edits(to.text, *merged);
+      return added && added == describe_edits(base_.text, from.text);
+    };
+    if (merged && validate_syntax(format_, *merged) && adds_edits(theirs_, ours_) && adds_edits(ours_, theirs_))
+      return merged;
+    return std::nullopt;
+  }
+
+  bool has_merged_keys(const std::optional<std::string>& text) const {
+    const std::optional<MergeSide> merged = text ? parse_merge_side(format_, *text) : std::nullopt;
+    return merged && validate_syntax(format_, *text) &&
+           std::ranges::all_of(our_keys_, [&](const MergeKey& key) { return merged->find(key) == ours_.find(key); }) &&
+           std::ranges::all_of(find_changed_keys(theirs_, *merged),
+                               [&](const MergeKey& key) { return our_keys_.contains(key); });
+  }
+
+  // Returns `text` with the values that `source` has for `keys`.
+  std::optional<std::string> with_keys(const std::optional<std::string>& text, const MergeSide& source,
+                                       const std::set<MergeKey>& keys) const {
+    if (!text) return std::nullopt;
+    std::vector<KeyCopySpec> copies;
+    // Removals come first, because a new key may take the place of a map.
+    for (const bool exists : {false, true}) {
+      for (const MergeKey& key : keys) {
+        if (source.values.contains(key) != exists) continue;
+        copies.push_back({key.first, key.second, key.first, exists ? std::optional(key.second) : std::nullopt});
+      }
+    }
+    Result<std::string> copied = copy_keys(format_, *text, source.text, copies, deadline_);
+    return copied ? std::optional(*std::move(copied)) : std::nullopt;
+  }
+
+  // REQUIRES: No key is in both `their_keys_` and `our_keys_`.
+  std::optional<std::string> merge_keys() const {
+    auto merged = merge_lines(base_.text, theirs_.text, ours_.text, CompetingInsertions::keep_both);
+    if (has_merged_keys(merged)) return merged;
+
+    // Keys share a line, or a side has moved them. Once all three texts have the same keys, only the rest differs.
+    const auto base_with_ours = with_keys(std::string(base_.text), ours_, our_keys_);
+    const auto base = with_keys(base_with_ours, theirs_, their_keys_);
+    auto theirs = with_keys(std::string(theirs_.text), ours_, our_keys_);
+    auto ours = with_keys(std::string(ours_.text), theirs_, their_keys_);
+    if (base && theirs && ours) merged = merge_lines(*base, *theirs, *ours, CompetingInsertions::keep_both);
+    if (has_merged_keys(merged)) return merged;
+
+    // The text of one side will do if the other has changed nothing but keys. JSON has no comments to lose.
+    const bool has_only_layout = format_ == ConfigFormat::json;
+    if ((has_only_layout || base_with_ours == ours_.text) && has_merged_keys(theirs)) return theirs;
+    const auto base_with_theirs = with_keys(std::string(base_.text), theirs_, find_changed_keys(base_, theirs_));
+    if ((has_only_layout || base_with_theirs == theirs_.text) && has_merged_keys(ours)) return ours;
+    return std::nullopt;
+  }
+
+  const ConfigFormat format_;
+  const MergeSide base_, theirs_, ours_;
+  const Deadline& deadline_;
+  std::set<MergeKey> their_keys_, our_keys_;
+};
+
+}  // namespace
+
+MergeResult merge_contents(ConfigFormat format, std::string_view base, std::string_view theirs, std::string_view ours,
+                           ContestedKeys contested, const Deadline& deadline) {
+  if (theirs == base || theirs == ours) return std::string(ours);
+  if (ours == base) return std::string(theirs);
+  if (!can_flatten(format)) {
+    std::optional<std::string> merged = merge_lines(base, theirs, ours);
+    if (merged && validate_syntax(format, *merged)) return *std::move(merged);
+    return std::unexpected(MergeConflict());
+  }
+  auto base_side = parse_merge_side(format, base), their_side = parse_merge_side(format, theirs),
+       our_side = parse_merge_side(format, ours);
+  if (!base_side || !their_side || !our_side) return std::unexpected(MergeConflict());
+  return ContentMerge(format, *std::move(base_side), *std::move(their_side), *std::move(our_side), deadline)
+      .run(contested);
+}
+
+}  // namespace cc
