@@ -513,7 +513,7 @@ class CheckedNode::Impl {
       },
       .check_step =
           [this](ChangeNumber number) {
-            node::RaftFuture<Revision> checked;
+            node::RaftFuture<log::Command> checked;
             thread_.check_change_step(number, checked.make_completion_callback());
             return checked.get({});
           },

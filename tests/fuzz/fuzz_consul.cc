@@ -70,7 +70,7 @@ void fuzz_transaction(std::string_view body) {
   const api::consul::TxnPlan plan =
       api::consul::plan_transaction(*operations, sample_view(), call, std::uint64_t{1} << 20);
   std::set<std::string> keys;
-  for (const service::WriteOperation& write : plan.writes) {
+  for (const service::ProposedEdit& write : plan.writes) {
     require(validate(write.address).has_value(), "what is written has a config's key");
     require(keys.insert(write.address.to_string()).second, "each config is written once");
   }

@@ -90,8 +90,8 @@ AREAS = {area.name: area for area in [
            "script/test --preset tsan --short --ci unit integration services cluster linearizability", root=True),
     stress("tidy", "clang-tidy on all sources", 'script/tidy.py "$@"'),
     stress("soak", "an hour of random faults in clusters", 'script/soak "$@"', root=True),
-    stress("simulation", "10,000 simulated clusters, and planted defects",
-           "script/soak --simulation; script/soak --rules; script/soak --defects"),
+    stress("simulation", "10,000 simulated clusters and histories of edits, and planted defects",
+           "script/soak --simulation; script/soak --histories; script/soak --rules; script/soak --defects"),
     stress("under-load", "the short and CI tiers beside two busy processes per core",
            """trap 'kill $(jobs -p)' EXIT
               for _ in $(seq $((2 * $(nproc)))); do while :; do :; done & done

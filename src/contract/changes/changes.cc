@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "contract/changes/errors.h"
+#include "contract/configs/configs.h"
 #include "contract/configs/optional_format.h"
 #include "contract/configs/release_source.h"
 
@@ -72,6 +73,7 @@ auto change_path_param() {
 Result<> validate_edit(const EditRequest& edit) {
   const std::array provided{edit.remove, edit.keep, edit.content.has_value(), edit.draft_revision.has_value()};
   if (std::ranges::count(provided, true) != 1) return fail(errors::EditAmbiguous{});
+  if (edit.base_release && (edit.keep || edit.draft_revision)) return fail(errors::EditHasItsOwnBase{});
   return {};
 }
 
@@ -146,7 +148,7 @@ RecordDescriptor describe(TypeTag<EditResponse> tag) {
           .with_schema(kPositiveIntegerSchema),
       member<&T::approvals>("approvals", "The users whose approvals count for this edit").omit_empty(),
       member<&T::approvals_needed>("approvals_needed").omit_empty(),
-      member<&T::outdated>("outdated", "The config has been published since, so the change cannot go on as it is")
+      member<&T::outdated>("outdated", "What was published since cannot be merged, so the change cannot go on as it is")
           .omit_empty(),
       member<&T::summary>("summary"),
       member<&T::insufficient_approvers>("insufficient_approvers", "Fewer users can approve it than it needs")
@@ -331,6 +333,7 @@ RecordDescriptor describe(TypeTag<EditRequest> tag) {
                                  "the change is published")
           .with_schema(kPositiveIntegerSchema),
       member<&T::expected_revision>("expected_revision", "The expected revision of the config; 0: it must not exist"),
+      member<&T::base_release>("base_release", kBaseReleaseDescription),
       member<&T::allow_empty>("allow_empty", "Blank content can replace other content").omit_empty(),
       ignored_member<&T::rolled_back_from>()));
 }

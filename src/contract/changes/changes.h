@@ -40,7 +40,7 @@ struct EditResponse {
   Revision draft_revision = 0;
   std::vector<std::string> approvals{};
   std::uint32_t approvals_needed = 0;
-  bool outdated = false;  // The config has been published since, so the change cannot go on as it is.
+  bool outdated = false;  // What was published since cannot be merged, so the change cannot go on as it is.
   std::optional<ConfigDiffSummary> summary{};
 
   // Only in the response for one change. The base is the release that the edit replaces, or would.
@@ -145,6 +145,7 @@ struct EditRequest {
   std::optional<bool> secret{};                 // Absent keeps the flag.
   std::optional<Revision> draft_revision{};     // Takes the content from this revision of the draft.
   std::optional<Revision> expected_revision{};  // Of the config. 0 means that it must not exist.
+  std::optional<ReleaseNumber> base_release{};  // The release that was edited. 0 means that there was none.
   bool allow_empty = false;                     // Accepts blank content for a config that has content.
   ReleaseNumber rolled_back_from = 0;           // Set by the server for a rollback, and not in JSON.
 };

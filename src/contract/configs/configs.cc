@@ -25,7 +25,8 @@ const RecordDescriptor& config_write_descriptor() {
       member<&T::format>("format").with_codec(optional_format_codec()),
       member<&T::remove>("delete", "Delete the config instead").omit_empty(),
       member<&T::if_match>("if_match", "The expected revision of the config; 0: it must not exist"),
-      member<&T::allow_empty>("empty", "Blank content can replace other content"));
+      member<&T::allow_empty>("empty", "Blank content can replace other content"),
+      member<&T::base_release>("base_release", kBaseReleaseDescription));
   return kDescriptor;
 }
 
@@ -47,7 +48,7 @@ Result<ConfigWrite> decode_config_write(const json::object& input) {
   TRYV(decode_members(config_write_descriptor(), input, &write, DecodeMode::strict));
   if (int{write.remove} + int{write.content.has_value()} + int{write.draft_revision.has_value()} != 1)
     return fail(errors::WriteOfNoSingleKind{});
-  if (write.draft_revision && (write.format || write.allow_empty.has_value()))
+  if (write.draft_revision && (write.format || write.allow_empty.has_value() || write.base_release))
     return fail(errors::WriteOfDraftWithFormat{});
   return write;
 }
@@ -190,6 +191,7 @@ RecordDescriptor describe(TypeTag<PublishConfigRequest> tag) {
           "draft_revision", "With from=draft: the revision of the reviewed draft; 412 if it has been saved again since",
           "44")
           .with_schema(kPositiveIntegerSchema),
+      query_param<&T::base_release>("base_release", kBaseReleaseDescription, "3"),
       allow_empty_query_param<&T::allow_empty>(), force_query_param<&T::force>(),
       flattened_member<&T::precondition>()));
 }

@@ -136,10 +136,15 @@ struct PublishConfigRequest {
   std::optional<bool> secret{};
   std::optional<std::string> content_source{};  // kContentSourceDraft
   std::optional<Revision> draft_revision{};
+  std::optional<ReleaseNumber> base_release{};
   bool allow_empty = false, force = false;
   Precondition precondition{};
 };
 RecordDescriptor describe(TypeTag<PublishConfigRequest>);
+// What `base_release` means wherever a request has a content.
+inline constexpr std::string_view kBaseReleaseDescription =
+    "The release that was edited; 0: there was none. What others have published since is merged in; 412 if they have "
+    "changed the same keys. Without it, the content replaces whatever is published";
 inline constexpr const char* kContentSourceDraft = "draft";
 
 inline constexpr Operation<PublishConfigRequest, PublishResponse> kPublishConfig{
@@ -183,6 +188,7 @@ struct ConfigWrite {
   bool remove = false;
   std::optional<Revision> if_match{};
   std::optional<bool> allow_empty{};
+  std::optional<ReleaseNumber> base_release{};
 };
 const Codec& get_codec(TypeTag<ConfigWrite>);
 

@@ -58,6 +58,7 @@ struct ChangeFacts {
   bool reaches_instances = true;
   bool empties_application = false;  // It deletes the last config, and that has instances.
   std::string outdated_config{};     // A config that has been published since its edit's base release.
+  bool is_mergeable = false;         // Its outdated edits will be merged, so `outdated_config` stays empty.
   std::string secrecy_config{};      // A published config that it makes secret, or no longer secret.
   // An overlapping change whose steps are running, and that this one does not supersede.
   ChangeNumber blocked_by = 0;

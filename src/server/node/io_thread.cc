@@ -295,7 +295,7 @@ void IoThread::publish_due_change(ChangeNumber number, std::function<void(Result
       "pending change", [this, number] { return service::publish_due_change(services_, number); }, std::move(on_done));
 }
 
-void IoThread::check_change_step(ChangeNumber number, std::function<void(Result<Revision>)> on_done) {
+void IoThread::check_change_step(ChangeNumber number, std::function<void(Result<log::Command>)> on_done) {
   post_job(
       "step of a change", [this, number] { return service::check_change_step(services_, number); }, std::move(on_done));
 }

@@ -81,7 +81,7 @@ class IoThread {
   // Thread-safe. Implements consensus::Log::ForwardHandler. Do not call it after stop().
   void post_forwarded_request(const NodeId& observer, std::string request, consensus::Log::ResponseCallback respond);
   // Thread-safe. Runs service::check_change_step(); `on_done` is called on this thread, unless it stops.
-  void check_change_step(ChangeNumber number, std::function<void(Result<Revision>)> on_done);
+  void check_change_step(ChangeNumber number, std::function<void(Result<log::Command>)> on_done);
   // Likewise for service::roll_back_failed_change().
   void roll_back_failed_change(const log::StopChange& failure,
                                std::function<void(Result<std::optional<Stop::Withheld>>)> on_done);

@@ -6,7 +6,6 @@
 #include "base/test_errors.h"
 #include "server/service/changes/changes.h"
 #include "server/service/configs/configs.h"
-#include "server/service/configs/transaction.h"
 #include "server/service/history/history.h"
 #include "server/service/history/revisions.h"
 #include "server/service/scopes/scopes.h"
@@ -52,7 +51,7 @@ class DryRun : public testing::Test {
         },
         [this](const RequestContext& ctx) {
           Transaction transaction;
-          transaction.writes.push_back({.address = kChecked, .content = "a: 3\n"});
+          transaction.writes.push_back({.address = kChecked, .source = NewContent{.text = "a: 3\n"}});
           return node.run(commit_transaction(node.services(), ctx, std::move(transaction)));
         }};
   }

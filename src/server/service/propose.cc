@@ -18,6 +18,7 @@
 #include "server/service/errors.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_access.h"
+#include "server/service/writes/gray_updates.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/errors.h"
 #include "store/state/errors.h"
@@ -111,6 +112,7 @@ log::Outcome make_dry_run_outcome(const ServiceContext& services, const log::Com
   *outcome.mutable_dependents() = checked.dependents();
   *outcome.mutable_changes() = checked.changes();
   *outcome.mutable_superseded() = checked.superseded();
+  *outcome.mutable_followers() = checked.followers();
   outcome.set_revision(services.view.revision());
   const auto add = [&](const log::ConfigAddress& key) { outcome.add_would_publish(from_proto(key).to_string()); };
   for (const log::PublishConfigs::Item& item : command.publish_configs().configs()) {
@@ -153,6 +155,10 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
     CO_TRYV(co_await check_ci_pipeline_conflicts(services, ctx, command));
   if (ctx.emergency_reason.empty() && !services.user_directory->publish_rules().step_teams_by_environment.empty())
     co_await add_step_hints(services, ctx, command);
+  if (lacks_gray_updates(services, command)) {
+    command.mutable_gray_updates();
+    if (meets_changes_in_progress(services, command)) CO_TRYV(co_await add_gray_updates(services, ctx, command));
+  }
   if (services.view.unloadable_count() != 0) add_unloadable_configs(services.view, command);
   record_overlay_secret_access(services, ctx, command);
   for (std::string& config : list_revealed_unpublished_addresses(ctx))

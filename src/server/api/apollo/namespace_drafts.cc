@@ -16,7 +16,6 @@
 #include "server/service/configs/configs.h"
 #include "server/service/configs/drafts.h"
 #include "server/service/configs/errors.h"
-#include "server/service/configs/transaction.h"
 #include "server/service/history/history.h"
 #include "server/service/history/revisions.h"
 #include "server/service/reads/config_lookup.h"
@@ -134,7 +133,7 @@ Task<Result<ReleaseNumber>> publish_own_items(service::ServiceContext& services,
   if (items) {
     // The base is a read condition, because an expected revision would pass for the client's compare-and-set.
     service::Transaction transaction{.comment = comment, .via_compat_protocol = true};
-    transaction.writes.push_back({.address = address, .content = items->text, .format = items->format});
+    transaction.writes.push_back({.address = address, .source = service::NewContent{items->text, items->format, true}});
     transaction.read_set.push_back({.address = address.to_string(), .after_revision = items->base_revision});
     change = co_await service::commit_transaction(services, ctx, std::move(transaction));
     if (change) co_await close_pending_items(services, ctx, *items);

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "documents/diff/merge.h"
+#include "documents/diff/merge_contents.h"
 #include "server/api/apollo/namespace_drafts.h"
 #include "server/service/changes/changes.h"
 #include "server/service/configs/configs.h"
@@ -80,12 +80,12 @@ Task<Result<std::optional<PendingItems>>> read_pending_items(service::ServiceCon
     base = service::reveal_content(ctx, *release.value);
   }
   const std::string& current = service::reveal_content(ctx, *published);
-  CO_TRY(items.text, co_await service::run_on_worker(services, ctx, service::WorkKind::parse,
-                                                     [&](const Deadline&) -> Result<std::string> {
-                                                       auto merged = merge_lines(base, current, items.text);
-                                                       if (!merged) return fail(outdated);
-                                                       return *std::move(merged);
-                                                     }));
+  CO_TRY(items.text, co_await service::run_on_worker(
+                         services, ctx, service::WorkKind::parse, [&](const Deadline&) -> Result<std::string> {
+                           auto merged = merge_contents(items.format, base, current, items.text);
+                           if (!merged) return fail(outdated);
+                           return *std::move(merged);
+                         }));
   co_return items;
 }
 

@@ -315,13 +315,13 @@ Result<> Planner::run(const TxnOperation& operation) {
 
 TxnPlan Planner::take() {
   for (auto& [text, entry] : changed_) {
-    service::WriteOperation& write = plan.writes.emplace_back();
+    service::ProposedEdit& write = plan.writes.emplace_back();
     write.address = ConfigAddress::from_parts(split_config_address(text));
-    write.is_deletion = !entry;
+    write.source = service::Removal{};
     if (const auto compared = compared_.find(text); compared != compared_.end())
       write.expected_revision = service::ExpectedRevision(compared->second);
     if (!entry) continue;
-    if (entry->value) write.content = *entry->value;
+    write.source = service::NewContent{.text = entry->value ? std::string(*entry->value) : ""};
     write.consul_flags = entry->flags;
   }
   return std::move(plan);

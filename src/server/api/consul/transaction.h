@@ -12,7 +12,7 @@
 #include "model/roles.h"
 #include "model/types.h"
 #include "server/identity/caller.h"
-#include "server/service/configs/transaction.h"
+#include "server/service/configs/configs.h"
 #include "server/service/response_key.h"
 #include "store/view/config_view.h"
 
@@ -51,13 +51,13 @@ struct TxnPlan {
     Permission permission;
     std::string target;  // a key or a prefix
   };
-  std::optional<Denial> denial;                 // the first operation that is not permitted, for the audit log
-  bool has_secrets = false;                     // in the results
-  std::vector<Failure> failures;                // if there is any, the transaction is rolled back
-  std::vector<TxnResult> results;               // in order of the operations
-  std::vector<service::WriteOperation> writes;  // one entry for each changed config
-  std::vector<view::WatchKey> read_set;         // the configs on which the plan depends, at the revision of the view
-  std::uint64_t value_bytes = 0;                // of the values in the results
+  std::optional<Denial> denial;               // the first operation that is not permitted, for the audit log
+  bool has_secrets = false;                   // in the results
+  std::vector<Failure> failures;              // if there is any, the transaction is rolled back
+  std::vector<TxnResult> results;             // in order of the operations
+  std::vector<service::ProposedEdit> writes;  // one entry for each changed config
+  std::vector<view::WatchKey> read_set;       // the configs on which the plan depends, at the revision of the view
+  std::uint64_t value_bytes = 0;              // of the values in the results
 };
 
 // Each operation sees the configs that ctx.instance gets, with the results of the previous operations. An operation

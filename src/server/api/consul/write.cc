@@ -20,12 +20,13 @@
 #include "server/api/gray_releases_header.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/read_consistency.h"
+#include "server/service/configs/configs.h"
 #include "server/service/configs/errors.h"
-#include "server/service/configs/transaction.h"
 #include "server/service/instances/instance_record.h"
 #include "server/service/instances/instance_tracking.h"
 #include "server/service/response_queue.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "store/state/changes/errors.h"
 #include "store/state/errors.h"
 
 namespace cc::api::consul {
@@ -35,7 +36,7 @@ constexpr int kMaxAttempts = 10;
 
 // Responds whether the change was made; false when the config differed from the expected one.
 Task<Result<http::Response>> write_single(service::ServiceContext& services, const service::RequestContext& ctx,
-                                          service::WriteOperation write) {
+                                          service::ProposedEdit write) {
   const bool is_conditional = write.expected_revision.has_value();
   service::Transaction transaction;
   transaction.via_compat_protocol = true;
@@ -47,7 +48,9 @@ Task<Result<http::Response>> write_single(service::ServiceContext& services, con
     co_return response;
   }
   Error error = change.error();
-  if (error.code == Code::conflict && is_conditional) co_return make_write_response(false);
+  // A client repeats a write that has got `false`, which would not help against a gray release.
+  if (error.code == Code::conflict && is_conditional && !error.is<errors::GrayReleaseConflict>())
+    co_return make_write_response(false);
   // A schema, or whether the config is secret, was changed at the same time. Other conflicts would only recur.
   if (error.is<errors::Outdated>()) error.code = Code::unavailable;
   co_return fail(std::move(error));
@@ -133,8 +136,10 @@ Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, 
       record_transaction_read(services, ctx, request, outcome.plan);
       co_return outcome;
     }
-    for (service::WriteOperation& write : outcome.plan.writes)
-      write.allow_empty = allows_empty(options, request);
+    for (service::ProposedEdit& write : outcome.plan.writes) {
+      if (auto* const content = std::get_if<service::NewContent>(&write.source))
+        content->allow_empty = allows_empty(options, request);
+    }
     auto change = co_await service::commit_transaction(
         services, ctx,
         {.writes = std::move(outcome.plan.writes), .read_set = outcome.plan.read_set, .via_compat_protocol = true});
@@ -189,11 +194,10 @@ Task<Result<http::Response>> handle_put(service::ServiceContext& services, Proto
                    "The body is a form with parts, not a value: send it with curl -T FILE or "
                    "--data-binary @FILE");
   }
-  service::WriteOperation write;
+  service::ProposedEdit write;
   CO_TRY(write.address, ConfigAddress::parse(key));
-  write.content = std::move(request.body);
+  write.source = service::NewContent{.text = std::move(request.body), .allow_empty = allows_empty(options, request)};
   write.consul_flags = flags.value_or(0);
-  write.allow_empty = allows_empty(options, request);
   if (index) write.expected_revision = service::ExpectedRevision(*index);
   co_return co_await write_single(services, ctx, std::move(write));
 }
@@ -220,7 +224,7 @@ Task<Result<http::Response>> handle_delete(service::ServiceContext& services, Pr
     CO_TRYV(authorize_prefix_write(services, ctx, Permission::remove, AuditAction::config_delete, key));
     co_return make_write_response(true);
   }
-  service::WriteOperation write{.address = *std::move(parsed), .is_deletion = true};
+  service::ProposedEdit write{.address = *std::move(parsed), .source = service::Removal{}};
   if (index) write.expected_revision = service::ExpectedRevision(*index);
   co_return co_await write_single(services, ctx, std::move(write));
 }

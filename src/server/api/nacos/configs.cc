@@ -15,7 +15,6 @@
 #include "server/service/checks/content_check.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/configs.h"
-#include "server/service/configs/transaction.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/scopes/scopes.h"
 #include "server/service/secrets/secret_visibility.h"
@@ -141,7 +140,7 @@ Task<Result<service::PublishResult>> publish_beta(service::ServiceContext& servi
                         .content = std::move(request.content),
                         .format = format,
                         .secret = infer_secret_flag(services, address, request.data_id)});
-  CO_TRYV(co_await service::open_change(services, ctx, std::move(beta)));
+  CO_TRYV(co_await service::start_nacos_beta(services, ctx, std::move(beta)));
   co_return service::PublishResult{};
 }
 
@@ -215,7 +214,7 @@ Task<Result<>> remove_config(service::ServiceContext& services, const service::R
                              const ConfigAddress& address) {
   service::Transaction transaction;
   transaction.via_compat_protocol = true;
-  transaction.writes.push_back({.address = address, .is_deletion = true});
+  transaction.writes.push_back({.address = address, .source = service::Removal{}});
   CO_TRYV(co_await service::commit_transaction(services, ctx, std::move(transaction)));
   co_return Result<>{};
 }

@@ -8,6 +8,7 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
+#include "model/changes/gray_release.h"
 #include "model/types.h"
 #include "server/service/configs/configs.h"
 #include "server/service/context.h"
@@ -17,7 +18,7 @@ namespace cc::api::nacos {
 inline constexpr std::string_view kConfigNotFoundMessage = "config data not exist";
 
 // The name of the gray release that represents a Nacos beta release.
-inline constexpr std::string_view kBetaReleaseName = "beta";
+inline constexpr std::string_view kBetaReleaseName = kNacosBetaName;
 
 // Returns null if the config does not exist. Fails with permission_denied for secret content that the caller may not
 // see.

@@ -45,7 +45,7 @@ void add_change_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
           .query(change, keyring ? *keyring : encryption::Keyring(), stop);
     };
     const auto check_step = [&](ChangeNumber number) {
-      RaftFuture<Revision> checked;
+      RaftFuture<log::Command> checked;
       context.io_thread.check_change_step(number, checked.make_completion_callback());
       return checked.get(stop);
     };

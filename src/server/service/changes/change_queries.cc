@@ -15,7 +15,7 @@
 #include "documents/diff/key_summary.h"
 #include "server/service/authorization.h"
 #include "server/service/changes/change_access.h"
-#include "server/service/changes/rebase.h"
+#include "server/service/changes/merge_preview.h"
 #include "server/service/changes/stop_report.h"
 #include "server/service/configs/compare.h"
 #include "server/service/configs/configs.h"
@@ -26,6 +26,7 @@
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "server/service/writes/merge_edit.h"
 #include "store/encryption/inline_values.h"
 #include "store/state/changes/change_list.h"
 #include "store/state/errors.h"
@@ -271,7 +272,7 @@ EditResponse describe_edit(const ServiceContext& services, const RequestContext&
                         .draft_revision = is_active ? edit.draft_revision : 0,
                         .approvals = edit.approvals,
                         .approvals_needed = is_active || !edit.approvals.empty() ? edit.approvals_needed : 0,
-                        .outdated = is_active && !edit.overwrites && has_outdated_base(services, edit)};
+                        .outdated = is_active && has_outdated_base(services, edit)};
   const bool is_published = change.first_release_id != 0;
   if (!ctx.caller->has_permission(is_published ? Permission::read : Permission::read_draft, edit.address))
     response.masked = true;
@@ -346,7 +347,8 @@ Task<Result<Page<ChangeResponse>>> list_matching_changes(ServiceContext& service
   Page<ChangeResponse> responses{.items = {}, .next_cursor = std::move(found.next_cursor)};
   if (found.items.empty()) co_return responses;
   std::vector<Change> changes;
-  for (const state::ListedChange& listed : found.items) {
+  for (state::ListedChange& listed : found.items) {
+    if (needs_merge_preview(services, listed)) co_await preview_merge(services, ctx, listed);
     // NOLINTNEXTLINE(cppcoreguidelines-slicing): the rest is read from `listed`
     ReadableChange change = restrict_to_caller(ctx, listed, listed.omits_secrets);
     ChangeResponse& response = responses.items.emplace_back(describe_change(*ctx.caller, change));
@@ -624,6 +626,7 @@ Task<Result<ChangeResponse>> read_change(ServiceContext& services, const Request
       !can_list_secret_configs(*ctx.caller) &&
       std::erase_if(details.edits, [&](const Edit& edit) { return is_secret_edit(services, edit); }) != 0;
   if (details.edits.empty()) co_return fail(errors::ChangeNotFound{.number = request.number});
+  co_await preview_merge(services, ctx, details);
   ReadableChange change = restrict_to_caller(ctx, details, omits_secrets);
   ChangeResponse response = describe_change(*ctx.caller, change);
   add_approval_counts(details, response);

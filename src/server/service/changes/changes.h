@@ -47,11 +47,14 @@ Task<Result<ChangeResult>> put_change(ServiceContext& services, const RequestCon
 // Like put_change(), but can copy the edits of another change. With `targeting`, it starts a gray release instead.
 Task<Result<ChangeResult>> open_change(ServiceContext& services, const RequestContext& ctx,
                                        contract::OpenChangeRequest request);
+// Starts a gray release that is a whole content, and does not follow later publishes: model/changes/gray_release.h.
+Task<Result<ChangeResult>> start_nacos_beta(ServiceContext& services, const RequestContext& ctx,
+                                            contract::OpenChangeRequest request);
 
 // In these two, `seen_revision` is the Change::revision that the user has seen. An approval requires it.
 Task<Result<ChangeResult>> review_change(ServiceContext& services, const RequestContext& ctx,
                                          contract::ReviewChangeRequest review, std::optional<Revision> seen_revision);
-// Publishes now, at a time or to an audience, with all checks of a direct publish.
+// Publishes now, at a time or to an audience, with all checks of a direct publish. Outdated edits are merged.
 Task<Result<ChangeResult>> publish_change(ServiceContext& services, const RequestContext& ctx,
                                           contract::PublishChangeRequest request,
                                           std::optional<Revision> seen_revision);
@@ -70,8 +73,8 @@ Task<Result<ChangeResult>> stop_change(ServiceContext& services, const RequestCo
 Task<Result<>> publish_due_change(ServiceContext& services, ChangeNumber number);
 
 // Before the leader takes a step or publishes after the last, runs the checks of a manual one with the current
-// permissions of Change::publisher. Returns the schema revision for the command. Fails with permission_denied only if
-// those permissions are gone.
-Task<Result<Revision>> check_change_step(ServiceContext& services, ChangeNumber number);
+// permissions of Change::publisher. Returns the fields of the command that follow from them: the schema revision and
+// the gray updates. Fails with permission_denied only if those permissions are gone.
+Task<Result<log::Command>> check_change_step(ServiceContext& services, ChangeNumber number);
 
 }  // namespace cc::service

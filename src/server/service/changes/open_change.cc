@@ -8,7 +8,6 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "documents/formats/format.h"
 #include "server/service/authorization.h"
 #include "server/service/changes/change_access.h"
 #include "server/service/changes/change_queries.h"
@@ -22,6 +21,8 @@
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "server/service/writes/merge_edit.h"
+#include "server/service/writes/submit.h"
 #include "store/state/changes/errors.h"
 #include "store/state/command_version.h"
 
@@ -48,112 +49,38 @@ Result<> check_reviewer_names(const std::vector<std::string>& names) {
   return {};
 }
 
-// `starts` means that instances get the edits at once.
-Result<> authorize_edits(ServiceContext& services, const RequestContext& ctx, const std::vector<EditRequest>& edits,
-                         AuditAction action, bool starts) {
-  if (edits.size() > kMaxEditsInProgress) return fail(errors::ChangeHasTooManyConfigs{.limit = kMaxEditsInProgress});
-  for (const EditRequest& edit : edits) {
-    TRYV(authorize(services, ctx, starts ? publish_permission(edit) : Permission::edit_draft, action, edit.address));
-    TRYV(authorize_secret_flag_change(services, ctx, edit.address, edit.secret));
+Result<std::vector<ProposedEdit>> to_proposed_edits(std::vector<EditRequest> requests, bool is_update) {
+  if (requests.size() > kMaxEditsInProgress) return fail(errors::ChangeHasTooManyConfigs{.limit = kMaxEditsInProgress});
+  std::vector<ProposedEdit> edits;
+  for (EditRequest& request : requests) {
+    ProposedEdit& edit = edits.emplace_back(ProposedEdit{.address = std::move(request.address),
+                                                         .base_release = request.base_release,
+                                                         .expected_revision = request.expected_revision,
+                                                         .secret = request.secret,
+                                                         .rolled_back_from = request.rolled_back_from});
+    if (request.keep && !is_update) return fail(errors::ChangeHasNothingToKeep{});
+    if (request.keep) {
+      edit.source = KeptEdit{};
+    } else if (request.remove) {
+      edit.source = Removal{};
+    } else if (request.draft_revision) {
+      edit.source = FromDraft{*request.draft_revision};
+    } else {
+      edit.source = NewContent{std::move(request.content).value_or(""), request.format, request.allow_empty};
+    }
   }
-  if (action != AuditAction::change_update && std::ranges::any_of(edits, &EditRequest::keep))
-    return fail(errors::ChangeHasNothingToKeep{});
-  return {};
+  return edits;
+}
+
+Result<> check_can_encrypt(const ServiceContext& services, const PreparedEdit& edit) {
+  const bool has_content = !edit.proposed->is<Removal>();
+  return has_content && edit.is_secret && !services.keyring ? fail(errors::SecretsNotEncryptedYet{}) : Result<>();
 }
 
 Result<> check_total_size(const SizeLimits& limits, std::uint64_t bytes) {
   if (bytes <= limits.max_transfer_bytes) return {};
   return fail(errors::ChangeTooLarge{.limit = format_byte_size(limits.max_transfer_bytes)},
               boost::json::serialize(boost::json::object{{"limit_bytes", limits.max_transfer_bytes}}));
-}
-
-// Moves the content of the draft into the edit. Returns its author if the caller may not see it, and "" otherwise.
-Task<Result<std::string>> load_draft_content(ServiceContext& services, const RequestContext& ctx, EditRequest& edit) {
-  CO_TRY(Draft draft,
-         co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::get_draft, edit.address));
-  if (draft.revision != *edit.draft_revision) {
-    co_return fail(errors::DraftSavedAgain{.author = draft.author, .key = draft.address, .revision = draft.revision});
-  }
-  // A secret draft becomes a secret config, also through a change.
-  if (draft.secret && !edit.secret.value_or(true))
-    CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::change_open, edit.address));
-  if (draft.secret && !edit.secret) edit.secret = true;
-  const bool hidden = is_draft_hidden(services, ctx, edit.address, draft);
-  CO_TRY(draft, decrypt_draft_for_validation(services.keyring.get(), ctx, std::move(draft),
-                                             is_secret(services, edit.address)));
-  edit.content = std::move(draft.content);
-  edit.format = draft.format;
-  co_return hidden ? draft.author : "";
-}
-
-// Encrypts the values again that the author has seen decrypted, in the gray release that the content replaces or in the
-// published release, and refuses others in clear. The values of the published release are encrypted first, so that the
-// second step detects secrets that were added in clear to the gray release.
-Task<Result<>> reencrypt_gray_values(ServiceContext& services, const RequestContext& ctx, ReleasePtr replaced,
-                                     bool force, EditRequest& edit) {
-  if (!services.keyring || !replaced || !replaced->revealed_copy) co_return Result<>{};
-  const auto encrypt = [&, keyring = services.keyring, published = services.view.find(edit.address.to_string())](
-                           const Deadline& deadline) -> Result<> {
-    std::string& content = *edit.content;
-    if (!validate_syntax(*edit.format, content)) return {};  // Invalid content is refused later.
-    if (published && !published->deleted) {
-      TRY(content, reencrypt_previously_encrypted_values(*keyring, ctx, *published, *edit.format, content,
-                                                         to_plaintext_policy(true), deadline));
-    }
-    TRY(content, reencrypt_previously_encrypted_values(*keyring, ctx, *replaced, *edit.format, content,
-                                                       to_plaintext_policy(force), deadline));
-    return {};
-  };
-  co_return co_await run_on_worker(services, ctx, WorkKind::parse, encrypt);
-}
-
-// Checks the edit with the rules for publishing, and sets its content and format. `replaced` may be null.
-Task<Result<ContentCheckResult>> check_edit(ServiceContext& services, const RequestContext& ctx, EditRequest& edit,
-                                            ReleasePtr replaced, bool force, WarningCollector& warnings) {
-  const ConfigAddress& address = edit.address;
-  const std::string name = address.to_string();
-  std::string hidden_author;
-  if (edit.draft_revision) {
-    CO_TRY(hidden_author, co_await load_draft_content(services, ctx, edit));
-  }
-  if (!edit.content) edit.content.emplace();
-  std::string& content = *edit.content;
-  const bool secret = edit.secret.value_or(is_secret(services, address));
-  if (secret && !services.keyring) co_return fail(errors::SecretsNotEncryptedYet{});
-  CO_TRYV(validate_content_size(services.limits, content, address.name));
-  CO_TRYV(validate_new_address(services, address));
-  if (!edit.allow_empty && !edit.draft_revision) CO_TRYV(check_content_not_cleared(services, address, content));
-  if (secret) CO_TRYV(check_not_masked(content, address.name));
-  if (!edit.format) edit.format = default_config_format(services, address);
-  CO_TRYV(co_await reencrypt_gray_values(services, ctx, std::move(replaced), force, edit));
-  auto checked = co_await check_and_encrypt_content(services, ctx, make_content_policy(services, address, secret), name,
-                                                    *edit.format, content, to_plaintext_policy(force));
-  end_secret_validation(ctx);
-  if (!checked && !hidden_author.empty())
-    co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = name, .author = hidden_author});
-  if (checked && hidden_author.empty())
-    warnings.add_content(address, {*edit.format, content, secret, checked->warnings});
-  co_return checked;
-}
-
-// Encrypts the content like that of a draft.
-Task<Result<>> add_edit(ServiceContext& services, const RequestContext& ctx, EditRequest edit,
-                        log::PutChange::Edit& out, WarningCollector& warnings) {
-  to_proto(edit.address, *out.mutable_address());
-  if (edit.expected_revision) to_proto(ExpectedRevision(*edit.expected_revision), *out.mutable_expected());
-  out.set_rolled_back_from(edit.rolled_back_from);
-  out.set_remove(edit.remove);
-  out.set_keep(edit.keep);
-  if (edit.remove) warnings.add_deletion(edit.address);
-  if (edit.remove || edit.keep) co_return Result<>{};
-  CO_TRYV(co_await check_edit(services, ctx, edit, nullptr, edit.rolled_back_from != 0, warnings));
-  out.set_draft_revision(edit.draft_revision.value_or(0));
-  out.set_format(std::string(to_string(*edit.format)));
-  if (edit.secret) out.set_secret(*edit.secret);
-  out.set_content(services.keyring ? services.keyring->encrypt(edit.address.to_string(), *edit.content)
-                                   : *std::move(edit.content));
-  out.set_md5(md5_hex(out.content()));
-  co_return Result<>{};
 }
 
 // Returns true if `test` holds for each new edit and the one that the change has for its config, and the change has no
@@ -251,10 +178,11 @@ void record_replaced_secret_access(const ServiceContext& services, const Request
   }
 }
 
-// Returns an edit that repeats `edit` of `source`. The caller must be able to read its content.
+// Returns an edit that repeats `edit` of `source`, with its base. The caller must be able to read its content.
 Task<Result<EditRequest>> copy_edit(ServiceContext& services, const RequestContext& ctx, const Change& source,
                                     const Edit& edit) {
-  EditRequest copy{.address = edit.address, .remove = edit.remove, .allow_empty = true};
+  EditRequest copy{
+      .address = edit.address, .remove = edit.remove, .base_release = edit.base_release, .allow_empty = true};
   if (edit.remove) co_return copy;
   const bool secret = is_secret_edit(services, edit);
   const bool is_own = !has_ended(source.state) && ctx.caller->matches_actor(edit.author);
@@ -279,100 +207,95 @@ Task<Result<EditRequest>> copy_edit(ServiceContext& services, const RequestConte
   co_return copy;
 }
 
-Task<Result<ChangeResult>> start_gray_release(ServiceContext& services, const RequestContext& ctx,
-                                              const contract::OpenChangeRequest& request) {
-  CO_TRYV(authorize_edits(services, ctx, request.edits, AuditAction::change_start, true));
-  CO_TRYV(validate_text_field(services.limits, request.title, "title"));
-  const ConfigAddress& first = request.edits.front().address;
-  Change change{.environment = first.environment, .application = first.application};
-  for (const EditRequest& edit : request.edits)
-    change.edits.push_back({.address = edit.address});
-  std::ranges::sort(change.edits, {}, &Edit::address);
-  WarningCollector warnings;
-  Result<log::Outcome> outcome;
-  ProposalRetryPolicy retry;
-  do {
+class GrayDestination final : public Destination {
+ public:
+  // `request` must outlive it.
+  GrayDestination(const contract::OpenChangeRequest& request, bool is_dry_run)
+      : Destination({.edits = {.force = request.force, .names_address = true, .gray_name = request.targeting->name},
+                     .action = AuditAction::change_start,
+                     .wants_warnings = !is_dry_run}),
+        request_(request) {}
+
+  Task<Result<log::Command>> make_command(ServiceContext& services, const RequestContext& ctx,
+                                          std::vector<PreparedEdit> edits, WarningCollector&) override {
+    const ConfigAddress& first = edits.front().proposed->address;
+    Change change{.environment = first.environment, .application = first.application};
     log::Command command;
     log::PublishConfigs& payload = *command.mutable_publish_configs();
-    payload.set_comment(request.title);
-    CO_TRY(*payload.mutable_targeting(), co_await prepare_targeting(services, ctx, change, *request.targeting));
+    payload.set_comment(request_.title);
     std::uint64_t bytes = 0;
-    for (EditRequest edit : request.edits) {
+    for (PreparedEdit& edit : edits) {
+      CO_TRYV(check_can_encrypt(services, edit));
+      change.edits.push_back({.address = edit.proposed->address});
       log::PublishConfigs::Item& item = *payload.add_configs();
-      to_proto(edit.address, *item.mutable_address());
-      if (edit.expected_revision) to_proto(ExpectedRevision(*edit.expected_revision), *item.mutable_expected());
-      item.set_remove(edit.remove);
-      item.set_force_release(request.force);  // see check_ci_pipeline_conflicts()
-      if (edit.remove) {
-        warnings.add_deletion(edit.address);
-        continue;
-      }
-      ReleasePtr replaced = find_gray_content(services, edit.address, request.targeting->name);
-      CO_TRY(ContentCheckResult checked,
-             co_await check_edit(services, ctx, edit, std::move(replaced), request.force, warnings));
-      const bool secret = edit.secret.value_or(is_secret(services, edit.address));
-      item.set_format(std::string(to_string(*edit.format)));
-      if (edit.secret) item.set_secret(*edit.secret);
-      set_command_warnings(secret, checked.warnings, item);
-      set_command_content(services.keyring.get(), edit.address, secret, *std::move(edit.content), std::move(checked),
-                          item);
+      to_proto(services, std::move(edit), item);
+      item.set_force_release(request_.force);  // see check_ci_pipeline_conflicts()
       CO_TRYV(check_total_size(services.limits, bytes += item.content().size()));
     }
-    if (!ctx.dry_run) co_await warnings.compare_with_published(services, ctx);
-    outcome = co_await propose(services, ctx, std::move(command));
-  } while (co_await retry.should_retry(services, ctx, outcome));
-  CO_TRYV(outcome);
-  ChangeResult result = to_change_result(0, *outcome, warnings.take_warnings());
+    std::ranges::sort(change.edits, {}, &Edit::address);
+    CO_TRY(*payload.mutable_targeting(), co_await prepare_targeting(services, ctx, change, *request_.targeting));
+    co_return command;
+  }
+
+ private:
+  const contract::OpenChangeRequest& request_;
+};
+
+Task<Result<ChangeResult>> start_gray_release(ServiceContext& services, const RequestContext& ctx,
+                                              contract::OpenChangeRequest request) {
+  CO_TRYV(validate_text_field(services.limits, request.title, "title"));
+  CO_TRY(std::vector<ProposedEdit> edits, to_proposed_edits(std::move(request.edits), false));
+  GrayDestination destination(request, ctx.dry_run);
+  CO_TRY(Submission done, co_await submit(services, ctx, std::move(edits), destination));
+  ChangeResult result = to_change_result(0, done.outcome, std::move(done.warnings));
   result.created = true;
   co_return result;
 }
 
-}  // namespace
+class ReviewDestination final : public Destination {
+ public:
+  // `update` must outlive it. Its edits are not used.
+  ReviewDestination(const ChangeUpdate& update, bool is_dry_run)
+      : Destination({.edits = {.names_address = true},
+                     .action = update.number == 0 ? AuditAction::change_open : AuditAction::change_update,
+                     .is_review = true,
+                     .wants_warnings = !is_dry_run}),
+        update_(update) {}
 
-Task<Result<ChangeResult>> put_change(ServiceContext& services, const RequestContext& ctx, ChangeUpdate update) {
-  const bool is_new = update.number == 0;
-  const AuditAction action = is_new ? AuditAction::change_open : AuditAction::change_update;
-  if (is_new && update.edits.empty()) co_return fail(errors::ChangeWithoutEdits{});
-  if (is_new || update.title) CO_TRYV(check_title(update.title.value_or("")));
-  if (update.description) CO_TRYV(validate_text_field(services.limits, *update.description, "description"));
-  CO_TRYV(authorize_edits(services, ctx, update.edits, action, false));
-  if (update.reviewers) CO_TRYV(check_reviewer_names(*update.reviewers));
+  // The change that is updated, if any. For a new one, make_command() sets it to an equal change.
   Change existing;
-  const bool was_rotated = services.keyring && services.keyring->key_count() > 1;
-  if (!is_new) {
-    const auto with_content =
-        was_rotated ? make_visibility_filter(ctx, Permission::edit_draft) : state::VisibilityFilter();
-    CO_TRY(VisibleChange visible, co_await load_visible_change(services, ctx, update.number, action, with_content));
-    CO_TRYV(authorize_all_edits(services, ctx, Permission::edit_draft, action, visible));
-    existing = std::move(visible);
+
+  static bool was_key_rotated(const ServiceContext& services) {
+    return services.keyring && services.keyring->key_count() > 1;
   }
-  WarningCollector warnings;
-  Result<log::Outcome> outcome;
-  ProposalRetryPolicy retry;
-  do {
+
+  Task<Result<log::Command>> make_command(ServiceContext& services, const RequestContext& ctx,
+                                          std::vector<PreparedEdit> edits, WarningCollector&) override {
     log::Command command;
     log::PutChange& payload = *command.mutable_put_change();
-    payload.set_number(update.number);
-    payload.set_copied_from(update.copied_from);
-    payload.set_gray_release(update.gray_release);
-    if (update.title) payload.set_title(*update.title);
-    if (update.description) payload.set_description(*update.description);
-    if (update.expected) to_proto(*update.expected, *payload.mutable_expected());
-    if (update.reviewers)
-      payload.mutable_reviewers()->mutable_names()->Assign(update.reviewers->begin(), update.reviewers->end());
-    payload.mutable_supersedes()->Assign(update.supersedes.begin(), update.supersedes.end());
+    payload.set_number(update_.number);
+    payload.set_copied_from(update_.copied_from);
+    payload.set_gray_release(update_.gray_release);
+    if (update_.title) payload.set_title(*update_.title);
+    if (update_.description) payload.set_description(*update_.description);
+    if (update_.expected) to_proto(*update_.expected, *payload.mutable_expected());
+    if (update_.reviewers)
+      payload.mutable_reviewers()->mutable_names()->Assign(update_.reviewers->begin(), update_.reviewers->end());
+    payload.mutable_supersedes()->Assign(update_.supersedes.begin(), update_.supersedes.end());
     std::uint64_t bytes = 0;
-    for (const EditRequest& edit : update.edits) {
+    for (PreparedEdit& edit : edits) {
+      CO_TRYV(check_can_encrypt(services, edit));
+      const ProposedEdit& proposed = *edit.proposed;
+      const Edit* const kept = proposed.is<KeptEdit>() ? existing.find_edit(proposed.address) : nullptr;
       log::PutChange::Edit& added = *payload.add_edits();
-      CO_TRYV(co_await add_edit(services, ctx, edit, added, warnings));
-      const Edit* const kept = edit.keep ? existing.find_edit(edit.address) : nullptr;
+      to_proto(services, std::move(edit), added);
       CO_TRYV(check_total_size(services.limits, bytes += kept != nullptr ? kept->size_bytes : added.content().size()));
     }
-    if (is_new) {
+    if (update_.number == 0) {
       CO_TRY(existing, co_await reuse_equal_change(services, ctx, payload));
     }
     record_replaced_secret_access(services, ctx, existing, payload);
-    if (was_rotated && existing.number != 0) {
+    if (was_key_rotated(services) && existing.number != 0) {
       CO_TRYV(co_await run_on_worker(services, ctx, WorkKind::parse,
                                      [&, keyring = services.keyring](const Deadline&) -> Result<> {
                                        keep_equal_contents(keyring.get(), existing, payload);
@@ -380,11 +303,41 @@ Task<Result<ChangeResult>> put_change(ServiceContext& services, const RequestCon
                                      }));
     }
     CO_TRYV(co_await relocate_comments(services, ctx, existing, payload));
-    if (!ctx.dry_run) co_await warnings.compare_with_published(services, ctx);
-    outcome = co_await propose(services, ctx, std::move(command));
-  } while (co_await retry.should_retry(services, ctx, outcome));
-  CO_TRYV(outcome);
-  co_return to_change_result(outcome->changes().empty() ? existing.number : 0, *outcome, warnings.take_warnings());
+    co_return command;
+  }
+
+ private:
+  const ChangeUpdate& update_;
+};
+
+}  // namespace
+
+Task<Result<ChangeResult>> put_change(ServiceContext& services, const RequestContext& ctx, ChangeUpdate update) {
+  const bool is_new = update.number == 0;
+  if (is_new && update.edits.empty()) co_return fail(errors::ChangeWithoutEdits{});
+  if (is_new || update.title) CO_TRYV(check_title(update.title.value_or("")));
+  if (update.description) CO_TRYV(validate_text_field(services.limits, *update.description, "description"));
+  if (update.reviewers) CO_TRYV(check_reviewer_names(*update.reviewers));
+  CO_TRY(std::vector<ProposedEdit> edits, to_proposed_edits(std::move(update.edits), !is_new));
+  ReviewDestination destination(update, ctx.dry_run);
+  if (!is_new) {
+    const AuditAction action = destination.options.action;
+    const auto with_content = ReviewDestination::was_key_rotated(services)
+                                  ? make_visibility_filter(ctx, Permission::edit_draft)
+                                  : state::VisibilityFilter();
+    CO_TRYV(authorize_edits(services, ctx, edits, destination.options));
+    CO_TRY(VisibleChange visible, co_await load_visible_change(services, ctx, update.number, action, with_content));
+    CO_TRYV(authorize_all_edits(services, ctx, Permission::edit_draft, action, visible));
+    destination.existing = std::move(visible);
+  }
+  CO_TRY(Submission done, co_await submit(services, ctx, std::move(edits), destination));
+  co_return to_change_result(done.outcome.changes().empty() ? destination.existing.number : 0, done.outcome,
+                             std::move(done.warnings));
+}
+
+Task<Result<ChangeResult>> start_nacos_beta(ServiceContext& services, const RequestContext& ctx,
+                                            contract::OpenChangeRequest request) {
+  return start_gray_release(services, ctx, std::move(request));
 }
 
 Task<Result<ChangeResult>> open_change(ServiceContext& services, const RequestContext& ctx,
@@ -406,7 +359,13 @@ Task<Result<ChangeResult>> open_change(ServiceContext& services, const RequestCo
       request.title = check_title(source.title) ? source.title : "#" + std::to_string(source.number);
   }
   if (request.edits.empty()) co_return fail(errors::ChangeWithoutEdits{});
-  if (request.targeting) co_return co_await start_gray_release(services, ctx, request);
+  if (request.targeting) {
+    // A gray release outlasts later publishes, so it always has a base.
+    for (EditRequest& edit : request.edits) {
+      if (!edit.base_release) edit.base_release = current_base(*find_release_or_tombstone(services, edit.address));
+    }
+    co_return co_await start_gray_release(services, ctx, std::move(request));
+  }
   ChangeUpdate update{.title = std::move(request.title),
                       .description = std::move(request.description),
                       .edits = std::move(request.edits),

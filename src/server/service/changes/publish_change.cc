@@ -11,7 +11,6 @@
 #include "server/service/changes/changes.h"
 #include "server/service/changes/emergency.h"
 #include "server/service/changes/errors.h"
-#include "server/service/changes/rebase.h"
 #include "server/service/changes/targeting.h"
 #include "server/service/changes/targeting_updates.h"
 #include "server/service/checks/content_check.h"
@@ -22,6 +21,9 @@
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "server/service/writes/gray_updates.h"
+#include "server/service/writes/merge_edit.h"
+#include "server/service/writes/submit.h"
 #include "store/state/errors.h"
 
 namespace cc::service {
@@ -63,44 +65,17 @@ Task<Result<VisibleChange>> load_publishable_change(ServiceContext& services, co
   co_return change;
 }
 
-// Runs all checks of a direct publish.
-Task<Result<>> add_publish_item(ServiceContext& services, const RequestContext& ctx, const Edit& edit,
-                                log::PublishConfigs::Item& item, WarningCollector& warnings) {
-  const ConfigAddress& address = edit.address;
-  const std::string name = address.to_string();
-  to_proto(address, *item.mutable_address());
-  item.set_rolled_back_from(edit.rolled_back_from);
-  item.set_remove(edit.remove);
-  if (edit.remove) {
-    warnings.add_deletion(address);
-    co_return Result<>{};
+// `change` must have its contents.
+std::vector<ProposedEdit> propose_stored_edits(const Change& change) {
+  std::vector<ProposedEdit> edits;
+  edits.reserve(change.edits.size());
+  for (const Edit& edit : change.edits) {
+    edits.push_back({.address = edit.address,
+                     .source = FromChange{&change, &edit},
+                     .secret = edit.secret,
+                     .rolled_back_from = edit.rolled_back_from});
   }
-  // The policy hides the errors from all callers. One who may see the content learns whether it is unchanged.
-  if (is_secret_edit(services, edit) && !ctx.caller->matches_actor(edit.author)) authorize_secret_reveal(ctx, name, 0);
-  auto content = decrypt_without_access_check(services.keyring.get(), name, edit.content);
-  if (!content) co_return fail(errors::ProposedContentNotDecryptable{.name = name});
-  const bool secret = edit.secret.value_or(is_secret(services, address));
-  ContentPolicy policy = make_content_policy(services, address, secret);
-  // This holds for every caller, because all readers of the change see why its pending publish has failed.
-  policy.redact_errors = is_secret_edit(services, edit);
-  // Reviewed content may contain secrets in clear.
-  CO_TRY(ContentCheckResult checked, co_await check_and_encrypt_content(services, ctx, policy, name, edit.format,
-                                                                        *content, to_plaintext_policy(true)));
-  if (!policy.redact_errors) warnings.add_content(address, {edit.format, *content, secret, checked.warnings});
-  item.set_format(std::string(to_string(edit.format)));
-  if (edit.secret) item.set_secret(*edit.secret);
-  if (is_secret(services, address)) mark_same_as_published(services.view.find(name), checked, item);
-  set_command_warnings(secret, checked.warnings, item);
-  set_command_content(services.keyring.get(), address, secret, *std::move(content), std::move(checked), item);
-  co_return Result<>{};
-}
-
-Task<Result<>> add_publish_items(ServiceContext& services, const RequestContext& ctx, const Change& change,
-                                 log::PublishChange& out, WarningCollector& warnings) {
-  for (const Edit& edit : change.edits)
-    CO_TRYV(co_await add_publish_item(services, ctx, edit, *out.mutable_configs()->add_configs(), warnings));
-  if (!out.has_targeting()) enable_skip_unchanged(services, ctx, *out.mutable_configs());
-  co_return Result<>{};
+  return edits;
 }
 
 // Before more instances get a change in progress, checks its contents again, because schemas and refused warnings may
@@ -132,6 +107,58 @@ bool may_widen(const Change& change, const std::optional<contract::Targeting>& t
          (targeting->percent && targeting->percent->share > change.audience.share());
 }
 
+// Publishes or schedules a stored change. It gets the edits only if instances cannot read them yet.
+class StoredChangeDestination final : public Destination {
+ public:
+  struct Request {
+    Revision revision = 0;  // The Change::revision that the user has seen.
+    std::optional<contract::Targeting> targeting{};
+    std::optional<Timestamp> publish_at{};
+    bool is_due = false;  // The leader publishes it for its publisher.
+  };
+
+  // `change` must outlive it.
+  StoredChangeDestination(const Change& change, Request request, bool wants_warnings)
+      : Destination({.edits = {.names_address = true}, .wants_warnings = wants_warnings}),
+        change_(change),
+        request_(std::move(request)) {}
+
+  Task<Result<log::Command>> make_command(ServiceContext& services, const RequestContext& ctx,
+                                          std::vector<PreparedEdit> edits, WarningCollector& warnings) override {
+    log::Command command;
+    if (request_.publish_at) {
+      log::ScheduleChange& schedule = *command.mutable_schedule_change();
+      schedule.set_number(change_.number);
+      schedule.set_revision(request_.revision);
+      schedule.set_at_ms(request_.publish_at->time_since_epoch().count());
+      schedule.set_is_mergeable(!edits.empty());
+      co_return command;
+    }
+    CO_TRYV(mark_emergency(services, ctx, change_, command));
+    log::PublishChange& payload = *command.mutable_publish_change();
+    payload.set_number(change_.number);
+    payload.set_revision(request_.revision);
+    payload.set_is_due(request_.is_due);
+    if (request_.targeting) {
+      CO_TRY(*payload.mutable_targeting(), co_await prepare_targeting(services, ctx, change_, *request_.targeting));
+    }
+    for (PreparedEdit& edit : edits)
+      to_proto(services, std::move(edit), *payload.mutable_configs()->add_configs());
+    if (payload.has_configs() && !payload.has_targeting())
+      enable_skip_unchanged(services, ctx, *payload.mutable_configs());
+    if (is_in_progress(change_.state) && may_widen(change_, request_.targeting)) {
+      CO_TRY(const Revision schema_revision, co_await check_contents_in_progress(services, ctx, change_, warnings));
+      payload.set_schema_revision(schema_revision);
+      if (!request_.targeting) CO_TRYV(co_await add_gray_updates(services, ctx, change_, command));
+    }
+    co_return command;
+  }
+
+ private:
+  const Change& change_;
+  const Request request_;
+};
+
 bool with_all_contents(const ConfigAddress&) {
   return true;
 }
@@ -147,8 +174,8 @@ bool must_wait(const state::ChangeDetails& change, Timestamp now) {
   return std::ranges::any_of(change.edits, lacks_approvals) || std::ranges::any_of(change.next_actions, is_frozen);
 }
 
-// Publishes with the permissions of the publisher, and updates `change` if it rebases it.
-Task<Result<>> publish_pending(ServiceContext& services, const RequestContext& system, state::ChangeDetails& change) {
+// Publishes with the permissions of the publisher.
+Task<Result<>> publish_pending(ServiceContext& services, const RequestContext& system, const Change& change) {
   const Timestamp now = services.clock.wall_time();
   if (change.publish_at && now - *change.publish_at > kMaxPublishDelay) {
     co_return fail(errors::ScheduleMissed{.time = format_timestamp(*change.publish_at),
@@ -162,20 +189,8 @@ Task<Result<>> publish_pending(ServiceContext& services, const RequestContext& s
       CO_TRYV(authorize_publishing(services, ctx, AuditAction::change_publish, change, edit));
   }
   CO_TRYV(co_await check_no_stopped_values(services, ctx, change));
-  if (std::ranges::any_of(change.edits, [&](const Edit& edit) { return has_outdated_base(services, edit); }) &&
-      std::ranges::none_of(change.edits, &Edit::approvals_needed)) {
-    CO_TRYV(co_await rebase_change(services, ctx, change));
-    CO_TRY(change, co_await load_change(services, system, change.number, with_all_contents));
-    if (must_wait(change, now)) co_return Result<>{};
-  }
-  log::Command command;
-  log::PublishChange& payload = *command.mutable_publish_change();
-  payload.set_number(change.number);
-  payload.set_revision(change.revision);
-  payload.set_is_due(true);
-  WarningCollector accepted;
-  CO_TRYV(co_await add_publish_items(services, ctx, change, payload, accepted));
-  CO_TRYV(co_await propose(services, ctx, std::move(command)));
+  StoredChangeDestination destination(change, {.revision = change.revision, .is_due = true}, false);
+  CO_TRYV(co_await submit(services, ctx, propose_stored_edits(change), destination));
   co_return Result<>{};
 }
 
@@ -204,46 +219,23 @@ Task<Result<ChangeResult>> publish_change(ServiceContext& services, const Reques
   if (request.publish_at && !ctx.emergency_reason.empty()) co_return fail(errors::EmergencyCannotBeScheduled{});
   if (request.publish_at && *request.publish_at <= services.clock.wall_time())
     co_return fail(errors::ScheduleInPast{.time = format_timestamp(*request.publish_at)});
-  WarningCollector warnings;
-  Result<log::Outcome> outcome;
-  ProposalRetryPolicy retry;
-  do {
-    CO_TRY(const VisibleChange change,
-           co_await load_publishable_change(services, ctx, number, AuditAction::change_publish, seen_revision));
-    const Revision revision = seen_revision.value_or(change.revision);
-    // Otherwise the log recognizes a repeated request, or refuses contents that the user has not seen.
-    const bool starts = change.state == ChangeState::open && change.revision == revision;
-    CO_TRYV(co_await target_named_gray_release(services, ctx, change, request));
-    if (starts && !request.force) CO_TRYV(co_await check_no_stopped_values(services, ctx, change));
-    log::Command command;
-    if (request.publish_at) {
-      log::ScheduleChange& schedule = *command.mutable_schedule_change();
-      schedule.set_number(number);
-      schedule.set_revision(revision);
-      schedule.set_at_ms(request.publish_at->time_since_epoch().count());
-      outcome = co_await propose(services, ctx, std::move(command));
-      break;
-    }
-    CO_TRYV(mark_emergency(services, ctx, change, command));
-    log::PublishChange& payload = *command.mutable_publish_change();
-    payload.set_number(number);
-    payload.set_revision(revision);
-    if (request.targeting) {
-      // NOLINTNEXTLINE(cppcoreguidelines-slicing): targeting needs only the change itself
-      CO_TRY(*payload.mutable_targeting(), co_await prepare_targeting(services, ctx, change, *request.targeting));
-    }
-    if (starts) {
-      CO_TRYV(co_await add_publish_items(services, ctx, change, payload, warnings));
-      if (!ctx.dry_run) co_await warnings.compare_with_published(services, ctx);
-    }
-    if (is_in_progress(change.state) && may_widen(change, request.targeting)) {
-      CO_TRY(const Revision schema_revision, co_await check_contents_in_progress(services, ctx, change, warnings));
-      payload.set_schema_revision(schema_revision);
-    }
-    outcome = co_await propose(services, ctx, std::move(command));
-  } while (co_await retry.should_retry(services, ctx, outcome));
-  CO_TRYV(outcome);
-  co_return to_change_result(number, *outcome, warnings.take_warnings());
+  CO_TRY(const VisibleChange change,
+         co_await load_publishable_change(services, ctx, number, AuditAction::change_publish, seen_revision));
+  const Revision revision = seen_revision.value_or(change.revision);
+  // Otherwise the log recognizes a repeated request, or refuses contents that the user has not seen.
+  const bool starts = change.state == ChangeState::open && change.revision == revision;
+  CO_TRYV(co_await target_named_gray_release(services, ctx, change, request));
+  if (starts && !request.force) CO_TRYV(co_await check_no_stopped_values(services, ctx, change));
+  // A scheduled change is checked when it is due. But it must not be known to fail already.
+  const auto is_outdated = [&](const Edit& edit) { return has_outdated_base(services, edit); };
+  const bool needs_edits = starts && (!request.publish_at || std::ranges::any_of(change.edits, is_outdated));
+  StoredChangeDestination destination(
+      change, {.revision = revision, .targeting = std::move(request.targeting), .publish_at = request.publish_at},
+      needs_edits && !ctx.dry_run);
+  CO_TRY(Submission done,
+         co_await submit(services, ctx, needs_edits ? propose_stored_edits(change) : std::vector<ProposedEdit>(),
+                         destination));
+  co_return to_change_result(number, done.outcome, std::move(done.warnings));
 }
 
 Task<Result<ChangeResult>> pause_change(ServiceContext& services, const RequestContext& ctx,
@@ -296,7 +288,7 @@ Task<Result<>> publish_due_change(ServiceContext& services, ChangeNumber number)
   co_return Result<>{};
 }
 
-Task<Result<Revision>> check_change_step(ServiceContext& services, ChangeNumber number) {
+Task<Result<log::Command>> check_change_step(ServiceContext& services, ChangeNumber number) {
   CO_TRY(const RequestContext ctx, co_await make_system_context(services));
   const UrgentScope urgent(ctx);  // The thread that waits for this also stops the changes that fail.
   CO_TRY(const state::ChangeDetails change, co_await load_change(services, ctx, number));
@@ -308,7 +300,11 @@ Task<Result<Revision>> check_change_step(ServiceContext& services, ChangeNumber 
     co_return fail(errors::PublisherMayNotPublish{.user = change.publisher, .number = number});
   }
   WarningCollector accepted;
-  co_return co_await check_contents_in_progress(services, ctx, change, accepted);
+  log::Command command;
+  CO_TRY(const Revision schema_revision, co_await check_contents_in_progress(services, ctx, change, accepted));
+  command.mutable_advance_change()->set_schema_revision(schema_revision);
+  CO_TRYV(co_await add_gray_updates(services, ctx, change, command));
+  co_return command;
 }
 
 }  // namespace cc::service

@@ -38,6 +38,8 @@ std::vector<ChangeNumber> find_overlays(const ServiceContext& services, const lo
   // The view cannot tell rollouts from gray releases, but a command supersedes, joins or waits for each rollout.
   for (const ChangeNumber superseded : outcome.superseded())
     std::erase(numbers, superseded);
+  for (const ChangeNumber follower : outcome.followers())
+    std::erase(numbers, follower);
   for (const log::ChangeResult& change : outcome.changes())
     std::erase_if(numbers,
                   [&](ChangeNumber number) { return number == change.number() || number == change.blocked_by(); });

@@ -13,14 +13,6 @@
 
 namespace cc::service {
 
-// Checks the draft of `address` and adds it to a publish command. Errors refer to it as `display_name`. Adds its
-// warnings to `warnings` if the caller may see it.
-//
-// Unchecked content cannot be published, because the commit fails with conflict if the draft changes in between. Unless
-// `force` is set, it also fails if the config has changed since the draft was created.
-Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                    std::string_view display_name, bool force, log::PublishConfigs::Item& out,
-                                    WarningCollector& warnings);
 // Returns the changes of the outcome that are not published yet.
 std::vector<contract::ChangeStatus> to_change_statuses(const log::Outcome& outcome);
 // Returns the gray releases that edit a config, whose instances do not receive what `outcome` publishes.

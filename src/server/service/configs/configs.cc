@@ -5,12 +5,11 @@
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/command_conversion.h"
-#include "server/service/errors.h"
-#include "server/service/propose.h"
 #include "server/service/reads/readable_configs.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "server/service/writes/submit.h"
 
 namespace cc::service {
 
@@ -47,153 +46,113 @@ Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, con
 
 namespace {
 
-log::Command make_publish_command(const ServiceContext& services, const RequestContext& ctx,
-                                  const PublishRequest& request, ConfigFormat format,
-                                  const ContentCheckResult& check_result) {
-  const ConfigAddress& address = request.address;
-  log::Command command;
-  log::PublishConfigs& payload = *command.mutable_publish_configs();
-  payload.set_comment(request.comment);
-  payload.set_from_compat_protocol(request.via_compat_protocol);
-  auto& item = *payload.add_configs();
-  to_proto(address, *item.mutable_address());
-  item.set_format(std::string(to_string(format)));
-  if (is_secret(services, address)) mark_same_as_published(services.view.find(address.to_string()), check_result, item);
-  const bool secret = request.secret.value_or(is_secret(services, address));
-  set_command_warnings(secret, check_result.warnings, item);
-  set_command_content(services.keyring.get(), address, secret, request.content, check_result, item);
-  if (request.secret) item.set_secret(*request.secret);
-  if (!request.declared_type.empty()) item.set_declared_type(request.declared_type);
-  if (!request.encrypted_data_key.empty()) item.set_encrypted_data_key(request.encrypted_data_key);
-  if (request.expected_revision) to_proto(*request.expected_revision, *item.mutable_expected());
-  if (!request.force) enable_skip_unchanged(services, ctx, payload);
-  return command;
+class PublishDestination final : public Destination {
+ public:
+  // `transaction` must outlive it.
+  explicit PublishDestination(const Transaction& transaction)
+      : Destination({.edits = {.force = transaction.force,
+                               .consumes_drafts = true,
+                               .names_address = transaction.writes.size() > 1},
+                     // The responses of other protocols have no place for warnings.
+                     .wants_warnings = !transaction.via_compat_protocol}),
+        transaction_(transaction) {}
+
+  Task<Result<log::Command>> make_command(ServiceContext& services, const RequestContext& ctx,
+                                          std::vector<PreparedEdit> edits, WarningCollector&) override {
+    log::Command command;
+    log::PublishConfigs& payload = *command.mutable_publish_configs();
+    payload.set_comment(transaction_.comment);
+    payload.set_from_compat_protocol(transaction_.via_compat_protocol);
+    for (PreparedEdit& edit : edits) {
+      log::PublishConfigs::Item& item = *payload.add_configs();
+      const auto* const draft = std::get_if<FromDraft>(&edit.proposed->source);
+      std::string draft_md5 = std::move(edit.draft_md5);
+      to_proto(services, std::move(edit), item);
+      if (draft == nullptr) continue;
+      item.set_from_draft(true);
+      item.set_has_draft_content(true);
+      item.set_require_current_base(!transaction_.force);
+      item.set_md5(std::move(draft_md5));
+      if (draft->revision) to_proto(*draft->revision, *item.mutable_expected_draft());
+    }
+    if (!transaction_.force) enable_skip_unchanged(services, ctx, payload);
+    for (const view::WatchKey& read : transaction_.read_set) {
+      log::PublishConfigs::ReadCondition& condition = *payload.add_read_conditions();
+      condition.set_address(read.address);
+      condition.set_is_prefix(read.is_prefix);
+      condition.set_revision(read.after_revision);
+    }
+    co_return command;
+  }
+
+ private:
+  const Transaction& transaction_;
+};
+
+class DeleteDestination final : public Destination {
+ public:
+  explicit DeleteDestination(std::string comment) : Destination({}), comment_(std::move(comment)) {}
+
+  Task<Result<log::Command>> make_command(ServiceContext&, const RequestContext&, std::vector<PreparedEdit> edits,
+                                          WarningCollector&) override {
+    const ProposedEdit& edit = *edits.front().proposed;
+    log::Command command;
+    log::DeleteConfig& payload = *command.mutable_delete_config();
+    to_proto(edit.address, *payload.mutable_address());
+    payload.set_comment(comment_);
+    if (edit.expected_revision) to_proto(*edit.expected_revision, *payload.mutable_expected());
+    co_return command;
+  }
+
+ private:
+  const std::string comment_;
+};
+
+Transaction make_single_write(auto& request, ProposedEdit edit) {
+  edit.address = std::move(request.address);
+  edit.expected_revision = request.expected_revision;
+  edit.secret = request.secret;
+  Transaction transaction{.comment = std::move(request.comment),
+                          .via_compat_protocol = request.via_compat_protocol,
+                          .force = request.force};
+  transaction.writes.push_back(std::move(edit));
+  return transaction;
 }
 
 }  // namespace
 
-Task<Result<PublishResult>> publish_config(ServiceContext& services, const RequestContext& ctx,
-                                           PublishRequest request) {
-  const ConfigAddress& address = request.address;
-  CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_publish, address));
-  CO_TRYV(authorize_secret_flag_change(services, ctx, address, request.secret));
-  CO_TRYV(validate_text_field(services.limits, request.comment, "comment"));
-  CO_TRYV(validate_content_size(services.limits, request.content, address.name));
-  CO_TRYV(validate_nacos_metadata(request.declared_type, request.encrypted_data_key));
-  CO_TRYV(validate_new_address(services, address));
-  CO_TRYV(resolve_expected_revision(services, ctx, address, request.expected_revision));
-  if (!request.allow_empty) CO_TRYV(check_content_not_cleared(services, address, request.content));
-  if (request.secret.value_or(is_secret(services, address))) CO_TRYV(check_not_masked(request.content, address.name));
-  const ConfigFormat format = request.format ? *request.format : default_config_format(services, address);
-  Result<log::Outcome> outcome;
-  ProposalRetryPolicy retry;
-  WarningCollector warnings;
-  do {
-    const ContentPolicy policy =
-        make_content_policy(services, address, request.secret.value_or(is_secret(services, address)));
-    CO_TRY(ContentCheckResult check_result,
-           co_await check_and_encrypt_content(services, ctx, policy, address.name, format, request.content,
-                                              to_plaintext_policy(request.force)));
-    log::Command command = make_publish_command(services, ctx, request, format, check_result);
-    warnings.add_content(address, {format, request.content, policy.is_secret, std::move(check_result.warnings)});
-    // The responses of other protocols have no place for warnings.
-    if (!request.via_compat_protocol) co_await warnings.compare_with_published(services, ctx);
-    outcome = co_await propose(services, ctx, std::move(command));
-  } while (co_await retry.should_retry(services, ctx, outcome));
-  CO_TRYV(outcome);
-  co_return to_publish_result(services, ctx, *std::move(outcome), warnings.take_warnings());
+Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const RequestContext& ctx,
+                                               Transaction transaction) {
+  CO_TRYV(validate_text_field(services.limits, transaction.comment, "comment"));
+  PublishDestination destination(transaction);
+  CO_TRY(Submission done, co_await submit(services, ctx, std::move(transaction.writes), destination));
+  co_return to_publish_result(services, ctx, std::move(done.outcome), std::move(done.warnings));
 }
 
-Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
-                                    std::string_view display_name, bool force, log::PublishConfigs::Item& out,
-                                    WarningCollector& warnings) {
-  // When a request is repeated, the draft is already gone. The log then returns the first outcome, so nothing unchecked
-  // is published.
-  auto draft = co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::get_draft, address);
-  const bool makes_secret = draft && draft->secret;
-  if (makes_secret && out.has_secret() && !out.secret())
-    CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_publish, address));
-  const bool secret = out.has_secret() ? out.secret() : makes_secret || is_secret(services, address);
-  ConfigFormat format = ConfigFormat::text;
-  std::string draft_md5 = "no draft";
-  ContentCheckResult check_result;
-  if (draft) {
-    format = draft->format;
-    draft_md5 = draft->md5;
-    const bool hidden = is_draft_hidden(services, ctx, address, *draft);
-    CO_TRY(draft,
-           decrypt_draft_for_validation(services.keyring.get(), ctx, *std::move(draft), is_secret(services, address)));
-    if (secret) CO_TRYV(check_not_masked(draft->content, display_name));
-    auto checked = co_await check_and_encrypt_content(services, ctx, make_content_policy(services, address, secret),
-                                                      display_name, format, draft->content, to_plaintext_policy(force));
-    end_secret_validation(ctx);
-    if (!checked && hidden) {
-      co_return fail(checked.error().code, errors::HiddenDraftInvalid{.name = display_name, .author = draft->author});
-    }
-    CO_TRY(check_result, std::move(checked));
-    set_command_warnings(secret, check_result.warnings, out);
-    if (!hidden) warnings.add_content(address, {format, draft->content, secret, check_result.warnings});
-  } else if (draft.error().code != Code::not_found) {
-    co_return fail(std::move(draft).error());
-  }
-  to_proto(address, *out.mutable_address());
-  out.set_from_draft(true);
-  out.set_require_current_base(!force);
-  out.set_format(std::string(to_string(format)));
-  if (check_result.schema_revision != 0) out.set_schema_revision(check_result.schema_revision);
-  if (draft && services.keyring) {
-    set_command_content(services.keyring.get(), address, secret, std::move(draft->content), std::move(check_result),
-                        out);
-    out.set_has_draft_content(true);
-  }
-  out.set_md5(std::move(draft_md5));
-  co_return Result<>{};
+Task<Result<PublishResult>> publish_config(ServiceContext& services, const RequestContext& ctx,
+                                           PublishRequest request) {
+  ProposedEdit edit{.address = {},
+                    .source = NewContent{std::move(request.content), request.format, request.allow_empty},
+                    .base_release = request.base_release,
+                    .declared_type = std::move(request.declared_type),
+                    .encrypted_data_key = std::move(request.encrypted_data_key)};
+  return commit_transaction(services, ctx, make_single_write(request, std::move(edit)));
 }
 
 Task<Result<PublishResult>> publish_draft(ServiceContext& services, const RequestContext& ctx,
                                           PublishDraftRequest request) {
-  const ConfigAddress& address = request.address;
-  CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_publish, address));
-  CO_TRYV(authorize_secret_flag_change(services, ctx, address, request.secret));
-  CO_TRYV(validate_text_field(services.limits, request.comment, "comment"));
-  CO_TRYV(resolve_expected_revision(services, ctx, address, request.expected_revision));
-  Result<log::Outcome> outcome;
-  ProposalRetryPolicy retry;
-  WarningCollector warnings;
-  do {
-    log::Command command;
-    log::PublishConfigs& payload = *command.mutable_publish_configs();
-    payload.set_comment(request.comment);
-    payload.set_from_compat_protocol(request.via_compat_protocol);
-    auto& item = *payload.add_configs();
-    if (request.secret) item.set_secret(*request.secret);
-    CO_TRYV(co_await add_draft_to_command(services, ctx, address, address.name, request.force, item, warnings));
-    if (request.expected_revision) to_proto(*request.expected_revision, *item.mutable_expected());
-    if (request.expected_draft_revision) to_proto(*request.expected_draft_revision, *item.mutable_expected_draft());
-    if (!request.force) enable_skip_unchanged(services, ctx, payload);
-    if (!request.via_compat_protocol) co_await warnings.compare_with_published(services, ctx);
-    outcome = co_await propose(services, ctx, std::move(command));
-  } while (co_await retry.should_retry(services, ctx, outcome));
-  CO_TRYV(outcome);
-  co_return to_publish_result(services, ctx, *std::move(outcome), warnings.take_warnings());
+  ProposedEdit edit{.address = {}, .source = FromDraft{request.expected_draft_revision}};
+  return commit_transaction(services, ctx, make_single_write(request, std::move(edit)));
 }
 
 Task<Result<PublishResult>> delete_config(ServiceContext& services, const RequestContext& ctx,
                                           const ConfigAddress& address, std::string comment,
                                           std::optional<ExpectedRevision> expected_revision) {
-  CO_TRYV(authorize(services, ctx, Permission::remove, AuditAction::config_delete, address));
   CO_TRYV(validate_text_field(services.limits, comment, "comment"));
-  CO_TRYV(resolve_expected_revision(services, ctx, address, expected_revision));
-  log::Command command;
-  log::DeleteConfig& payload = *command.mutable_delete_config();
-  to_proto(address, *payload.mutable_address());
-  payload.set_comment(std::move(comment));
-  if (expected_revision) to_proto(*expected_revision, *payload.mutable_expected());
-  WarningCollector warnings;
-  warnings.add_deletion(address);
-  co_await warnings.compare_with_published(services, ctx);
-  CO_TRY(log::Outcome outcome, co_await propose(services, ctx, std::move(command)));
-  co_return to_publish_result(services, ctx, std::move(outcome), warnings.take_warnings());
+  DeleteDestination destination(std::move(comment));
+  std::vector<ProposedEdit> edits{{.address = address, .source = Removal{}, .expected_revision = expected_revision}};
+  CO_TRY(Submission done, co_await submit(services, ctx, std::move(edits), destination));
+  co_return to_publish_result(services, ctx, std::move(done.outcome), std::move(done.warnings));
 }
 
 Task<Result<Page<state::ConfigSearchResult>>> list_configs(ServiceContext& services, const RequestContext& ctx,

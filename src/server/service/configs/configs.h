@@ -1,4 +1,4 @@
-// Configs: read, publish, delete, list.
+// Configs: read, publish, delete, list. The functions that write only plan edits for submit().
 #pragma once
 
 #include <optional>
@@ -15,7 +15,9 @@
 #include "server/service/context.h"
 #include "server/service/history/history_source.h"
 #include "server/service/secrets/recipient.h"
+#include "server/service/writes/proposed_edit.h"
 #include "store/state/queries/queries.h"
+#include "store/view/config_view.h"
 
 namespace cc::service {
 
@@ -49,6 +51,16 @@ struct PublishResult {
   std::vector<ChangeNumber> superseded{};         // the changes that it has stopped or closed
 };
 
+struct Transaction {
+  std::vector<ProposedEdit> writes{};  // each config at most once
+  std::string comment{};
+  std::vector<view::WatchKey> read_set{};  // the configs that the client has read, and on which the writes depend
+  bool via_compat_protocol = false;        // such clients read back their writes, so fail if steps are needed
+  // Makes a new release of the same content, so that watchers are notified again. See also EditOptions::force.
+  bool force = false;
+};
+
+// A Transaction with one NewContent.
 struct PublishRequest {
   ConfigAddress address;
   std::string content;
@@ -56,20 +68,19 @@ struct PublishRequest {
   std::optional<bool> secret;          // defaults to the current flag, even that of a deleted config
   std::string comment;
   std::optional<ExpectedRevision> expected_revision;
-  bool force = false;                // makes a new release of the same content, so that watchers are notified again
-  bool allow_empty = false;          // accepts blank content for a config that has content
-  bool via_compat_protocol = false;  // such clients read back their writes, so fail if steps are needed
+  bool force = false, allow_empty = false, via_compat_protocol = false;
   std::string declared_type{}, encrypted_data_key{};  // see log::PublishConfigs::Item
+  std::optional<ReleaseNumber> base_release{};
 };
 
+// A Transaction with one FromDraft.
 struct PublishDraftRequest {
   ConfigAddress address;
   std::optional<bool> secret;  // see PublishRequest
   std::string comment;
   std::optional<ExpectedRevision> expected_revision;  // of the config
   std::optional<ExpectedRevision> expected_draft_revision;
-  bool force = false;  // also publishes if the config has changed since the draft was created, or has the same content
-  bool via_compat_protocol = false;  // see PublishRequest
+  bool force = false, via_compat_protocol = false;
 };
 
 // Returns the release that the caller's instance receives, from this thread's view. Returns a tombstone for a deleted
@@ -81,14 +92,15 @@ Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, con
                                                    const ConfigAddress& address, ReleaseNumber release_number,
                                                    Recipient recipient = Recipient::editor);
 
-// Checks the permission and the content, encrypts secrets, and commits a new release. Fails with conflict if
-// `expected_revision` does not match.
+// Publishes the edits in one commit, and deletes the drafts among them. Unchanged configs get no new release, and a
+// removal of a config that does not exist has no effect. Fails with conflict if an edit cannot be merged, a config is
+// not in the expected state, a draft was saved again, or a config in `read_set` has changed since it was read.
+Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const RequestContext& ctx,
+                                               Transaction transaction);
 Task<Result<PublishResult>> publish_config(ServiceContext& services, const RequestContext& ctx, PublishRequest request);
-// Checks the draft, publishes it and removes it. Fails with conflict if the draft is not the expected one or is saved
-// concurrently, or if the config has changed since the draft was created (unless `expected_revision` is its new
-// revision).
 Task<Result<PublishResult>> publish_draft(ServiceContext& services, const RequestContext& ctx,
                                           PublishDraftRequest request);
+// Fails with not_found if the config does not exist.
 Task<Result<PublishResult>> delete_config(ServiceContext& services, const RequestContext& ctx,
                                           const ConfigAddress& address, std::string comment,
                                           std::optional<ExpectedRevision> expected_revision);

@@ -37,7 +37,6 @@ struct PipelineFile {
   ConfigFormat format = ConfigFormat::text;
   std::string_view stored;  // the content in the command, possibly encrypted
   bool from_draft = false;
-  std::string_view draft_md5{};        // if the command only names the draft
   bool requires_current_base = false;  // the state rejects the draft if it is based on another release
   ContentWriter writer{};
 };
@@ -167,8 +166,7 @@ class PipelineCheck {
       if ((draft->secret || current.is_secret) && !authorize_secret_reveal(ctx_, current.address_text, 0))
         return std::nullopt;
     }
-    if (file.draft_md5.empty()) return open(file.stored);
-    return draft->md5 == file.draft_md5 ? open(draft->content) : std::nullopt;
+    return open(file.stored);
   }
 
   const RequestContext& ctx_;
@@ -233,8 +231,7 @@ std::vector<PipelineFile> pipeline_files(const ServiceContext& services, const R
     // A gray release never skips a content, so it has `force_release` only if it is forced.
     if (item.rolled_back_from() != 0 || (publishing.has_targeting() && item.force_release())) continue;
     PipelineFile file = make_file(item, item.from_draft());
-    if (item.from_draft() && !item.has_draft_content()) file.draft_md5 = item.md5();
-    file.requires_current_base = item.require_current_base() && !item.has_expected();
+    file.requires_current_base = item.require_current_base() && !item.has_expected() && !item.has_merged_revision();
     add(item, std::move(file));
   }
   for (const log::PutChange::Edit& edit : command.put_change().edits()) {

@@ -6,6 +6,7 @@
 
 #include "base/text/text.h"
 #include "server/service/authorization.h"
+#include "server/service/changes/merge_preview.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/content_policy.h"
 #include "server/service/configs/command_conversion.h"
@@ -103,6 +104,8 @@ Task<Result<ReleasePtr>> read_edit_content(ServiceContext& services, const Reque
   CO_TRY(ReleasePtr found, co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
            return source.load_edit_content(address, change);
          }));
+  if (!found->is_secret && !found->deleted && published)
+    found = co_await merge_edit_content(services, ctx, change, std::move(found));
   co_return reveal_past_release(services, ctx, std::move(found), recipient);
 }
 
@@ -169,8 +172,10 @@ Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const Req
     if (!old && old.error().code != Code::not_found && old.error().code != Code::unavailable)
       co_return fail(std::move(old).error());
     // The command contains the content when nodes no longer have it, or have it unencrypted and the config is secret
-    // now.
-    if (old && (encrypts || !policy.schemas.empty() || old->source != archive::ResultSource::local_node)) {
+    // now, or if gray releases must be merged with it.
+    const bool has_overlay = find_release_or_tombstone(services, address)->overlay != nullptr;
+    if (old &&
+        (encrypts || has_overlay || !policy.schemas.empty() || old->source != archive::ResultSource::local_node)) {
       const Release& release = *old->value;
       if (!policy.schemas.empty()) {
         CO_TRYV(co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) {

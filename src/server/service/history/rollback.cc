@@ -15,13 +15,13 @@
 #include "base/text/text.h"
 #include "documents/diff/diff_budget.h"
 #include "documents/merge/source_selection.h"
+#include "model/changes/gray_release.h"
 #include "model/changes/overlay.h"
 #include "model/migration.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/changes/change_queries.h"
 #include "server/service/changes/changes.h"
-#include "server/service/changes/rebase.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/content_policy.h"
 #include "server/service/cluster/read_consistency.h"
@@ -783,8 +783,11 @@ Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, con
         make_config_diff_summary(current.address_text, undone->deleted ? 0 : undone->number,
                                  item.restored ? item.restored->number : 0, is_hidden);
     if (!undone->deleted && !item.restored) summary.kind = contract::ConfigDiffKind::left_only;
-    if (item.restored && current.overlay) summary.overlays = current.overlay->changes();
-    std::erase_if(summary.overlays, [&](ChangeNumber number) { return plan.stops.contains(number); });
+    for (const Change& change : plan.in_progress) {
+      const Edit* const edit = item.restored ? change.find_edit(current.address) : nullptr;
+      if (edit != nullptr && keeps_own_content(change, *edit) && !plan.stops.contains(change.number))
+        summary.overlays.push_back(change.number);
+    }
     summary.superseded = item.changed_since;
     const bool is_listed = ++preview.config_count <= kMaxPreviewConfigs;
     if (!is_hidden && undone != item.restored && !undone->deleted && !current.load_error && item.restored) {
@@ -830,28 +833,19 @@ Result<> warn_deleted_applications(const state::Queries& queries, RollbackPlan& 
   return {};
 }
 
-// Warns about scheduled publishes in the scope or, without one, in the affected applications. Skips changes that can no
-// longer be published because one of their configs has a newer release.
-void warn_scheduled_changes(const ServiceContext& services, const RequestContext& ctx, const RollbackTarget& target,
-                            const RollbackPlan& plan, const std::vector<Change>& active,
-                            contract::RollbackPreview& preview) {
-  std::set<std::string> released;
+// Warns about scheduled publishes in the scope or, without one, in the affected applications.
+void warn_scheduled_changes(const RequestContext& ctx, const RollbackTarget& target, const RollbackPlan& plan,
+                            const std::vector<Change>& active, contract::RollbackPreview& preview) {
   std::set<std::pair<std::string, std::string>> applications;
-  for (const RollbackItem& item : plan.configs) {
-    if (item.changes_release(ctx)) released.insert(item.current->address_text);
+  for (const RollbackItem& item : plan.configs)
     applications.emplace(item.current->address.environment, item.current->address.application);
-  }
   const auto is_affected = [&](const Edit& edit) {
     if (!ctx.caller->has_permission(Permission::read_draft, edit.address)) return false;
     return target.scope.empty() ? applications.contains({edit.address.environment, edit.address.application})
                                 : is_in_rollback_scope(target, edit.address.to_string());
   };
-  const auto keeps_base = [&](const Edit& edit) {
-    return !has_outdated_base(services, edit) && !released.contains(edit.address.to_string());
-  };
   for (const Change& change : active) {
-    if (change.is_pending() && change.publish_at && std::ranges::any_of(change.edits, is_affected) &&
-        std::ranges::all_of(change.edits, keeps_base)) {
+    if (change.is_pending() && change.publish_at && std::ranges::any_of(change.edits, is_affected)) {
       preview.unreverted_change_warnings.push_back(
           errors::RollbackLeavesSchedule{.number = change.number, .time = format_timestamp(*change.publish_at)});
     }
@@ -986,19 +980,23 @@ Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& service
                                     .already_undone = plan.already_undone,
                                     .unreverted_change_warnings = std::move(plan.warnings)};
   if (plan.change) preview.change = to_undone_change(*plan.change);
-  for (const Change& change : plan.in_progress) {
-    if (plan.stops.contains(change.number)) preview.stops.push_back(to_undone_change(change));
-  }
   CO_TRYV(co_await run_on_worker(services, dry, WorkKind::parse, [&](const Deadline& deadline) {
     return summarize_plan(ctx, plan, deadline, preview);
   }));
   // Without a config, a note would mean that instances do not read what they read then.
-  if (preview.config_count != 0) warn_scheduled_changes(services, ctx, target, plan, active, preview);
+  if (preview.config_count != 0) warn_scheduled_changes(ctx, target, plan, active, preview);
   limit_notes(preview.unreverted_change_warnings);
   limit_notes(preview.reverted_password_warnings);
   const contract::RollbackRequest request{.target = std::move(target)};
-  if (auto outcome = co_await carry_out_rollback(services, dry, request, plan); !outcome)
-    preview.rejection = std::move(outcome).error();
+  const Result<PublishResult> outcome = co_await carry_out_rollback(services, dry, request, plan);
+  if (!outcome) preview.rejection = outcome.error();
+  for (const Change& change : plan.in_progress) {
+    // Only the dry run finds the gray releases that cannot be merged with the rollback.
+    const bool is_target = plan.change && plan.change->number == change.number;
+    if (plan.stops.contains(change.number) ||
+        (outcome && !is_target && std::ranges::count(outcome->superseded, change.number) != 0))
+      preview.stops.push_back(to_undone_change(change));
+  }
   co_return preview;
 }
 

@@ -9,7 +9,6 @@
 #include "server/service/checks/check_config.h"
 #include "server/service/configs/configs.h"
 #include "server/service/configs/drafts.h"
-#include "server/service/configs/transaction.h"
 #include "server/service/history/history.h"
 #include "server/service/propose.h"
 #include "server/service/test_node.h"

@@ -16,6 +16,7 @@
 #include "documents/import/third_party_export.h"
 #include "documents/search/plaintext_secrets.h"
 #include "model/changes/errors.h"
+#include "model/changes/gray_release.h"
 #include "model/migration.h"
 #include "server/service/authorization.h"
 #include "server/service/changes/changes.h"
@@ -345,9 +346,10 @@ class ImportRun {
         const bool is_later = change != result_.changes.end();
         result_.published.push_back(preview_file(services_, *ctx_.caller, *file, !is_later));
         if (is_later && differs(*file)) result_.published.back().change = change->number;
-        // The pipeline's own rollout is no gray release that would keep instances from getting the file.
         for (const Change& other : active_) {
-          if (is_own_rollout(other)) std::erase(result_.published.back().overlays, other.number);
+          const Edit* const edit = other.find_edit(file->address);
+          if (edit != nullptr && !keeps_own_content(other, *edit))
+            std::erase(result_.published.back().overlays, other.number);
         }
       }
     }

@@ -178,6 +178,8 @@ std::string apply_once(ApplyContext& context, std::string_view bytes, Result<> r
   write_new_changes(context);
   update_overlays(context);
   context.outcome.set_revision(apply_state.position.revision);
+  if (context.reserved_revision_count != 0)
+    apply_state.pending_changes.revision = apply_state.position.revision += context.reserved_revision_count;
   std::string outcome = context.outcome.SerializeAsString();
   apply_state.audit_quotas.enforce_limits(context, audited_before);
   // A reused key must keep its original outcome, and an outdated command will be retried under the same key.

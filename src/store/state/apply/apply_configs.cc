@@ -27,7 +27,7 @@ Result<> fill_from_draft(ApplyContext& context, const log::PublishConfigs::Item&
   auto draft = find_draft(context.db, address);
   if (!draft) return fail(errors::NoDraftToPublish{.key = address});
   if (item.has_expected_draft()) TRYV(check_draft_precondition(context, &item.expected_draft(), false, address, draft));
-  if (item.require_current_base() && !item.has_expected())
+  if (item.require_current_base() && !item.has_expected() && !item.has_merged_revision())
     TRYV(check_draft_base_unchanged(context, *draft, planned.before));
   // Both must be equal: the same bytes may be valid YAML and invalid JSON.
   if (item.md5() != draft->md5 || item.format() != to_string(draft->format)) {
@@ -102,7 +102,9 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
   TRYV(check_unchanged_since_ci_check(context, address));
   planned.before = find_latest_release(context, address);
   planned.has_no_instances = item.has_no_instances();
-  planned.overwrites = !item.has_expected() && !item.from_draft();
+  planned.overwrites = !item.has_expected() && !item.from_draft() && !item.has_merged_revision();
+  planned.is_up_to_date = item.has_merged_revision();
+  planned.is_merged = item.is_merged();
   release.provenance_json = context.command.source();
   if (!is_published(planned.before)) {
     if (item.remove()) {
@@ -113,6 +115,7 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
     TRYV(check_application_name(context, release.address.application));
   }
   if (item.has_expected()) TRYV(check_config_precondition(context, item.expected(), address, planned.before));
+  if (item.has_merged_revision()) TRYV(check_merged_revision(context, item.merged_revision(), address, planned.before));
   if (item.remove()) {
     make_tombstone(*planned.before, release);
     return {};

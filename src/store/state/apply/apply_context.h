@@ -62,6 +62,10 @@ class ApplyContext {
   // rejection does not take the revision back.
   Revision get_or_assign_revision();
   bool has_changes() const { return revision_ != 0; }
+  // Returns a revision after this command's that no commit will have. It is the ID of a content that the command writes
+  // beside a release of the same config: see OverlayHistory.
+  Revision reserve_content_id() { return get_or_assign_revision() + ++reserved_revision_count; }
+  std::uint64_t reserved_revision_count = 0;
 
   // Sets the action and target of the command's audit records. Call it before any check, so that a rejection has them
   // too.

@@ -58,6 +58,12 @@ Result<> check_config_precondition(ApplyContext& context, const log::Preconditio
               to_json_string(details));
 }
 
+Result<> check_merged_revision(ApplyContext& context, Revision merged_revision, const std::string& address,
+                               const std::optional<LatestRelease>& latest_release) {
+  if (merged_revision == (is_published(latest_release) ? latest_release->revision : 0)) return {};
+  return context.reject_as_outdated(errors::ConfigWasPublished{.key = address});
+}
+
 Result<> check_read_condition(ApplyContext& context, const log::PublishConfigs::ReadCondition& condition) {
   const std::string& text = condition.address();
   const auto check = [&](const std::string& address, Revision revision) -> Result<> {

@@ -16,6 +16,10 @@ namespace cc::state {
 Result<> check_config_precondition(ApplyContext& context, const log::Precondition& precondition,
                                    const std::string& address, const std::optional<LatestRelease>& latest_release);
 
+// Rejects the command as outdated if the config has changed since the proposer has merged an edit with it.
+Result<> check_merged_revision(ApplyContext& context, Revision merged_revision, const std::string& address,
+                               const std::optional<LatestRelease>& latest_release);
+
 // Checks that configs have not changed since the client has read them.
 Result<> check_read_condition(ApplyContext& context, const log::PublishConfigs::ReadCondition& condition);
 

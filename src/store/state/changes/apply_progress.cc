@@ -224,8 +224,9 @@ Result<> apply(ApplyContext& context, const log::ScheduleChange& op) {
   std::string text = decode_problem(op.failure()).message;
   if (op.at_ms() != 0) {
     TRYV(check_edits_unchanged(change, op.revision()));
-    TRYV(check_action(context, change, ChangeAction::publish,
-                      {.now = from_unix_ms(op.at_ms()), .reaches_instances = false}));
+    TRYV(
+        check_action(context, change, ChangeAction::publish,
+                     {.now = from_unix_ms(op.at_ms()), .reaches_instances = false, .is_mergeable = op.is_mergeable()}));
   }
   clear_pending_publish(change);
   change.problem = op.failure();

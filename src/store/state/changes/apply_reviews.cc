@@ -41,6 +41,7 @@ Result<Edit> plan_edit(ApplyContext& context, const Change& change, const log::P
   const auto current = find_latest_release(context, address);
   if (item.remove() && !is_published(current)) return fail(errors::ConfigNotFound{.key = address});
   if (item.has_expected()) TRYV(check_config_precondition(context, item.expected(), address, current));
+  if (item.has_merged_revision()) TRYV(check_merged_revision(context, item.merged_revision(), address, current));
   TRYV(check_unchanged_since_ci_check(context, address));
   edit.author = context.command.actor();
   if (item.draft_revision() != 0) {
@@ -48,7 +49,7 @@ Result<Edit> plan_edit(ApplyContext& context, const Change& change, const log::P
     log::Precondition seen;
     seen.set_revision(item.draft_revision());
     TRYV(check_draft_precondition(context, &seen, false, address, draft));
-    if (!item.has_expected()) TRYV(check_draft_base_unchanged(context, *draft, current));
+    if (!item.has_expected() && !item.has_merged_revision()) TRYV(check_draft_base_unchanged(context, *draft, current));
     edit.author = draft->author;
   }
   if (!item.remove()) TRYV(check_content_encryption(context, address, item.content(), true));
@@ -308,12 +309,16 @@ bool is_fully_approved(ApplyContext& context, Change change) {
       change.edits, [](const Edit& edit) { return edit.approvals.size() >= std::max(edit.approvals_needed, 1U); });
 }
 
-Result<> check_comment_allowed(ApplyContext& context, const Change& change) {
-  // Comments are possible for as long as a review is.
-  if (has_ended(change.state)) TRYV(check_action(context, change, ChangeAction::approve));
-  if (context.audit_action() != AuditAction::change_comment) return {};
-  const std::uint64_t count =
-      context.db.query_uint("SELECT count(*) FROM change_event WHERE change = ? AND action = 'comment'", change.number);
+// Every write to a change loads its timeline. A change can always be closed, and approved without a text.
+Result<> check_timeline_has_room(ApplyContext& context, const Change& change, const log::ReviewChange& op) {
+  const AuditAction action = context.audit_action();
+  const bool counts_reviews = context.supports_command_version(kCommandVersion21);
+  const bool is_review = action == AuditAction::change_send_back || action == AuditAction::change_approve;
+  if (action != AuditAction::change_comment && !(counts_reviews && is_review && !op.text().empty())) return {};
+  const std::uint64_t count = context.db.query_uint(
+      "SELECT count(*) FROM change_event WHERE change = ? AND "
+      "(action = 'comment' OR (? AND action IN ('send_back', 'approve') AND length(text) > 0))",
+      change.number, counts_reviews);
   if (count < kMaxComments) return {};
   return fail(errors::TooManyComments{.number = change.number, .limit = kMaxComments});
 }
@@ -385,9 +390,10 @@ Result<> apply(ApplyContext& context, const log::ReviewChange& op) {
                       : sends_back ? ChangeAction::send_back
                                    : ChangeAction::close));
     if (op.revision() != 0) TRYV(check_edits_unchanged(change, op.revision()));
-  } else {
-    TRYV(check_comment_allowed(context, change));
+  } else if (has_ended(change.state)) {
+    TRYV(check_action(context, change, ChangeAction::approve));  // Comments are possible for as long as a review is.
   }
+  TRYV(check_timeline_has_room(context, change, op));
   if (action == AuditAction::change_resolve || action == AuditAction::change_unresolve) {
     TRYV(resolve_thread(context, change, op));
     report_change(context, change);

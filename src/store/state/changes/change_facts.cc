@@ -101,7 +101,8 @@ void add_state_facts(Database& db, const Change& change, std::span<const Change>
         "c.deleted",
         address);
     const bool exists = published.next();
-    if (facts.outdated_config.empty() && edit.base_revision != (exists ? published.get_uint(0) : 0))
+    if (!facts.is_mergeable && facts.outdated_config.empty() &&
+        edit.base_revision != (exists ? published.get_uint(0) : 0))
       facts.outdated_config = address;
     if (exists && !edit.remove && edit.secret && *edit.secret != published.get_bool(1)) facts.secrecy_config = address;
   }
@@ -109,8 +110,8 @@ void add_state_facts(Database& db, const Change& change, std::span<const Change>
 }
 
 std::vector<NextAction> evaluate_next_actions(Database& db, PolicyCache& policies, const Change& change, Timestamp now,
-                                              ChangeNumber& blocked_by) {
-  ChangeFacts facts{.now = now};
+                                              bool is_mergeable, ChangeNumber& blocked_by) {
+  ChangeFacts facts{.now = now, .is_mergeable = is_mergeable};
   std::vector<Change> in_progress;
   if (!has_ended(change.state)) {
     in_progress = load_changes_in_progress(db, change.environment, change.application);

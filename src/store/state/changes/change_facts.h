@@ -34,6 +34,6 @@ ChangeNumber find_blocker(const Change& change, std::span<const Change> in_progr
 // change reaches instances. `blocked_by` is set to ChangeFacts::blocked_by.
 // REQUIRES: count_approvals() has been called, and the change has all its edits if it has not ended.
 std::vector<NextAction> evaluate_next_actions(Database& db, PolicyCache& policies, const Change& change, Timestamp now,
-                                              ChangeNumber& blocked_by);
+                                              bool is_mergeable, ChangeNumber& blocked_by);
 
 }  // namespace cc::state

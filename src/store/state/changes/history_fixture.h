@@ -2,6 +2,7 @@
 // accepted and what each instance reads.
 #pragma once
 
+#include <limits>
 #include <random>
 
 #include <boost/json.hpp>
@@ -101,8 +102,9 @@ class RandomHistories : public ChangeTest {
     if (kind < 6 && !for_real_nodes_) {
       const bool is_pipeline = pick(2) == 0;
       const TestEdits items = make_edits(true);
+      const log::Command command =
+          with_gray_updates(is_pipeline ? from_pipeline(publish(items)) : publish(items), items);
       const bool expected = model_.publish_directly(items, is_pipeline, emergency);
-      log::Command command = is_pipeline ? from_pipeline(publish(items)) : publish(items);
       return execute(
           emergency ? in_emergency(command) : command, expected,
           {{"do", "publish_directly"}, {"edits", to_json(items)}, {"pipeline", is_pipeline}, {"emergency", emergency}});
@@ -114,7 +116,12 @@ class RandomHistories : public ChangeTest {
       // Otherwise it would inherit these from a predecessor that has begun the required steps.
       targeting.set_share(kSlotCount);
       targeting.set_steps("");
-      return execute(start_gray(edits, targeting), model_.start_gray_release(edits, label, name),
+      log::Command command = start_gray(edits, targeting);
+      for (log::PublishConfigs::Item& item : *command.mutable_publish_configs()->mutable_configs()) {
+        const auto known = view.find(scope_ + "/default/" + item.address().name());
+        item.set_merged_revision(known != view.end() && !known->second->deleted ? known->second->revision : 0);
+      }
+      return execute(command, model_.start_gray_release(edits, label, name),
                      {{"do", "gray"}, {"edits", to_json(edits)}, {"label", label}, {"name", name}});
     }
     if (kind < 10) {
@@ -125,7 +132,8 @@ class RandomHistories : public ChangeTest {
     if (kind < 14) return publish_stored(index, emergency);
     if (kind < 17 && !for_real_nodes_) {
       commit();
-      return execute(advance(number), model_.advance(change), on("advance"));
+      const log::Command command = with_gray_updates(advance(number), change.edits);
+      return execute(command, model_.advance(change), on("advance"));
     }
     if (kind == 17 && change.state == ChangeState::paused)
       return execute(stop(number, "resume"), model_.resume(change), on("resume"));
@@ -139,19 +147,40 @@ class RandomHistories : public ChangeTest {
   testing::AssertionResult publish_stored(std::size_t index, bool emergency) {
     ReferenceModel trial = model_;
     const bool expected = trial.publish(trial.changes[index], emergency);
-    if (for_real_nodes_ && trial.changes[index].pending) return testing::AssertionSuccess();
-    model_ = trial;
+    // Services would merge an outdated change, which src/server/service/writes/histories_fixture.h tests.
+    if (for_real_nodes_ && (trial.changes[index].pending || (!expected && model_.is_outdated(model_.changes[index]))))
+      return testing::AssertionSuccess();
     commit();
-    const log::Command command = publish(numbers_[index]);
+    const log::Command command = with_gray_updates(publish(numbers_[index]), model_.changes[index].edits);
+    model_ = trial;
     return execute(emergency ? in_emergency(command) : command, expected,
                    {{"do", "publish"}, {"change", index}, {"emergency", emergency}});
   }
 
   testing::AssertionResult roll_back(std::size_t index, bool emergency) {
-    log::Command command = publish(model_.changes[index].replaced);
+    log::Command command = with_gray_updates(publish(model_.changes[index].replaced), model_.changes[index].replaced);
     command.mutable_publish_configs()->set_action("config.rollback");
     return execute(emergency ? in_emergency(command) : command, model_.roll_back(index, emergency),
                    {{"do", "roll_back"}, {"change", index}, {"emergency", emergency}});
+  }
+
+  // Adds what services add. Call it before the model takes the action.
+  log::Command with_gray_updates(log::Command command, const TestEdits& next) const {
+    command.mutable_gray_updates()->set_revision(std::numeric_limits<Revision>::max());  // It races with nothing.
+    for (std::size_t i = 0; i < numbers_.size(); ++i) {
+      for (const auto& [address, content] : model_.changes[i].edits) {
+        if (!is_in_progress(model_.changes[i].state) || !next.contains(address) || !next.at(address)) continue;
+        const std::optional<std::string> merged = model_.merge(address, content, *next.at(address));
+        log::GrayUpdates::Update& update = *command.mutable_gray_updates()->add_updates();
+        update.set_change(numbers_[i]);
+        update.set_address(address);
+        update.set_conflicts(!merged);
+        update.set_content(merged.value_or(""));
+        update.set_md5(md5_hex(update.content()));
+        update.set_sha256(sha256_hex(update.content()));
+      }
+    }
+    return command;
   }
 
   // The model has already taken the action.

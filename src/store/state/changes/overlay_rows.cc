@@ -37,7 +37,7 @@ ReleasePtr load_candidate(Database& db, ChangeNumber number, const Release& publ
     throw InvariantViolation("the overlay does not match the changes in progress");
   auto release = make_edit_release(*change, *edit);
   release->is_candidate = true;
-  release->revision = change->start_revision;
+  release->revision = std::max(change->start_revision, edit->content_id);  // It may have followed a publish since.
   release->etag = fmt::format("\"{}\"", release->revision);
   release->format = edit->format;
   release->is_secret = edit->secret.value_or(false);

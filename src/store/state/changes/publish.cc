@@ -10,6 +10,7 @@
 
 #include "base/text/text.h"
 #include "model/changes/errors.h"
+#include "model/changes/gray_release.h"
 #include "model/changes/overlay.h"
 #include "store/state/apply/imported_history.h"
 #include "store/state/apply/json_text.h"
@@ -20,6 +21,7 @@
 #include "store/state/changes/change_rows.h"
 #include "store/state/changes/change_users.h"
 #include "store/state/changes/errors.h"
+#include "store/state/changes/followers.h"
 #include "store/state/changes/overlay_rows.h"
 #include "store/state/changes/targeting.h"
 #include "store/state/changes/transitions.h"
@@ -42,6 +44,7 @@ struct PlannedChange {
   std::optional<Change> change{};
   ChangeNumber blocked_by = 0;
   std::vector<Change> superseded{};
+  std::vector<Follower> followers{};
   // For a rollback, the changes whose releases it replaces, and how many of each.
   std::map<ChangeNumber, std::uint64_t> undone{};
   std::chrono::milliseconds bake_time{0};
@@ -139,6 +142,12 @@ Change merge_stored_change(ApplyContext& context, PlannedChange& planned, Change
   for (PlannedRelease* const plan : planned.plans) {
     Edit& edit = *std::ranges::lower_bound(change.edits, plan->release.address, {}, &Edit::address);
     Release& release = plan->release;
+    if (plan->is_up_to_date) {
+      edit.base_release = is_published(plan->before) ? plan->before->number : 0;
+      edit.base_revision = is_published(plan->before) ? plan->before->revision : 0;
+    }
+    // A merged content is in no commit. With a source, the pipeline's next run could undo the other side unchecked.
+    if (plan->is_merged) edit.source.clear();
     release.comment = change.title;
     release.provenance_json = edit.source;
     release.draft_author = edit.author == context.author() ? "" : edit.author;
@@ -212,10 +221,33 @@ void supersede_if(std::vector<Change>& others, PlannedChange& planned, const aut
     (predicate(other) ? planned.superseded : others).push_back(std::move(other));
 }
 
-Result<> plan_immediate_publish(PlannedChange& planned, std::vector<Change>& in_progress) {
+// On a conflict, a rollback or an emergency ends the other change, and anything else is refused.
+Result<> plan_followers(ApplyContext& context, PlannedChange& planned, std::span<const Change> in_progress) {
+  if (!context.command.has_gray_updates()) return {};
+  const Change& change = *planned.change;
+  for (const Change& other : in_progress) {
+    Result<Follower> follower = plan_follower(context, other, planned.plans);
+    if (!follower && follower.error().is<errors::GrayReleaseConflict>() &&
+        never_waits(context, change.kind == ChangeKind::rollback)) {
+      planned.superseded.push_back(other);
+      continue;
+    }
+    TRYV(follower);
+    if (follower->updates.empty()) continue;
+    // The contents of a change in progress are not in the command, and may have followed another publish since.
+    if (is_in_progress(change.state) && change.state_revision > context.command.gray_updates().revision())
+      return context.reject_as_outdated(errors::ChangeWasUpdated{.number = change.number});
+    planned.followers.push_back(*std::move(follower));
+  }
+  return {};
+}
+
+// Removes the changes that cannot follow the releases from `in_progress`.
+Result<> plan_immediate_publish(ApplyContext& context, PlannedChange& planned, std::vector<Change>& in_progress) {
   supersede_if(in_progress, planned, [&](const Change& other) {
+    const bool loses_steps = other.has_steps_ahead() && !context.command.has_gray_updates();
     return edits_any(other, planned, [&](const PlannedRelease& plan) {
-      return !plan.unchanged && (other.has_steps_ahead() || plan.release.deleted || plan.repairs);
+      return !plan.unchanged && (loses_steps || plan.release.deleted || plan.repairs);
     });
   });
   for (const Change& other : in_progress) {
@@ -306,9 +338,9 @@ bool is_plain(const ApplyContext& context, const PlannedChange& planned, const C
 // Neither approvals nor a freeze time hold it up, because it only restores what was published before.
 Result<> plan_automatic_rollback(ApplyContext& context, PlannedChange& planned, ChangeNumber failed,
                                  std::vector<Change>& in_progress) {
-  TRYV(plan_immediate_publish(planned, in_progress));
+  TRYV(plan_immediate_publish(context, planned, in_progress));
   const std::optional<Change> change = find_change(context.db, failed);
-  if (change && change->is_baking() && planned.superseded.empty()) return {};
+  if (change && change->is_baking() && planned.superseded.empty()) return plan_followers(context, planned, in_progress);
   return fail(errors::RollbackMeetsOtherChange{.number = failed});
 }
 
@@ -320,6 +352,38 @@ void plan_baking(PlannedChange& planned, const Policy& policy) {
   if (!policy.steps) return;
   steps.bake_time = policy.steps->bake_time;
   steps.auto_rollback = policy.steps->auto_rollback;
+}
+
+// Whoever asks for the published content of a config must learn that a change ahead is about to replace it. An edit
+// with a base asks for nothing if it is unchanged, but a request of only such edits would report a false success.
+Result<> check_unchanged_stay(const ApplyContext& context, const PlannedChange& planned, const Commit& commit,
+                              std::span<const Change> others) {
+  const Change& change = *planned.change;
+  if (!change.pipeline.empty() || commit.stored || commit.targeting != nullptr || commit.from_compat_protocol ||
+      commit.failure != nullptr)
+    return {};
+  const bool is_no_op = change.kind == ChangeKind::publish && change.edits.empty();
+  const bool checks_each = context.supports_command_version(kCommandVersion21) && commit.migration.empty() &&
+                           change.kind != ChangeKind::rollback;
+  for (const Change& other : others) {
+    const bool rolls_out = is_in_progress(other.state) && other.is_rollout();
+    if (!rolls_out && !(checks_each && other.is_pending() && !other.publish_at && !other.steps)) continue;
+    for (const PlannedRelease* const plan : planned.plans) {
+      if (!plan->unchanged || !(is_no_op || (checks_each && plan->overwrites)) ||
+          other.find_edit(plan->release.address) == nullptr)
+        continue;
+      if (rolls_out) return fail(errors::ChangeBlocked{.number = other.number});
+      return fail(errors::ChangeAheadReplaces{.key = plan->release.address_text, .number = other.number});
+    }
+  }
+  return {};
+}
+
+void report_followers(ApplyContext& context, std::span<const Change> in_progress) {
+  if (!context.command.has_gray_updates()) return;
+  for (const Change& other : in_progress) {
+    if (!keeps_own_content(other, other.edits.front())) context.outcome.add_followers(other.number);
+  }
 }
 
 // Decides how the change takes effect, and which others end. Writes nothing.
@@ -354,19 +418,11 @@ Result<> plan_change(ApplyContext& context, PlannedChange& planned, const Commit
 
   supersede_if(others, planned,
                [&](const Change& other) { return is_always_superseded(context, other, planned, commit); });
+  TRYV(check_unchanged_stay(context, planned, commit, others));
   std::erase_if(others, [](const Change& other) { return other.state == ChangeState::open; });
+  report_followers(context, others);
   if (commit.failure != nullptr) return plan_automatic_rollback(context, planned, commit.failure->number(), others);
-  if (change.edits.empty() && commit.targeting == nullptr) {
-    // A person who asks for the published content must learn that a rollout is about to replace it.
-    const auto replaces = [&](const Change& other) {
-      return other.is_rollout() && edits_any(other, planned, [](const PlannedRelease&) { return true; });
-    };
-    const auto rollout = std::ranges::find_if(others, replaces);
-    const bool is_manual =
-        change.kind == ChangeKind::publish && change.pipeline.empty() && !commit.stored && !commit.from_compat_protocol;
-    if (is_manual && rollout != others.end()) return fail(errors::ChangeBlocked{.number = rollout->number});
-    return {};
-  }
+  if (change.edits.empty() && commit.targeting == nullptr) return {};
 
   if (commit.targeting != nullptr) TRYV(check_audiences_unchanged(context, change, *commit.targeting, others));
   const Policy policy = get_change_policy(context.db, context.apply_state.policies, change);
@@ -381,7 +437,8 @@ Result<> plan_change(ApplyContext& context, PlannedChange& planned, const Commit
           plan->immediate_reason = plan->repairs ? "" : plan->has_same_text ? "same_content" : "no_instances";
       }
       if (commit.may_bake) plan_baking(planned, policy);
-      return plan_immediate_publish(planned, others);
+      TRYV(plan_immediate_publish(context, planned, others));
+      return plan_followers(context, planned, others);
     case Route::wait:
       planned.effect = Effect::wait;
       planned.blocked_by = facts.blocked_by;
@@ -391,7 +448,16 @@ Result<> plan_change(ApplyContext& context, PlannedChange& planned, const Commit
       return commit.stored ? Result<>() : check_open_quota(context.db, change);
     case Route::steps:
       planned.effect = Effect::start;
-      if (commit.targeting == nullptr) begin_required_steps(change, *policy.steps);
+      if (commit.targeting == nullptr) {
+        // A conflict would otherwise show only after the last step.
+        std::vector<Change> surviving = others;
+        std::erase_if(surviving, [&](const Change& other) {
+          return edits_any(other, planned,
+                           [](const PlannedRelease& plan) { return !plan.unchanged && plan.release.deleted; });
+        });
+        TRYV(plan_followers(context, planned, surviving));
+        begin_required_steps(change, *policy.steps);
+      }
       return plan_start(context, planned, std::move(others));
   }
   std::unreachable();
@@ -637,6 +703,9 @@ ChangeNumber write_planned_change(ApplyContext& context, PlannedChange& planned,
     number = change.number;
   }
   end_superseded(context, planned, number, commit.title);
+  if (planned.effect != Effect::publish) return number;
+  for (Follower& follower : planned.followers)
+    write_follower(context, follower);
   return number;
 }
 

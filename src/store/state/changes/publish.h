@@ -26,6 +26,8 @@ struct PlannedRelease {
   std::optional<std::uint64_t> flags{};  // Absent keeps them.
   bool unchanged = false;
   bool overwrites = false;                              // As in Edit.
+  bool is_up_to_date = false;                           // It has been merged with `before`, whatever its base was.
+  bool is_merged = false;                               // As in log::PublishConfigs::Item.
   bool has_same_text = false;                           // As `before`, even if it is encrypted in another way.
   bool has_no_instances = false;                        // According to a complete list of instances.
   const log::PublishConfigs::Item* imported = nullptr;  // Set if it has an origin: apply/imported_history.h.

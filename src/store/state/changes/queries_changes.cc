@@ -70,7 +70,9 @@ void add_change_details(Database& db, PolicyCache& policies, Timestamp now, Chan
   if (change.first_release_id != 0) change.published_revision = change.state_revision;
   if (change.edits.empty()) return;
   change.ignored_approvals = count_approvals(db, policies, change);
-  change.next_actions = evaluate_next_actions(db, policies, change, now, change.blocked_by);
+  change.next_actions = evaluate_next_actions(db, policies, change, now, false, change.blocked_by);
+  if (change.state == ChangeState::open && change.next_actions.front().action == ChangeAction::update)
+    change.next_actions_if_merged = evaluate_next_actions(db, policies, change, now, true, change.blocked_by);
   const auto takes_steps = [](const NextAction& next) {
     return next.action == ChangeAction::publish && (!next.result || *next.result != Route::now);
   };

@@ -27,7 +27,7 @@ class ReferenceModel {
     ChangeState state = open;
     Edits edits{};
     Edits replaced{};                   // What its releases replaced.
-    std::map<std::string, int> base{};  // The version of each config when it was written.
+    std::map<std::string, int> base{};  // The version of each config when it was written, or last followed.
     bool from_pipeline = false, is_rollback = false, approved = false, pending = false;
     std::string label{}, name{};  // Of a gray release.
     std::uint32_t share = 0;      // Nonzero once it takes the required steps.
@@ -51,9 +51,12 @@ class ReferenceModel {
     std::erase_if(edits, [&](const auto& item) { return item.second == find_published(item.first); });
     const auto joins = [&](const Entry& other) { return (other.pending || has_steps(other)) && other.edits == edits; };
     if (!emergency && !is_rollback && std::ranges::any_of(changes, joins)) return true;
-    const auto replaces = [&](const Entry& other) { return has_steps(other) && overlap(other.edits, items); };
-    if (edits.empty() && !from_pipeline && !emergency && !is_rollback && std::ranges::any_of(changes, replaces))
-      return false;
+    Edits kept = items;
+    std::erase_if(kept, [&](const auto& item) { return edits.contains(item.first); });
+    const auto replaces = [&](const Entry& other) {
+      return (other.pending || has_steps(other)) && overlap(other.edits, kept);
+    };
+    if (!from_pipeline && !emergency && !is_rollback && std::ranges::any_of(changes, replaces)) return false;
     Entry& change = changes.emplace_back(make_entry(edits));
     change.from_pipeline = from_pipeline;
     change.is_rollback = is_rollback;
@@ -100,6 +103,7 @@ class ReferenceModel {
     if (!has_steps(change) || change.state == paused) return true;
     if ((requires_approval && !change.approved) || is_outdated(change)) return false;
     if (change.share == kSlotCount) {
+      if (meets_conflict(change, change.edits)) return false;
       supersede_earlier_runs(change, change.edits);
       release(change);
     } else {
@@ -165,6 +169,15 @@ class ReferenceModel {
   std::optional<std::string> find_published(const std::string& address) const {
     return published.contains(address) ? std::optional(published.at(address)) : std::nullopt;
   }
+  bool is_outdated(const Entry& change) const {
+    return std::ranges::any_of(change.base, [&](const auto& base) { return base.second != version(base.first); });
+  }
+  // Each config has one key. Returns the content of a change in progress after a publish, or nullopt for a conflict.
+  std::optional<std::string> merge(const std::string& address, const std::optional<std::string>& in_progress,
+                                   const std::string& next) const {
+    if (in_progress && (in_progress == next || in_progress == find_published(address))) return next;
+    return std::nullopt;
+  }
   static bool has_steps(const Entry& change) { return is_in_progress(change.state) && change.share != 0; }
   static bool overlap(const Edits& a, const Edits& b) {
     return std::ranges::any_of(a, [&](const auto& edit) { return b.contains(edit.first); });
@@ -178,9 +191,6 @@ class ReferenceModel {
     }
   }
   int version(const std::string& address) const { return published.contains(address) ? versions_.at(address) : 0; }
-  bool is_outdated(const Entry& change) const {
-    return std::ranges::any_of(change.base, [&](const auto& base) { return base.second != version(base.first); });
-  }
   Entry make_entry(const Edits& edits) const {
     Entry change{.edits = edits};
     for (const auto& [address, content] : edits)
@@ -203,6 +213,24 @@ class ReferenceModel {
     }
   }
 
+  bool conflicts(const Entry& other, const Entry& change) const {
+    return &other != &change && is_in_progress(other.state) && std::ranges::any_of(change.edits, [&](const auto& edit) {
+      return edit.second && other.edits.contains(edit.first) &&
+             !merge(edit.first, other.edits.at(edit.first), *edit.second);
+    });
+  }
+  static bool deletes_from(const Entry& other, const Entry& change) {
+    return std::ranges::any_of(change.edits,
+                               [&](const auto& edit) { return !edit.second && other.edits.contains(edit.first); });
+  }
+  // Returns true if the change conflicts with one that it does not supersede.
+  bool meets_conflict(const Entry& change, const Edits& items) const {
+    return std::ranges::any_of(changes, [&](const Entry& other) {
+      return conflicts(other, change) && !deletes_from(other, change) &&
+             !(has_steps(other) && is_earlier_run(other, change, items));
+    });
+  }
+
   bool route(Entry& change, const Edits& items, bool emergency) {
     const bool never_waits = emergency || change.is_rollback;
     const bool takes_steps = requires_steps && !never_waits;
@@ -213,6 +241,7 @@ class ReferenceModel {
     if (!change.edits.empty()) {
       if (requires_approval && !change.approved && !emergency) return false;
       if (is_outdated(change) || (is_blocked && change.state != open)) return false;
+      if (!never_waits && !is_blocked && meets_conflict(change, items)) return false;
     }
     supersede_earlier_runs(change, items);
     for (Entry& other : changes) {
@@ -234,13 +263,18 @@ class ReferenceModel {
 
   void release(Entry& change) {
     change.state = ChangeState::published;
+    for (Entry& other : changes) {
+      if (is_in_progress(other.state) && (deletes_from(other, change) || conflicts(other, change)))
+        other.state = stopped;
+    }
     for (const auto& [address, content] : change.edits) {
       change.replaced[address] = find_published(address);
       versions_[address] = ++clock_;
       publishers_[address] = static_cast<std::size_t>(&change - changes.data());
       for (Entry& other : changes) {
-        if (is_in_progress(other.state) && other.edits.contains(address) && (has_steps(other) || !content))
-          other.state = stopped;
+        if (!is_in_progress(other.state) || !other.edits.contains(address)) continue;
+        other.edits[address] = content;
+        other.base[address] = versions_[address];
       }
     }
     write(change.edits, published);

@@ -101,6 +101,8 @@ struct PromotionBase {
 struct ChangeDetails : Change {
   std::vector<std::string> ignored_approvals{};  // By users who can no longer approve.
   std::vector<NextAction> next_actions{};
+  // For an open change with outdated edits, the actions if these can be merged, which only services can tell.
+  std::vector<NextAction> next_actions_if_merged{};
   ChangeNumber blocked_by = 0;            // As in ChangeFacts.
   std::optional<Steps> required_steps{};  // Set only while it is open.
   Revision published_revision = 0;        // 0 if it has no releases.

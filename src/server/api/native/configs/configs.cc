@@ -159,7 +159,8 @@ Task<Result<Reply<contract::PublishResponse>>> put_config(service::ServiceContex
                                                           http::Request& request) {
   CO_TRY(const auto expected, parse_precondition(request));
   if (config.content_source) {
-    if (config.format || !request.body.empty()) co_return fail(errors::DraftPublishedWithContent{});
+    if (config.format || config.base_release || !request.body.empty())
+      co_return fail(errors::DraftPublishedWithContent{});
     CO_TRY(const service::PublishResult change,
            co_await service::publish_draft(services, ctx,
                                            {.address = std::move(config.address),
@@ -179,7 +180,8 @@ Task<Result<Reply<contract::PublishResponse>>> put_config(service::ServiceContex
                                                                                 .comment = std::move(config.comment),
                                                                                 .expected_revision = expected,
                                                                                 .force = config.force,
-                                                                                .allow_empty = config.allow_empty}));
+                                                                                .allow_empty = config.allow_empty,
+                                                                                .base_release = config.base_release}));
   co_return make_publish_reply(change);
 }
 

@@ -1,11 +1,10 @@
-#include "server/service/configs/transaction.h"
-
 #include <utility>
 
 #include "contract/configs/configs.h"
 #include "server/api/native/errors.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
+#include "server/service/configs/configs.h"
 
 namespace cc::api::native {
 namespace {
@@ -21,13 +20,15 @@ Task<Result<Reply<contract::CommitResponse>>> handle_write_configs(service::Serv
       const view::PackedRelease* const release = services.view.find_packed(address);
       if (release == nullptr || release->is_deleted()) co_return fail(errors::ConfigToDeleteNotFound{.key = address});
     }
-    transaction.writes.push_back({.address = std::move(write.address),
-                                  .is_deletion = write.remove,
-                                  .content = std::move(write.content).value_or(""),
-                                  .format = write.format,
-                                  .expected_revision = write.if_match,
-                                  .draft_revision = write.draft_revision,
-                                  .allow_empty = write.allow_empty.value_or(false)});
+    service::ProposedEdit& edit = transaction.writes.emplace_back(service::ProposedEdit{
+        .address = std::move(write.address), .base_release = write.base_release, .expected_revision = write.if_match});
+    if (write.remove) {
+      edit.source = service::Removal{};
+    } else if (write.draft_revision) {
+      edit.source = service::FromDraft{*write.draft_revision};
+    } else {
+      edit.source = service::NewContent{*std::move(write.content), write.format, write.allow_empty.value_or(false)};
+    }
   }
   CO_TRY(const service::PublishResult change,
          co_await service::commit_transaction(services, ctx, std::move(transaction)));

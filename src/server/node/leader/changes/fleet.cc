@@ -48,7 +48,11 @@ void Fleet::observe(const Change& change, const Survey& survey) {
                                           .since_revision = change.start_revision,
                                           .is_shared = change.application == survey.shared_application,
                                           .application = change.application};
-    Config& config = configs_.try_emplace(address, CanaryAnalysis(subject)).first->second;
+    // The edit gets another content when it follows a publish.
+    if (const auto known = configs_.find(address);
+        known != configs_.end() && known->second.content_id != edit.content_id)
+      configs_.erase(known);
+    Config& config = configs_.try_emplace(address, CanaryAnalysis(subject), edit.content_id).first->second;
     CanaryAnalysis& analysis = config.analysis;
     CanaryAnalysis::Round round{.now = now_, .unpublished_contents = survey.unpublished_contents.at(address)};
     round.is_published = has_ended(change.state);

@@ -67,6 +67,7 @@ class Fleet {
  private:
   struct Config {
     CanaryAnalysis analysis;
+    Revision content_id = 0;                                            // of the edit that `analysis` is about
     std::map<std::string, service::ReportedTextPtr> refusal_reasons{};  // see service::ConfigInstancesSnapshot
     bool is_deleted = false;                                            // and published so
   };

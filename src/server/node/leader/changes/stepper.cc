@@ -430,12 +430,11 @@ void Stepper::poll_guard_response(const Change& change, StepState& step) {
 
 void Stepper::take_step(const Change& change, StepState& step, log::AdvanceChange operation) {
   const auto take = [&]() -> Result<> {
-    const Result<Revision> schemas = dependencies_.check_step(change.number);
-    if (!schemas && schemas.error().code == Code::permission_denied)
-      return propose_stop(change, Stop::Kind::blocked, schemas.error());
-    if (!schemas) return fail(schemas.error());
-    operation.set_schema_revision(*schemas);
-    return propose_advance(change, std::move(operation));
+    const Result<log::Command> checked = dependencies_.check_step(change.number);
+    if (!checked && checked.error().code == Code::permission_denied)
+      return propose_stop(change, Stop::Kind::blocked, checked.error());
+    if (!checked) return fail(checked.error());
+    return propose_advance(change, std::move(operation), *checked);
   };
   const Result<> result = take();
   if (result) {
@@ -448,12 +447,13 @@ void Stepper::take_step(const Change& change, StepState& step, log::AdvanceChang
   }
 }
 
-Result<> Stepper::propose_advance(const Change& change, log::AdvanceChange operation) {
+Result<> Stepper::propose_advance(const Change& change, log::AdvanceChange operation, const log::Command& checked) {
   log::Command command = make_system_command(dependencies_.clock.wall_time());
   operation.set_number(change.number);
   operation.set_state_revision(change.state_revision);
   operation.set_evidence(collect_evidence(change));
   *command.mutable_advance_change() = std::move(operation);
+  command.MergeFrom(checked);
   return check_and_propose(command);
 }
 

@@ -32,7 +32,7 @@ struct StepperDependencies {
   // GuardClient::query(). Called by several threads.
   std::function<Result<GuardVerdict>(const Change&)> query_guard;
   // service::check_change_step(). Blocks.
-  std::function<Result<Revision>(ChangeNumber)> check_step;
+  std::function<Result<log::Command>(ChangeNumber)> check_step;
   // service::roll_back_failed_change(). Blocks.
   std::function<Result<std::optional<Stop::Withheld>>(const log::StopChange&)> roll_back;
   Fleet::FleetQuery query_config_instances;                   // service::query_config_instances()
@@ -117,7 +117,8 @@ class Stepper {
   void query_guards(std::vector<const Change*> changes);
   // Proposes `operation` after the checks of a manual step.
   void take_step(const Change& change, StepState& step, log::AdvanceChange operation = {});
-  Result<> propose_advance(const Change& change, log::AdvanceChange operation);
+  // `checked` is the result of StepperDependencies::check_step.
+  Result<> propose_advance(const Change& change, log::AdvanceChange operation, const log::Command& checked = {});
   Result<> propose_stop(const Change& change, Stop::Kind kind, const Error& cause, bool pauses = true);
   Result<> check_and_propose(const log::Command& command);
 

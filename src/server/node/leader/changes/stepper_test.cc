@@ -96,7 +96,7 @@ class StepperTest : public testing::Test {
       consensus::Log::open({.directory = directory_.path() / "raft", .min_free_bytes = 0}, state_machine_).value();
   state::Queries queries_{directory_.path() / "state.db", 4, [this](auto timeout) { return log_->flush(timeout); }};
   Result<GuardVerdict> verdict_ = GuardVerdict{};
-  Result<Revision> checked_ = Revision{0};
+  Result<log::Command> checked_ = log::Command();
   service::ConfigInstancesSnapshot fleet_{};
   std::atomic<int> guard_calls_ = 0;
   std::promise<void> responds_;  // the guard http://hangs/ responds then
@@ -285,7 +285,7 @@ TEST_F(StepperTest, WaitsWhileTheContentIsInvalid) {
   run();
   EXPECT_EQ(decode_problem(canary()->problem).message, "a must be a string");
   EXPECT_EQ(canary()->audience.share(), 1000u);
-  checked_ = Revision{0};
+  checked_ = log::Command();
   run(seconds(10));
   EXPECT_EQ(canary()->audience.share(), 5000u);
 }

@@ -1,0 +1,53 @@
+// What an author wants to do to one config, through whichever protocol.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+
+#include "model/changes/change.h"
+#include "model/types.h"
+#include "server/service/configs/expected_revision.h"
+
+namespace cc::service {
+
+// The sources of an edit.
+struct NewContent {
+  std::string text{};
+  std::optional<ConfigFormat> format{};  // Defaults to default_config_format().
+  bool allow_empty = false;              // Accepts blank text for a config that has content.
+};
+// The draft of the config, with the base that it was saved with.
+struct FromDraft {
+  std::optional<ExpectedRevision> revision{};
+};
+// An edit of an open change, with its content and its base. Both objects must outlive the submission.
+struct FromChange {
+  const Change* change = nullptr;
+  const Edit* edit = nullptr;
+};
+struct Removal {};
+// In an update of a change, the edit that it already has.
+struct KeptEdit {};
+
+struct ProposedEdit {
+  ConfigAddress address;
+  std::variant<NewContent, FromDraft, FromChange, Removal, KeptEdit> source{};
+  // The release from which the author of a NewContent or a Removal started, or 0 if there was none. The edit is merged
+  // with what was published since. Without a base, it replaces whatever is published.
+  std::optional<ReleaseNumber> base_release{};
+  std::optional<ExpectedRevision> expected_revision{};  // Of the config.
+  std::optional<bool> secret{};                         // Absent keeps the flag, even that of a deleted config.
+  ReleaseNumber rolled_back_from = 0;                   // As in Edit.
+  // As in log::PublishConfigs::Item.
+  std::optional<std::uint64_t> consul_flags{};
+  std::string declared_type{}, encrypted_data_key{};
+
+  template <class Source>
+  bool is() const {
+    return std::holds_alternative<Source>(source);
+  }
+};
+
+}  // namespace cc::service
