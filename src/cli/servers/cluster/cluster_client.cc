@@ -92,9 +92,17 @@ Result<> ClusterClient::wait_before_retry(Error error) const {
   return {};
 }
 
-Result<> check_major_version(const std::string& server_version) {
-  if (split(server_version, '.').front() == split(CC_VERSION, '.').front()) return {};
-  return fail(errors::ClusterMajorVersionDiffers{.running = server_version, .version = CC_VERSION});
+Result<api_client::ParsedResponse<contract::NodeStatus>> parse_node_status(const http::ClientResponse& response) {
+  // The version comes first, because the rest may have other names in another major version.
+  boost::system::error_code error;
+  const boost::json::value body = boost::json::parse(response.body, error);
+  const boost::json::value* const version = body.find_pointer("/version", error);
+  if (version != nullptr && version->is_string()) {
+    const std::string running(version->get_string());
+    if (split(running, '.').front() != split(CC_VERSION, '.').front())
+      return fail(errors::ClusterMajorVersionDiffers{.running = running, .version = CC_VERSION});
+  }
+  return api_client::parse_response(contract::kReadNodeStatus, response);
 }
 
 Result<> print_no_cluster_notice(Session& session) {

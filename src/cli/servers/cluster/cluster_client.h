@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
+#include "contract/cluster/nodes.h"
 
 namespace cc::cli {
 
@@ -50,6 +51,6 @@ Result<> print_no_cluster_notice(Session& session);
 
 // Returns conflict if the cluster runs another major version than this program. The chart runs its Jobs from the new
 // image before it replaces a pod, so this stops a rolling upgrade that could not finish.
-Result<> check_major_version(const std::string& server_version);
+Result<api_client::ParsedResponse<contract::NodeStatus>> parse_node_status(const http::ClientResponse& response);
 
 }  // namespace cc::cli

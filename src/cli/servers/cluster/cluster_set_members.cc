@@ -25,8 +25,7 @@ struct SetMembersOptions {
 Result<contract::ClusterStatus> read_members(ClusterClient& cluster) {
   TRY(const auto response, cluster.send(api_client::with_consistency(
                                api_client::make_request(contract::kReadNodeStatus, {}), {.consistency = "strong"})));
-  TRY(const auto status, api_client::parse_response(contract::kReadNodeStatus, response));
-  TRYV(check_major_version(status.version));
+  TRY(const auto status, parse_node_status(response));
   if (!status.missing_nodes.empty()) return fail(Code::unavailable, tr("the leader is not responding"));
   return status.cluster;
 }

@@ -145,7 +145,7 @@ Result<> report_cluster_health(Session& session, const ClusterStatusOptions& opt
   const auto read = [&](const http::ClientRequest& request) -> Result<ClusterStatus> {
     // The session tries all servers with one login, even without --wait.
     TRY(const auto response, options.client.use_cluster_secret ? cluster.send(request) : session.call(request));
-    return api_client::parse_response(contract::kReadNodeStatus, response);
+    return parse_node_status(response);
   };
   std::optional<ClusterStatus> status;
   const auto check = [&]() -> Result<> {
@@ -153,7 +153,6 @@ Result<> report_cluster_health(Session& session, const ClusterStatusOptions& opt
     // The node's own view comes first: a stalled node cannot serve a strong read, whose error does not name the cause.
     status.reset();
     TRY(status, read(request));
-    TRYV(check_major_version(status->version));
     TRYV(check_members(voters_to_check(status->cluster, listed), is_degraded));
     TRY(status, read(api_client::with_consistency(request, {.consistency = "strong"})));
     if (!status->missing_nodes.empty()) return fail(Code::unavailable, tr("the leader is not responding"));
