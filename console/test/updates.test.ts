@@ -112,3 +112,34 @@ test("the form of a subscription keeps what someone else has changed", async () 
   const { events, values } = await node.request<{ events: string[]; values: boolean }>("GET", path);
   assert.deepEqual([events, values], [["access"], false]);
 });
+
+for (const action of ["Publish 1 config to dev", "Request a review"]) {
+  test(`"${action}" merges a draft with what was published since it was begun`, async () => {
+    const app = `drafts-${action.length}`;
+    const key = `dev/${app}/default/a.yaml`;
+    await node.publish(key, "pool: 5\nhost: db\nport: 1\n");
+    await node.request("PUT", `drafts/${key}`, "pool: 6\nhost: db\nport: 1\n");
+    await node.publish(key, "pool: 5\nhost: db\nport: 2\n");
+    const page = await console.open(`/apps/${app}`);
+    await page.getByRole("button", { name: "1 draft" }).click();
+    const dialog = page.getByRole("dialog");
+    await dialog.getByText("will be merged with release 2").waitFor();
+    await dialog.getByRole("button", { name: action }).click();
+    await dialog.waitFor({ state: "hidden" });
+    for (const { number } of await node.activeChanges(key)) await node.request("POST", `changes/${number}/publish`, {});
+    await waitForContent(key, "pool: 6\nhost: db\nport: 2\n");
+  });
+}
+
+test("another try of a stopped change keeps what was published since", async () => {
+  const key = "dev/retried/default/a.yaml";
+  await node.publish(key, "timeout: 1\npool: 5\n");
+  const number = await node.openChange(key, "timeout: 2\npool: 5\n", { targeting: { labels: ["blue"] } });
+  await node.publish(key, "timeout: 1\npool: 6\n");
+  await node.request("POST", `changes/${number}/stop`, {});
+  const page = await console.open(`/changes/${number}`);
+  await page.getByRole("button", { name: "Try again" }).click();
+  await page.getByRole("button", { name: "Publish", exact: true }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Publish" }).click();
+  await waitForContent(key, "timeout: 2\npool: 6\n");
+});

@@ -27,6 +27,7 @@ export function useTargeting(configs: string[], change?: Change) {
   const running = change && isInProgress(change) ? change : undefined;
   const [form, onChange] = useState(() => ({
     ...toTargetingForm(running, required ?? defaultSteps),
+    name: change?.name ?? "", // An open change has one if it is new content for that gray release.
     // Automatic steps need the approvals.
     ...(!running && change?.approvals_missing ? { hasSteps: false } : {}),
   }));
