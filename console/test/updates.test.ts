@@ -91,10 +91,11 @@ for (const [place, published] of [
     assert.ok(await page.getByRole("button", { name: "Save" }).isDisabled());
     await page.getByRole("radio", { name: "Mine" }).check();
     await page.getByRole("button", { name: "Use this" }).click();
+    await node.publish(key, published.replace("a=1", "a=3"));
     await page.getByRole("button", { name: "Save" }).click();
     await page.getByRole("button", { name: "Save" }).waitFor({ state: "detached" });
     await node.request("POST", `changes/${number}/publish`, {});
-    await waitForContent(key, "a=1\nb=2\nlimit=20\n");
+    await waitForContent(key, "a=3\nb=2\nlimit=20\n");
   });
 }
 

@@ -20,7 +20,8 @@ const ConflictResolver = lazy(async () => ({ default: (await import("../config/C
 interface EditState {
   edit: Edit;
   text: string;
-  live: number; // the revision that it replaces; 0: nothing is published
+  live: number; // the revision that a deletion expects; 0: nothing is published
+  baseRelease: number; // that the text is based on; the node merges it with later ones
   mergedRelease: number; // the version that was published since, and is joined with the text
   conflicts?: MergeRegion[]; // the result of that, if the user has to choose; then `text` is not merged
 }
@@ -39,7 +40,13 @@ function useInitialEdits(change: Change) {
           const address = parseAddress(edit.address);
           const latest = await client.fetchQuery(latestReleaseQuery(address));
           const existing = latest && !latest.deleted ? latest : null;
-          const start = { edit, text: edit.content ?? "", live: existing?.revision ?? 0, mergedRelease: 0 };
+          const start = {
+            edit,
+            text: edit.content ?? "",
+            live: existing?.revision ?? 0,
+            baseRelease: existing?.release ?? 0,
+            mergedRelease: 0,
+          };
           if (!existing || edit.remove || (!edit.outdated && edit.base_release === existing.release)) return start;
           const getContent = async (release: number) =>
             release > 0 ? (await client.ensureQueryData(releaseQuery(address, release))).content : "";
@@ -73,7 +80,7 @@ export function EditForm({ change, onClose }: { change: Change; onClose: () => v
 
   const save = useMutation({
     mutationFn: () => {
-      const items = (edits ?? []).map(({ edit, text, live }) => {
+      const items = (edits ?? []).map(({ edit, text, live, baseRelease }) => {
         if (edit.remove) return { address: edit.address, remove: true, expected_revision: live };
         const content = input.current.get(edit.address)?.() ?? text;
         const { address, format, secret } = edit;
@@ -82,7 +89,7 @@ export function EditForm({ change, onClose }: { change: Change; onClose: () => v
           content,
           format,
           secret,
-          expected_revision: live,
+          base_release: baseRelease,
           allow_empty: content.trim() === "" || undefined,
         };
       });
