@@ -7,6 +7,7 @@ import pytest
 from harness.backups import back_up
 from harness.client import config_path, draft_path, log_in
 from harness.command import Command
+from harness.errors import has_reason
 from harness.faulty_proxy import FaultyProxy
 from harness.node import free_port
 
@@ -37,6 +38,25 @@ def test_refusal_names_the_key_the_author_and_the_way_out(admin, li, address, wo
     refusal = li(*words.split(), address, "--file", "-", input=EDITED, expect=1).stderr
     assert f"admin changed {address}" in refusal and "undo that for pool;" in refusal and "--base-release 1" in refusal
     assert admin.read(address).text == HOTFIX
+
+
+def test_file_with_a_base_is_merged_and_still_cannot_undo_the_other_change(admin, li, address):
+    admin.publish(address, HOTFIX)
+    preview = publish(li, address, EDITED, "--base-release", 1, "--dry-run").stdout
+    assert "+timeout: 9" in preview and "-pool" not in preview
+    publish(li, address, EDITED, "--base-release", 1)
+    assert admin.read(address).text == BOTH
+    assert "undo that for pool;" in publish(li, address, EDITED, expect=1).stderr
+    conflict = publish(li, address, CONTENT.replace("pool: 4", "pool: 5"), "--base-release", 1, expect=1).stderr
+    assert has_reason(conflict, "edit_conflict") and "pool" in conflict
+
+
+@pytest.mark.parametrize("words", ["publish --change-request Longer", "change open --title Longer"])
+def test_change_with_a_base_is_merged(admin, li, address, words):
+    admin.publish(address, HOTFIX)
+    change = li.json(*words.split(), address, "--file", "-", "--base-release", 1, input=EDITED)
+    li("change", "publish", change["number"])
+    assert admin.read(address).text == BOTH
 
 
 @pytest.mark.parametrize("words", ["get {} pool", "set {} a=2", "history {}", "get {} --release 1"])
@@ -152,3 +172,12 @@ def test_release_number_that_a_restore_has_freed_is_not_taken_for_the_base(make_
     log_in(node, "li", "password of li").publish(changed, HOTFIX)
     refusal = publish(cli, changed, EDITED, expect=1).stderr
     assert f"li, restore changed {changed}" in refusal and "--base-release" not in refusal
+
+
+def test_retry_keeps_what_was_published_since(admin, cli, address):
+    admin.publish(address, CONTENT)
+    number = admin.publish(address, EDITED)["change"]
+    cli("rollback", "--change", number)
+    admin.publish(address, HOTFIX)
+    cli("change", "retry", number)
+    assert admin.read(address).text == BOTH

@@ -61,7 +61,8 @@ Result<std::vector<contract::EditRequest>> collect_edits(Session& session, const
   if (!options.file.empty()) {
     if (options.addresses.size() != 1) return usage_error(tr("--file requires exactly one config"));
     TRY(const ConfigAddress address, parse_config_address(options.addresses.front()));
-    contract::EditRequest config{.address = address, .allow_empty = options.allow_empty};
+    contract::EditRequest config{
+        .address = address, .base_release = options.base_release, .allow_empty = options.allow_empty};
     TRY(config.content, read_content(options.file, options.allow_empty));
     TRY(config.format, parse_format_option(options.format));
     if (options.secret) config.secret = true;
@@ -130,7 +131,9 @@ Result<> preview_opening(Session& session, const std::vector<ChangePlan>& plans)
       was_secret || edit.secret.value_or(false) || (before && diff_could_expose_secret(*before, *edit.content));
   const ConfigFormat format = edit.format.value_or(before ? before->format : format_from_extension(edit.address.name));
   TRYV(validate_content_on_server(session, edit.address, format, *edit.content, is_hidden));
-  return print_release_preview(session, dry_run_message, edit.address, before, *edit.content, is_hidden);
+  return print_release_preview(session, dry_run_message, edit.address, before,
+                               preview_merge(session, edit.address, before, edit.base_release, *edit.content),
+                               is_hidden);
 }
 
 Result<> open_change(Session& session, const ChangeOptions& options) {
@@ -338,10 +341,10 @@ void warn_if_outdated(Session& session, const ChangeResponse& change) {
   const auto edit = std::ranges::find_if(change.edits, &contract::EditResponse::outdated);
   const auto publish = std::ranges::find(change.actions, "publish", &contract::ActionResponse::action);
   if (edit == change.edits.end() || publish == change.actions.end() || !publish->refusal) return;
-  session.add_notice(
-      tr("warning: change {0} is outdated and cannot be published as it is, because {1} was published after it was "
-         "written; its author must update it: config-center change update {0} {1} --file FILE",
-         change.number, edit->address.to_string()));
+  session.add_notice(tr(
+      "warning: change {0} is outdated and cannot be published as it is, because it conflicts with a later release of "
+      "{1}; its author must update it: config-center change update {0} {1} --file FILE",
+      change.number, edit->address.to_string()));
 }
 
 Result<> submit_review(Session& session, const ChangeOptions& options, std::string_view verdict) {
@@ -466,19 +469,12 @@ Result<> retry_change(Session& session, const ChangeOptions& options) {
     return usage_error(tr("only a change that was stopped, rolled back or closed can be retried; change {} is {}",
                           source.number, format_change_status(source)));
   TRY(const ParsedChange copy, session.call(contract::kOpenChange, {.from = options.number}));
-  const auto replaces_later_release = [&](const contract::EditResponse& edit) {
-    const auto old = std::ranges::find(source.edits, edit.address, &contract::EditResponse::address);
-    return old != source.edits.end() &&
-           edit.base_release > (source.rolled_back_by != 0 ? old->release_number + 1 : old->base_release);
-  };
   const auto refuse = [&](const std::string& reason) -> Result<> {
     TRYV(session.call(contract::kReviewChange,
                       {.change = contract::make_change_ref(copy.number, copy.revision), .verdict = "close"}));
     return fail(Code::conflict, tr("{0}\nto open a copy and review it first: config-center change open --from {1}",
                                    reason, source.number));
   };
-  if (const auto edit = std::ranges::find_if(copy.edits, replaces_later_release); edit != copy.edits.end())
-    return refuse(tr("{} has been published since, and a retry would replace that", edit->address.to_string()));
   if (!was_for_all_instances(source) || (source.steps && !copy.steps))
     return refuse(tr("change {} was closed, or had an audience or steps of its own, which a retry would not keep",
                      source.number));
@@ -529,6 +525,7 @@ void add_content_options(CLI::App& command, ChangeOptions& options) {
       ->check(one_of(supported_format_names()))
       ->type_name("FORMAT");
   command.add_flag("--secret", options.secret, "With --file: make the config secret");
+  add_base_release_option(command, options.base_release);
   add_allow_empty_flag(command, options.allow_empty);
   command.add_flag("--force", options.force,
                    "Allow previously encrypted values in plain text, and let a file or a pipeline undo the changes of "

@@ -53,6 +53,7 @@ Result<> preview_publish(Session& session, const PublishOptions& options,
   const bool hidden = secret || secret_draft || (before && diff_could_expose_secret(*before, content));
   TRYV(validate_content_on_server(session, address, format, content, hidden));
   TRYV(session.send_dry_run(contract::kPublishConfig, config));
+  content = preview_merge(session, address, before, config.base_release, std::move(content));
   const std::string size = format_byte_size(content.size());
   const std::string dry_run_message =
       secret ? tr("would publish {} ({}, {}, secret)", options.address, to_string(format), size)
@@ -67,6 +68,7 @@ Result<> propose_config(Session& session, const PublishOptions& options, const c
                                  .format = config.format,
                                  .secret = config.secret,
                                  .expected_revision = options.only_new ? std::optional<Revision>(0) : options.if_match,
+                                 .base_release = options.base_release,
                                  .allow_empty = options.allow_empty};
   if (options.from_draft) {
     TRY(const std::vector<Draft> drafts, list_matching_drafts(session, options.address));
@@ -142,6 +144,7 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
   contract::PublishConfigRequest config{
       .address = address,
       .comment = options.message,
+      .base_release = options.base_release,
       .allow_empty = options.allow_empty,
       .force = options.force,
       .precondition = {.if_match = format_etag(options.if_match), .if_none_match = options.only_new ? "*" : ""}};
@@ -190,6 +193,7 @@ void add_publish_command(CLI::App& root, Session& session) {
       "Mark the config and its future releases as secret: stored encrypted, and readable only with permission");
   command->add_flag("--not-secret", options->not_secret, "Stop treating the config as secret")->excludes(secret);
   add_if_match_option(*command, options->if_match, "Only if the config is still at this revision");
+  add_base_release_option(*command, options->base_release);
   command->add_flag("--new", options->only_new, "Only if the config does not exist yet");
   add_allow_empty_flag(*command, options->allow_empty);
   command->add_flag("--from-draft", options->from_draft, "Publish the draft");
@@ -203,6 +207,7 @@ void add_publish_command(CLI::App& root, Session& session) {
       "config-center publish dev/shop/application.yaml --from-draft",
       "config-center publish dev/shop/passwords.properties --file passwords.properties --secret",
       "config-center publish dev/shop/application.yaml --file application.yaml --if-match 17",
+      "config-center publish dev/shop/application.yaml --file application.yaml --base-release 3",
       "config-center publish dev/shop/application.yaml --file application.yaml --dry-run",
       "config-center publish prod/shop/log.yaml --file log.yaml --change-request \"Less logging\"",
   }));

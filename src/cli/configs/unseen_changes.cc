@@ -19,6 +19,7 @@
 #include "contract/identity/login.h"
 #include "documents/diff/key_diff.h"
 #include "documents/diff/merge.h"
+#include "documents/diff/merge_contents.h"
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
 
@@ -155,8 +156,19 @@ Result<std::optional<Revision>> check_file_undoes_nothing(Session& session, cons
   return base.checked_revision;
 }
 
-CLI::Option* add_base_release_option(CLI::App& command, std::optional<ReleaseNumber>& release) {
-  return command
+std::string preview_merge(Session& session, const ConfigAddress& address,
+                          const std::optional<PublishedConfig>& published, std::optional<ReleaseNumber> base_release,
+                          std::string content) {
+  if (!base_release || !published || published->is_masked || published->release_number == *base_release) return content;
+  const ConfigFormat format = published->format;
+  const auto base = try_fetch_release(session, address, *base_release);
+  if (!base || !validate_syntax(format, published->content) || !validate_syntax(format, content)) return content;
+  // The node has found no conflict, so a key that seems contested has a value that `get` has decrypted.
+  return merge_contents(format, base->content, published->content, content, ContestedKeys::take_ours).value_or(content);
+}
+
+void add_base_release_option(CLI::App& command, std::optional<ReleaseNumber>& release) {
+  command
       .add_option("--base-release", release,
                   "Release that the file was edited from: merge its edits with what has been published since")
       ->check(positive_integer())

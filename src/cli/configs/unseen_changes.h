@@ -2,15 +2,13 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "base/result.h"
+#include "cli/configs/release_output.h"
 #include "cli/session.h"
 #include "model/types.h"
-
-namespace CLI {
-class Option;
-}
 
 namespace cc::cli {
 
@@ -31,6 +29,13 @@ Result<FileBase> find_file_base(Session& session, const ConfigAddress& address, 
 Result<std::optional<Revision>> check_file_undoes_nothing(Session& session, const ConfigAddress& address,
                                                           std::string_view content);
 
-CLI::Option* add_base_release_option(CLI::App& command, std::optional<ReleaseNumber>& release);
+// For --dry-run, after the node has accepted it: returns `content` merged with `published` as the node would, or as it
+// is if there is no base or the caller cannot read it.
+std::string preview_merge(Session& session, const ConfigAddress& address,
+                          const std::optional<PublishedConfig>& published, std::optional<ReleaseNumber> base_release,
+                          std::string content);
+
+// Needs the option --file.
+void add_base_release_option(CLI::App& command, std::optional<ReleaseNumber>& release);
 
 }  // namespace cc::cli

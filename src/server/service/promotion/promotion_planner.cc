@@ -9,6 +9,7 @@
 
 #include "documents/diff/diff.h"
 #include "documents/diff/key_diff.h"
+#include "documents/diff/merge_contents.h"
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/value_kind.h"
@@ -294,17 +295,16 @@ bool PromotionPlanner::has_selected_key(const Release& source, const ReleasePtr&
 std::optional<std::string> PromotionPlanner::rebase_draft(const PromotionJob& job, const ReleasePtr& target) const {
   const Draft& draft = *job.draft;
   if (draft.base_release == (target ? target->number : 0)) return draft.content;
-  const ReleasePtr& origin = job.draft_origin;
   if (!target || target->format != draft.format) return std::nullopt;
-  if (reveal_content(ctx_, *target) == draft.content) return draft.content;
-  if (!origin || origin->format != draft.format || is_hidden_from_caller(ctx_, *origin) ||
-      !validate_syntax(draft.format, reveal_content(ctx_, *origin)))
+  const std::string& published = reveal_content(ctx_, *target);
+  if (published == draft.content) return published;
+  const ReleasePtr& origin = job.draft_origin;
+  if (draft.base_release != 0 && (!origin || origin->format != draft.format || is_hidden_from_caller(ctx_, *origin)))
     return std::nullopt;
-  const std::vector<std::string> none{"!*"};
-  auto merged = promote_config_changes(draft.format, "", reveal_content(ctx_, *origin), reveal_content(ctx_, *target),
-                                       draft.content, {.environment_specific_keys = KeyPatterns(none)}, deadline_);
-  if (!merged || !merged->conflicts.empty()) return std::nullopt;
-  return std::move(merged->content);
+  if (!validate_syntax(draft.format, published)) return std::nullopt;
+  auto merged = merge_contents(draft.format, origin ? std::string_view(reveal_content(ctx_, *origin)) : "", published,
+                               draft.content, ContestedKeys::conflict, deadline_);
+  return merged ? std::optional(*std::move(merged)) : std::nullopt;
 }
 
 Result<PromotionPlanner::TargetText> PromotionPlanner::load_target_text(const PromotionJob& job,
