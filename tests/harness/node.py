@@ -239,6 +239,11 @@ class Node:
             lines = file.read().decode(errors="replace").splitlines()
         return [json.loads(line) for line in lines if line.startswith("{") and line.endswith("}")]
 
+    def leader_jobs(self, event):
+        """The names of the leader's jobs that have "started" or "ended" since the start. It needs LOG_LEVEL=debug."""
+        records = self.records(since_start=True)
+        return {record["job"] for record in records if record.get("message") == f"leader job {event}"}
+
     # --- process information ---
 
     def resident_bytes(self):

@@ -8,7 +8,7 @@ import pytest
 from harness.client import Client, log_in
 from harness.command import Command
 from harness.errors import has_reason
-from harness.node import ADMIN_PASSWORD, TIMEOUT_FACTOR, free_port
+from harness.node import ADMIN_PASSWORD, TIMEOUT_FACTOR, free_port, wait_until
 from harness.proxy import Proxy
 
 ADDRESS = "dev/fresh/default/a"
@@ -142,12 +142,26 @@ def test_status_shows_members_and_checksum(cli):
     assert "checksum" not in cli.json("cluster", "status")
 
 
+def wait_until_log_is_quiet(admin):
+    """Returns the last log entry of a new node, once it has written all that follows its start and one login."""
+    jobs = {"store the keys of tokens", "name a new timeline", "raise the version of the cluster"}
+    wait_until(lambda: jobs <= admin.node.leader_jobs("ended"), "the jobs of a new leader have ended")
+    wait_until(lambda: admin.items("/v1/audit", action="login"), "the login is in the audit log")
+    return admin.get("/v1/cluster", query={"checksum": "true"}, expect=200).json()["checksum"]["applied"]
+
+
 def test_status_detects_different_data_and_does_not_compare_a_node_with_itself(make_node, tmp_path):
     """Two single-node clusters simulate two partitioned nodes, which do not know each other."""
     secret = "one secret for both of the nodes of this test"
-    nodes = [make_node(security_jwt_secret=secret) for _ in range(2)]
-    token = [log_in(node).token for node in nodes][0]
-    cli = Command(tmp_path / "home", nodes[0], CONFIG_CENTER_TOKEN=token)
+    nodes = [make_node(security_jwt_secret=secret, variables={"LOG_LEVEL": "debug"}) for _ in range(2)]
+    admins = [log_in(node) for node in nodes]
+    # Only nodes at the same entry are compared. The jobs of a start run concurrently, and the number of entries that
+    # they write depends on their order. So the node that has fewer gets one more with each publish.
+    entries = [wait_until_log_is_quiet(admin) for admin in admins]
+    for admin, entry in zip(admins, entries):
+        for number in range(entry, max(entries) + 1):
+            admin.publish(ADDRESS, str(number))
+    cli = Command(tmp_path / "home", nodes[0], CONFIG_CENTER_TOKEN=admins[0].token)
     twice = f"{nodes[0].url},{nodes[0].url.replace('127.0.0.1', 'localhost')}"
     assert "are both node 1" in cli("cluster", "status", "--checksum", "--server", twice, expect=2).stderr
     apart = cli("cluster", "status", "--checksum", "--server", f"{nodes[0].url},{nodes[1].url}", expect=1)
