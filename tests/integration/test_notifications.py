@@ -187,7 +187,7 @@ def test_killed_node_loses_no_message(make_node, hook):
 
 def test_sends_nothing_while_notifications_are_disabled(make_node, hook):
     """For a copy of an installation, which has the subscriptions and the unsent messages of the original."""
-    node = make_node(notifications_receivers="any")
+    node = make_node(notifications_receivers="any", variables={"LOG_LEVEL": "debug"})
     admin = log_in(node)
     admin.put("/v1/applications/shop", {}, expect=201)
     hook.status, hook.headers = 503, {"Retry-After": "3600"}  # so that no attempt is on its way at the stop
@@ -200,10 +200,13 @@ def test_sends_nothing_while_notifications_are_disabled(make_node, hook):
     node.start()
     admin.publish("dev/shop/default/a.txt", "2")
     assert "notifications.enabled" in admin.post(f"{SUBSCRIPTIONS}/shop/test", expect=503).error[1]
-    time.sleep(2)  # otherwise they are sent within milliseconds
-    assert len(hook.requests) == before
-    node.restart(notifications_enabled="true")
+    wait_until(lambda: node.leader_jobs("started"), "the node runs the jobs of a leader")
+    node.stop()
+    assert "notifications" not in node.leader_jobs("started") and len(hook.requests) == before
+    node.settings["notifications_enabled"] = "true"
+    node.start()
     assert [posted.json()["data"]["version"] for posted in hook.wait_for_count(2)] == [1, 2]
+    assert "notifications" in node.leader_jobs("started")
 
 
 def test_lists_and_retries_failed_messages(make_node, hook):

@@ -7,7 +7,7 @@ import pytest
 from harness.backup_storage import data, make_storage, stores
 from harness.errors import has_reason
 from harness.faulty_proxy import FaultyProxy
-from harness.node import TIMEOUT_FACTOR
+from harness.node import TIMEOUT_FACTOR, wait_until
 
 pytestmark = pytest.mark.long
 
@@ -111,9 +111,9 @@ def test_replaces_a_revoked_token(make_storage):
 def test_killed_pruning_continues_later(make_storage):
     """The note of a deleted backup is deleted later, and the latest backup stays."""
     storage = make_storage("s3")
-    old, new = (
-        storage.cli.json("backup", "create")["name"] for _ in range(2) if not time.sleep(1.1)
-    )  # named by the second
+    old = storage.cli.json("backup", "create")["name"]
+    wait_until(lambda: time.strftime("%Y%m%dT%H%M%SZ", time.gmtime()) > old, "the next backup gets another name")
+    new = storage.cli.json("backup", "create")["name"]
     for name in (old, new):
         storage.cli("backup", "verify", name)
     storage.cli.variables["CONFIG_CENTER_BACKUP_RETENTION_MAX_BACKUPS"] = "1"
