@@ -1,17 +1,20 @@
 """Measures the reads of one application while another caller sends the most expensive valid requests that we know."""
 
 import collections
+import contextlib
 import itertools
 import multiprocessing
 import os
+import select
 import socket
 import statistics
 import threading
 import time
 
-from common import CONTENT, Measurement, import_configs, log_progress
+from common import CONTENT, Measurement, import_configs, log_progress, thread_seconds
 from harness.client import config_path, log_in
 from harness.expensive_requests import (
+    CHEAP,
     PREFIX,
     create_application,
     delegated_keys,
@@ -194,4 +197,61 @@ def measure_one_user(directory, options):
     return measurements
 
 
-MEASUREMENTS = {"isolation": measure_isolation, "one-user": measure_one_user}
+def io_thread_microseconds(node, key, request):
+    """For one repetition of the request: the least of several rounds, because other work only adds to it."""
+    responses, times = repeat_request(request, node.port, key), []
+    for _ in range(8):
+        before = thread_seconds(node.process.pid, "cc-io")
+        for _ in range(5):
+            next(responses)
+        times.append((thread_seconds(node.process.pid, "cc-io") - before) / 5)
+    return min(times) * 1e6
+
+
+def measure_cheap_requests(directory, options):
+    """The requests that stay on the I/O thread must not hold it for long."""
+    node = Node(directory / "cheap-requests", server_workers=1, protocols_nacos="true").start()
+    key, measurements = create_application(log_in(node, validate=False)), []
+    for name in sorted(CHEAP):
+        small = io_thread_microseconds(node, key, ("GET", f"/v1/kv/{PREFIX}small.yaml", None))
+        cheap = io_thread_microseconds(node, key, expensive_requests()[name])
+        description = f"time of the I/O thread, against a small read: {name}"
+        measurements.append(
+            Measurement(description, f"{cheap:.0f} µs", f"{small:.0f} µs", cheap / small, maximum=20, unit="×")
+        )
+    node.stop()
+    return measurements
+
+
+def overtakes_large_responses(node, admin, name):
+    """Whether a response is compressed before all of twelve large ones that another application has requested earlier."""
+    large, small = [f"dev/zipped/default/{name}-{number}.txt" for number in range(12)], f"dev/other/default/{name}.txt"
+    for address in large:
+        admin.publish(address, os.urandom(500_000).hex())
+    admin.publish(small, os.urandom(20_000).hex())
+    with contextlib.ExitStack() as stack:
+        waiting = [stack.enter_context(socket.create_connection((node.host, node.port))) for _ in large]
+        fields = f"Host: a\r\nAuthorization: Bearer {admin.token}\r\nAccept-Encoding: gzip\r\n"
+        for address, connection in zip(large, waiting):
+            connection.sendall(f"GET {config_path(address)} HTTP/1.1\r\n{fields}\r\n".encode())
+        select.select(waiting, [], [])
+        next(repeat_request(("GET", config_path(small), None), node.port, admin.token))
+        return len(select.select(waiting, [], [], 0)[0]) < len(waiting)
+
+
+def measure_compression(directory, options):
+    """If all applications shared one queue, the small response would always be the last."""
+    node = Node(directory / "compression", server_workers=1).start()
+    admin = log_in(node, validate=False)
+    count = sum(overtakes_large_responses(node, admin, number) for number in range(5))
+    node.stop()
+    description = "rounds in which a compressed response overtakes those of another application"
+    return [Measurement(description, f"{count} of 5", "", count, minimum=1)]
+
+
+MEASUREMENTS = {
+    "isolation": measure_isolation,
+    "one-user": measure_one_user,
+    "cheap-requests": measure_cheap_requests,
+    "compression": measure_compression,
+}

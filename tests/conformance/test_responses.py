@@ -24,7 +24,7 @@ def test_pause_after_failures_doubles_up_to_a_second(programs, shop, stub_proxy)
     for program in programs:
         pauses = stub_proxy.pauses(program.name)[:8]
         assert all(pause > min(0.1 * 2**n, 1) / 2 - EARLY for n, pause in enumerate(pauses)), (program.name, pauses)
-        assert min(pauses[6:]) < 3, (program.name, pauses)
+        assert sum(pauses[6:]) < 6, (program.name, pauses)  # without the limit, at least 3.2 + 6.4
         assert len({request.connection for request in stub_proxy.requests(program.name)[:9]}) == 9, (
             f"{program.name} reconnects"
         )

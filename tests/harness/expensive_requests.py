@@ -12,6 +12,12 @@ CONFIG_COUNT = 5_000  # configs of the application
 KEYS = 10_000  # of each of its large configs
 PREFIX = "dev/costly/default/"
 
+# These requests need little work, so much of it is the part that every request has, which stays on the I/O thread.
+CHEAP = {"instances", "Consul, blocking query far behind"}
+# So it is for these, whose answers are made once.
+CHEAP |= {"Consul, a large value", "Consul, all keys", "Consul, all values"}
+CHEAP |= {"Apollo, a new data center", "Spring, repeated names"}
+
 
 def create_application(admin):
     """Imports the configs that the requests need, and returns an access key for them."""

@@ -2,23 +2,21 @@
 
 import collections
 import contextlib
-import os
 import pathlib
-import select
-import socket
 
 import pytest
 
 from harness.client import log_in
-from harness.expensive_requests import PREFIX, create_application, expensive_changes, expensive_requests, repeat_request
+from harness.expensive_requests import (
+    CHEAP,
+    PREFIX,
+    create_application,
+    expensive_changes,
+    expensive_requests,
+    repeat_request,
+)
 from harness.node import Node
 from harness.zip_files import make_zip
-
-# These need little work, so much of it is the small part that every request has, and that stays on the I/O thread.
-CHEAP = {"instances", "Consul, blocking query far behind"}
-# So it is for these, whose answers are made once.
-CHEAP |= {"Consul, a large value", "Consul, all keys", "Consul, all values"}
-CHEAP |= {"Apollo, a new data center", "Spring, repeated names"}
 
 
 @pytest.fixture(scope="module")
@@ -108,43 +106,6 @@ def test_search_on_a_worker_finds_the_same_sources(node):
     )
     assert "dev/sources/default/pool.yaml" in [item["name"] for item in quick]
     assert slow == quick
-
-
-@pytest.mark.unsanitized
-def test_compression_does_not_wait_for_that_of_another_application(node, admin):
-    def overtakes(attempt):
-        keys = [f"dev/zipped/default/{attempt}-{number}.txt" for number in range(12)]
-        for address in keys:
-            admin.publish(address, os.urandom(500_000).hex())
-        admin.publish(f"dev/other/default/{attempt}.txt", os.urandom(20_000).hex())
-        with contextlib.ExitStack() as stack:
-            waiting = [stack.enter_context(socket.create_connection((node.host, node.port))) for _ in keys]
-            fields = f"Host: a\r\nAuthorization: Bearer {admin.token}\r\nAccept-Encoding: gzip\r\n"
-            for address, connection in zip(keys, waiting):
-                connection.sendall(f"GET /v1/configs/{address} HTTP/1.1\r\n{fields}\r\n".encode())
-            select.select(waiting, [], [])
-            next(repeat_request(("GET", f"/v1/configs/dev/other/default/{attempt}.txt", None), node.port, admin.token))
-            return len(select.select(waiting, [], [], 0)[0]) < len(waiting)
-
-    assert any(overtakes(attempt) for attempt in range(5))  # in one queue it never does
-
-
-def io_thread_time(node, access_key, request):
-    """Nanoseconds for one repetition of the request: the least of several, because other work only adds to it."""
-    responses, times = repeat_request(request, node.port, access_key), []
-    for _ in range(8):
-        before = cpu_time(node)
-        for _ in range(5):
-            next(responses)
-        times.append((cpu_time(node) - before)["cc-io"] / 5)
-    return min(times)
-
-
-@pytest.mark.unsanitized
-@pytest.mark.parametrize("name", sorted(CHEAP))
-def test_cheap_request_takes_the_time_of_a_few_small_reads(node, access_key, name):
-    small = io_thread_time(node, access_key, ("GET", f"/v1/kv/{PREFIX}small.yaml", None))
-    assert io_thread_time(node, access_key, expensive_requests()[name]) < 20 * small
 
 
 def test_request_that_moves_to_a_background_thread_counts_once_for_the_rate_limit(make_node):
