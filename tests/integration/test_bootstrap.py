@@ -25,7 +25,7 @@ def bootstrap(tmp_path):
     for name in "awk comm cut dirname env fold grep head sed sort uname xargs".split():
         (programs / name).symlink_to(shutil.which(name))
 
-    def run(offered, **tools):
+    def run(offered, package_set="build", **tools):
         fakes = {name: f"echo {name} {version}" for name, version in {"node": "v22.0.0", **tools}.items()}
         fakes |= dict.fromkeys(("npm", "rm", "chmod", "systemctl"), "") | {"sudo": '"$@"', "tee": "sed d"}
         if offered is not None:
@@ -36,7 +36,7 @@ def bootstrap(tmp_path):
         for name, source in fakes.items():
             (programs / name).write_text(f"#!/bin/sh\n{source}\n")
             (programs / name).chmod(0o755)
-        process = subprocess.run([script, "build"], env={"PATH": str(programs)}, capture_output=True, text=True)
+        process = subprocess.run([script, package_set], env={"PATH": str(programs)}, capture_output=True, text=True)
         return process, set(installed.read_text().split())
 
     return run
@@ -54,6 +54,20 @@ def test_installs_the_packages_that_are_new_enough(bootstrap, offered, expected)
     process, installed = bootstrap(offered, cargo="1.75.0", rustc="1.75.0")
     assert process.returncode == 0, process.stderr
     assert {name for name in installed if name.startswith(("rustc", "cargo", "libboost-json"))} == expected
+
+
+@pytest.mark.parametrize(
+    "offered, expected",
+    [
+        (DEBIAN_12, {"rust-web-clippy", "rustfmt-web"}),
+        (DEBIAN_13, {"rust-clippy", "rustfmt"}),
+        (UBUNTU_24_04, {"rust-1.85-clippy", "rustfmt-1.85"}),
+    ],
+)
+def test_installs_the_linters_of_the_same_rust(bootstrap, offered, expected):
+    process, installed = bootstrap(offered, "lint", go="1.24.4")
+    assert process.returncode == 0, process.stderr
+    assert {name for name in installed if "clippy" in name or "rustfmt" in name} == expected
 
 
 def test_keeps_tools_that_are_new_enough(bootstrap):
