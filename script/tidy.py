@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs clang-tidy on the sources of the program. Tests are not checked.
+"""Runs clang-tidy on the sources of the program. Tests are not checked; script/lint checks new files, tests too.
 
   script/tidy.py FILE...   these files
   script/tidy.py           all files, in the groups of cmake/Unity.cmake
@@ -17,6 +17,10 @@ import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
+# As for the compiler: cmake/ccache_launcher.
+MALLOC_ENV = {"LD_PRELOAD": "libjemalloc.so.2", "MALLOC_CONF": "thp:always,metadata_thp:always,dirty_decay_ms:-1"}
+# A group includes .cc files. The second check only looks at the group's own lines.
+GROUP_CHECKS = "--checks=-bugprone-suspicious-include,-misc-unused-using-decls"
 
 
 def find_includers(root):
@@ -57,12 +61,10 @@ def configure(build_dir, *options):
 
 def tidy(build_dir, files, *options):
     """Prints the findings, and returns whether there are none."""
-    # As for the compiler: cmake/ccache_launcher.
-    malloc_env = {"LD_PRELOAD": "libjemalloc.so.2", "MALLOC_CONF": "thp:always,metadata_thp:always,dirty_decay_ms:-1"}
 
     def check(file):
         command = ["clang-tidy-19", "--quiet", "-p", build_dir, *options, file]
-        result = subprocess.run(command, env=os.environ | malloc_env, capture_output=True, text=True)
+        result = subprocess.run(command, env=os.environ | MALLOC_ENV, capture_output=True, text=True)
         if result.returncode != 0:
             print(result.stdout + result.stderr, end="", flush=True)
         return result.returncode == 0
@@ -81,8 +83,7 @@ def main(arguments):
         # Not the generated sources, and not the group of config-center-agent, which repeats files of other groups.
         files = sorted(file for file in compiled if re.match(rf"src/|{build_dir}/src/.*/unity/", file))
         description = f"all files, in {len(files)} groups"
-        # A group includes .cc files. The second check only looks at the group's own lines.
-        options = ["--checks=-bugprone-suspicious-include,-misc-unused-using-decls"]
+        options = [GROUP_CHECKS]
     else:
         build_dir, options = "build/lint", []
         units = {file for file in configure(build_dir) if file.startswith("src/")}

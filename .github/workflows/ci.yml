@@ -1,4 +1,4 @@
-# The short and CI tiers on both releases of Debian. Sanitizers and clang-tidy need builds, and so jobs, of their own.
+# The short and CI tiers on both releases of Debian. Sanitizers and clang-tidy on all sources need builds, and so jobs, of their own.
 name: CI
 
 on:

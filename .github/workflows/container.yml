@@ -51,6 +51,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+          fetch-depth: 0 # script/lint compares with an older commit to find the new files
 
       # With it, script/bootstrap installs Helm and Kubernetes, which Debian does not have.
       - uses: mamba-org/setup-micromamba@v2
