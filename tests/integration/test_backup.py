@@ -317,7 +317,7 @@ def test_keeps_the_stricter_rules_and_secret_configs(cli, node, tmp_path, compar
         "refuse_warnings": ["all"],
         "production": True,
         "freezes": [{"weekly": "Fri 16:00-Mon 08:00", "zone": "Asia/Shanghai"}],
-        "steps": {"percents": [10, 100], "every": "1h"},
+        "steps": {"percents": [10, 100], "interval": "1h"},
     }
     admin.put("/v1/environments/staging", rules, expect=200)
     staging = admin.get("/v1/environments/staging").json()

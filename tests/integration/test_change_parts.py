@@ -177,7 +177,7 @@ def test_notices_and_hints_know_the_rules_of_a_team(cli, admin, app, shop, trave
 
 
 def test_the_steps_of_a_team_make_a_rollout(node, admin, app, shop, travel, keys, require):
-    require(shop, steps={"percents": [50, 100], "every": "1h"})
+    require(shop, steps={"percents": [50, 100], "interval": "1h"})
     for name, address in keys.items():
         access_key = admin.post("/v1/keys", {"application": name, "environment": app}, expect=201).json()["key"]
         Client(node, access_key, validate=False).get(

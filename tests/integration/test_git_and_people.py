@@ -234,7 +234,7 @@ def test_a_restore_does_not_forget_a_stopped_rollout(make_node, command, tmp_pat
     Client(node, created["key"], validate=False).get(
         config_path(job.config_address), headers={"X-Config-Instance": "a"}, expect=200
     )
-    job.rules(steps={"percents": [50, 100], "every": "1h"})
+    job.rules(steps={"percents": [50, 100], "interval": "1h"})
     job.apply("pool: 0\n", "--no-wait")
     stop(admin, job.change())
     node.stop()
@@ -251,14 +251,14 @@ def test_a_stopped_rollout_does_not_start_again_and_a_finished_one_has_its_sourc
     Client(node, created["key"], validate=False).get(
         config_path(job.config_address), headers={"X-Config-Instance": "a"}, expect=200
     )
-    job.rules(steps={"percents": [50, 100], "every": "1h"})
+    job.rules(steps={"percents": [50, 100], "interval": "1h"})
     job.apply("pool: 0\n", "--no-wait")
     assert job.change()["source"] == SOURCE
     stop(admin, job.change())
     refusal = job.apply("pool: 0\nb: 1\n", "--no-wait", expect=1)
     assert has_reason(refusal, "pipeline_change_stopped", author="admin")
     assert has_reason(refusal, "pipeline_repeats_key", key="pool")
-    job.rules(steps={"percents": [100], "every": "1s"})
+    job.rules(steps={"percents": [100], "interval": "1s"})
     job.apply("pool: 10\n")
     assert (job.latest_release()["release"], job.latest_release()["source"]) == (2, SOURCE)
 

@@ -85,7 +85,7 @@ def test_copy_and_promotion_name_a_rollout_of_the_source(admin, cli, app, source
     address = f"{source}/{app}/default/a.yaml"
     admin.publish(address, b"a: 1\n")
     admin.get(config_path(address), headers={"X-Config-Instance": "pod-1"}, expect=200)
-    admin.put(f"/v1/environments/{source}", {"steps": {"percents": [50, 100], "every": "1h"}}, expect=200)
+    admin.put(f"/v1/environments/{source}", {"steps": {"percents": [50, 100], "interval": "1h"}}, expect=200)
     admin.publish(address, b"a: 2\n", expect=202)
     assert f"gray releases of {address} are not copied" in cli("env", "add", app, "--from", source, "--dry-run").stdout
     assert f"of {source}/{app} is not published yet" in cli("promote", source, "prod", "--dry-run").stderr

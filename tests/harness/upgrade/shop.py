@@ -25,7 +25,7 @@ CLIENTS = [
     real_clients.python_library,
     real_clients.event_stream,
 ]
-STEPS = {"instances": 1, "percents": [50, 100], "every": "5s"}
+STEPS = {"instances": 1, "percents": [50, 100], "interval": "5s"}
 SMALL_LOAD = {"writers": 2, "readers": 1, "watchers": 2, "streamers": 1, "pause": 0.1}
 
 
