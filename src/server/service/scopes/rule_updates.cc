@@ -99,4 +99,9 @@ Result<log::PutEnvironment> plan_rule_update(ServiceContext& services, contract:
   return command;
 }
 
+bool needs_stored_rules(const contract::PutEnvironmentRequest& request) {
+  return request.edits.steps || !request.edits.removed_freezes.empty() || !request.added_exemptions.empty() ||
+         !request.removed_exemptions.empty();
+}
+
 }  // namespace cc::service

@@ -13,5 +13,7 @@ namespace cc::service {
 // first.
 Result<log::PutEnvironment> plan_rule_update(ServiceContext& services, contract::PutEnvironmentRequest request,
                                              const Environment& stored);
+// Returns false if plan_rule_update() does not look at `stored`.
+bool needs_stored_rules(const contract::PutEnvironmentRequest& request);
 
 }  // namespace cc::service

@@ -427,7 +427,10 @@ Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, c
   Result<log::Outcome> outcome;
   ProposalRetryPolicy retry;
   do {
-    CO_TRY(const auto found, co_await find_environment(services, ctx, name));
+    const auto loaded = co_await find_environment(services, ctx, name);
+    // A node whose workers are busy can still set rules, such as a freeze time.
+    if (!loaded && needs_stored_rules(request)) co_return fail(loaded.error());
+    const std::optional<Environment> found = loaded.value_or(std::nullopt);
     const Environment before = found.value_or(Environment{.name = name, .created_at = services.clock.wall_time()});
     log::Command command;
     CO_TRY(*command.mutable_put_environment(), plan_rule_update(services, request, before));
