@@ -8,6 +8,7 @@
 #include "server/service/changes/errors.h"
 #include "server/service/changes/guard.h"
 #include "server/service/run_on_worker.h"
+#include "store/state/changes/errors.h"
 #include "store/state/command_version.h"
 
 namespace cc::service {

@@ -19,6 +19,7 @@
 #include "server/service/configs/drafts.h"
 #include "server/service/history/rollback.h"
 #include "server/service/propose.h"
+#include "server/service/secrets/secret_access.h"
 #include "server/service/test_node.h"
 #include "server/service/writes/errors.h"
 
@@ -108,7 +109,7 @@ class AuthorHistories : public testing::Test {
   }
   static Keys parse(const Release& release) {
     Keys keys;
-    const FlatDocuments documents = flatten_config(release.format, release.content.unchecked_bytes()).value();
+    const FlatDocuments documents = flatten_config(release.format, content_unless_secret(release)).value();
     for (const FlatKeyValue& entry : documents.at(0).keys)
       keys[entry.key] = entry.value;
     return keys;

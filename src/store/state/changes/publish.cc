@@ -313,6 +313,11 @@ Result<Route> plan_gray_release(PlannedChange& planned, const Commit& commit, co
     base.audience = predecessor.audience;
     base.steps = predecessor.steps;
   }
+  // New content for a gray release that has just ended would otherwise go to all instances.
+  const log::Targeting& targeting = *commit.targeting;
+  if (commit.stored && !commit.stored->name.empty() && !change.is_pending() && base.precedence == 0 &&
+      !targeting.has_selector() && !targeting.has_share() && !targeting.has_steps())
+    return fail(errors::GrayReleaseHasEnded{.number = change.number, .name = change.name});
   TRY(Change targeted, apply_targeting(std::move(base), *commit.targeting, policy, in_progress, facts));
   facts.targeted = &targeted;
   TRY(const Route route, evaluate_policy(policy, change, ChangeAction::target, facts));
