@@ -139,8 +139,13 @@ def test_release_does_not_undo_a_publish_since_the_first_change(admin, namespace
     client.set("b", "2")
     admin.publish(address, "a=hotfix\n")
     client.set("c", "3")
-    assert has_reason(client.release(expect=412)["message"], "draft_base_changed")
-    assert admin.read(address).text == "a=hotfix\n"
+    client.release()
+    assert admin.read(address).text == "a=hotfix\nb=2\nc=3\n"
+
+    client.set("a", "mine")
+    admin.publish(address, "a=second hotfix\nb=2\nc=3\n")
+    assert has_reason(client.release(expect=412)["message"], "both_change_keys", keys="a")
+    assert admin.read(address).text == "a=second hotfix\nb=2\nc=3\n"
 
 
 def test_release_takes_only_the_items_of_its_caller(admin, namespace, app, address):

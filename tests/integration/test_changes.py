@@ -145,7 +145,7 @@ def test_publishes_exactly_the_approved_content(admin, make_user, protected_conf
     admin.put(config_path(protected_config), b"a: 7\n", headers={"X-Config-Emergency": "hotfix"}, expect=200)
     assert read(li, change)["edits"][0]["outdated"]
     rejected = publish(li, change, expect=412)
-    assert has_reason(rejected, "edit_outdated", key=protected_config)
+    assert has_reason(rejected, "edit_conflict", key=protected_config)
     newer = li.put(
         change_path(change),
         {"edits": [{"address": protected_config, "content": "a: 666\n"}]},
@@ -376,9 +376,9 @@ def test_remains_open_with_a_reason_if_it_cannot_be_published_at_its_time(
     li.post(change_path(change, "publish"), {"publish_at": in_an_hour()}, expect=202)
     admin.put(config_path(protected_config), b"a: 7\n", headers={"X-Config-Emergency": "hotfix"}, expect=200)
     clock.set(3601)
-    assert has_reason(wait_failed(admin, change), "edit_outdated")
+    assert has_reason(wait_failed(admin, change), "edit_conflict")
     [failed] = admin.items("/v1/audit", action="change.fail", target=f"{ENVIRONMENT}/{app}/#{change['number']}")
-    assert has_reason(failed["after"]["reason"], "edit_outdated"), "notifications send this member"
+    assert has_reason(failed["after"]["reason"], "edit_conflict"), "notifications send this member"
     now = read(admin, change)
     assert now["state"] == "open" and "publish_at" not in now
     assert admin.read(protected_config).body == b"a: 7\n"

@@ -145,7 +145,7 @@ def test_update_replaces_the_named_configs_and_keeps_the_others(cli, admin, make
     review(admin, request)
     cli("publish", protected_config, "--file", "-", "--emergency", "the shop is down", input="a: 5\n")
     assert has_reason(
-        cli("change", "publish", request["number"], expect=1).stderr, "edit_outdated", number=request["number"]
+        cli("change", "publish", request["number"], expect=1).stderr, "update_the_change", number=request["number"]
     )
 
     def update(*arguments, **kwargs):

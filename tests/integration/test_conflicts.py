@@ -30,11 +30,11 @@ def details(response):
 def test_draft_does_not_replace_a_newer_release(admin, colleague, address):
     admin.publish(address, b"size: 5\n")
     admin.put(draft_path(address), b"size: 9\n", expect=200)
-    colleague.put(config_path(address), b"size: 5\ntimeout: 7s\n", query={"comment": "hotfix"}, expect=200)
+    colleague.put(config_path(address), b"size: 6\ntimeout: 7s\n", query={"comment": "hotfix"}, expect=200)
 
     rejected = admin.put(config_path(address), query={"from": "draft"}, expect=412)
     assert details(rejected)["author"] == colleague.name and details(rejected)["comment"] == "hotfix"
-    assert admin.read(address).body == b"size: 5\ntimeout: 7s\n"
+    assert admin.read(address).body == b"size: 6\ntimeout: 7s\n"
 
     assert admin.put(draft_path(address), b"size: 9\ntimeout: 7s\n", expect=200).json()["base_release"] == 2
     admin.put(config_path(address), query={"from": "draft"}, expect=200)
@@ -104,9 +104,9 @@ def test_command_line_shows_all_three_versions_of_a_conflict(cli, address):
 
     publish("size: 5\ntimeout: 1s\n")
     publish("size: 9\ntimeout: 1s\n", "draft", "save")
-    publish("size: 5\ntimeout: 7s\n")
+    publish("size: 6\ntimeout: 7s\n")
     rejected = cli("draft", "publish", address, expect=1)
-    assert has_reason(rejected.stderr, "change_published", author="admin", version=2)
+    assert has_reason(rejected.stderr, "other_side_published", author="admin", release=2)
     output = cli("diff", address).stdout
     assert "+timeout: 7s" in output and "+size: 9" in output
     cli("draft", "publish", address, "--force")
@@ -154,7 +154,8 @@ def test_drafts_of_an_export_are_based_on_the_exported_versions(cli, admin, expo
     (directory / "default/a.yaml").write_text("size: 9\n")
     cli("apply", directory, "--to", f"dev/{app}", "--draft")
     assert admin.get(draft_path(address), expect=200).headers["X-Config-Base-Release"] == "1"
-    admin.put(config_path(address), query={"from": "draft"}, expect=412)
+    admin.put(config_path(address), query={"from": "draft"}, expect=200)
+    assert admin.read(address).body == b"size: 9\ntimeout: 7s\n"
 
 
 def test_import_of_drafts_saves_none_if_one_belongs_to_another_user(cli, admin, colleague, app, tmp_path):

@@ -58,6 +58,14 @@ def start_edits(admin, edits, **targeting):
     return admin.post(CHANGES, {"edits": edits, "targeting": targeting}, expect=201).json()
 
 
+def start_nacos_beta(admin, instance):
+    """Returns the number of a gray release that keeps its content, whatever is published."""
+    config = {"dataId": "application.properties", "group": instance.app, "accessToken": admin.token}
+    beta = {"content": GRAY.decode(), "betaIps": instance.address}
+    instance.http.post("/nacos/v1/cs/configs", query=config | beta, expect=200)
+    return in_progress(admin, instance.config_address)[0]["number"]
+
+
 def in_progress(admin, address):
     return admin.items(CHANGES, config=address, state="in_progress")
 
@@ -383,7 +391,7 @@ def test_waiting_clients_are_notified_only_of_their_own_changes(node, admin, ins
     assert "application.properties" in waiting["nacos"].result()
     wait_for_watchers(node, 4)
     assert all(poll.running() for poll in undisturbed.values())
-    admin.publish(address, b"color=main 2\n")
+    admin.publish(address, MAIN + b"size=2\n")
     assert undisturbed["native"].result() == 200 and undisturbed["apollo"].result() == 200
     assert undisturbed["consul"].result() > changed
     assert "application.properties" in undisturbed["nacos"].result()
@@ -405,9 +413,7 @@ def test_publishing_it_does_not_revert_a_later_publish(admin, address):
     admin.publish(address, MAIN)
     change = start(admin, address)
     admin.publish(address, b"color=main\nfix=1\n")
-    assert has_reason(publish(admin, change, expect=412), "gray_release_outdated")
-    assert admin.read(address).body == b"color=main\nfix=1\n"
-    publish(admin, start(admin, address, content=b"color=gray\nfix=1\n"))
+    publish(admin, change)
     assert admin.read(address).body == b"color=gray\nfix=1\n"
 
 
@@ -441,7 +447,7 @@ def test_survives_restarts_and_restores(make_node, tmp_path):
     change = start(admin, config_address, percent=30)
     start(admin, config_address, "second", b"color=second\n", percent=30)
     start(admin, "dev/shop/default/secret.properties", content=b"password=new\n", percent=50)
-    admin.publish(config_address, b"color=main 2\n")
+    admin.publish(config_address, MAIN + b"size=2\n")
     instance = Instance(node, admin, config_address)
 
     def read_contents(one):
@@ -449,7 +455,7 @@ def test_survives_restarts_and_restores(make_node, tmp_path):
         return {address: (response.body, response.revision, response.etag) for address, response in responses.items()}
 
     before = read_contents(instance)
-    assert {body for body, _, _ in before.values()} == {GRAY, b"color=second\n", b"color=main 2\n"}
+    assert {body for body, _, _ in before.values()} == {text + b"size=2\n" for text in (GRAY, b"color=second\n", MAIN)}
     node.restart()
     assert read_contents(instance) == before
     assert b"password=new" not in (node.data / "state.db").read_bytes(), "it is encrypted"
@@ -796,7 +802,7 @@ def test_operators_can_list_the_hosts_of_guards(make_node, guard):
 def test_changes_name_the_gray_releases_that_keep_them_from_instances(cli, admin, instance, address):
     second = admin.publish(address, b"color=bad\n")
     assert "overlays" not in second
-    number = start(admin, address)["number"]
+    number = start_nacos_beta(admin, instance)
     third = admin.publish(address, b"color=worse\n")
     assert third["overlays"] == [number]
     warning = "do not get"
@@ -812,7 +818,7 @@ def test_changes_name_the_gray_releases_that_keep_them_from_instances(cli, admin
 
 def test_rollback_asks_whether_to_stop_gray_releases(cli, admin, instance, address):
     admin.publish(address, b"color=bad\n")
-    start(admin, address)
+    start_nacos_beta(admin, instance)
     for response, content in (("\n", GRAY), ("y\n", MAIN)):
         status, displayed = run_on_terminal(cli, "rollback", address, "1", prompt="Stop it? [y/N]", reply=response)
         assert (status, instance.native()) == (0, content), displayed
@@ -833,7 +839,7 @@ def test_writes_of_other_protocols_name_the_gray_releases(node, admin, instance,
         return {response.headers.get("X-Config-Gray-Releases") for response in responses}
 
     assert gray_headers() == {None}
-    number = start(admin, address)["number"]
+    number = start_nacos_beta(admin, instance)
     assert gray_headers() == {f"{address}?change={number}"}
 
 

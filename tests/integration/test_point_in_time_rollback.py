@@ -52,7 +52,7 @@ def test_stops_the_gray_releases_that_have_begun_since_in_the_same_revision(admi
     same, changed = f"{scope}/default/same.yaml", f"{scope}/default/changed.yaml"
     admin.publish(same, b"a: 1\n", secret="true")
     admin.publish(changed, b"a: 1\n")
-    earlier = put_gray(admin, changed, "old", "a: 7\n")["revision"]
+    earlier = put_gray(admin, changed, "old", "a: 1\nb: 7\n")["revision"]
     admin.publish(changed, b"a: 2\n")
     put_gray(admin, changed, "blue", "a: 3\n")
     seen = preview(admin, scope=scope, to=earlier)
@@ -108,15 +108,15 @@ def test_one_config_names_those_of_its_name_that_instances_also_read(admin, app)
 
 def test_names_the_scheduled_changes_that_will_still_be_published(admin, cli, app):
     scope = f"dev/{app}"
-    keys = [f"{scope}/default/{name}.yaml" for name in ("later", "outdated")]
+    keys = [f"{scope}/default/{name}.yaml" for name in ("later", "merged")]
     for address in keys:
         earlier = admin.publish(address, b"a: 1\n")["revision"]
     admin.publish(keys[1], b"a: 0\n")
-    later, _ = changes = [open_change(admin, key) for key in keys]
+    later, _ = changes = [open_change(admin, keys[0]), open_change(admin, keys[1], "a: 0\nb: 1\n")]
     for change in changes:
         admin.post(change_path(change, "publish"), {"publish_at": tomorrow()}, expect=202)
 
-    assert reasons(preview(admin, scope=scope, to=earlier)) == ["schedule"]
+    assert reasons(preview(admin, scope=scope, to=earlier)) == ["schedule", "schedule"]
     output = cli("rollback", scope, "--to", earlier, "--yes").stdout
     assert has_reason(output, "rollback_leaves_schedule", number=later["number"]) and "publish_at" in read(admin, later)
     cli("change", "pause", later["number"])
@@ -137,9 +137,11 @@ def test_a_plain_rollback_stops_a_newer_gray_release_and_goes_no_further(admin, 
 
 def test_an_older_gray_release_is_stopped_only_on_request(admin, cli, address):
     admin.publish(address, b"a: 1\n")
-    number = put_gray(admin, address, "blue", "a: 3\n")["number"]
+    number = put_gray(admin, address, "blue", "a: 1\nb: 3\n")["number"]
     admin.publish(address, b"a: 2\n")
-    assert preview(admin, scope=address)["configs"][0]["overlays"] == [number]
+    cli("rollback", address)
+    assert admin.read(address, change=number).body == b"a: 1\nb: 3\n"
+    admin.publish(address, b"a: 4\n")
     cli("rollback", address, "--stop-gray")
     assert (active_gray_releases(admin, address), admin.read(address).body) == ([], b"a: 1\n")
 
@@ -216,7 +218,7 @@ def test_a_reviewed_rollback_stops_the_same_gray_releases(admin, cli, app):
     same, changed = f"{scope}/default/same.yaml", f"{scope}/default/changed.yaml"
     for address in (same, changed):
         admin.publish(address, b"a: 1\n")
-    earlier = put_gray(admin, changed, "old", "a: 7\n")["revision"]
+    earlier = put_gray(admin, changed, "old", "a: 1\nb: 7\n")["revision"]
     admin.publish(changed, b"a: 2\n")
     later = [put_gray(admin, changed, "blue", "a: 3\n"), put_gray(admin, same, "green", "a: 4\n")]
     number = cli.json("rollback", scope, "--to", earlier, "--change-request", "back")["number"]
@@ -300,7 +302,7 @@ def test_instances_read_what_they_read_then_unless_the_preview_names_it(node, ad
         text = f"a={number}\n"
         # Refusals, such as the end of a gray release that does not run, change nothing.
         if description == "publish":
-            admin.publish(address, text.encode())
+            admin.publish(address, text.encode(), expect=(200, 201, 412))
         elif description == "gray":
             edits = [{"address": address, "content": text}]
             admin.post(CHANGES, {"edits": edits, "targeting": {"name": label, "labels": [label]}})

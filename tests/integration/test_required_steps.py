@@ -158,10 +158,10 @@ def test_the_edits_of_a_rollout_cannot_be_changed(node, admin, make_user):
     "second, conditional, outcome, published",
     [
         (b"a: 1\nb: 2\n", True, "published", b"a: 2\nb: 2\n"),
-        (b"a: 1\nb: 2\n", False, "published", b"a: 1\nb: 2\n"),
+        (b"a: 1\nb: 2\n", False, "published", b"a: 2\nb: 2\n"),
         (b"a: 3\nb: 1\n", True, "open", b"a: 2\nb: 1\n"),
     ],
-    ids=["merged", "overwrites", "conflict"],
+    ids=["merged", "without a base", "conflict"],
 )
 def test_a_second_change_waits_and_is_rebased(node, admin, second, conditional, outcome, published):
     scope = Scope(node, admin, {"percents": [100], "interval": "2s"})
@@ -172,7 +172,7 @@ def test_a_second_change_waits_and_is_rebased(node, admin, second, conditional, 
     assert (waiting["state"], waiting["blocked_by"]) == ("open", first)
     if outcome == "open":
         wait_until(lambda: "publisher" not in scope.status(waiting["number"]), "it is no longer pending")
-        assert has_reason(scope.status(waiting["number"])["events"][-1]["text"], "rebase_conflict")
+        assert has_reason(scope.status(waiting["number"])["events"][-1]["text"], "edit_conflict")
     else:
         assert scope.wait_until_ended(waiting["number"]) == outcome
     assert scope.content() == published

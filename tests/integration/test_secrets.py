@@ -10,7 +10,7 @@ import zipfile
 
 import pytest
 
-from harness.changes import start_gray
+from harness.changes import start_gray, stop
 from harness.client import Client, config_path, draft_path, log_in, releases_path
 from harness.command import Command
 from harness.errors import has_reason
@@ -547,9 +547,12 @@ def test_commands_do_not_take_the_mask_for_the_content(admin, publisher, secret,
     admin.publish(secret, b"password: second\n")
     admin.put(draft_path(secret), SECRET.encode(), expect=200)
     assert publisher.json("get", secret)["masked"] and publisher.json("draft", "show", secret)["masked"]
-    gray = start_gray(admin, secret, SECRET, percent=1)["number"]
-    for words in (("rollback", secret, 1), ("change", "publish", gray), ("publish", secret, "--from-draft")):
+    for words in (("rollback", secret, 1), ("publish", secret, "--from-draft")):
         assert "secret, content not shown" in publisher(*words, "--dry-run").stdout, "two masks are equal"
+    gray = start_gray(admin, secret, SECRET, percent=1)["number"]
+    assert "secret, content not shown" in publisher("change", "publish", gray, "--dry-run").stdout
+    assert "secret, not compared" in publisher("rollback", secret, 1, "--dry-run").stdout
+    stop(admin, gray)
 
     admin.publish(secret, b"password: newer than the draft\n")
     file = tmp_path / "good.yaml"
