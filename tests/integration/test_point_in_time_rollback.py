@@ -146,6 +146,16 @@ def test_an_older_gray_release_is_stopped_only_on_request(admin, cli, address):
     assert (active_gray_releases(admin, address), admin.read(address).body) == ([], b"a: 1\n")
 
 
+def test_a_plain_rollback_undoes_the_publish_that_a_gray_release_has_followed(admin, cli, address):
+    admin.publish(address, b"a: 1\n")
+    opened_earlier = open_change(admin, address, "a: 2\n")
+    gray = put_gray(admin, address, "blue", "a: 1\nb: 3\n")
+    admin.post(change_path(opened_earlier, "publish"), {}, expect=200)
+    cli("rollback", address)
+    assert (active_gray_releases(admin, address), admin.read(address).body) == (["blue"], b"a: 1\n")
+    assert admin.read(address, change=gray["number"]).body == b"a: 1\nb: 3\n"
+
+
 def test_stops_a_change_that_creates_a_config(admin, cli, app, address):
     earlier = admin.publish(address, b"a: 1\n")["revision"]
     new = f"dev/{app}/default/new.yaml"

@@ -163,12 +163,13 @@ def test_the_edits_of_a_rollout_cannot_be_changed(node, admin, make_user):
     ],
     ids=["merged", "without a base", "conflict"],
 )
-def test_a_second_change_waits_and_is_rebased(node, admin, second, conditional, outcome, published):
+def test_a_second_change_waits_and_is_rebased(node, admin, make_user, second, conditional, outcome, published):
     scope = Scope(node, admin, {"percents": [100], "interval": "2s"})
     base = admin.publish(scope.config_address, b"a: 1\nb: 1\n", headers={"X-Config-Emergency": "a test"})
     first = scope.start(b"a: 2\nb: 1\n")
     headers = {"If-Match": f'"{base["revision"]}"'} if conditional else {}
-    [waiting] = admin.publish(scope.config_address, second, expect=202, headers=headers)["changes"]
+    colleague = make_user("publisher")
+    [waiting] = colleague.publish(scope.config_address, second, expect=202, headers=headers)["changes"]
     assert (waiting["state"], waiting["blocked_by"]) == ("open", first)
     if outcome == "open":
         wait_until(lambda: "publisher" not in scope.status(waiting["number"]), "it is no longer pending")
@@ -346,8 +347,9 @@ def test_steps_by_hand_begin_with_no_more_instances_than_the_required_ones(node,
 
 def test_a_rollout_is_published_beside_a_gray_release_with_a_percentage(node, admin):
     scope = Scope(node, admin, FAST)
-    trial = start_gray(admin, scope.config_address, "a: 9\n", percent=1)
+    trial = start_gray(admin, scope.config_address, OLD.decode() + "b: 9\n", percent=1)
     assert (scope.wait_until_ended(scope.start()), scope.running()) == ("published", [trial["number"]])
+    assert admin.read(scope.config_address, change=trial["number"]).body == NEW + b"b: 9\n"
 
 
 def test_other_protocols_are_refused_unless_the_application_is_exempt(node, admin):
@@ -362,8 +364,9 @@ def test_other_protocols_are_refused_unless_the_application_is_exempt(node, admi
     number = scope.start(b"a: 3\n")
     other.put(f"/v1/kv/{scope.config_address}", NEW, expect=200)
     assert scope.running() == [number], "a write that changes nothing leaves the rollout alone"
-    other.put(f"/v1/kv/{scope.config_address}", OLD, expect=200)
-    assert scope.running() == []
+    assert has_reason(other.put(f"/v1/kv/{scope.config_address}", OLD, expect=412).text, "gray_release_conflict")
+    other.put(f"/v1/kv/{scope.config_address}", NEW + b"b: 1\n", expect=200)
+    assert admin.read(scope.config_address, change=number).body == b"a: 3\nb: 1\n"
 
 
 def test_approvals_and_freeze_times_apply(node, admin, cli, make_user):

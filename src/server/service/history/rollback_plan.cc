@@ -100,6 +100,17 @@ Result<bool> has_started_as_of(const state::Queries& queries, const Change& chan
   return start == details.events.end() || is_committed_as_of(change.start_revision, start->time, moment);
 }
 
+// A change in progress also gets a new revision when it follows a publish, so only its events tell. They have a time
+// but no revision: if `moment` is a revision, each of them counts as later.
+Result<bool> may_have_other_audience(const state::Queries& queries, const Change& change,
+                                     const contract::PointInTime& moment) {
+  TRY(const auto details, queries.get_change(change.number, change.updated_at));
+  return std::ranges::any_of(details.events, [&](const ChangeEvent& event) {
+    return (event.action == "step" || event.action == "resume") &&
+           !is_committed_as_of(change.state_revision, event.time, moment);
+  });
+}
+
 // Names the changes that some instances of the config read at `moment`, and that have ended or changed since.
 Result<> warn_earlier_changes(const state::Queries& queries, const std::string& address,
                               const contract::PointInTime& moment, RollbackPlan& plan) {
@@ -109,7 +120,9 @@ Result<> warn_earlier_changes(const state::Queries& queries, const std::string& 
     TRY(const bool has_started, has_started_as_of(queries, change, moment));
     if (!has_started) continue;
     if (is_in_progress(change.state)) {
-      plan.warnings.push_back(errors::RollbackLeavesChangedGray{.number = change.number, .key = address});
+      TRY(const bool has_changed, may_have_other_audience(queries, change, moment));
+      if (has_changed)
+        plan.warnings.push_back(errors::RollbackLeavesChangedGray{.number = change.number, .key = address});
     } else {
       plan.warnings.push_back(errors::RollbackLeavesEndedGray{.number = change.number, .key = address});
     }
@@ -275,9 +288,9 @@ Result<std::vector<state::ListedChange>> list_latest_changes(const state::Querie
                                    .now = now};
   TRY(auto found, queries.list_changes(filter, {.limit = 50, .cursor = {}}));
   std::erase_if(found.items, [](const Change& change) { return change.kind == ChangeKind::restore; });
-  // A change that was superseded has the same revision as its successor.
+  // A change has the same revision as the one that it was superseded by, or as the publish that it has followed.
   std::ranges::sort(found.items, std::greater(), [](const Change& change) {
-    return std::tuple(change.state_revision, change.state != stopped, change.number);
+    return std::tuple(change.state_revision, change.state != stopped, !is_in_progress(change.state), change.number);
   });
   return std::move(found.items);
 }
