@@ -203,9 +203,11 @@ class TestWaiting:
         changes.publish(admin, rollout)
         number = waiting["change"]
         return wait_until(
-            lambda: (change := changes.read(admin, number))
-            and (change["state"] == "published" or change.get("problem"))
-            and change,
+            lambda: (
+                (change := changes.read(admin, number))
+                and (change["state"] == "published" or change.get("problem"))
+                and change
+            ),
             "the change has had its turn",
         )
 

@@ -116,8 +116,8 @@ Result<FileBase> find_file_base(Session& session, const ConfigAddress& address, 
   }
   if (history.empty()) return FileBase();
   const ReleaseInfo& latest = history.front();
-  const FileBase up_to_date{.checked_revision = latest.deleted ? 0 : latest.revision,
-                            .release = latest.deleted ? 0 : latest.number};
+  FileBase up_to_date{.checked_revision = latest.deleted ? 0 : latest.revision,
+                      .release = latest.deleted ? 0 : latest.number};
   if (!is_published_after(latest, *seen)) return up_to_date;
 
   TRY(const auto caller, session.call(contract::kWhoAmI));

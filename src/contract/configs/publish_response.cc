@@ -203,10 +203,9 @@ RecordDescriptor describe(TypeTag<WatchEvent> tag) {
   using T = WatchEvent;
   return make_descriptor(
       tag, {.name = "WatchEvent", .description = "What watchers get for a new release or a deletion"},
-      member<&T::address>("address"), member<&T::revision>("revision"),
-      member<&T::release_number>("release"), member<&T::format>("format"),
-      member<&T::secret>("secret"), md5_field<&T::md5>(), sha256_field<&T::sha256>(), member<&T::size>("size"),
-      member<&T::deleted>("deleted"),
+      member<&T::address>("address"), member<&T::revision>("revision"), member<&T::release_number>("release"),
+      member<&T::format>("format"), member<&T::secret>("secret"), md5_field<&T::md5>(), sha256_field<&T::sha256>(),
+      member<&T::size>("size"), member<&T::deleted>("deleted"),
       member<&T::change>("change", "The change in progress that this instance gets; absent for the published release")
           .omit_empty());
 }

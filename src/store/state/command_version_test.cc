@@ -3,8 +3,8 @@
 
 #include "base/test_errors.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/state_fixture.h"
 #include "store/state/next_release_fixture.h"
+#include "store/state/state_fixture.h"
 
 namespace cc::state {
 namespace {

@@ -12,7 +12,7 @@ class Command;
 
 namespace cc::state {
 
-// Called before the `number`th write of a command, counted from 1. If it throws, the command fails as it would by a bug.
+// Called before the `number`th write of a command, counted from 1. If it throws, the command fails as if by a bug.
 using BeforeWrite = void (*)(const log::Command& command, std::uint64_t number);
 
 struct ProgramTraits {

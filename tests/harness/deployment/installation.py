@@ -92,9 +92,7 @@ class Installation:
         self.testbed, self.directory = testbed, directory
         self.file = directory / "topology.yaml"
         hosts = "".join(f"  {name}: {{address: {testbed.address(name)}}}\n" for name in hosts or testbed.names)
-        self.file.write_text(
-            f"name: shop\nssh: {{user: deploy}}\nhosts:\n{hosts}components:\n{components}{extra}"
-        )
+        self.file.write_text(f"name: shop\nssh: {{user: deploy}}\nhosts:\n{hosts}components:\n{components}{extra}")
 
     def __call__(self, *args, expect=0):
         # The timeout only ends a hang. A backup has a low priority, and takes minutes on a busy machine.

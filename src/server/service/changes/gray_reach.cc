@@ -34,9 +34,12 @@ bool is_judged_by_its_steps(const Change& change) {
 void allocate_final_slots(std::vector<Change>& changes, std::uint32_t share) {
   const auto allocate = [&](Change& change, std::uint32_t wanted) {
     // The state refuses or pauses it if too few are free, but another gray release may have ended by then.
-    Change copy = change;
-    if (state::set_share(copy, wanted, changes) || state::set_share(copy = change, wanted, {}))
-      change.audience = std::move(copy.audience);
+    Change beside_others = change, alone = change;
+    if (state::set_share(beside_others, wanted, changes)) {
+      change.audience = std::move(beside_others.audience);
+    } else if (state::set_share(alone, wanted, {})) {
+      change.audience = std::move(alone.audience);
+    }
   };
   allocate(changes.back(), share);
   for (Change& change : changes) {

@@ -202,8 +202,8 @@ Result<std::string> merge_with_published(const RequestContext& ctx, const Histor
 
 std::expected<std::string, MergeConflict> merge_encrypted_contents(const encryption::Keyring* keyring,
                                                                    const ConfigAddress& address,
-                                                                   const MergeInput& input, ContestedKeys contested,
-                                                                   const Deadline& deadline) {
+                                                                   const ThreeWayContents& input,
+                                                                   ContestedKeys contested, const Deadline& deadline) {
   if (keyring == nullptr || keyring->key_count() == 1)
     return merge_contents(input.format, input.base, input.theirs, input.ours, contested, deadline);
   const auto with_latest_key = [&](std::string_view text) {

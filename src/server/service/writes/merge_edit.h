@@ -41,15 +41,15 @@ Result<std::string> merge_with_published(const RequestContext& ctx, const Histor
                                          const encryption::Keyring* keyring, const Release& published,
                                          const BasedEdit& edit);
 
-struct MergeInput {
+struct ThreeWayContents {
   ConfigFormat format = ConfigFormat::text;
   std::string_view base{}, theirs{}, ours{};
 };
 // Like merge_contents(), but encrypted values are equal even if a key rotation has given them different ciphertexts.
 std::expected<std::string, MergeConflict> merge_encrypted_contents(const encryption::Keyring* keyring,
                                                                    const ConfigAddress& address,
-                                                                   const MergeInput& input, ContestedKeys contested,
-                                                                   const Deadline& deadline);
+                                                                   const ThreeWayContents& input,
+                                                                   ContestedKeys contested, const Deadline& deadline);
 
 // Returns the first of the keys of a conflict, in a form that is safe to print.
 std::vector<std::string> list_conflicting_keys(MergeConflict conflict);

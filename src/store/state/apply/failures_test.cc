@@ -12,9 +12,9 @@
 #include "model/changes/overlay.h"
 #include "model/encrypted_content.h"
 #include "store/state/errors.h"
+#include "store/state/next_release_fixture.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/state_fixture.h"
-#include "store/state/next_release_fixture.h"
 
 namespace cc::state {
 namespace {
@@ -227,7 +227,9 @@ TEST_F(ThreeStates, StayEqualAfterAFailureAtEachWriteOfEachCommandType) {
 
 class FailingCommand : public StateTest {
  protected:
-  FailingCommand() : StateTest({.before_write = fail_requested_write}) { run_ok(commands.publish(kTestConfigAddress, "a: 1\n")); }
+  FailingCommand() : StateTest({.before_write = fail_requested_write}) {
+    run_ok(commands.publish(kTestConfigAddress, "a: 1\n"));
+  }
   void execute(const std::string& sql) {
     state.reset();
     Database(file, Database::OpenMode::write).execute_script(sql);
