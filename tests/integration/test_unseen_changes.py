@@ -40,6 +40,31 @@ def test_refusal_names_the_key_the_author_and_the_way_out(admin, li, address, wo
     assert admin.read(address).text == HOTFIX
 
 
+@pytest.fixture
+def newcomer(node, admin, make_user, address, tmp_path):
+    """The command line of a publisher whose file comes from elsewhere."""
+    admin.publish(address, CONTENT)
+    return Command(tmp_path / "newcomer", node, CONFIG_CENTER_TOKEN=make_user("publisher").token)
+
+
+@pytest.mark.parametrize(
+    "words", ["publish --change-request Longer", "change open --title Longer", "change open --name canary --label blue"]
+)
+def test_revised_file_keeps_the_base_of_its_first_change(admin, newcomer, address, words):
+    newcomer(*words.split(), address, "--file", "-", input=EDITED)
+    admin.publish(address, HOTFIX)
+    refusal = newcomer(*words.split(), address, "--file", "-", input=EDITED + "b: 1\n", expect=1).stderr
+    assert "undo that for pool;" in refusal and "--base-release 1" in refusal
+
+
+def test_revised_draft_keeps_its_base(admin, newcomer, address):
+    newcomer("draft", "save", address, "--file", "-", input=CONTENT + "b: 1\n")
+    admin.publish(address, HOTFIX)
+    newcomer("draft", "save", address, "--file", "-", input=EDITED)
+    newcomer("draft", "publish", address)
+    assert admin.read(address).text == BOTH
+
+
 def test_file_with_a_base_is_merged_and_still_cannot_undo_the_other_change(admin, li, address):
     admin.publish(address, HOTFIX)
     preview = publish(li, address, EDITED, "--base-release", 1, "--dry-run").stdout

@@ -69,6 +69,7 @@ Result<std::vector<contract::EditRequest>> collect_edits(Session& session, const
     if (!options.force && !options.base_release) {
       TRY(config.expected_revision, check_file_undoes_nothing(session, address, *config.content));
     }
+    TRYV(remember_file_base(session, address, options.base_release));
     configs.push_back(std::move(config));
   } else {
     if (!options.format.empty() || options.secret || options.allow_empty)
@@ -703,8 +704,8 @@ void add_change_command(CLI::App& root, Session& session) {
   command->footer(format_examples({"config-center change show 12", "config-center change show 12 -o json"}));
   set_handler(*command, session, [&session, options] { return show_change(session, *options); });
 
-  command = add_numbered_command(*group, "update", "Replace or add configs, or change the title; requires a new review",
-                                 *options);
+  command = add_numbered_command(*group, "update",
+                                 "Replace or add configs, which needs new approvals, or change the title", *options);
   add_content_options(*command, *options);
   command->add_option("--without", options->without, "Remove this config from the change; may be repeated")
       ->allow_extra_args(false)

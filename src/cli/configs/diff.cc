@@ -88,8 +88,8 @@ Result<bool> diff_three_way(Session& session, const DiffOptions& options, const 
       [&] {
         return tr(
             "{0} has changed since its draft was made from {1}.\n\nChanged by others ({1} to {2}):\n{3}\nChanged by "
-            "the "
-            "draft:\n{4}\nSave the draft again with both changes: config-center draft save {0} --file FILE\n",
+            "the draft:\n{4}\nPublishing merges them. If both change one key, get the config, repeat your edit, and "
+            "save it: config-center draft save {0} --file FILE\n",
             options.left, base, current, render_diff_for_terminal(theirs), render_diff_for_terminal(yours));
       }));
   return !theirs.empty() || !yours.empty();

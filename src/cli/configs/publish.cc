@@ -120,8 +120,8 @@ PublishOutcome publish_checked_file(Session& session, contract::PublishConfigReq
 
 // After a merge the file still lacks the changes of others, so it stays based on the same release. A change that is not
 // published yet may still be merged.
-void remember_published_file(Session& session, const PublishOptions& options, const contract::PublishResponse& result,
-                             bool was_checked) {
+void remember_published_file(Session& session, const PublishOptions& options, const ConfigAddress& address,
+                             const contract::PublishResponse& result, bool was_checked) {
   SeenReleases seen = SeenReleases::for_session(session);
   const ReleaseNumber number = result.release_number;
   if (options.base_release && *options.base_release + (result.unchanged ? 0 : 1) != number) {
@@ -130,6 +130,8 @@ void remember_published_file(Session& session, const PublishOptions& options, co
     seen.remember(result.address, {number, result.unchanged ? 0 : result.revision});
   } else if (!was_checked) {
     seen.forget(result.address);
+    // The change has been submitted, which a failure of this safeguard must not hide.
+    (void)remember_file_base(session, address, std::nullopt);
   }
 }
 
@@ -163,11 +165,14 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
     TRY(checked_revision, check_file_undoes_nothing(session, address, config.content));
   }
 
-  if (options.review.is_set()) return propose_config(session, options, config, checked_revision);
+  if (options.review.is_set()) {
+    if (!options.from_draft) TRYV(remember_file_base(session, address, options.base_release));
+    return propose_config(session, options, config, checked_revision);
+  }
   if (session.dry_run) return preview_publish(session, options, config);
   TRY(const auto outcome, checked_revision ? publish_checked_file(session, config, *checked_revision)
                                            : session.call(contract::kPublishConfig, config));
-  if (!options.from_draft) remember_published_file(session, options, outcome, checked_revision.has_value());
+  if (!options.from_draft) remember_published_file(session, options, address, outcome, checked_revision.has_value());
   return wait_and_print_publish_result(session, outcome);
 }
 

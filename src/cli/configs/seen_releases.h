@@ -36,6 +36,7 @@ class SeenReleases {
   // of its earlier runs.
   static SeenReleases for_session(Session& session);
 
+  bool is_enabled() const { return !servers_.empty(); }
   std::optional<SeenRelease> find(std::string_view address) const;
   void remember(std::string_view address, const SeenRelease& release);
   // For a write that was not made from a file, such as `set`: the user's file is still based on the earlier release.

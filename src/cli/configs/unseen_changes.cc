@@ -156,6 +156,20 @@ Result<std::optional<Revision>> check_file_undoes_nothing(Session& session, cons
   return base.checked_revision;
 }
 
+Result<> remember_file_base(Session& session, const ConfigAddress& address, std::optional<ReleaseNumber> base_release) {
+  SeenReleases seen = SeenReleases::for_session(session);
+  const std::string name = address.to_string();
+  if (session.dry_run || !seen.is_enabled()) return {};
+  if (base_release) {
+    seen.remember(name, {.number = *base_release});
+  } else if (!seen.find(name)) {
+    TRY(const History history, read_recent_history(session, address, 1));
+    if (!history.empty() && !history.front().deleted)
+      seen.remember(name, {history.front().number, history.front().revision});
+  }
+  return {};
+}
+
 std::string preview_merge(Session& session, const ConfigAddress& address,
                           const std::optional<PublishedConfig>& published, std::optional<ReleaseNumber> base_release,
                           std::string content) {

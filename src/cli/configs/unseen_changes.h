@@ -29,6 +29,10 @@ Result<FileBase> find_file_base(Session& session, const ConfigAddress& address, 
 Result<std::optional<Revision>> check_file_undoes_nothing(Session& session, const ConfigAddress& address,
                                                           std::string_view content);
 
+// For a file that is not published at once: a draft, a change or a gray release. The user may send a revised file after
+// others have published, so its base is remembered: `base_release`, or else, if none is known, the latest release.
+Result<> remember_file_base(Session& session, const ConfigAddress& address, std::optional<ReleaseNumber> base_release);
+
 // For --dry-run, after the node has accepted it: returns `content` merged with `published` as the node would, or as it
 // is if there is no base or the caller cannot read it.
 std::string preview_merge(Session& session, const ConfigAddress& address,

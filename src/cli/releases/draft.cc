@@ -83,6 +83,7 @@ Result<> run_draft_save(Session& session, const DraftOptions& options) {
                                                            .allow_empty = options.allow_empty,
                                                            .force = options.force,
                                                            .precondition = {format_etag(options.if_match), {}}})));
+  SeenReleases::for_session(session).remember(address.to_string(), {.number = draft.base_release});
   if (draft.problem)
     session.add_notice(tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error)));
   report_warnings(session, draft.address, draft.warnings);

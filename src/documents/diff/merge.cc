@@ -42,6 +42,7 @@ std::optional<std::string> merge_lines(std::string_view base, std::string_view l
   add_replacements(base, left, replacements);
   add_replacements(base, right, replacements);
   std::ranges::sort(replacements);
+  const std::string_view newline = left.contains("\r\n") ? "\r\n" : "\n";
   std::string merged;
   const Replacement* previous = nullptr;
   std::size_t offset = 0;
@@ -50,7 +51,7 @@ std::optional<std::string> merge_lines(std::string_view base, std::string_view l
     const bool competes = previous != nullptr && previous->begin == next.end;
     if (next.begin < offset || (competes && insertions == CompetingInsertions::conflict)) return std::nullopt;
     merged.append(base.substr(offset, next.begin - offset));
-    if (!merged.empty() && !merged.ends_with('\n') && !next.text.empty()) merged += '\n';
+    if (!merged.empty() && !merged.ends_with('\n') && !next.text.empty()) merged += newline;
     merged.append(next.text);
     offset = next.end;
     previous = &next;

@@ -30,6 +30,11 @@ TEST(MergeContents, KeepsTheKeysAndCommentsOfBothSides) {
   EXPECT_EQ(merged_yaml("a: 1\nb: 2\n", "b: 2\n", "a: 1\nb: 3\n"), "b: 3\n");
 }
 
+TEST(MergeContents, JoinsTwoLastLinesWithTheLineEndingOfTheText) {
+  EXPECT_EQ(merged_text(ConfigFormat::properties, "a=1\r\nb=1", "a=1\r\nb=1\r\nc=1", "a=1\r\nb=1\r\nd=1"),
+            "a=1\r\nb=1\r\nc=1\r\nd=1");
+}
+
 TEST(MergeContents, MergesKeysThatShareALine) {
   EXPECT_EQ(merged_text(ConfigFormat::json, R"({"a":1,"b":2})", R"({"a":5,"b":2})", R"({"a":1,"b":7})"),
             R"({"a":5,"b":7})");

@@ -126,8 +126,8 @@ TEST_F(SeveralDrafts, DoNotReplaceANewerRelease) {
   EXPECT_EQ(rejection.status, 412u);
   EXPECT_EQ(json_body(rejection).at("error").at("details").at("comment").as_string(), "urgent");
   const std::string seen = draft.substr(0, draft.size() - 1) + R"(, "if_match": )" + std::to_string(newer) + "}";
-  EXPECT_EQ(publish({seen}).status, 200u);
-  EXPECT_EQ(content("a.yaml"), "a: 1\n");
+  EXPECT_EQ(publish({seen}).status, 412u) << "a client may have fetched the revision without showing the content";
+  EXPECT_EQ(content("a.yaml"), "a: 9\n");
 }
 
 TEST_F(SeveralDrafts, KeepTheirOwnContentAndFormat) {

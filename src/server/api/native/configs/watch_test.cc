@@ -106,10 +106,8 @@ TEST_F(Watch, ReturnsTheChangesOfSeveralConfigsOldestFirst) {
   ASSERT_EQ(changes.size(), 2u);
   EXPECT_EQ(boost::json::serialize(changes[0]),
             boost::json::serialize(boost::json::object{{"address", "dev/shop/default/a"},
-                                                       {"key", "dev/shop/default/a"},
                                                        {"revision", std::stoull(a)},
                                                        {"release", 1},
-                                                       {"version", 1},
                                                        {"format", "text"},
                                                        {"secret", false},
                                                        {"md5", md5_hex("x")},
