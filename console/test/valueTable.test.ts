@@ -249,6 +249,34 @@ test("a release that arrives just before the publish is merged, not overwritten"
   assert.equal(await published(key), "pool: 6\n\nwait: 2\n");
 });
 
+test("an outdated draft marks only its own edits, and a cell edited on top of it keeps the newer release", async () => {
+  const key = "dev/behind/default/a.yaml";
+  await node.publish(key, "a: 1\nb: 1\nc: 1\nd: 1\n");
+  await node.request("PUT", `drafts/${key}`, "a: 2\nb: 1\nc: 1\nd: 1\n");
+  await node.publish(key, "a: 1\nb: 5\nc: 1\nd: 1\ne: 1\n");
+  const page = await console.open("/apps/behind");
+  await row(page, "a").getByText("→ 2 draft").waitFor();
+  for (const name of ["b", "e"]) assert.doesNotMatch(await row(page, name).innerText(), /draft/);
+  const dialog = await change(page, "Edit c in dev", "7");
+  await dialog.getByRole("button", { name: /^Merge/ }).click();
+  await handleSubmit(page);
+  assert.equal(await published(key), "a: 2\nb: 5\nc: 7\nd: 1\ne: 1\n");
+});
+
+test("a cell that is saved into an outdated draft keeps the newer release", async () => {
+  const key = "dev/saved-behind/default/a.yaml";
+  await node.publish(key, "a: 1\nb: 1\nc: 1\n");
+  await node.request("PUT", `drafts/${key}`, "a: 2\nb: 1\nc: 1\n");
+  await node.publish(key, "a: 1\nb: 5\nc: 1\n");
+  const page = await console.open("/apps/saved-behind");
+  await change(page, "Edit c in dev", "7");
+  await handleSubmit(page, "Save draft");
+  await row(page, "c").getByText("→ 7 draft").waitFor();
+  await button(page, "1 draft").click();
+  await handleSubmit(page, "Publish 1 config to dev");
+  assert.equal(await published(key), "a: 2\nb: 5\nc: 7\n");
+});
+
 test("another user's draft is neither replaced nor published", async () => {
   const key = "dev/busy/default/a.yaml";
   await node.publish(key, "pool: 5\nwait: 1\n");

@@ -24,6 +24,14 @@ export async function readValues(text: string, format: Format): Promise<Values> 
   return new Map(entries.map((entry) => [valueId(entry), { ...entry, hasType }]));
 }
 
+// Returns `current` with the keys that `edited` has added, changed or removed since `base`.
+export function rebaseValues(base: Values, edited: Values, current: Values): Values {
+  const result = new Map(current);
+  for (const id of base.keys()) if (!edited.has(id)) result.delete(id);
+  for (const [id, value] of edited) if (!isSameValue(value, base.get(id))) result.set(id, value);
+  return result;
+}
+
 // With such a key, a program can get other values than the table shows.
 export const isUnmerged = ({ key, section }: KeyName) =>
   section !== "" || /^spring\.config\.(import|activate)\b/.test(key);

@@ -3,13 +3,13 @@ import { keepPreviousData, useQuery, type QueryClient } from "@tanstack/react-qu
 
 import { api, unwrap } from "../../../api/client";
 import { hasKeys } from "../../../api/entries";
-import { ContentError, isNotFound } from "../../../api/errors";
+import { ContentError, isForbidden, isNotFound } from "../../../api/errors";
 import { isInProgress } from "../../../api/changes";
 import { parseAddress, configScope } from "../../../api/address";
 import { useCan } from "../../../api/authorization";
 import { recordRevision, readDraft, releaseQuery } from "../../config/queries";
 import type { Config, Draft } from "../configs/matrix";
-import { readValues, type Values } from "./document";
+import { readValues, rebaseValues, type Values } from "./document";
 import { isSecret, getLayers, type ConfigGroup, type ConfigSlot } from "./groups";
 import { buildKeyRows, type Column, type KeyRow, type Layer } from "./keyRows";
 import type { PendingChanges } from "./usePendingChanges";
@@ -52,10 +52,39 @@ const load = (client: QueryClient, content: Content): Promise<Values> =>
     meta: { live: false },
   });
 
-async function loadNext(client: QueryClient, contents: (Draft | RunningEdit)[]): Promise<Layer["next"]> {
+// The node merges a draft with what was published since its base, so only the draft's own edits take effect.
+async function loadDraft(client: QueryClient, draft: Draft, config: Config | undefined): Promise<Values> {
+  const values = await load(client, draft);
+  if (config?.address !== draft.address || draft.base_release >= config.release) return values;
+  const current = await load(client, config);
+  if (draft.base_release === 0) return rebaseValues(new Map(), values, current);
+  try {
+    const base = await client.fetchQuery({
+      queryKey: ["base values", draft.address, draft.revision, draft.base_release],
+      queryFn: async () => {
+        const { content, format } = await releaseQuery(parseAddress(draft.address), draft.base_release).queryFn();
+        return hasKeys(format) ? readValues(content, format) : null;
+      },
+      staleTime: Infinity,
+      meta: { live: false },
+    });
+    return base ? rebaseValues(base, values, current) : values;
+  } catch (error) {
+    // Without its base, any difference can be an edit of the draft.
+    if (isNotFound(error) || isForbidden(error) || error instanceof ContentError) return values;
+    throw error;
+  }
+}
+
+async function loadNext(
+  client: QueryClient,
+  contents: (Draft | RunningEdit)[],
+  config?: Config,
+): Promise<Layer["next"]> {
   const loading = contents.filter(isReadable).map(async (item) => {
     try {
-      return [{ change: "number" in item ? item.number : undefined, values: await load(client, item) }];
+      if ("number" in item) return [{ change: item.number, values: await load(client, item) }];
+      return [{ change: undefined, values: await loadDraft(client, item, config) }];
     } catch (error) {
       if (isNotFound(error)) return []; // it ended after it was listed
       if (error instanceof ContentError) return []; // a draft can be unfinished
@@ -81,7 +110,7 @@ async function loadColumn(
       config: config.address,
       origin: config === slot.config ? "own" : config === own ? "default" : "shared",
       values: await load(client, config),
-      next: await loadNext(client, [...listEdits(config.address), ...(config === own ? drafts : [])]),
+      next: await loadNext(client, [...listEdits(config.address), ...(config === own ? drafts : [])], config),
     })),
   );
   if (!own) layers.unshift({ config: "", origin: "own", values: new Map(), next: await loadNext(client, drafts) });
