@@ -124,11 +124,27 @@ for (const action of ["Publish 1 config to dev", "Request a review"]) {
     const page = await console.open(`/apps/${app}`);
     await page.getByRole("button", { name: "1 draft" }).click();
     const dialog = page.getByRole("dialog");
-    await dialog.getByText("will be merged with release 2").waitFor();
+    await dialog.getByText("release 2 is newer: merged unless they conflict").waitFor();
     await dialog.getByRole("button", { name: action }).click();
     await dialog.waitFor({ state: "hidden" });
     for (const { number } of await node.activeChanges(key)) await node.request("POST", `changes/${number}/publish`, {});
     await waitForContent(key, "pool: 6\nhost: db\nport: 2\n");
+  });
+
+  test(`"${action}" refuses a conflicting draft with a link to its config`, async () => {
+    const app = `conflicts-${action.length}`;
+    const key = `dev/${app}/default/a.yaml`;
+    await node.publish(key, "pool: 5\n");
+    await node.request("PUT", `drafts/${key}`, "pool: 6\n");
+    await node.publish(key, "pool: 7\n");
+    const page = await console.open(`/apps/${app}`);
+    await page.getByRole("button", { name: "1 draft" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: action }).click();
+    const alert = page.getByRole("dialog").getByRole("alert");
+    await alert.getByText("both change pool.").waitFor();
+    assert.doesNotMatch(await alert.innerText(), /request/i);
+    await alert.getByRole("link", { name: "Resolve the conflict in a.yaml (dev)" }).click();
+    await page.getByRole("button", { name: /^Merge/ }).waitFor();
   });
 }
 

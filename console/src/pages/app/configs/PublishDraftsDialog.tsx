@@ -8,11 +8,13 @@ import { api, unwrap } from "../../../api/client";
 import { readDraft } from "../../../api/contents";
 import { parseAddress } from "../../../api/address";
 import { useCan } from "../../../api/authorization";
+import { ApiError } from "../../../api/errors";
 import { usePublishRules } from "../../../api/publishRules";
 import { EnvironmentBadge } from "../../../components/EnvironmentBadge";
 import { ErrorAlert } from "../../../components/ErrorAlert";
 import { changeRoute } from "../../../components/changes/ChangeLink";
 import { StepsNotice, useFollowChanges } from "../../../components/changes/publishing";
+import { ConfigLink } from "../../../components/links";
 import { RelativeTime } from "../../../components/RelativeTime";
 import { Diff } from "../../../editor/Diff";
 import { useMessages } from "../../../i18n";
@@ -45,6 +47,24 @@ function DraftDiff({ draft, config }: DraftItem) {
       afterLabel={{ name: t("draft_of", { author: draft.author }) }}
       height="22rem"
     />
+  );
+}
+
+const isEditConflict = (error: unknown): error is ApiError =>
+  error instanceof ApiError && error.reason === "edit_conflict";
+
+// The node's sentence advises making the edit again, but the config's page can merge the draft.
+function ConflictAlert({ error }: { error: ApiError }) {
+  const t = useMessages(messages);
+  const { address, keys } = error.details as { address: string; keys: string[] };
+  const config = parseAddress(address);
+  return (
+    <Alert color="caution" role="alert" title={t("conflict")}>
+      {keys.length > 0 ? t("conflict_keys", { keys: keys.join(", ") }) : t("conflict_whole")}{" "}
+      <ConfigLink to={config} underline="always">
+        {t("resolve_conflict", { name: config.name, environment: config.env })}
+      </ConfigLink>
+    </Alert>
   );
 }
 
@@ -134,7 +154,7 @@ export default function PublishDraftsDialog({ items, onClose }: { items: DraftIt
           );
         })}
         <StepsNotice environments={targets} apps={selected.map(({ draft }) => parseAddress(draft.address).app)} />
-        {error && <ErrorAlert error={error} />}
+        {isEditConflict(error) ? <ConflictAlert error={error} /> : error && <ErrorAlert error={error} />}
         <Group
           justify="end"
           align="end"
