@@ -103,6 +103,24 @@ test("an approved change is published for some instances first, then for all", a
   await page.locator(".cm-merge-a").getByText("size: 50").waitFor();
 });
 
+test("a conflict with a newer release is refused in the words of the page", async () => {
+  const key = "dev/conflicting/default/a.yaml";
+  await node.publish(key, "a: 1\nb: 1\nc: 1\nd: 1\n");
+  const number = await node.openChange(key, "a: 1\nb: 1\nc: 2\nd: 1\n", { title: "Raise c" });
+  await node.publish(key, "a: 1\nb: 5\nc: 5\nd: 1\n");
+  const page = await console.open(`/changes/${number}`);
+  await page.getByText("Edit the change to resolve the conflict.").first().waitFor();
+  assert.equal(await page.getByText("config-center change update").count(), 0);
+
+  await page.getByRole("button", { name: "Edit", exact: true }).click();
+  await page.getByRole("radio", { name: "Mine" }).check();
+  await page.getByRole("button", { name: "Use this" }).click();
+  await page.getByRole("button", { name: "Save" }).click();
+  await page.getByRole("button", { name: "Save" }).waitFor({ state: "detached" });
+  await node.request("POST", `changes/${number}/publish`, {});
+  assert.equal(await node.request("GET", `configs/${key}`), "a: 1\nb: 5\nc: 2\nd: 1\n");
+});
+
 test("an administrator publishes in an emergency, and says why", async () => {
   const page = await console.open("/apps/shop/prod/default/application.yaml");
   await page.locator(".cm-line", { hasText: "wait: 5" }).click();

@@ -198,6 +198,8 @@ export const messages = defineMessages("change", {
     approvals_missing_one: "Needs {{count}} more approval",
     approvals_missing_other: "Needs {{count}} more approvals",
     change_sent_back: "Waiting for its authors",
+    edit_conflict:
+      "A config has a newer release that conflicts with this change. Edit the change to resolve the conflict.",
     edit_outdated: "A config has a newer release. Edit the change to merge the two.",
     own: "You contributed to this change, so another user must approve it.",
     own_key: "You created the access key that submitted this change, so another user must approve it.",
@@ -384,6 +386,7 @@ export const messages = defineMessages("change", {
     started_by: "由 {{name}} 发起",
     approvals_missing_other: "还需 {{count}} 人批准",
     change_sent_back: "等待作者处理",
+    edit_conflict: "其中有配置已发布了新版本，且与此变更冲突。请编辑变更，解决冲突。",
     edit_outdated: "其中有配置已发布了新版本。请编辑变更，合并两边的修改。",
     own: "您提交或修改过此变更，需要由其他人批准。",
     own_key: "提交此变更的访问密钥由您创建，因此需要由其他人批准。",

@@ -16,7 +16,7 @@ export function useFormatRefusal({ approvals_missing: count = 0, author, edits, 
   ];
   return (refusal: NonNullable<Action["refusal"]>) => {
     if (refusal.reason === "change_action_needs_reviewer") return t(writers.includes(user) ? "own" : "own_key");
-    const reason = (["approvals_missing", "change_sent_back", "edit_outdated"] as const).find(
+    const reason = (["approvals_missing", "change_sent_back", "edit_conflict", "edit_outdated"] as const).find(
       (item) => item === refusal.reason,
     );
     return reason ? t(reason, { count }) : formatError(refusal);
