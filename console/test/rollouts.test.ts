@@ -32,7 +32,9 @@ async function running(
 }
 
 const requireSteps = (interval: string) =>
-  node.request("PUT", "environments/staging", { steps: { interval, guard: null } });
+  node.request("PUT", "environments/staging", {
+    steps: { instances: 1, percents: [10, 50, 100], interval, guard: null },
+  });
 
 async function publish(page: Page, pool: number) {
   await page.locator(".cm-line", { hasText: "pool" }).click();

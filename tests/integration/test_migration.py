@@ -168,7 +168,7 @@ def test_users_of_apollo_keep_their_rights_and_get_no_others(cli, admin, plan, p
     assert (shop["team"], shop["description"]) == ("TEST1", "网上商店; Sales; owner: zhang")
     admin.get("/v1/users/gone", expect=404)
     zhang, li, zhao = (as_user(admin, name) for name in ("zhang", "li", "zhao"))
-    zhang.publish(SHOP, "a=1")
+    zhang.publish(SHOP, admin.read(SHOP).text + "\na=1")
     zhang.publish("prod/pay/default/application.yml", "a: 1", expect=403)
     li.publish("fat/pay/default/application.yml", "a: 1")
     li.put(draft_path("prod/pay/default/application.yml"), "a: 1", expect=200)
@@ -211,6 +211,10 @@ def test_a_repeated_move_follows_the_old_server(cli, node, admin, plan, pro):
     pro.release("shop/default/application", {"db": "db-2", "pool": "12"})
     cli("migrate", "run", plan)
     assert read_as_apollo(node, "prod", "shop/default/application?label=blue") == {"db": "db-2", "pool": "50"}
+
+    pro.end_gray_release("shop/default/application")
+    cli("migrate", "run", plan)
+    assert read_as_apollo(node, "prod", "shop/default/application?label=blue") == {"db": "db-2", "pool": "12"}
 
 
 @pytest.mark.parametrize("how", ["release", "rollback"])
@@ -267,7 +271,7 @@ def test_a_user_who_only_has_the_same_name_gets_no_rights(cli, admin, plan, pro)
     log_in(admin.node, "zhang", "another person").publish(SHOP, "a=1", expect=403)
     edit(plan, "  zhang:\n", "  zhang:\n    existing: true\n")
     cli("migrate", "run", plan)
-    log_in(admin.node, "zhang", "another person").publish(SHOP, "a=1")
+    log_in(admin.node, "zhang", "another person").publish(SHOP, admin.read(SHOP).text + "\na=1")
 
 
 def test_a_migration_does_not_open_configs_that_were_here_before(cli, anonymous_client, admin, plan, pro):
@@ -370,7 +374,9 @@ def test_nacos_moves_with_two_commands_and_one_edit(cli, node, admin, plan, vers
             assert read(other, *login) == 403
         assert read_as_nacos(node, f"{PROD}/application/private.yml", *login) == 403
     assert read("common.yml", "any", key) == "log: info\n"
-    log_in(node, "order", "order123").publish("prod/order/default/order.yml", "a: 1")
+    log_in(node, "order", "order123").publish(
+        "prod/order/default/order.yml", "a: 1\n" + admin.read("prod/order/default/order.yml").text
+    )
     log_in(node, "pay", "pay123").publish("prod/pay/default/pay.yml", "a: 1", expect=403)
     log_in(node, "nacos", "nacos").get("/v1/users", expect=403)
 

@@ -41,9 +41,8 @@ Result<> GrayReleaseImporter::sync(const ConfigAddress& address, const std::vect
   };
   auto& running = running_[address.to_string()];
   for (const auto& [name, gray] : std::map(running)) {
-    if (has_ended(name) && gray.title == kImportedGrayTitle &&
-        !is_locally_modified(gray_mark_prefix(address) + name, gray.state_revision)) {
-      TRYV(stop(address, gray));
+    if (has_ended(name) && is_unmodified_import(address, gray)) {
+      TRYV(stop(address, gray, "it has ended on the old server"));
       running.erase(name);
     }
   }
@@ -53,6 +52,37 @@ Result<> GrayReleaseImporter::sync(const ConfigAddress& address, const std::vect
   for (const SourceGrayRelease& gray : desired)
     TRYV(upsert(address, gray, is_secret));
   return {};
+}
+
+Result<bool> GrayReleaseImporter::stop_until_sync(const ConfigAddress& address) {
+  auto& running = running_[address.to_string()];
+  const auto is_unmodified = [&](const auto& entry) { return is_unmodified_import(address, entry.second); };
+  if (running.empty() || !std::ranges::all_of(running, is_unmodified)) return false;
+  for (const auto& [name, gray] : std::exchange(running, {})) {
+    TRYV(stop(address, gray, "it starts again on a newer release of the old server"));
+    TRYV(marks_.set(gray_mark_prefix(address) + name, ""));
+  }
+  TRYV(marks_.flush());
+  return true;
+}
+
+Result<> GrayReleaseImporter::record_followed_release(const ConfigAddress& address) {
+  const auto running = running_.find(address.to_string());
+  if (target_.is_dry_run || running == running_.end()) return {};
+  for (auto& [name, gray] : running->second) {
+    if (!is_unmodified_import(address, gray)) continue;
+    TRY(const auto followed, target_.call(contract::kReadChange, {gray.number}));
+    gray.state_revision = followed.state_revision;
+    // Without a digest, sync() sends the content of the old server again.
+    TRYV(marks_.set(gray_mark_prefix(address) + name, fmt::format("@{}", gray.state_revision)));
+  }
+  return {};
+}
+
+bool GrayReleaseImporter::is_unmodified_import(const ConfigAddress& address,
+                                               const contract::ChangeResponse& gray) const {
+  return gray.title == kImportedGrayTitle &&
+         !is_locally_modified(gray_mark_prefix(address) + gray.name, gray.state_revision);
 }
 
 bool GrayReleaseImporter::is_locally_modified(const std::string& mark, Revision current_revision) const {
@@ -96,12 +126,13 @@ Result<> GrayReleaseImporter::upsert(const ConfigAddress& address, const SourceG
   return marks_.flush();
 }
 
-Result<> GrayReleaseImporter::stop(const ConfigAddress& address, const contract::ChangeResponse& gray) {
+Result<> GrayReleaseImporter::stop(const ConfigAddress& address, const contract::ChangeResponse& gray,
+                                   std::string comment) {
   if (target_.is_dry_run) {
     target_.print(errors::GrayWouldStop{.address = address.to_string(), .name = gray.name});
     return {};
   }
-  TRYV(target_.call(contract::kStopChange, {.number = gray.number, .comment = "it has ended on the old server"}));
+  TRYV(target_.call(contract::kStopChange, {.number = gray.number, .comment = std::move(comment)}));
   ++change_count_;
   target_.print(errors::GrayStopped{.address = address.to_string(), .name = gray.name});
   return {};

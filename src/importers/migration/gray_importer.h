@@ -27,12 +27,19 @@ class GrayReleaseImporter {
   // Starts, supersedes and stops the gray releases of one config. Returns conflict if one of the same name was started
   // here.
   Result<> sync(const ConfigAddress& address, const std::vector<SourceGrayRelease>& desired, bool is_secret);
+  // The old server lets a gray release override a key that a later release changes, which is a conflict here. So this
+  // stops the gray releases of the config, and sync() starts them again. Returns false, and stops none, unless all are
+  // unmodified imports.
+  Result<bool> stop_until_sync(const ConfigAddress& address);
+  // Call this after importing a release. Its gray releases have followed it, which is no local modification.
+  Result<> record_followed_release(const ConfigAddress& address);
   std::size_t change_count() const { return change_count_; }
 
  private:
   bool is_locally_modified(const std::string& mark, Revision current_revision) const;
+  bool is_unmodified_import(const ConfigAddress& address, const contract::ChangeResponse& gray) const;
   Result<> upsert(const ConfigAddress& address, const SourceGrayRelease& gray, bool is_secret);
-  Result<> stop(const ConfigAddress& address, const contract::ChangeResponse& gray);
+  Result<> stop(const ConfigAddress& address, const contract::ChangeResponse& gray, std::string comment);
 
   const Target& target_;
   Marks& marks_;

@@ -146,12 +146,29 @@ class ConfigMigrator {
       for (const SourceConfig& config : configs)
         add_to_tree(config, files, manifest);
       Result<> sent = send(std::move(files), manifest);
-      if (sent || (sent.error().code != Code::invalid_argument && !api_client::is_too_large_error(sent.error())))
+      if (sent) return sent;
+      const bool meets_gray = sent.error().reason == "gray_release_conflict";
+      if (!meets_gray && sent.error().code != Code::invalid_argument && !api_client::is_too_large_error(sent.error()))
         return sent;
-      if (configs.size() == 1) return retry_with_shorter_history(configs.front(), sent.error());
+      if (configs.size() == 1) {
+        return meets_gray ? retry_without_gray_releases(configs.front(), sent.error())
+                          : retry_with_shorter_history(configs.front(), sent.error());
+      }
     }
     TRYV(publish(configs.first(configs.size() / 2)));
     return publish(configs.subspan(configs.size() / 2));
+  }
+
+  Result<> retry_without_gray_releases(SourceConfig& config, const Error& error) {
+    TRY(const bool has_stopped, grays_.stop_until_sync(environment_.target_address(config)));
+    if (!has_stopped) {
+      context_.report.problems.add(error, format_target_address(config));
+      return {};
+    }
+    if (!context_.target.is_dry_run) return publish({&config, 1});
+    ++counts_.published;
+    synced_addresses_.insert(format_target_address(config));
+    return {};
   }
 
   Result<> retry_with_shorter_history(SourceConfig& config, const Error& error) {
@@ -217,6 +234,8 @@ class ConfigMigrator {
     for (const contract::ImportedConfig& config : outcome.published) {
       ++(config.unchanged ? counts_.unchanged : counts_.published);
       synced_addresses_.insert(config.address);
+      if (!config.unchanged)
+        TRYV(grays_.record_followed_release(ConfigAddress::from_parts(split_config_address(config.address))));
       if (!config.unchanged && !config.plaintext_secrets.empty())
         report.notes.add(errors::MigrationPlaintextPasswords{}, config.address);
     }
