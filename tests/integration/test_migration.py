@@ -173,7 +173,8 @@ def test_users_of_apollo_keep_their_rights_and_get_no_others(cli, admin, plan, p
     li.publish("fat/pay/default/application.yml", "a: 1")
     li.put(draft_path("prod/pay/default/application.yml"), "a: 1", expect=200)
     li.publish("prod/pay/default/application.yml", "a: 1", expect=403)
-    zhao.publish("prod/application/default/TEST1.common.properties", "a=1")
+    common = "prod/application/default/TEST1.common.properties"
+    zhao.publish(common, admin.read(common).text + "\na=1")
     zhao.publish("prod/base/default/application.properties", "a=1", expect=403)
     zhao.publish(SHOP, "a=2", expect=403)
 
