@@ -57,6 +57,12 @@ def test_revised_file_keeps_the_base_of_its_first_change(admin, newcomer, addres
     assert "undo that for pool;" in refusal and "--base-release 1" in refusal
 
 
+def test_mistyped_base_is_not_remembered(admin, li, address):
+    admin.publish(address, HOTFIX)
+    publish(li, address, EDITED, "--change-request", "Longer", "--base-release", 99, expect=1)
+    assert "undo that for pool;" in publish(li, address, EDITED, expect=1).stderr
+
+
 def test_revised_draft_keeps_its_base(admin, newcomer, address):
     newcomer("draft", "save", address, "--file", "-", input=CONTENT + "b: 1\n")
     admin.publish(address, HOTFIX)

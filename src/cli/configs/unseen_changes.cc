@@ -159,14 +159,13 @@ Result<std::optional<Revision>> check_file_undoes_nothing(Session& session, cons
 Result<> remember_file_base(Session& session, const ConfigAddress& address, std::optional<ReleaseNumber> base_release) {
   SeenReleases seen = SeenReleases::for_session(session);
   const std::string name = address.to_string();
-  if (session.dry_run || !seen.is_enabled()) return {};
-  if (base_release) {
-    seen.remember(name, {.number = *base_release});
-  } else if (!seen.find(name)) {
-    TRY(const History history, read_recent_history(session, address, 1));
-    if (!history.empty() && !history.front().deleted)
-      seen.remember(name, {history.front().number, history.front().revision});
-  }
+  if (session.dry_run || !seen.is_enabled() || (!base_release && seen.find(name))) return {};
+  TRY(const History history, read_recent_history(session, address, 1));
+  if (history.empty() || history.front().deleted) return {};
+  const ReleaseInfo& latest = history.front();
+  // The node refuses a release that does not exist yet. In the memory, it would hide all publishes up to it.
+  if (base_release > latest.number) return {};
+  seen.remember(name, base_release ? SeenRelease{*base_release} : SeenRelease{latest.number, latest.revision});
   return {};
 }
 
