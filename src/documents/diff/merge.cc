@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <expected>
+#include <iterator>
+#include <utility>
 #include <vector>
 
 #include "documents/diff/diff.h"
@@ -34,10 +37,16 @@ void add_replacements(std::string_view base, std::string_view side, std::vector<
   }
 }
 
-}  // namespace
+// Returns true if the other side has inserted the same lines, beside a line that it has changed.
+bool is_part_of(const Replacement& insertion, const Replacement& other) {
+  if (insertion.begin != insertion.end || other.begin == other.end) return false;
+  return (other.begin == insertion.end && other.text.starts_with(insertion.text)) ||
+         (other.end == insertion.begin && ("\n" + other.text).ends_with("\n" + insertion.text));
+}
 
-std::optional<std::string> merge_lines(std::string_view base, std::string_view left, std::string_view right,
-                                       CompetingInsertions insertions) {
+// Fails with the offset of the conflict in `base`.
+std::expected<std::string, std::size_t> apply_replacements(std::string_view base, std::string_view left,
+                                                           std::string_view right, CompetingInsertions insertions) {
   std::vector<Replacement> replacements;
   add_replacements(base, left, replacements);
   add_replacements(base, right, replacements);
@@ -47,9 +56,11 @@ std::optional<std::string> merge_lines(std::string_view base, std::string_view l
   const Replacement* previous = nullptr;
   std::size_t offset = 0;
   for (const Replacement& next : replacements) {
-    if (previous != nullptr && next == *previous) continue;
+    if (previous != nullptr && (next == *previous || is_part_of(next, *previous))) continue;
+    if (&next != &replacements.back() && is_part_of(next, *std::next(&next))) continue;
     const bool competes = previous != nullptr && previous->begin == next.end;
-    if (next.begin < offset || (competes && insertions == CompetingInsertions::conflict)) return std::nullopt;
+    if (next.begin < offset || (competes && insertions == CompetingInsertions::conflict))
+      return std::unexpected(next.begin);
     merged.append(base.substr(offset, next.begin - offset));
     if (!merged.empty() && !merged.ends_with('\n') && !next.text.empty()) merged += newline;
     merged.append(next.text);
@@ -57,6 +68,20 @@ std::optional<std::string> merge_lines(std::string_view base, std::string_view l
     previous = &next;
   }
   return merged.append(base.substr(offset));
+}
+
+}  // namespace
+
+std::optional<std::string> merge_lines(std::string_view base, std::string_view left, std::string_view right,
+                                       CompetingInsertions insertions) {
+  auto merged = apply_replacements(base, left, right, insertions);
+  return merged ? std::optional(*std::move(merged)) : std::nullopt;
+}
+
+std::size_t find_conflicting_line(std::string_view base, std::string_view left, std::string_view right,
+                                  CompetingInsertions insertions) {
+  const auto merged = apply_replacements(base, left, right, insertions);
+  return merged ? 0 : 1 + static_cast<std::size_t>(std::ranges::count(base.substr(0, merged.error()), '\n'));
 }
 
 }  // namespace cc

@@ -1,6 +1,7 @@
 // Three-way merge by lines.
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,5 +15,9 @@ enum class CompetingInsertions : unsigned char { conflict, keep_both };
 // line is usually a key.
 std::optional<std::string> merge_lines(std::string_view base, std::string_view left, std::string_view right,
                                        CompetingInsertions insertions = CompetingInsertions::conflict);
+
+// Returns the number of the first line of `base` at which merge_lines() fails, or 0 if it succeeds.
+std::size_t find_conflicting_line(std::string_view base, std::string_view left, std::string_view right,
+                                  CompetingInsertions insertions = CompetingInsertions::conflict);
 
 }  // namespace cc

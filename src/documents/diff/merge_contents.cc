@@ -9,6 +9,8 @@
 #include <tuple>
 #include <utility>
 
+#include <boost/algorithm/string/replace.hpp>
+
 #include "documents/diff/key_diff.h"
 #include "documents/diff/merge.h"
 #include "documents/edit/copy_keys.h"
@@ -86,7 +88,8 @@ class ContentMerge {
     for (const MergeKey& key : our_keys_) {
       if (!their_keys_.contains(key) || theirs_.find(key) == ours_.find(key)) continue;
       conflict.keys.push_back(to_display_key(key));
-      are_all_lists = are_all_lists && is_list(base_, key) && is_list(theirs_, key) && is_list(ours_, key);
+      are_all_lists =
+          are_all_lists && is_list(base_, key) && is_list(theirs_, key) && is_list(ours_, key) && !renumbers_twice(key);
     }
     std::ranges::sort(conflict.keys);
     // Once documents have moved, an index no longer says which one a key is in.
@@ -98,8 +101,9 @@ class ContentMerge {
       if (auto merged = are_all_lists ? merge_items() : std::nullopt) return *std::move(merged);
       if (rule == ContestedKeys::conflict) return std::unexpected(std::move(conflict));
     }
+    const std::string their_text = without_double_additions(theirs_), our_text = without_double_additions(ours_);
     std::erase_if(their_keys_, [&](const MergeKey& key) { return our_keys_.contains(key); });
-    if (auto merged = merge_keys()) return *std::move(merged);
+    if (auto merged = merge_keys(their_text, our_text)) return *std::move(merged);
     return std::unexpected(std::move(conflict));
   }
 
@@ -107,6 +111,12 @@ class ContentMerge {
   static bool is_list(const MergeSide& side, const MergeKey& key) {
     const MergeValue& value = side.find(key);
     return !value.empty() && std::get<0>(*value.begin()) != key.second;
+  }
+
+  // Where the items have their indexes in the text, two changes of the length would leave a gap or an overlap.
+  bool renumbers_twice(const MergeKey& key) const {
+    const std::size_t size = base_.find(key).size();
+    return format_ == ConfigFormat::properties && theirs_.find(key).size() != size && ours_.find(key).size() != size;
   }
 
   bool moves_documents(const MergeSide& side) const {
@@ -133,11 +143,13 @@ class ContentMerge {
   // Merges by lines, and checks that the result differs from each side by just the edits of the other.
   std::optional<std::string> merge_items() const {
     auto merged = merge_lines(base_.text, theirs_.text, ours_.text);
-    const auto adds_edits = [&](const MergeSide& to, const MergeSide& from) {
-      const auto added = describe_edits(to.text, *merged);
-      return added && added == describe_edits(base_.text, from.text);
-    };
-    if (merged && validate_syntax(format_, *merged) && adds_edits(theirs_, ours_) && adds_edits(ours_, theirs_))
+    const auto their_edits = describe_edits(base_.text, theirs_.text),
+               our_edits = describe_edits(base_.text, ours_.text);
+    if (!merged || !their_edits || !our_edits || !validate_syntax(format_, *merged)) return std::nullopt;
+    // An item that both sides have added, in different places, would be there twice.
+    const bool repeats = std::ranges::any_of(*our_edits, [&](const auto& edit) { return their_edits->contains(edit); });
+    if (!repeats && describe_edits(theirs_.text, *merged) == our_edits &&
+        describe_edits(ours_.text, *merged) == their_edits)
       return merged;
     return std::nullopt;
   }
@@ -166,9 +178,22 @@ class ContentMerge {
     return copied ? std::optional(*std::move(copied)) : std::nullopt;
   }
 
+  // In formats that allow a key twice, the lines of both sides would stay, and a later edit of one would have no
+  // effect. Their line stays, unless the values differ.
+  std::string without_double_additions(const MergeSide& side) const {
+    std::set<MergeKey> dropped;
+    for (const MergeKey& key : our_keys_) {
+      const bool is_double = their_keys_.contains(key) && !base_.values.contains(key);
+      if (is_double && (theirs_.find(key) == ours_.find(key)) == (&side == &ours_)) dropped.insert(key);
+    }
+    std::string text(side.text);
+    if (dropped.empty() || (format_ != ConfigFormat::properties && format_ != ConfigFormat::env)) return text;
+    return with_keys(text, base_, dropped).value_or(text);
+  }
+
   // REQUIRES: No key is in both `their_keys_` and `our_keys_`.
-  std::optional<std::string> merge_keys() const {
-    auto merged = merge_lines(base_.text, theirs_.text, ours_.text, CompetingInsertions::keep_both);
+  std::optional<std::string> merge_keys(std::string_view their_text, std::string_view our_text) const {
+    auto merged = merge_lines(base_.text, their_text, our_text, CompetingInsertions::keep_both);
     if (has_merged_keys(merged)) return merged;
 
     // Keys share a line, or a side has moved them. Once all three texts have the same keys, only the rest differs.
@@ -193,22 +218,62 @@ class ContentMerge {
   std::set<MergeKey> their_keys_, our_keys_;
 };
 
+// What an editor changes in a whole file without being asked.
+struct TextStyle {
+  static constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+
+  bool has_byte_order_mark = false, uses_crlf = false, ends_with_newline = false;
+  bool operator==(const TextStyle&) const = default;
+
+  // `inherited` applies where the text does not tell.
+  static TextStyle of(std::string_view text, TextStyle inherited) {
+    return {.has_byte_order_mark = text.empty() ? inherited.has_byte_order_mark : text.starts_with(kByteOrderMark),
+            .uses_crlf = text.contains('\n') ? text.contains("\r\n") : inherited.uses_crlf,
+            .ends_with_newline = text.empty() ? inherited.ends_with_newline : text.ends_with('\n')};
+  }
+
+  std::string apply(std::string_view text) const {
+    const bool converts = of(text, *this).uses_crlf != uses_crlf;
+    if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
+    std::string styled = std::string(has_byte_order_mark && !text.empty() ? kByteOrderMark : "").append(text);
+    if (converts) boost::replace_all(styled, uses_crlf ? "\n" : "\r\n", uses_crlf ? "\r\n" : "\n");
+    if (ends_with_newline && !text.empty() && !text.ends_with('\n')) styled += uses_crlf ? "\r\n" : "\n";
+    return styled;
+  }
+};
+
+MergeResult merge_same_style(ConfigFormat format, std::string_view base, std::string_view theirs, std::string_view ours,
+                             ContestedKeys contested, const Deadline& deadline) {
+  if (!can_flatten(format)) {
+    std::optional<std::string> merged = merge_lines(base, theirs, ours);
+    if (merged && validate_syntax(format, *merged)) return *std::move(merged);
+    return std::unexpected(MergeConflict{.line = find_conflicting_line(base, theirs, ours)});
+  }
+  auto base_side = parse_merge_side(format, base), their_side = parse_merge_side(format, theirs),
+       our_side = parse_merge_side(format, ours);
+  if (!base_side || !their_side || !our_side) return std::unexpected(MergeConflict());
+  MergeResult merged =
+      ContentMerge(format, *std::move(base_side), *std::move(their_side), *std::move(our_side), deadline)
+          .run(contested);
+  if (!merged && merged.error().keys.empty())
+    merged.error().line = find_conflicting_line(base, theirs, ours, CompetingInsertions::keep_both);
+  return merged;
+}
+
 }  // namespace
 
 MergeResult merge_contents(ConfigFormat format, std::string_view base, std::string_view theirs, std::string_view ours,
                            ContestedKeys contested, const Deadline& deadline) {
   if (theirs == base || theirs == ours) return std::string(ours);
   if (ours == base) return std::string(theirs);
-  if (!can_flatten(format)) {
-    std::optional<std::string> merged = merge_lines(base, theirs, ours);
-    if (merged && validate_syntax(format, *merged)) return *std::move(merged);
-    return std::unexpected(MergeConflict());
-  }
-  auto base_side = parse_merge_side(format, base), their_side = parse_merge_side(format, theirs),
-       our_side = parse_merge_side(format, ours);
-  if (!base_side || !their_side || !our_side) return std::unexpected(MergeConflict());
-  return ContentMerge(format, *std::move(base_side), *std::move(their_side), *std::move(our_side), deadline)
-      .run(contested);
+  const TextStyle old = TextStyle::of(base, TextStyle::of(theirs, {}));
+  const TextStyle their = TextStyle::of(theirs, old), our = TextStyle::of(ours, old);
+  if (their == old && our == old) return merge_same_style(format, base, theirs, ours, contested, deadline);
+  const TextStyle style{
+      .has_byte_order_mark = (our.has_byte_order_mark != old.has_byte_order_mark ? our : their).has_byte_order_mark,
+      .uses_crlf = (our.uses_crlf != old.uses_crlf ? our : their).uses_crlf,
+      .ends_with_newline = (our.ends_with_newline != old.ends_with_newline ? our : their).ends_with_newline};
+  return merge_same_style(format, style.apply(base), style.apply(theirs), style.apply(ours), contested, deadline);
 }
 
 }  // namespace cc

@@ -35,6 +35,38 @@ TEST(MergeContents, JoinsTwoLastLinesWithTheLineEndingOfTheText) {
             "a=1\r\nb=1\r\nd=1\r\nc=1");
 }
 
+TEST(MergeContents, TakesTheLineEndingsAndByteOrderMarkThatAnEditorHasAdded) {
+  const std::string saved = "\xEF\xBB\xBF# pool\r\npool: 4\r\ntimeout: 9\r\n";
+  const std::string merged = "\xEF\xBB\xBF# the pool\r\npool: 8\r\ntimeout: 9\r\n";
+  const std::string base = "# pool\npool: 4\ntimeout: 1\n", theirs = "# the pool\npool: 8\ntimeout: 1\n";
+  for (const ConfigFormat format : {ConfigFormat::yaml, ConfigFormat::text}) {
+    EXPECT_EQ(merged_text(format, base, theirs, saved), merged);
+    EXPECT_EQ(merged_text(format, base, saved, theirs), merged);
+  }
+}
+
+TEST(MergeContents, NamesTheLineOfAConflictWithoutKeys) {
+  for (const ConfigFormat format : {ConfigFormat::yaml, ConfigFormat::text})
+    EXPECT_EQ(merge_contents(format, "a: 1\n# old\n", "a: 1\n# theirs\n", "a: 1\n# ours\n").error().line, 2U);
+}
+
+TEST(MergeContents, WritesAKeyOnceThatBothSidesHaveAdded) {
+  for (const ConfigFormat format : {ConfigFormat::properties, ConfigFormat::env}) {
+    EXPECT_EQ(merged_text(format, "a=1\nb=1\n", "c=1\na=1\nb=1\n", "a=1\nb=2\nc=1\n"), "c=1\na=1\nb=2\n");
+    EXPECT_EQ(merged_text(format, "a=1\n", "c=1\na=1\n", "a=1\nc=2\n", ContestedKeys::take_ours), "a=1\nc=2\n");
+  }
+}
+
+TEST(MergeContents, TakesAFinalNewlineThatAnEditorHasAdded) {
+  EXPECT_EQ(merged_text(ConfigFormat::text, "a\nb\nc", "a\nb\nC", "A\nb\nc\n"), "A\nb\nC\n");
+}
+
+TEST(MergeContents, RefusesAListWithAGapOrWithOneNewItemTwice) {
+  EXPECT_EQ(merged_text(ConfigFormat::properties, "h[0]=a\nh[1]=b\n", "h[0]=a\n", "h[0]=a\nh[1]=b\nh[2]=c\n"),
+            "conflict: h");
+  EXPECT_EQ(merged_yaml("h:\n- a\n- b\n", "h:\n- x\n- a\n- b\n", "h:\n- a\n- b\n- x\n"), "conflict: h");
+}
+
 TEST(MergeContents, MergesKeysThatShareALine) {
   EXPECT_EQ(merged_text(ConfigFormat::json, R"({"a":1,"b":2})", R"({"a":5,"b":2})", R"({"a":1,"b":7})"),
             R"({"a":5,"b":7})");
@@ -147,6 +179,7 @@ TEST(MergeContents, ChangesAKeyOnlyIfASideHasChangedIt) {
       for (const FlatKeyValue& entry : documents.at(0).keys)
         result[entry.key] = entry.value;
       ASSERT_EQ(result, expected);
+      if (format == properties || format == env) ASSERT_EQ(std::ranges::count(*merged, '='), std::ssize(expected));
     }
   }
 }

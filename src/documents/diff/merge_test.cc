@@ -8,6 +8,8 @@ namespace {
 TEST(MergeLines, CombinesEditsOfAdjacentLines) {
   EXPECT_EQ(merge_lines("a\nb\nc\n", "A\nb\nc\n", "a\nB\nc\n"), "A\nB\nc\n");
   EXPECT_EQ(merge_lines("a\nb\n", "a\nx\nb\n", "a\nB\n"), "a\nx\nB\n");
+  EXPECT_EQ(merge_lines("a\nb\n", "a\nx\nb\n", "A\nx\nb\n"), "A\nx\nb\n");
+  EXPECT_EQ(merge_lines("a\nb\n", "a\nx\nb\n", "a\nx\nB\n"), "a\nx\nB\n");
   EXPECT_EQ(merge_lines("a\nb\n", "b\n", "a\nb\nc"), "b\nc");
 }
 

@@ -8,7 +8,7 @@
 
 #include "base/text/text.h"
 #include "server/service/checks/content_policy.h"
-#include "server/service/secrets/secret_access.h"
+#include "server/service/secrets/secret_visibility.h"
 #include "server/service/writes/errors.h"
 #include "store/encryption/inline_values.h"
 
@@ -51,15 +51,15 @@ class EditMerge {
       TRY(merged, merge_release_by_release(base, newer, ours, other));
       // A step loses the edit of a key if one release has the same edit, and the next one changes that key again.
       if (merged && merge_text(*base, *merged, ours, ContestedKeys::conflict)) return *std::move(merged);
-      if (!merged && other != &published_) conflict = std::move(merged).error();
+      if (!merged && other != &published_ && !merged.error().keys.empty()) conflict = std::move(merged).error();
     }
     TRYV(check_deadline(history_.deadline()));
     const auto is_own = [&](const ReleaseInfo& release) { return is_own_earlier_request(release); };
     if (edit_.stored != nullptr && edit_.stored->overwrites && !newer.empty() && std::ranges::all_of(newer, is_own))
       return std::string(edit_.content.value_or(""));
     // All readers of a change see why it cannot be published.
-    if (edit_.change != nullptr && involves_secret(base.get())) conflict.keys.clear();
-    return fail(conflict_error(*other, list_conflicting_keys(std::move(conflict))));
+    if (edit_.change != nullptr && involves_secret(base.get())) conflict = {};
+    return fail(conflict_error(*other, base.get(), std::move(conflict)));
   }
 
  private:
@@ -159,9 +159,23 @@ class EditMerge {
            edit_.stored->author == (release.draft_author.empty() ? release.author : release.draft_author);
   }
 
-  Error conflict_error(const ReleaseInfo& other, const std::vector<std::string>& keys) const {
-    const LocalizedMessage cause =
-        keys.empty() ? LocalizedMessage(errors::EditsCannotBeMerged{}) : errors::BothChangeKeys{.keys = keys};
+  LocalizedMessage describe_cause(const Release* base, const std::vector<std::string>& keys, std::size_t line) const {
+    if (!keys.empty()) return errors::BothChangeKeys{.keys = keys};
+    if (line != 0 && edit_.base_release != 0)
+      return errors::BothChangeLine{.line = line, .release = edit_.base_release};
+    if (!edit_.content || published_.deleted) return errors::EditsCannotBeMerged{};
+    if (base == nullptr) return errors::BaseReleaseMissing{.release = edit_.base_release};
+    if (published_.format != edit_.format || (!base->deleted && base->format != edit_.format))
+      return errors::EditHasOtherFormat{};
+    if (involves_secret(base) && !(edit_.is_written_by_caller && can_reveal_secret(*ctx_.caller, published_.address)))
+      return errors::SecretNotMerged{};
+    return errors::EditsCannotBeMerged{};
+  }
+
+  Error conflict_error(const ReleaseInfo& other, const Release* base, MergeConflict conflict) const {
+    const std::size_t line = conflict.line;
+    const std::vector<std::string> keys = list_conflicting_keys(std::move(conflict));
+    const LocalizedMessage cause = describe_cause(base, keys, line);
     const LocalizedMessage remedy = edit_.change == nullptr ? LocalizedMessage(errors::RepeatTheEdit{})
                                                             : errors::UpdateTheChange{.number = edit_.change->number};
     Error error = errors::EditConflict{
