@@ -170,12 +170,9 @@ Result<> check_within_required_steps(const Policy& policy, const Change& change,
       return weak_steps_error();
     }
   }
-  // Services limit an audience with a selector, because only they know the instances.
-  if (audience.has_selector() || final_share(targeted) + facts.other_manual_share <= kMaxManualShare) return {};
-  return fail(errors::GrayReachesTooMany{.environment = describe_policy_scope(policy),
-                                         .key = change.edits.front().address.to_string(),
-                                         .limit = format_percent(kMaxManualShare)},
-              kStepsRuleDetails);
+  if (audience.has_selector()) return {};
+  return check_gray_coverage(describe_policy_scope(policy), change.edits.front().address.to_string(),
+                             {.reached = final_share(targeted) + facts.other_manual_share, .total = kSlotCount});
 }
 
 // Returns true if no instance can get `after` that would not have got `before`.
@@ -228,6 +225,16 @@ std::string_view to_string(ChangeAction action) {
       std::to_array<std::string_view>({"update", "approve", "send_back", "close", "publish", "target", "advance",
                                        "pause", "resume", "stop", "roll_back"});
   return kNames.at(std::to_underlying(action));
+}
+
+Result<> check_gray_coverage(const MessageArg& scope, const std::string& address, const GrayCoverage& coverage) {
+  if (coverage.has_unknown_readers)
+    return fail(errors::GrayReachUnknown{.environment = scope, .key = address}, kStepsRuleDetails);
+  // The first step of a rollout would also give it to one instance.
+  if (coverage.reached <= 1 || coverage.reached * kSlotCount <= coverage.total * kMaxManualShare) return {};
+  return fail(
+      errors::GrayReachesTooMany{.environment = scope, .key = address, .limit = format_percent(kMaxManualShare)},
+      kStepsRuleDetails);
 }
 
 std::uint32_t final_share(const Change& change) {

@@ -80,6 +80,15 @@ enum class Route : unsigned char {
 Result<Route> evaluate_policy(const Policy& policy, const Change& change, ChangeAction action,
                               const ChangeFacts& facts);
 
+// Who would read the gray releases of a config without its required steps.
+struct GrayCoverage {
+  std::uint64_t reached = 0, total = 0;  // Instances, or slots if only percentages are known.
+  bool has_unknown_readers = false;
+};
+// Fails with permission_denied if the gray releases would take the place of the steps. evaluate_policy() calls it for
+// percentages. For other audiences the proposer does, because the state does not know the instances.
+Result<> check_gray_coverage(const MessageArg& scope, const std::string& address, const GrayCoverage& coverage);
+
 // Returns the largest share that the change will have without another decision by a person.
 std::uint32_t final_share(const Change& change);
 

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "model/changes/audience.h"
-#include "model/changes/errors.h"
 #include "model/changes/policy.h"
 #include "model/changes/steps.h"
 #include "server/service/instances/instance_queries.h"
@@ -113,18 +112,13 @@ Task<Result<>> check_gray_reach(ServiceContext& services, const RequestContext& 
     if (std::ranges::all_of(of_config, &GrayReach::is_plain_percentage)) continue;
     const std::string key = address.to_string();
     CO_TRY(const ConfigReaders readers, co_await find_config_readers(services, ctx, key));
-    constexpr const char* kDetails = R"({"rule":"steps"})";
     const Audience& audience = changes.back().audience;
     const bool is_one_instance = of_config.size() == 1 && audience.slots.empty() &&
                                  audience.members.size() + of_config.front()->unchosen_count <= 1;
-    if (readers.has_forgotten && !is_one_instance)
-      co_return fail(errors::GrayReachUnknown{.environment = address.environment, .key = key}, kDetails);
-    const std::size_t reached = count_reached(readers.instances, of_config);
-    if (reached <= 1 || reached * kSlotCount <= readers.instances.size() * kMaxManualShare) continue;
-    co_return fail(
-        errors::GrayReachesTooMany{
-            .environment = address.environment, .key = key, .limit = format_percent(kMaxManualShare)},
-        kDetails);
+    CO_TRYV(check_gray_coverage(address.environment, key,
+                                {.reached = count_reached(readers.instances, of_config),
+                                 .total = readers.instances.size(),
+                                 .has_unknown_readers = readers.has_forgotten && !is_one_instance}));
   }
   co_return Result<>{};
 }
