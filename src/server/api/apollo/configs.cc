@@ -78,7 +78,7 @@ NamespaceCache::Ptr select_namespace(const service::ServiceContext& services, Na
 
 // Clients that are not written in Java may send their address only when they read.
 void record_reads(service::ServiceContext& services, const http::Request& request, const service::RequestContext& ctx,
-                  const NamespaceReleases& found) {
+                  const NamespaceSelection& selected, const NamespaceReleases& found) {
   for (const ReleasePtr* const release : {&found.application_release, &found.shared_release}) {
     if (!*release || !service::should_record_instance_read(
                          services, service::get_requester_id(ctx), service::hash_instance(ctx.instance),
@@ -88,6 +88,12 @@ void record_reads(service::ServiceContext& services, const http::Request& reques
     requester.polls_without_ip = !is_java_client(request);
     service::record_instance_read(services, requester, **release,
                                   request.query_param("releaseKey").value_or("").empty());
+    // A client that never polls would also read a new config that takes the place of this one.
+    FutureSources future = list_future_sources(
+        find_all_namespace_locations(services, selected.scope, selected.name, selected.include_shared, ctx.instance),
+        selected.name, ctx.instance);
+    std::ranges::move(future.addresses, std::back_inserter(future.prefixes));
+    service::record_future_reads(services, requester, future.prefixes, nullptr);
   }
 }
 
@@ -199,7 +205,7 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
   // agollo does not acknowledge the notification of a config that is gone, so only its read shows that it has a
   // deletion.
   if (selected->published.depends_on_instance)
-    record_reads(services, request, ctx, find_deletions(services, ctx, selected->published));
+    record_reads(services, request, ctx, *selected, find_deletions(services, ctx, selected->published));
   if (!service::is_fully_propagated(services))
     co_await service::await_applications_propagated(services, environment, {&application, 1});
   if (!found) {
@@ -212,7 +218,7 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
          service::reveal_release(services, ctx, found.application_release, service::Recipient::program));
   CO_TRY(served.shared_release,
          service::reveal_release(services, ctx, found.shared_release, service::Recipient::program));
-  record_reads(services, request, ctx, found);
+  record_reads(services, request, ctx, *selected, found);
   services.read_counts->add(environment);
   if (form == ResponseForm::raw && !selected->name.is_text) form = ResponseForm::properties;
   if (form == ResponseForm::raw)
