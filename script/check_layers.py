@@ -34,7 +34,7 @@ UNGUARDED_ALLOWLIST = (
     "src/server/service/reads/flat_config_cache.cc",  # parses for all callers; get_or_parse() authorizes each
     "src/server/service/history/explain.cc",  # one value, after authorize_secret_reveal()
     "src/server/service/configs/drafts.cc",  # checksums for a list, which masks them
-    "src/server/service/writes/prepare_edit.cc",  # a stored edit, whose errors it redacts
+    "src/server/service/writes/load_edit.cc",  # a stored edit, whose errors it redacts
     "src/server/service/writes/gray_updates.cc",  # the contents of a command, after authorize_secret_reveal()
     "src/server/service/changes/",  # the contents of a command, for comparisons, and guards, for the leader
 )

@@ -334,8 +334,7 @@ RecordDescriptor describe(TypeTag<EditRequest> tag) {
           .with_schema(kPositiveIntegerSchema),
       member<&T::expected_revision>("expected_revision", "The expected revision of the config; 0: it must not exist"),
       member<&T::base_release>("base_release", kBaseReleaseDescription),
-      member<&T::allow_empty>("allow_empty", "Blank content can replace other content").omit_empty(),
-      ignored_member<&T::rolled_back_from>()));
+      member<&T::allow_empty>("allow_empty", "Blank content can replace other content").omit_empty()));
 }
 
 RecordDescriptor describe(TypeTag<Targeting> tag) {

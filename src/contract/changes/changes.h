@@ -147,7 +147,6 @@ struct EditRequest {
   std::optional<Revision> expected_revision{};  // Of the config. 0 means that it must not exist.
   std::optional<ReleaseNumber> base_release{};  // The release that was edited. 0 means that there was none.
   bool allow_empty = false;                     // Accepts blank content for a config that has content.
-  ReleaseNumber rolled_back_from = 0;           // Set by the server for a rollback, and not in JSON.
 };
 RecordDescriptor describe(TypeTag<EditRequest>);
 

@@ -64,6 +64,8 @@ RecordDescriptor describe(TypeTag<ImportedConfig> tag) {
       member<&T::format>("format").with_schema(R"({"$ref": "#/components/schemas/Format"})"),
       steps_skipped_member<&T::steps_skipped>(), member<&T::change>("change", "The number of its change").omit_empty(),
       member<&T::plaintext_secrets>("plain_secrets", "The first passwords in clear text; absent if none was found")
+          .omit_empty(),
+      member<&T::base_release>("base_release", "If the file was merged with later releases: the one that was exported")
           .omit_empty());
 }
 

@@ -55,6 +55,7 @@ struct ImportedConfig {
   std::string steps_skipped{};
   ChangeNumber change = 0;
   std::vector<PlaintextSecret> plaintext_secrets{};
+  ReleaseNumber base_release = 0;
 };
 RecordDescriptor describe(TypeTag<ImportedConfig>);
 

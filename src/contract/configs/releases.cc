@@ -152,7 +152,7 @@ RecordDescriptor describe(TypeTag<RollbackConfigRequest> tag) {
       query_param<&T::release_number>("rollback", "The release whose content is published again", "2")
           .required()
           .with_schema(kPositiveIntegerSchema),
-      comment_query_param<&T::comment>(), flattened_member<&T::precondition>());
+      comment_query_param<&T::comment>(), force_query_param<&T::force>(), flattened_member<&T::precondition>());
 }
 
 RecordDescriptor describe(TypeTag<WatchRevisionsRequest> tag) {

@@ -70,6 +70,7 @@ struct RollbackConfigRequest {
   ConfigAddress address;
   ReleaseNumber release_number = 0;
   std::string comment{};
+  bool force = false;  // Lets an access key undo a person's rollback.
   Precondition precondition{};
 };
 RecordDescriptor describe(TypeTag<RollbackConfigRequest>);

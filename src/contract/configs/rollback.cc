@@ -12,7 +12,10 @@ RecordDescriptor describe(TypeTag<RollbackTarget> tag) {
       query_param<&T::restore_point>("to", "Restore the scope to its state as of this revision or time",
                                      R"("2026-01-02T03:04:05Z")"),
       query_param<&T::release_number>("release", "If the scope is a config: go back to this release", "2"),
-      query_param<&T::force>("force", "For a change or a revision: also configs that have changed since", "false"),
+      query_param<&T::force>(
+          "force",
+          "Also configs that have changed since the change or revision; lets an access key undo a person's rollback",
+          "false"),
       query_param<&T::keep_passwords>("keep_passwords", "Keep the current values of passwords and encrypted values",
                                       "false"),
       query_param<&T::stop_gray>("stop_gray", "Also stop the gray releases of these configs", "false"));

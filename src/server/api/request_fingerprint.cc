@@ -16,8 +16,10 @@ std::uint64_t compute_request_fingerprint(const http::Request& request, std::str
   text.append(http::to_string(request.method)).append(" ").append(path).append("\n");
   const std::string_view query = std::string_view(request.target).substr(path.size());
   auto parameters = split(query.substr(query.empty() ? 0 : 1), '&');
-  std::erase_if(parameters,
-                [](std::string_view parameter) { return parameter.empty() || parameter.starts_with("dry_run="); });
+  // A client that repeats a request may take its own first attempt as the base.
+  std::erase_if(parameters, [](std::string_view parameter) {
+    return parameter.empty() || parameter.starts_with("dry_run=") || parameter.starts_with("base_release=");
+  });
   std::ranges::sort(parameters);
   for (const std::string_view parameter : parameters)
     text.append("&").append(parameter);

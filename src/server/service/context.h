@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include <boost/asio/io_context.hpp>
@@ -188,6 +189,7 @@ struct ServiceContext : ServiceSettings, SharedDependencies {
   ReadDeduplicator read_deduplicator{};
   RecentProbeTracker recent_probes{};
   RecentCommits recent_commits{};
+  std::unordered_map<std::string, Revision> undisturbed_revisions{};  // see configs/pipeline_check.h
 };
 
 // Replaces the user directory, and wakes waiting requests whose session has ended or whose permissions have changed.

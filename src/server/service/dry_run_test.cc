@@ -8,6 +8,7 @@
 #include "server/service/configs/configs.h"
 #include "server/service/history/history.h"
 #include "server/service/history/revisions.h"
+#include "server/service/history/rollback.h"
 #include "server/service/scopes/scopes.h"
 #include "server/service/test_node.h"
 #include "server/service/transfer/import.h"
@@ -23,8 +24,8 @@ class DryRun : public testing::Test {
 
   DryRun() {
     for (const char* content : {"a: 1\n", "a: 2\n"})
-      EXPECT_TRUE(
-          node.run(publish_config(node.services(), node.admin_context(), {.address = kChecked, .content = content})));
+      EXPECT_TRUE(node.run(
+          publish_config(node.services(), node.admin_context(), {.address = kChecked, .source = NewContent{content}})));
   }
   RequestContext dry(const std::string& emergency = "") {
     RequestContext ctx = node.admin_context();
@@ -40,7 +41,7 @@ class DryRun : public testing::Test {
   std::vector<Attempt> attempts() {
     return {
         [this](const RequestContext& ctx) {
-          return node.run(publish_config(node.services(), ctx, {.address = kChecked, .content = "a: 3\n"}));
+          return node.run(publish_config(node.services(), ctx, {.address = kChecked, .source = NewContent{"a: 3\n"}}));
         },
         [this](const RequestContext& ctx) { return node.run(delete_config(node.services(), ctx, kChecked, "", {})); },
         [this](const RequestContext& ctx) {
@@ -112,9 +113,9 @@ TEST_F(DryRun, IsRecordedWhenAPermissionIsMissing) {
 TEST_F(DryRun, RejectsTheIdempotencyKeyOfAnotherRequest) {
   RequestContext ctx = node.admin_context();
   ctx.request_fingerprint = 1;
-  ASSERT_TRUE(node.run(publish_config(node.services(), ctx, {.address = kChecked, .content = "a: 9\n"})));
+  ASSERT_TRUE(node.run(publish_config(node.services(), ctx, {.address = kChecked, .source = NewContent{"a: 9\n"}})));
   ctx.dry_run = true;
-  EXPECT_TRUE(node.run(publish_config(node.services(), ctx, {.address = kChecked, .content = "a: 9\n"})))
+  EXPECT_TRUE(node.run(publish_config(node.services(), ctx, {.address = kChecked, .source = NewContent{"a: 9\n"}})))
       << "the same request";
   ctx.request_fingerprint = 2;
   for (const Attempt& attempt : attempts()) {

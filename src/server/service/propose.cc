@@ -101,7 +101,6 @@ void add_unloadable_configs(const view::ConfigView& view, log::Command& command)
     for (const log::PublishConfigs::Item& item : publish->configs())
       add(item.address());
   }
-  if (command.has_roll_back_config()) add(command.roll_back_config().address());
   if (command.has_delete_config()) add(command.delete_config().address());
 }
 
@@ -118,7 +117,6 @@ log::Outcome make_dry_run_outcome(const ServiceContext& services, const log::Com
   for (const log::PublishConfigs::Item& item : command.publish_configs().configs()) {
     if (!item.remove()) add(item.address());
   }
-  if (command.has_roll_back_config()) add(command.roll_back_config().address());
   return outcome;
 }
 
@@ -151,8 +149,10 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
     if (!command.pipeline().empty() && !command.put_change().edits().empty())
       command.mutable_put_change()->set_publish_when_approved(true);
   }
-  if (needs_ci_pipeline_check(services, ctx, command))
-    CO_TRYV(co_await check_ci_pipeline_conflicts(services, ctx, command));
+  std::vector<std::string> undisturbed;
+  if (needs_ci_pipeline_check(services, ctx, command)) {
+    CO_TRY(undisturbed, co_await check_ci_pipeline_conflicts(services, ctx, command));
+  }
   if (ctx.emergency_reason.empty() && !services.user_directory->publish_rules().step_teams_by_environment.empty())
     co_await add_step_hints(services, ctx, command);
   if (lacks_gray_updates(services, command)) {
@@ -184,6 +184,7 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
   std::string bytes = command.SerializeAsString();
   CO_TRYV(validate_command(bytes));
   if (ctx.dry_run) {
+    record_undisturbed_configs(services, std::move(undisturbed), std::nullopt);
     CO_TRY(const std::string checked,
            co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::dry_run_command, bytes));
     CO_TRY(const log::Outcome partial, parse_outcome(checked, key));
@@ -196,8 +197,10 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
                                                   services.log.propose(std::move(bytes), timeout, std::move(response));
                                                 }),
                     key);
-  if (outcome && !outcome->is_duplicate())
-    services.audit_writer.charge_rate_limit(budget, outcome->retained_audit_records());
+  const bool is_applied = outcome && !outcome->is_duplicate();
+  if (is_applied) services.audit_writer.charge_rate_limit(budget, outcome->retained_audit_records());
+  record_undisturbed_configs(services, std::move(undisturbed),
+                             is_applied ? std::optional(outcome->revision()) : std::nullopt);
   co_return outcome;
 }
 

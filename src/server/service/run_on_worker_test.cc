@@ -228,10 +228,7 @@ TEST_F(RunOnWorkerTest, StopsASlowSearch) {
     ASSERT_TRUE(
         node.run(publish_config(node.services(), node.admin_context(),
                                 {.address = ConfigAddress::parse("dev/shop/default/" + std::to_string(i)).value(),
-                                 .content = "x",
-                                 .format = ConfigFormat::text,
-                                 .comment = {},
-                                 .expected_revision = {}})));
+                                 .source = NewContent{"x", ConfigFormat::text}})));
   }
   const auto slow = node.run(query_state(node.services(), ctx, WorkKind::scan, [&](const state::Queries& queries) {
     const auto visible = [&](const ConfigAddress&) {
@@ -254,10 +251,7 @@ TEST_F(RunOnWorkerTest, RunsOtherRequestsDuringSlowSearches) {
   EXPECT_TRUE(node.run(log_in(node.services(), nobody, "ann", "password of ann")));
   EXPECT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
                                       {.address = ConfigAddress::parse("dev/shop/default/large.txt").value(),
-                                       .content = std::string(100'000, 'x'),
-                                       .format = ConfigFormat::text,
-                                       .comment = {},
-                                       .expected_revision = {}})));
+                                       .source = NewContent{std::string(100'000, 'x'), ConfigFormat::text}})));
   EXPECT_EQ(node.run(read_release(node.services(), node.admin_context(), ConfigAddress::parse("dev/a/b/c").value(), 1))
                 .error()
                 .code,

@@ -43,7 +43,7 @@ class WatchTest : public testing::Test {
   Revision publish(const std::string& key, const std::string& content = "x") {
     const auto change = node.run(service::publish_config(
         node.services(), node.admin_context(),
-        {.address = ConfigAddress::parse(key).value(), .content = content, .format = ConfigFormat::text}));
+        {.address = ConfigAddress::parse(key).value(), .source = NewContent{content, ConfigFormat::text}}));
     if (!change) throw std::runtime_error(change.error().message);
     return change->revision;
   }
@@ -171,17 +171,18 @@ TEST_F(WatchTest, EndsAtTheLatestReleaseDespiteConcurrentPublishes) {
   for (std::size_t k = 0; k < keys.size(); ++k) {
     for (int i = 0; i < kPerPublisher; ++i)
       calls[k].push_back(node.admin_context());
-    publishers.push_back(node.start([](ServiceContext& services, std::string key,
-                                       std::vector<RequestContext>& out) -> Task<Revision> {
-      Revision last = 0;
-      for (std::size_t i = 0; i < out.size(); ++i) {
-        const auto change = co_await service::publish_config(
-            services, out[i],
-            {.address = ConfigAddress::parse(key).value(), .content = std::to_string(i), .format = ConfigFormat::text});
-        last = change.value().revision;
-      }
-      co_return last;
-    }(node.services(), keys[k], calls[k])));
+    publishers.push_back(
+        node.start([](ServiceContext& services, std::string key, std::vector<RequestContext>& out) -> Task<Revision> {
+          Revision last = 0;
+          for (std::size_t i = 0; i < out.size(); ++i) {
+            const auto change =
+                co_await service::publish_config(services, out[i],
+                                                 {.address = ConfigAddress::parse(key).value(),
+                                                  .source = NewContent{std::to_string(i), ConfigFormat::text}});
+            last = change.value().revision;
+          }
+          co_return last;
+        }(node.services(), keys[k], calls[k])));
   }
   std::vector<std::shared_ptr<TestNode::TaskHandle<Revision>>> watchers;
   for (const std::string& key : keys) {

@@ -18,6 +18,7 @@
 #include "server/service/configs/errors.h"
 #include "server/service/history/history.h"
 #include "server/service/history/revisions.h"
+#include "server/service/history/rollback.h"
 #include "server/service/reads/config_lookup.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
@@ -106,11 +107,9 @@ Task<Result<bool>> try_save_item(service::ServiceContext& services, const servic
   const auto saved =
       co_await service::save_draft(services, ctx,
                                    {.address = before.config_address,
-                                    .content = std::move(text),
-                                    .format = before.content.format,
-                                    .expected_revision = service::ExpectedRevision(before.draft_revision),
-                                    .base_release = before.base_release,
-                                    .allow_empty = allow_empty});
+                                    .source = service::NewContent{std::move(text), before.content.format, allow_empty},
+                                    .base_release = before.base_release},
+                                   {.expected_draft = before.draft_revision});
   if (!saved && !is_draft_conflict(saved.error())) co_return fail(saved.error());
   co_return saved.has_value();
 }
@@ -142,11 +141,9 @@ Task<Result<ReleaseNumber>> publish_own_items(service::ServiceContext& services,
     if (!draft) co_return 0;
     if (!ctx.caller->matches_actor(draft->author))
       co_return fail(errors::ApolloItemsOfAnotherAuthor{.key = draft->address, .author = draft->author});
-    change = co_await service::publish_draft(services, ctx,
-                                             {.address = address,
-                                              .comment = comment,
-                                              .expected_draft_revision = service::ExpectedRevision(draft->revision),
-                                              .via_compat_protocol = true});
+    change = co_await service::publish_config(services, ctx,
+                                              {.address = address, .source = service::FromDraft{draft->revision}},
+                                              {.comment = comment, .via_compat_protocol = true});
     if (!change && change.error().code == Code::not_found) co_return 0;  // A concurrent release has taken it.
   }
   CO_TRYV(change);
@@ -330,12 +327,11 @@ Task<Result<ReleaseNumber>> publish_namespace(service::ServiceContext& services,
     const auto change = co_await service::publish_config(
         services, ctx,
         {.address = config_address,
-         .content = exists ? service::read_content_for_validation(ctx, *published) : std::string(),
-         .format = exists ? published->format : ConfigFormat::properties,
-         .comment = std::move(comment),
-         .expected_revision = service::ExpectedRevision(exists ? published->revision : 0),
-         .force = true,
-         .via_compat_protocol = true});
+         .source = exists
+                       ? service::NewContent{service::read_content_for_validation(ctx, *published), published->format}
+                       : service::NewContent{"", ConfigFormat::properties},
+         .expected_revision = exists ? published->revision : 0},
+        {.comment = std::move(comment), .via_compat_protocol = true, .force = true});
     CO_TRYV(change);
     number = change->published.at(0).release_number;
   }

@@ -93,10 +93,8 @@ Task<Result<bool>> save_pending_items(service::ServiceContext& services, const s
                                       const ConfigAddress& address, PendingItems items, bool allow_empty) {
   service::ChangeUpdate update{.number = items.change, .title = std::string(kPendingItemsTitle)};
   update.edits.push_back({.address = address,
-                          .content = std::move(items.text),
-                          .format = items.format,
-                          .expected_revision = items.is_base_published ? items.base_revision : 0,
-                          .allow_empty = allow_empty});
+                          .source = service::NewContent{std::move(items.text), items.format, allow_empty},
+                          .expected_revision = items.is_base_published ? items.base_revision : 0});
   if (items.change != 0) update.expected = service::ExpectedRevision(items.change_revision);
   const auto saved = co_await service::put_change(services, ctx, std::move(update));
   if (!saved) {

@@ -38,10 +38,7 @@ constexpr int kMaxAttempts = 10;
 Task<Result<http::Response>> write_single(service::ServiceContext& services, const service::RequestContext& ctx,
                                           service::ProposedEdit write) {
   const bool is_conditional = write.expected_revision.has_value();
-  service::Transaction transaction;
-  transaction.via_compat_protocol = true;
-  transaction.writes.push_back(std::move(write));
-  const auto change = co_await service::commit_transaction(services, ctx, std::move(transaction));
+  const auto change = co_await service::publish_config(services, ctx, std::move(write), {.via_compat_protocol = true});
   if (change) {
     http::Response response = make_write_response(true);
     add_gray_releases_header(response, *change);

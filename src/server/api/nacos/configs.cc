@@ -129,18 +129,17 @@ Task<Result<service::PublishResult>> publish_beta(service::ServiceContext& servi
   CO_TRY(Audience rule, parse_beta_rule(request.beta_ips));
   CO_TRY(const ConfigFormat format,
          co_await find_format(services, ctx, choose_formats(services, address, request), request.content));
-  contract::OpenChangeRequest beta{.title = std::move(request.description),
-                                   .targeting = contract::Targeting{.percent = contract::Percent{kSlotCount},
-                                                                    .labels = std::vector<std::string>(),
-                                                                    .ip_ranges = std::move(rule.ip_ranges),
-                                                                    .members = std::vector<std::string>(),
-                                                                    .steps = contract::NullableSteps{},
-                                                                    .name = std::string(kBetaReleaseName)}};
-  beta.edits.push_back({.address = address,
-                        .content = std::move(request.content),
-                        .format = format,
-                        .secret = infer_secret_flag(services, address, request.data_id)});
-  CO_TRYV(co_await service::start_nacos_beta(services, ctx, std::move(beta)));
+  const contract::OpenChangeRequest beta{.title = std::move(request.description),
+                                         .targeting = contract::Targeting{.percent = contract::Percent{kSlotCount},
+                                                                          .labels = std::vector<std::string>(),
+                                                                          .ip_ranges = std::move(rule.ip_ranges),
+                                                                          .members = std::vector<std::string>(),
+                                                                          .steps = contract::NullableSteps{},
+                                                                          .name = std::string(kBetaReleaseName)}};
+  service::ProposedEdit edit{.address = address,
+                             .source = service::NewContent{std::move(request.content), format},
+                             .secret = infer_secret_flag(services, address, request.data_id)};
+  CO_TRYV(co_await service::start_gray_release(services, ctx, beta, {std::move(edit)}));
   co_return service::PublishResult{};
 }
 
@@ -189,33 +188,31 @@ Task<Result<service::PublishResult>> publish_config(service::ServiceContext& ser
   if (!request.beta_ips.empty()) co_return co_await publish_beta(services, ctx, address, std::move(request));
   CO_TRY(const auto expected, co_await resolve_expected_revision(services, ctx, address, request.expected_md5));
   const FormatChoice formats = choose_formats(services, address, request);
-  service::PublishRequest release{
+  service::ProposedEdit edit{
       .address = address,
-      .content = std::move(request.content),
-      .format = formats.preferred,
-      .secret = infer_secret_flag(services, address, request.data_id),
-      .comment = std::move(request.description),
+      .source = service::NewContent{std::move(request.content), formats.preferred},
       .expected_revision = expected,
-      .via_compat_protocol = true,
+      .secret = infer_secret_flag(services, address, request.data_id),
       .declared_type = is_nacos_config_type(request.content_type) ? request.content_type : "text",
       .encrypted_data_key = std::move(request.encrypted_data_key)};
-  auto published = co_await service::publish_config(services, ctx, release);
+  const service::Transaction transaction{.comment = std::move(request.description), .via_compat_protocol = true};
+  auto published = co_await service::publish_config(services, ctx, edit, transaction);
   // Trying first saves valid content a second parse. Invalid content was rejected before anything was proposed.
   if (!published && published.error().code == Code::invalid_argument) {
-    CO_TRY(release.format, co_await find_format(services, ctx, formats, release.content));
-    if (release.format != formats.preferred) published = co_await service::publish_config(services, ctx, release);
+    auto& content = std::get<service::NewContent>(edit.source);
+    CO_TRY(content.format, co_await find_format(services, ctx, formats, content.text));
+    if (content.format != formats.preferred)
+      published = co_await service::publish_config(services, ctx, edit, transaction);
   }
   if (!published && published.error().code == Code::not_found && co_await create_environment(services, ctx, address))
-    published = co_await service::publish_config(services, ctx, std::move(release));
+    published = co_await service::publish_config(services, ctx, std::move(edit), transaction);
   co_return published;
 }
 
 Task<Result<>> remove_config(service::ServiceContext& services, const service::RequestContext& ctx,
                              const ConfigAddress& address) {
-  service::Transaction transaction;
-  transaction.via_compat_protocol = true;
-  transaction.writes.push_back({.address = address, .source = service::Removal{}});
-  CO_TRYV(co_await service::commit_transaction(services, ctx, std::move(transaction)));
+  CO_TRYV(co_await service::publish_config(services, ctx, {.address = address, .source = service::Removal{}},
+                                           {.via_compat_protocol = true}));
   co_return Result<>{};
 }
 

@@ -290,8 +290,7 @@ TEST_F(NacosClients, AreNotNotifiedAgainOfAConfigThatTheyMayNotRead) {
   const json::object listening{{"listen", true}, {"configListenContexts", {known}}};
   EXPECT_EQ(send_request(client, "ConfigBatchListenRequest", listening, li).body.at("resultCode"), 200);
   const ConfigAddress address = ConfigAddress::parse("dev/shop/default/a").value();
-  const service::PublishRequest secret{
-      .address = address, .content = "2", .format = {}, .secret = true, .comment = {}, .expected_revision = {}};
+  const service::ProposedEdit secret{.address = address, .source = service::NewContent{"2"}, .secret = true};
   ASSERT_TRUE(node.run(service::publish_config(node.services(), node.admin_context(), secret)));
   node.run_until_idle();
   EXPECT_THAT(client.peer->pushed(), ElementsAre("a"));

@@ -307,8 +307,8 @@ class RandomTeamActions : private Company {
     const ConfigAddress address{pick({"dev", "prod"}), any_application(), "default", "a.txt"};
     RequestContext ctx = node.make_context(authorization(actor));
     if (one_in(2)) ctx.emergency_reason = "quicker";
-    const auto published =
-        node.run(publish_config(node.services(), ctx, {.address = address, .content = std::to_string(random_())}));
+    const auto published = node.run(
+        publish_config(node.services(), ctx, {.address = address, .source = NewContent{std::to_string(random_())}}));
     EXPECT_FALSE(published && address.environment == "prod") << actor << " has skipped the approval";
     return published.has_value();
   }

@@ -434,6 +434,10 @@ class EditComparer {
       before = !is_active  ? load_release(edit.address, edit.base_release)
                : published ? mask_secrets_unless_permitted(*ctx_.caller, published)
                            : std::make_shared<const Release>();
+      // Against the published release, an edit that cannot be merged would seem to undo keys that it never touched.
+      if (response.outdated && !is_secret) {
+        if (ReleasePtr base = load_release(edit.address, edit.base_release); base && !base->is_secret) before = base;
+      }
       if (before && change_.first_release_id != 0)
         after = load_release(edit.address, edit.remove ? 0 : edit.release_number);
       is_secret = is_secret || (before && before->is_secret) || (after && after->is_secret);

@@ -32,13 +32,15 @@ struct ChangeResult {
 struct ChangeUpdate {
   ChangeNumber number = 0;  // 0 opens a new change.
   std::optional<std::string> title{}, description{};
-  std::vector<contract::EditRequest> edits{};  // If there are any, they replace all edits.
+  std::vector<ProposedEdit> edits{};           // If there are any, they replace all edits.
   std::optional<ExpectedRevision> expected{};  // Applies to Change::revision.
   std::optional<std::vector<std::string>> reviewers{};
   std::vector<ChangeNumber> supersedes{};  // For a rollback, the gray releases that it also stops.
   ChangeNumber copied_from = 0;  // The authors of this change become authors too, and so cannot approve the copy.
   std::string gray_release{};    // As in contract::OpenChangeRequest.
 };
+
+std::vector<ProposedEdit> to_proposed_edits(std::vector<contract::EditRequest> requests);
 
 // Opens a change for review, or updates an open one. Contents are checked as for publishing. In place of a new change,
 // one with equal edits is updated if it was sent back, or if the caller is an access key and has opened it, because
@@ -47,9 +49,11 @@ Task<Result<ChangeResult>> put_change(ServiceContext& services, const RequestCon
 // Like put_change(), but can copy the edits of another change. With `targeting`, it starts a gray release instead.
 Task<Result<ChangeResult>> open_change(ServiceContext& services, const RequestContext& ctx,
                                        contract::OpenChangeRequest request);
-// Starts a gray release that is a whole content, and does not follow later publishes: model/changes/gray_release.h.
-Task<Result<ChangeResult>> start_nacos_beta(ServiceContext& services, const RequestContext& ctx,
-                                            contract::OpenChangeRequest request);
+// Starts a gray release of `edits`, in place of those of the request, which must have a targeting. An edit without a
+// base is a whole content if the gray release is Nacos' beta: model/changes/gray_release.h.
+Task<Result<ChangeResult>> start_gray_release(ServiceContext& services, const RequestContext& ctx,
+                                              const contract::OpenChangeRequest& request,
+                                              std::vector<ProposedEdit> edits);
 
 // In these two, `seen_revision` is the Change::revision that the user has seen. An approval requires it.
 Task<Result<ChangeResult>> review_change(ServiceContext& services, const RequestContext& ctx,

@@ -29,11 +29,12 @@ class ChangesTest : public testing::Test {
   }
   Result<PublishResult> publish(const std::string& content) {
     return node.run(service::publish_config(node.services(), node.admin_context(),
-                                            {.address = kReviewed, .content = content, .format = {}, .comment = {}}));
+                                            {.address = kReviewed, .source = NewContent{content}}));
   }
   RequestContext as(const std::string& user) { return node.make_context(node.make_bearer_token(user)); }
   Result<ChangeResult> open(const std::string& user, contract::EditRequest item) {
-    return node.run(put_change(node.services(), as(user), {.title = "Raise a", .edits = {std::move(item)}}));
+    return node.run(
+        put_change(node.services(), as(user), {.title = "Raise a", .edits = to_proposed_edits({std::move(item)})}));
   }
   Change read(ChangeNumber which) {
     return node.queries().get_change(which, {}, [](const ConfigAddress&) { return true; }).value();
@@ -57,9 +58,8 @@ class ChangesTest : public testing::Test {
 };
 
 TEST_F(ChangesTest, RejectsChangedAndOutdatedDrafts) {
-  const auto draft = node.run(save_draft(
-      node.services(), as("li"),
-      {.address = kReviewed, .content = "a: 2\n", .format = {}, .expected_revision = {}, .base_release = {}}));
+  const auto draft =
+      node.run(save_draft(node.services(), as("li"), {.address = kReviewed, .source = NewContent{"a: 2\n"}}));
   ASSERT_TRUE(draft);
   EXPECT_EQ(open("zhang", {.address = kReviewed, .draft_revision = draft->revision - 1}).error().code, Code::conflict);
   ASSERT_TRUE(open("zhang", {.address = kReviewed, .draft_revision = draft->revision}));
@@ -69,8 +69,8 @@ TEST_F(ChangesTest, RejectsChangedAndOutdatedDrafts) {
 TEST_F(ChangesTest, KeepsConfigsAsTheyAre) {
   const ConfigAddress other = ConfigAddress::parse("prod/shop/default/other.yaml").value();
   const auto put = [&](std::uint64_t number, std::vector<contract::EditRequest> configs) {
-    return node.run(
-        put_change(node.services(), as("li"), {.number = number, .title = "Both", .edits = std::move(configs)}));
+    return node.run(put_change(node.services(), as("li"),
+                               {.number = number, .title = "Both", .edits = to_proposed_edits(std::move(configs))}));
   };
   ASSERT_TRUE(put(0, {{.address = kReviewed, .content = "a: 2\n"}, {.address = other, .content = "b: 2\n"}}));
   approve("zhang", kOpened);
@@ -79,7 +79,8 @@ TEST_F(ChangesTest, KeepsConfigsAsTheyAre) {
 
   RequestContext emergency = node.admin_context();
   emergency.emergency_reason = "the shop is down";
-  ASSERT_TRUE(node.run(service::publish_config(node.services(), emergency, {.address = other, .content = "b: 9\n"})));
+  ASSERT_TRUE(node.run(
+      service::publish_config(node.services(), emergency, {.address = other, .source = NewContent{"b: 9\n"}})));
   ASSERT_TRUE(put(kOpened, {{.address = kReviewed, .content = "a: 3\n"}, {.address = other, .keep = true}}));
   const Change now = read(kOpened);
   ASSERT_EQ(now.edits.size(), 2u);
@@ -98,9 +99,9 @@ TEST_F(ChangesTest, OnlyChecksAChangeInADryRun) {
   RequestContext ctx = as("li");
   ctx.dry_run = true;
   const auto check = [&](std::string title, std::string content) {
-    return node.run(
-        put_change(node.services(), ctx,
-                   {.title = std::move(title), .edits = {{.address = kReviewed, .content = std::move(content)}}}));
+    return node.run(put_change(
+        node.services(), ctx,
+        {.title = std::move(title), .edits = {{.address = kReviewed, .source = NewContent{std::move(content)}}}}));
   };
   EXPECT_TRUE(check("Raise a", "a: 2\n"));
   EXPECT_EQ(check("Raise a", "a: [\n").error().code, Code::invalid_argument);
@@ -166,8 +167,9 @@ TEST_F(ChangesTest, PublishesTheContentsThatTheUserHasSeenOnAnotherNode) {
   node.cluster().hold_barriers = true;
   auto publishing = node.start(publish_change(node.services(), ctx, {.change = {kOpened}}, seen));
   node.run_until([&] { return !node.cluster().held_barriers.empty(); });
-  ASSERT_TRUE(node.run(put_change(node.services(), as("li"),
-                                  {.number = kOpened, .edits = {{.address = kReviewed, .content = "a: 3\n"}}})));
+  ASSERT_TRUE(
+      node.run(put_change(node.services(), as("li"),
+                          {.number = kOpened, .edits = {{.address = kReviewed, .source = NewContent{"a: 3\n"}}}})));
   ASSERT_EQ(read(kOpened).revision, seen);
   approve("zhang", kOpened);
   node.cluster().held_barriers.front()({});
@@ -219,8 +221,8 @@ TEST_F(ChangesTest, RequiresPermissionAndAReasonForAnEmergency) {
   RequestContext ctx = as("li");
   ctx.emergency_reason = "the shop is down";
   const auto publish_so = [&] {
-    return node.run(service::publish_config(node.services(), ctx,
-                                            {.address = kReviewed, .content = "a: 3\n", .format = {}, .comment = {}}));
+    return node.run(
+        service::publish_config(node.services(), ctx, {.address = kReviewed, .source = NewContent{"a: 3\n"}}));
   };
   EXPECT_EQ(publish_so().error().code, Code::permission_denied);
   node.change_grant("li", {.role = Role::emergency, .scope = {.environment = "prod"}});

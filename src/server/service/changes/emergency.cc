@@ -25,7 +25,6 @@ Scopes changed_scopes(const log::Command& command) {
       add(item.address());
   }
   if (command.has_delete_config()) add(command.delete_config().address());
-  if (command.has_roll_back_config()) add(command.roll_back_config().address());
   if (command.has_put_cluster()) add(command.put_cluster());
   if (command.has_delete_cluster()) add(command.delete_cluster());
   if (command.has_put_mapping() || command.has_delete_mapping()) scopes.emplace("", "");  // Anywhere.

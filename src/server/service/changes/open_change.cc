@@ -8,6 +8,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "model/changes/gray_release.h"
 #include "server/service/authorization.h"
 #include "server/service/changes/change_access.h"
 #include "server/service/changes/change_queries.h"
@@ -29,8 +30,6 @@
 namespace cc::service {
 namespace {
 
-using contract::EditRequest;
-
 Result<> check_title(const std::string& title) {
   constexpr std::size_t kMaxBytes = 200;
   if (trim(title).empty()) return fail(errors::ChangeTitleMissing{});
@@ -49,27 +48,11 @@ Result<> check_reviewer_names(const std::vector<std::string>& names) {
   return {};
 }
 
-Result<std::vector<ProposedEdit>> to_proposed_edits(std::vector<EditRequest> requests, bool is_update) {
-  if (requests.size() > kMaxEditsInProgress) return fail(errors::ChangeHasTooManyConfigs{.limit = kMaxEditsInProgress});
-  std::vector<ProposedEdit> edits;
-  for (EditRequest& request : requests) {
-    ProposedEdit& edit = edits.emplace_back(ProposedEdit{.address = std::move(request.address),
-                                                         .base_release = request.base_release,
-                                                         .expected_revision = request.expected_revision,
-                                                         .secret = request.secret,
-                                                         .rolled_back_from = request.rolled_back_from});
-    if (request.keep && !is_update) return fail(errors::ChangeHasNothingToKeep{});
-    if (request.keep) {
-      edit.source = KeptEdit{};
-    } else if (request.remove) {
-      edit.source = Removal{};
-    } else if (request.draft_revision) {
-      edit.source = FromDraft{*request.draft_revision};
-    } else {
-      edit.source = NewContent{std::move(request.content).value_or(""), request.format, request.allow_empty};
-    }
-  }
-  return edits;
+Result<> check_edit_list(const std::vector<ProposedEdit>& edits, bool is_update) {
+  if (edits.size() > kMaxEditsInProgress) return fail(errors::ChangeHasTooManyConfigs{.limit = kMaxEditsInProgress});
+  if (!is_update && std::ranges::any_of(edits, &ProposedEdit::is<KeptEdit>))
+    return fail(errors::ChangeHasNothingToKeep{});
+  return {};
 }
 
 Result<> check_can_encrypt(const ServiceContext& services, const PreparedEdit& edit) {
@@ -179,31 +162,31 @@ void record_replaced_secret_access(const ServiceContext& services, const Request
 }
 
 // Returns an edit that repeats `edit` of `source`, with its base. The caller must be able to read its content.
-Task<Result<EditRequest>> copy_edit(ServiceContext& services, const RequestContext& ctx, const Change& source,
-                                    const Edit& edit) {
-  EditRequest copy{
-      .address = edit.address, .remove = edit.remove, .base_release = edit.base_release, .allow_empty = true};
+Task<Result<ProposedEdit>> copy_edit(ServiceContext& services, const RequestContext& ctx, const Change& source,
+                                     const Edit& edit) {
+  ProposedEdit copy{.address = edit.address, .source = Removal{}, .base_release = edit.base_release};
   if (edit.remove) co_return copy;
   const bool secret = is_secret_edit(services, edit);
   const bool is_own = !has_ended(source.state) && ctx.caller->matches_actor(edit.author);
   if (secret && !is_own) CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::change_open, edit.address));
-  copy.format = edit.format;
   // Once instances could read an edit, its flag no longer says what its author asked for.
   const bool has_started = source.start_revision != 0 || edit.release_number != 0;
   if (!has_started) copy.secret = edit.secret;
   if (!copy.secret && (edit.masked || edit.secret == true)) copy.secret = true;
   const std::string name = edit.address.to_string();
+  std::optional<std::string> content;
   if (edit.release_number != 0) {
     CO_TRY(const auto release, co_await read_release(services, ctx, edit.address, edit.release_number));
     if (is_content_masked(*release.value))
       CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::change_open, edit.address));
     if (release.value->is_secret) copy.secret = true;
-    copy.content = reveal_content(ctx, *release.value);
+    content = reveal_content(ctx, *release.value);
   } else if (!edit.content.empty() || edit.size_bytes == 0) {
-    copy.content = reveal_text(services.keyring.get(), ctx,
-                               {.address = name, .content = edit.content, .is_secret = secret, .author = edit.author});
+    content = reveal_text(services.keyring.get(), ctx,
+                          {.address = name, .content = edit.content, .is_secret = secret, .author = edit.author});
   }
-  if (!copy.content) co_return fail(errors::CopiedContentGone{.number = source.number, .key = name});
+  if (!content) co_return fail(errors::CopiedContentGone{.number = source.number, .key = name});
+  copy.source = NewContent{.text = *std::move(content), .format = edit.format, .allow_empty = true};
   co_return copy;
 }
 
@@ -241,24 +224,13 @@ class GrayDestination final : public Destination {
   const contract::OpenChangeRequest& request_;
 };
 
-Task<Result<ChangeResult>> start_gray_release(ServiceContext& services, const RequestContext& ctx,
-                                              contract::OpenChangeRequest request) {
-  CO_TRYV(validate_text_field(services.limits, request.title, "title"));
-  CO_TRY(std::vector<ProposedEdit> edits, to_proposed_edits(std::move(request.edits), false));
-  GrayDestination destination(request, ctx.dry_run);
-  CO_TRY(Submission done, co_await submit(services, ctx, std::move(edits), destination));
-  ChangeResult result = to_change_result(0, done.outcome, std::move(done.warnings));
-  result.created = true;
-  co_return result;
-}
-
 class ReviewDestination final : public Destination {
  public:
   // `update` must outlive it. Its edits are not used.
   ReviewDestination(const ChangeUpdate& update, bool is_dry_run)
       : Destination({.edits = {.names_address = true},
                      .action = update.number == 0 ? AuditAction::change_open : AuditAction::change_update,
-                     .is_review = true,
+                     .is_proposal = true,
                      .wants_warnings = !is_dry_run}),
         update_(update) {}
 
@@ -312,20 +284,42 @@ class ReviewDestination final : public Destination {
 
 }  // namespace
 
+std::vector<ProposedEdit> to_proposed_edits(std::vector<contract::EditRequest> requests) {
+  std::vector<ProposedEdit> edits;
+  for (contract::EditRequest& request : requests) {
+    ProposedEdit& edit = edits.emplace_back(ProposedEdit{.address = std::move(request.address),
+                                                         .base_release = request.base_release,
+                                                         .expected_revision = request.expected_revision,
+                                                         .secret = request.secret});
+    if (request.keep) {
+      edit.source = KeptEdit{};
+    } else if (request.remove) {
+      edit.source = Removal{};
+    } else if (request.draft_revision) {
+      edit.source = FromDraft{*request.draft_revision};
+    } else {
+      edit.source = NewContent{std::move(request.content).value_or(""), request.format, request.allow_empty};
+    }
+  }
+  return edits;
+}
+
 Task<Result<ChangeResult>> put_change(ServiceContext& services, const RequestContext& ctx, ChangeUpdate update) {
   const bool is_new = update.number == 0;
   if (is_new && update.edits.empty()) co_return fail(errors::ChangeWithoutEdits{});
   if (is_new || update.title) CO_TRYV(check_title(update.title.value_or("")));
   if (update.description) CO_TRYV(validate_text_field(services.limits, *update.description, "description"));
   if (update.reviewers) CO_TRYV(check_reviewer_names(*update.reviewers));
-  CO_TRY(std::vector<ProposedEdit> edits, to_proposed_edits(std::move(update.edits), !is_new));
+  std::vector<ProposedEdit> edits = std::move(update.edits);
+  CO_TRYV(check_edit_list(edits, !is_new));
   ReviewDestination destination(update, ctx.dry_run);
   if (!is_new) {
     const AuditAction action = destination.options.action;
     const auto with_content = ReviewDestination::was_key_rotated(services)
                                   ? make_visibility_filter(ctx, Permission::edit_draft)
                                   : state::VisibilityFilter();
-    CO_TRYV(authorize_edits(services, ctx, edits, destination.options));
+    for (const ProposedEdit& edit : edits)
+      CO_TRYV(authorize_edit(services, ctx, edit, destination.options));
     CO_TRY(VisibleChange visible, co_await load_visible_change(services, ctx, update.number, action, with_content));
     CO_TRYV(authorize_all_edits(services, ctx, Permission::edit_draft, action, visible));
     destination.existing = std::move(visible);
@@ -335,13 +329,21 @@ Task<Result<ChangeResult>> put_change(ServiceContext& services, const RequestCon
                              std::move(done.warnings));
 }
 
-Task<Result<ChangeResult>> start_nacos_beta(ServiceContext& services, const RequestContext& ctx,
-                                            contract::OpenChangeRequest request) {
-  return start_gray_release(services, ctx, std::move(request));
+Task<Result<ChangeResult>> start_gray_release(ServiceContext& services, const RequestContext& ctx,
+                                              const contract::OpenChangeRequest& request,
+                                              std::vector<ProposedEdit> edits) {
+  CO_TRYV(validate_text_field(services.limits, request.title, "title"));
+  CO_TRYV(check_edit_list(edits, false));
+  GrayDestination destination(request, ctx.dry_run);
+  CO_TRY(Submission done, co_await submit(services, ctx, std::move(edits), destination));
+  ChangeResult result = to_change_result(0, done.outcome, std::move(done.warnings));
+  result.created = true;
+  co_return result;
 }
 
 Task<Result<ChangeResult>> open_change(ServiceContext& services, const RequestContext& ctx,
                                        contract::OpenChangeRequest request) {
+  std::vector<ProposedEdit> edits = to_proposed_edits(std::move(request.edits));
   if (request.from != 0) {
     CO_TRY(const VisibleChange source,
            co_await load_visible_change(services, ctx, request.from, AuditAction::change_open,
@@ -351,24 +353,26 @@ Task<Result<ChangeResult>> open_change(ServiceContext& services, const RequestCo
       co_return fail(errors::ChangeHasTooManyConfigs{.limit = kMaxEditsInProgress});
     std::uint64_t bytes = 0;
     for (const Edit& edit : source.edits) {
-      CO_TRY(EditRequest copy, co_await copy_edit(services, ctx, source, edit));
-      CO_TRYV(check_total_size(services.limits, bytes += copy.content ? copy.content->size() : 0));
-      request.edits.push_back(std::move(copy));
+      CO_TRY(edits.emplace_back(), co_await copy_edit(services, ctx, source, edit));
+      if (const auto* const content = std::get_if<NewContent>(&edits.back().source))
+        CO_TRYV(check_total_size(services.limits, bytes += content->text.size()));
     }
     if (request.title.empty())
       request.title = check_title(source.title) ? source.title : "#" + std::to_string(source.number);
   }
-  if (request.edits.empty()) co_return fail(errors::ChangeWithoutEdits{});
+  if (edits.empty()) co_return fail(errors::ChangeWithoutEdits{});
   if (request.targeting) {
-    // A gray release outlasts later publishes, so it always has a base.
-    for (EditRequest& edit : request.edits) {
-      if (!edit.base_release) edit.base_release = current_base(*find_release_or_tombstone(services, edit.address));
+    // A gray release outlasts later publishes, so it has a base, unless it comes from Nacos.
+    const bool is_beta = request.targeting->name == kNacosBetaName && request.title == kImportedGrayTitle;
+    for (ProposedEdit& edit : edits) {
+      if (!edit.base_release && !is_beta)
+        edit.base_release = current_base(*find_release_or_tombstone(services, edit.address));
     }
-    co_return co_await start_gray_release(services, ctx, std::move(request));
+    co_return co_await start_gray_release(services, ctx, request, std::move(edits));
   }
   ChangeUpdate update{.title = std::move(request.title),
                       .description = std::move(request.description),
-                      .edits = std::move(request.edits),
+                      .edits = std::move(edits),
                       .copied_from = request.from};
   if (!request.gray_release.empty()) {
     CO_TRYV(validate_change_name(request.gray_release));

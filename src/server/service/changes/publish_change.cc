@@ -94,9 +94,13 @@ Task<Result<Revision>> check_contents_in_progress(ServiceContext& services, cons
     const bool secret = candidate->is_secret || is_secret(services, edit.address);
     policy.redact_errors = secret;
     const std::string& content = read_content_for_validation(ctx, *candidate, policy);
-    CO_TRY(ContentCheckResult checked,
-           co_await check_content_async(services, ctx, policy, candidate->format, content, edit.address.name));
-    if (!secret) warnings.add_content(edit.address, {candidate->format, content, false, std::move(checked.warnings)});
+    Result<ContentCheckResult> checked;
+    CO_TRYV(
+        co_await run_content_check(services, ctx, policy, candidate->format, content, [&](const Deadline& deadline) {
+          checked = check_content(policy, candidate->format, content, edit.address.name, deadline);
+        }));
+    CO_TRYV(checked);
+    if (!secret) warnings.add_content(edit.address, {candidate->format, content, false, std::move(checked->warnings)});
   }
   co_return schema_revision;
 }

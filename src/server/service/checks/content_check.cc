@@ -92,28 +92,27 @@ Result<ContentCheckResult> check_content(const ContentPolicy& policy, ConfigForm
                             .schema_revision = policy.schema_revision()};
 }
 
-Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, const RequestContext& ctx,
-                                                     const ContentPolicy& policy, ConfigFormat format,
-                                                     std::string_view content, std::string_view display_name) {
-  if (needs_only_declared_format(policy) && format == ConfigFormat::text && content.size() < kLargeContentBytes)
-    co_return check_content(policy, format, content, display_name);
+Task<Result<>> run_content_check(ServiceContext& services, const RequestContext& ctx, const ContentPolicy& policy,
+                                 ConfigFormat format, std::string_view content,
+                                 std::function<void(const Deadline&)> check) {
+  if (needs_only_declared_format(policy) && format == ConfigFormat::text && content.size() < kLargeContentBytes) {
+    check({});
+    co_return Result<>{};
+  }
   const bool is_small = needs_only_declared_format(policy) ? is_cheap_to_validate(format, content)
                                                            : policy.schemas.empty() && is_cheap_to_parse(content);
   // A usual check costs less than the way to a worker and back. But one with many warnings takes milliseconds, and
   // queueing those on this thread would not help: other owners' reads would still wait for one.
   const identity::QuotaOwner owner = ctx.quota_owner();
-  if (is_small && !services.check_budget.is_exhausted(services.clock, owner)) {
-    const SteadyTime started_at = services.clock.now();
-    const std::chrono::nanoseconds cpu_before = thread_cpu_time();  // Being preempted is not the owner's fault.
-    Result<ContentCheckResult> checked = check_content(policy, format, content, display_name);
-    if (services.clock.now() - started_at <= kFreeCheckTime) co_return checked;
-    if (const auto excess = thread_cpu_time() - cpu_before - kFreeCheckTime; excess.count() > 0)
-      services.check_budget.charge(services.clock, owner, excess);
-    co_return checked;
-  }
-  co_return co_await run_on_worker(
-      services, ctx, select_check_work_kind(policy, content),
-      [&](const Deadline& deadline) { return check_content(policy, format, content, display_name, deadline); });
+  if (!is_small || services.check_budget.is_exhausted(services.clock, owner))
+    co_return co_await run_worker_job(services, ctx, select_check_work_kind(policy, content), std::move(check));
+  const SteadyTime started_at = services.clock.now();
+  const std::chrono::nanoseconds cpu_before = thread_cpu_time();  // Being preempted is not the owner's fault.
+  check({});
+  if (services.clock.now() - started_at <= kFreeCheckTime) co_return Result<>{};
+  if (const auto excess = thread_cpu_time() - cpu_before - kFreeCheckTime; excess.count() > 0)
+    services.check_budget.charge(services.clock, owner, excess);
+  co_return Result<>{};
 }
 
 }  // namespace cc::service

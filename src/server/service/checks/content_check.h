@@ -1,6 +1,7 @@
 // Checks of contents, comments and descriptions before they are proposed.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -46,9 +47,9 @@ WorkKind select_check_work_kind(const ContentPolicy& policy, std::string_view co
 // Calls enforce_content_policy() and computes the checksums. `display_name` prefixes error messages. Blocks.
 Result<ContentCheckResult> check_content(const ContentPolicy& policy, ConfigFormat format, std::string_view content,
                                          std::string_view display_name, const Deadline& deadline = {});
-// Like check_content(), but moves to a worker if it may be slow. The arguments must outlive the task.
-Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, const RequestContext& ctx,
-                                                     const ContentPolicy& policy, ConfigFormat format,
-                                                     std::string_view content, std::string_view display_name);
+// Calls `check`, which costs as much as check_content() with these arguments, on a worker if that may be slow.
+Task<Result<>> run_content_check(ServiceContext& services, const RequestContext& ctx, const ContentPolicy& policy,
+                                 ConfigFormat format, std::string_view content,
+                                 std::function<void(const Deadline&)> check);
 
 }  // namespace cc::service

@@ -30,8 +30,9 @@ class FanOutTest : public testing::Test {
   FanOutTest() {
     // Instances are listed only for configs that exist.
     for (const char* address : {"dev/bill/default/a", "dev/hidden/default/a", "prod/mail/default/a", kKey}) {
-      EXPECT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
-                                          {.address = ConfigAddress::parse(address).value(), .content = "a: 1\n"})));
+      EXPECT_TRUE(
+          node.run(publish_config(node.services(), node.admin_context(),
+                                  {.address = ConfigAddress::parse(address).value(), .source = NewContent{"a: 1\n"}})));
     }
     ahead.advance(1h);
     node.services().instances = &tables[1];

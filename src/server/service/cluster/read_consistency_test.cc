@@ -18,8 +18,7 @@ class ReadConsistencyTest : public testing::Test {
     return node
         .run(service::publish_config(node.services(), node.admin_context(),
                                      {.address = ConfigAddress::parse("dev/shop/default/a").value(),
-                                      .content = content,
-                                      .format = ConfigFormat::text}))
+                                      .source = NewContent{content, ConfigFormat::text}}))
         .value()
         .revision;
   }

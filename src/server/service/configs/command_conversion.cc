@@ -22,7 +22,11 @@ void hide_secret_checksums(const ServiceContext& services, const identity::Calle
 }  // namespace
 
 ReleasePtr find_release_or_tombstone(const ServiceContext& services, const ConfigAddress& address) {
-  if (ReleasePtr current = services.view.find(address.to_string())) return current;
+  ReleasePtr current = services.view.find(address.to_string());
+  return current ? current : make_tombstone(address);
+}
+
+ReleasePtr make_tombstone(const ConfigAddress& address) {
   auto absent = std::make_shared<Release>();
   absent->address = address;
   absent->address_text = address.to_string();

@@ -34,5 +34,6 @@ void copy_format_metadata(const ReleaseInfo& release, log::PublishConfigs::Item&
 
 // Never returns null: a config that has never existed gets a tombstone with revision 0.
 ReleasePtr find_release_or_tombstone(const ServiceContext& services, const ConfigAddress& address);
+ReleasePtr make_tombstone(const ConfigAddress& address);
 
 }  // namespace cc::service

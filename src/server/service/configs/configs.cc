@@ -108,17 +108,6 @@ class DeleteDestination final : public Destination {
   const std::string comment_;
 };
 
-Transaction make_single_write(auto& request, ProposedEdit edit) {
-  edit.address = std::move(request.address);
-  edit.expected_revision = request.expected_revision;
-  edit.secret = request.secret;
-  Transaction transaction{.comment = std::move(request.comment),
-                          .via_compat_protocol = request.via_compat_protocol,
-                          .force = request.force};
-  transaction.writes.push_back(std::move(edit));
-  return transaction;
-}
-
 }  // namespace
 
 Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const RequestContext& ctx,
@@ -129,20 +118,10 @@ Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const R
   co_return to_publish_result(services, ctx, std::move(done.outcome), std::move(done.warnings));
 }
 
-Task<Result<PublishResult>> publish_config(ServiceContext& services, const RequestContext& ctx,
-                                           PublishRequest request) {
-  ProposedEdit edit{.address = {},
-                    .source = NewContent{std::move(request.content), request.format, request.allow_empty},
-                    .base_release = request.base_release,
-                    .declared_type = std::move(request.declared_type),
-                    .encrypted_data_key = std::move(request.encrypted_data_key)};
-  return commit_transaction(services, ctx, make_single_write(request, std::move(edit)));
-}
-
-Task<Result<PublishResult>> publish_draft(ServiceContext& services, const RequestContext& ctx,
-                                          PublishDraftRequest request) {
-  ProposedEdit edit{.address = {}, .source = FromDraft{request.expected_draft_revision}};
-  return commit_transaction(services, ctx, make_single_write(request, std::move(edit)));
+Task<Result<PublishResult>> publish_config(ServiceContext& services, const RequestContext& ctx, ProposedEdit edit,
+                                           Transaction transaction) {
+  transaction.writes.push_back(std::move(edit));
+  return commit_transaction(services, ctx, std::move(transaction));
 }
 
 Task<Result<PublishResult>> delete_config(ServiceContext& services, const RequestContext& ctx,

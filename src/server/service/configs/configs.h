@@ -60,29 +60,6 @@ struct Transaction {
   bool force = false;
 };
 
-// A Transaction with one NewContent.
-struct PublishRequest {
-  ConfigAddress address;
-  std::string content;
-  std::optional<ConfigFormat> format;  // defaults to default_config_format()
-  std::optional<bool> secret;          // defaults to the current flag, even that of a deleted config
-  std::string comment;
-  std::optional<ExpectedRevision> expected_revision;
-  bool force = false, allow_empty = false, via_compat_protocol = false;
-  std::string declared_type{}, encrypted_data_key{};  // see log::PublishConfigs::Item
-  std::optional<ReleaseNumber> base_release{};
-};
-
-// A Transaction with one FromDraft.
-struct PublishDraftRequest {
-  ConfigAddress address;
-  std::optional<bool> secret;  // see PublishRequest
-  std::string comment;
-  std::optional<ExpectedRevision> expected_revision;  // of the config
-  std::optional<ExpectedRevision> expected_draft_revision;
-  bool force = false, via_compat_protocol = false;
-};
-
 // Returns the release that the caller's instance receives, from this thread's view. Returns a tombstone for a deleted
 // config, and null if it never existed. It passes through reveal_release().
 Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
@@ -97,9 +74,9 @@ Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, con
 // not in the expected state, a draft was saved again, or a config in `read_set` has changed since it was read.
 Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const RequestContext& ctx,
                                                Transaction transaction);
-Task<Result<PublishResult>> publish_config(ServiceContext& services, const RequestContext& ctx, PublishRequest request);
-Task<Result<PublishResult>> publish_draft(ServiceContext& services, const RequestContext& ctx,
-                                          PublishDraftRequest request);
+// Commits `transaction` with `edit` as its only write.
+Task<Result<PublishResult>> publish_config(ServiceContext& services, const RequestContext& ctx, ProposedEdit edit,
+                                           Transaction transaction = {});
 // Fails with not_found if the config does not exist.
 Task<Result<PublishResult>> delete_config(ServiceContext& services, const RequestContext& ctx,
                                           const ConfigAddress& address, std::string comment,

@@ -6,6 +6,7 @@
 #include "base/test_errors.h"
 #include "server/service/configs/drafts.h"
 #include "server/service/history/history.h"
+#include "server/service/history/rollback.h"
 #include "server/service/propose.h"
 #include "server/service/test_node.h"
 
@@ -19,12 +20,9 @@ const ConfigAddress kAddress = ConfigAddress::parse("dev/shop/default/applicatio
 
 Result<PublishResult> publish(TestNode& node, const RequestContext& ctx, const std::string& content,
                               std::optional<Revision> expected = {}, const ConfigAddress& address = kAddress) {
-  return node.run(service::publish_config(node.services(), ctx,
-                                          {.address = address,
-                                           .content = content,
-                                           .format = std::nullopt,
-                                           .comment = "why",
-                                           .expected_revision = expected}));
+  return node.run(service::publish_config(
+      node.services(), ctx, {.address = address, .source = NewContent{content}, .expected_revision = expected},
+      {.comment = "why"}));
 }
 
 Code result_code(const auto& result) {
@@ -76,11 +74,9 @@ TEST(Publish, AcceptsOneOfTwoChangesBasedOnTheSameRevision) {
   const auto seen = publish(node, node.admin_context(), "a: 1\n")->revision;
   const RequestContext first_ctx = node.admin_context(), other = node.admin_context();
   auto first = node.start(service::publish_config(
-      node.services(), first_ctx,
-      {.address = kAddress, .content = "a: 2\n", .format = std::nullopt, .comment = {}, .expected_revision = seen}));
+      node.services(), first_ctx, {.address = kAddress, .source = NewContent{"a: 2\n"}, .expected_revision = seen}));
   auto second = node.start(service::publish_config(
-      node.services(), other,
-      {.address = kAddress, .content = "a: 3\n", .format = std::nullopt, .comment = {}, .expected_revision = seen}));
+      node.services(), other, {.address = kAddress, .source = NewContent{"a: 3\n"}, .expected_revision = seen}));
   const auto a = first->wait_for_result(), b = second->wait_for_result();
   EXPECT_NE(a.has_value(), b.has_value());
   EXPECT_EQ((a ? b : a).error().code, Code::conflict);
@@ -116,9 +112,8 @@ TEST(Publish, KeepsTheFormatUntilAnotherIsGiven) {
   TestNode node;
   const ConfigAddress address = ConfigAddress::parse("dev/shop/default/settings").value();
   const auto with = [&](std::string content, std::optional<ConfigFormat> format) {
-    return node.run(service::publish_config(
-        node.services(), node.admin_context(),
-        {.address = address, .content = std::move(content), .format = format, .comment = {}, .expected_revision = {}}));
+    return node.run(service::publish_config(node.services(), node.admin_context(),
+                                            {.address = address, .source = NewContent{std::move(content), format}}));
   };
   ASSERT_TRUE(with("{}", ConfigFormat::json));
   EXPECT_EQ(result_code(with("no json", std::nullopt)), Code::invalid_argument);
@@ -134,11 +129,8 @@ TEST(Publish, LimitsSizeAndComment) {
   ASSERT_EQ(result_code(large), Code::exhausted);
   EXPECT_THAT(large.error().details_json, HasSubstr("\"limit_bytes\":100"));  // HTTP then responds with 413
   const auto long_comment = node.run(service::publish_config(node.services(), node.admin_context(),
-                                                             {.address = kAddress,
-                                                              .content = "",
-                                                              .format = std::nullopt,
-                                                              .comment = std::string(4097, 'x'),
-                                                              .expected_revision = {}}));
+                                                             {.address = kAddress, .source = NewContent{""}},
+                                                             {.comment = std::string(4097, 'x')}));
   EXPECT_EQ(result_code(long_comment), Code::invalid_argument);
 }
 
@@ -165,26 +157,27 @@ TEST(PublishDraft, UsesItsContentAndFormatAndDeletesIt) {
   TestNode node;
   const RequestContext admin = node.admin_context();
   ASSERT_TRUE(node.run(
-      save_draft(node.services(), admin,
-                 {.address = kAddress, .content = "{}", .format = ConfigFormat::json, .expected_revision = {}})));
-  const auto change =
-      node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress, .comment = "from draft"}));
+      save_draft(node.services(), admin, {.address = kAddress, .source = NewContent{"{}", ConfigFormat::json}})));
+  const auto change = node.run(publish_config(node.services(), node.admin_context(),
+                                              {.address = kAddress, .source = FromDraft{}}, {.comment = "from draft"}));
   ASSERT_TRUE(change) << change.error().message;
   const auto release = node.view().find(kAddress.to_string());
   EXPECT_EQ(release->content.unchecked_bytes(), "{}");
   EXPECT_EQ(release->format, ConfigFormat::json);
   EXPECT_EQ(release->sha256, sha256_hex("{}"));
   EXPECT_EQ(result_code(node.run(read_draft(node.services(), admin, kAddress))), Code::not_found);
-  EXPECT_EQ(result_code(node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress}))),
+  EXPECT_EQ(result_code(node.run(
+                publish_config(node.services(), node.admin_context(), {.address = kAddress, .source = FromDraft{}}))),
             Code::not_found);
 }
 
 TEST(PublishDraft, ReturnsTheFirstResultForARepeatedRequest) {
   TestNode node;
-  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"})));
+  ASSERT_TRUE(node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"a: 1\n"}})));
   const RequestContext ctx = node.admin_context();
-  const auto first = node.run(publish_draft(node.services(), ctx, {.address = kAddress}));
-  const auto again = node.run(publish_draft(node.services(), ctx, {.address = kAddress}));
+  const auto first = node.run(publish_config(node.services(), ctx, {.address = kAddress, .source = FromDraft{}}));
+  const auto again = node.run(publish_config(node.services(), ctx, {.address = kAddress, .source = FromDraft{}}));
   ASSERT_TRUE(first && again) << again.error().message;
   EXPECT_TRUE(again->replayed);
   EXPECT_EQ(again->revision, first->revision);
@@ -192,16 +185,20 @@ TEST(PublishDraft, ReturnsTheFirstResultForARepeatedRequest) {
 
 TEST(PublishDraft, KeepsADraftWithInvalidContent) {
   TestNode node;
-  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: [\n"})));
-  EXPECT_EQ(result_code(node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress}))),
+  ASSERT_TRUE(node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"a: [\n"}})));
+  EXPECT_EQ(result_code(node.run(
+                publish_config(node.services(), node.admin_context(), {.address = kAddress, .source = FromDraft{}}))),
             Code::invalid_argument);
   EXPECT_TRUE(node.run(read_draft(node.services(), node.admin_context(), kAddress)));
 }
 
 TEST(PublishDraft, RejectsADraftThatWasSavedAfterTheCheck) {
   TestNode node;
-  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"})));
-  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: [\n"})));
+  ASSERT_TRUE(node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"a: 1\n"}})));
+  ASSERT_TRUE(node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"a: [\n"}})));
   log::Command command;  // the command that was proposed before the second save
   auto& item = *command.mutable_publish_configs()->add_configs();
   item.mutable_address()->set_environment(kAddress.environment);
@@ -217,15 +214,15 @@ TEST(PublishDraft, RejectsADraftThatWasSavedAfterTheCheck) {
 
 TEST(PublishDraft, CanBeLimitedToTheReviewedDraft) {
   TestNode node;
-  const auto reviewed =
-      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"}));
-  const auto newer =
-      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 2\n"}));
-  EXPECT_EQ(result_code(node.run(publish_draft(node.services(), node.admin_context(),
-                                               {.address = kAddress, .expected_draft_revision = reviewed->revision}))),
+  const auto reviewed = node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"a: 1\n"}}));
+  const auto newer = node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"a: 2\n"}}));
+  EXPECT_EQ(result_code(node.run(publish_config(node.services(), node.admin_context(),
+                                                {.address = kAddress, .source = FromDraft{reviewed->revision}}))),
             Code::conflict);
-  EXPECT_TRUE(node.run(publish_draft(node.services(), node.admin_context(),
-                                     {.address = kAddress, .expected_draft_revision = newer->revision})));
+  EXPECT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
+                                      {.address = kAddress, .source = FromDraft{newer->revision}})));
   EXPECT_EQ(node.view().find(kAddress.to_string())->content.unchecked_bytes(), "a: 2\n");
 }
 
@@ -299,15 +296,16 @@ TEST(List, ShowsOnlyReadableConfigs) {
 
 TEST(Drafts, DoNotOverwriteChangesOfAnotherEditor) {
   TestNode node;
-  const auto first =
-      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"}));
+  const auto first = node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"a: 1\n"}}));
   ASSERT_TRUE(first);
   EXPECT_EQ(first->md5, md5_hex("a: 1\n"));
-  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(),
-                                  {.address = kAddress, .content = "a: 2\n", .expected_revision = first->revision})));
-  EXPECT_EQ(result_code(
-                node.run(save_draft(node.services(), node.admin_context(),
-                                    {.address = kAddress, .content = "a: 3\n", .expected_revision = first->revision}))),
+  ASSERT_TRUE(
+      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"a: 2\n"}},
+                          {.expected_draft = first->revision})));
+  EXPECT_EQ(result_code(node.run(save_draft(node.services(), node.admin_context(),
+                                            {.address = kAddress, .source = NewContent{"a: 3\n"}},
+                                            {.expected_draft = first->revision}))),
             Code::conflict);
   const auto draft = node.run(read_draft(node.services(), node.admin_context(), kAddress));
   ASSERT_TRUE(draft);
@@ -316,15 +314,15 @@ TEST(Drafts, DoNotOverwriteChangesOfAnotherEditor) {
 
 TEST(Drafts, AcceptInvalidContentAndReportIt) {
   TestNode node;
-  const auto unfinished =
-      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\na: 2\n"}));
+  const auto unfinished = node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"a: 1\na: 2\n"}}));
   ASSERT_TRUE(unfinished && unfinished->validation_error);
   EXPECT_THAT(unfinished->validation_error->message, HasSubstr("application.yaml: line 2"));
   EXPECT_THAT(unfinished->validation_error->details_json, HasSubstr("\"line\":2"));
   EXPECT_EQ(unfinished->md5, md5_hex("a: 1\na: 2\n"));
   EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kAddress))->content, "a: 1\na: 2\n");
-  const auto finished =
-      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"}));
+  const auto finished = node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"a: 1\n"}}));
   EXPECT_FALSE(finished->validation_error);
   EXPECT_EQ(finished->md5, md5_hex("a: 1\n"));
 }
@@ -332,30 +330,33 @@ TEST(Drafts, AcceptInvalidContentAndReportIt) {
 TEST(Drafts, MustBeTextWithinTheSizeLimit) {
   TestNode node;
   node.services().limits.max_content_bytes = 10;
-  EXPECT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: [\n"})));
-  EXPECT_EQ(result_code(
-                node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "\xff"}))),
+  EXPECT_TRUE(node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"a: [\n"}})));
+  EXPECT_EQ(result_code(node.run(save_draft(node.services(), node.admin_context(),
+                                            {.address = kAddress, .source = NewContent{"\xff"}}))),
             Code::invalid_argument);
   EXPECT_EQ(result_code(node.run(save_draft(node.services(), node.admin_context(),
-                                            {.address = kAddress, .content = std::string(11, 'x')}))),
+                                            {.address = kAddress, .source = NewContent{std::string(11, 'x')}}))),
             Code::exhausted);
 }
 
 TEST(Drafts, KeepTheirFormatWhenSavedAgain) {
   TestNode node;
   ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(),
-                                  {.address = kAddress, .content = "x", .format = ConfigFormat::text})));
-  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "y"})));
+                                  {.address = kAddress, .source = NewContent{"x", ConfigFormat::text}})));
+  ASSERT_TRUE(
+      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"y"}})));
   EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kAddress))->format, ConfigFormat::text);
 }
 
 TEST(Drafts, AreHiddenFromViewers) {
   TestNode node;
-  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "x"})));
+  ASSERT_TRUE(
+      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"x"}})));
   node.create_user("vera", {{.role = Role::viewer}});
   const RequestContext vera = node.make_context(node.make_bearer_token("vera"));
   EXPECT_EQ(result_code(node.run(read_draft(node.services(), vera, kAddress))), Code::permission_denied);
-  EXPECT_EQ(result_code(node.run(save_draft(node.services(), vera, {.address = kAddress, .content = "y"}))),
+  EXPECT_EQ(result_code(node.run(save_draft(node.services(), vera, {.address = kAddress, .source = NewContent{"y"}}))),
             Code::permission_denied);
   EXPECT_EQ(result_code(node.run(list_drafts(node.services(), vera, {}, {}))), Code::permission_denied);
   EXPECT_EQ(node.run(list_drafts(node.services(), node.admin_context(), {}, {}))->items.size(), 1u);
@@ -388,7 +389,8 @@ TEST(Compare, ComparesVersionsDraftsAndClusters) {
   TestNode node;
   publish(node, node.admin_context(), "a: 1\n");
   publish(node, node.admin_context(), "a: 2\n");
-  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 3\n"})));
+  ASSERT_TRUE(node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"a: 3\n"}})));
   const auto sides = [&](const char* before, const char* after) {
     return node.run(load_diff_contents(node.services(), node.admin_context(), kAddress, DiffSide::parse(before).value(),
                                        DiffSide::parse(after).value()));
@@ -404,7 +406,8 @@ TEST(Compare, ComparesVersionsDraftsAndClusters) {
 
 TEST(Compare, ComparesAFirstDraftWithAnEmptyText) {
   TestNode node;
-  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"})));
+  ASSERT_TRUE(node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"a: 1\n"}})));
   const auto sides = node.run(
       load_diff_contents(node.services(), node.admin_context(), kAddress, {}, {.kind = DiffSide::Kind::draft}));
   ASSERT_TRUE(sides);
@@ -426,7 +429,7 @@ TEST(Publish, ReplacesContentWithBlankContentOnlyWithForce) {
                                            {{"version", 1}, {"key", "dev/shop/default/application.yaml"}}));
   }
   EXPECT_TRUE(node.run(service::publish_config(node.services(), node.admin_context(),
-                                               {.address = kAddress, .content = "", .allow_empty = true})));
+                                               {.address = kAddress, .source = NewContent{"", {}, true}})));
   EXPECT_TRUE(publish(node, node.admin_context(), "\n")) << "it is blank already";
 }
 
@@ -434,7 +437,7 @@ TEST(Drafts, ReplaceContentWithBlankContentOnlyWithForce) {
   TestNode node;
   const auto save = [&](std::string content, bool can_be_empty = false) {
     return node.run(save_draft(node.services(), node.admin_context(),
-                               {.address = kAddress, .content = std::move(content), .allow_empty = can_be_empty}));
+                               {.address = kAddress, .source = NewContent{std::move(content), {}, can_be_empty}}));
   };
   ASSERT_TRUE(save("a: 1\n"));
   const auto refused = save("");
@@ -449,8 +452,8 @@ TEST(Names, RejectDecomposedLetters) {
   const auto refused = publish(node, node.admin_context(), "a: 1\n", {}, decomposed);
   EXPECT_EQ(result_code(refused), Code::invalid_argument);
   EXPECT_THAT(refused.error().message, HasSubstr("ガ.yaml")) << "which can be copied";
-  EXPECT_EQ(result_code(node.run(
-                save_draft(node.services(), node.admin_context(), {.address = decomposed, .content = "a: 1\n"}))),
+  EXPECT_EQ(result_code(node.run(save_draft(node.services(), node.admin_context(),
+                                            {.address = decomposed, .source = NewContent{"a: 1\n"}}))),
             Code::invalid_argument);
 }
 

@@ -2,9 +2,7 @@
 
 #include <utility>
 
-#include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "documents/formats/format.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/command_conversion.h"
@@ -13,8 +11,54 @@
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "server/service/writes/merge_edit.h"
+#include "server/service/writes/submit.h"
 
 namespace cc::service {
+namespace {
+
+class DraftDestination final : public Destination {
+ public:
+  explicit DraftDestination(const ReplacedDraft& replaced)
+      : Destination({.edits = {.saves_drafts = true}, .action = AuditAction::draft_save, .is_proposal = true}),
+        replaced_(replaced) {}
+
+  // make_command() sets these two.
+  std::string md5;
+  std::optional<Error> problem;
+
+  Task<Result<log::Command>> make_command(ServiceContext& services, const RequestContext&,
+                                          std::vector<PreparedEdit> edits, WarningCollector&) override {
+    md5 = edits.front().check_result.md5;
+    problem = edits.front().problem;
+    log::Command command;
+    log::SaveDraft& payload = *command.mutable_save_draft();
+    to_proto(services, std::move(edits.front()), payload);
+    payload.set_require_own_draft(!replaced_.force);
+    if (replaced_.expected_draft) to_proto(*replaced_.expected_draft, *payload.mutable_expected());
+    co_return command;
+  }
+
+ private:
+  const ReplacedDraft replaced_;
+};
+
+// Gives `content` a format. Like a release, a draft is not replaced with a blank content by accident.
+Task<Result<>> compare_with_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                                  NewContent& content) {
+  const bool may_clear = !content.allow_empty && is_blank_text(content.text);
+  if (content.format && !may_clear) co_return Result<>{};
+  auto draft = co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::get_draft, address);
+  if (!draft) co_return draft.error().code == Code::not_found ? Result<>() : fail(std::move(draft).error());
+  if (!content.format) content.format = draft->format;
+  // submit() refuses to clear the release, with the better message.
+  if (!may_clear || !check_content_not_cleared(services, address, content.text)) co_return Result<>{};
+  draft = reveal_draft(services.keyring.get(), ctx, *std::move(draft), is_secret(services, address));
+  if (!draft || is_blank_text(draft->content)) co_return Result<>{};
+  co_return fail(errors::EmptyContentReplacesDraft{.key = address.to_string()});
+}
+
+}  // namespace
 
 Task<Result<Draft>> read_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address) {
   CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::draft_read, address));
@@ -22,78 +66,24 @@ Task<Result<Draft>> read_draft(ServiceContext& services, const RequestContext& c
   co_return reveal_draft(services.keyring.get(), ctx, std::move(draft), is_secret(services, address));
 }
 
-Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const RequestContext& ctx,
-                                          SaveDraftRequest request) {
-  const ConfigAddress& address = request.address;
-  CO_TRYV(authorize(services, ctx, Permission::edit_draft, AuditAction::draft_save, address));
-  CO_TRYV(validate_content_size(services.limits, request.content, address.name));
-  CO_TRYV(validate_new_address(services, address));
-  if (is_secret(services, address)) CO_TRYV(check_not_masked(request.content, address.name));
-  if (!request.allow_empty && is_blank_text(request.content)) {
-    CO_TRYV(check_content_not_cleared(services, address, request.content));
-    auto before = co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::get_draft, address);
-    if (before) before = reveal_draft(services.keyring.get(), ctx, *std::move(before), is_secret(services, address));
-    if (before && !is_blank_text(before->content))
-      co_return fail(errors::EmptyContentReplacesDraft{.key = address.to_string()});
-  }
-  if (const auto offset = find_invalid_utf8(request.content); offset != std::string::npos) {
-    co_return fail(errors::DraftNotUtf8{.name = address.name, .byte = offset});
-  }
-  const ReleasePtr published = services.view.find(address.to_string());
-  const ReleaseNumber latest = published && !published->deleted ? published->number : 0;
-  if (!request.format) {
-    const auto draft = co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::get_draft, address);
-    if (!draft && draft.error().code != Code::not_found) co_return fail(draft.error());
-    request.format = draft ? draft->format : latest != 0 ? published->format : format_from_extension(address.name);
-  }
-  auto check_result =
-      co_await check_content_async(services, ctx, make_content_policy(services, address, is_secret(services, address)),
-                                   *request.format, request.content, address.name);
-  if (!check_result && check_result.error().code != Code::invalid_argument) co_return fail(check_result.error());
-  // Other users can read the draft: values that were decrypted for its author are encrypted again.
-  if (published && published->revealed_copy &&
-      authorize_secret_reveal(ctx, published->address_text, published->number)) {
-    CO_TRY(request.content,
-           co_await run_on_worker(
-               services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) {
-                 const encryption::Document before{.format = published->format,
-                                                   .content = reveal_content(ctx, *published)};
-                 // Invalid content is treated as text.
-                 const encryption::Document after{.format = check_result ? *request.format : ConfigFormat::text,
-                                                  .content = request.content};
-                 return encryption::reencrypt_revealed_values(*keyring, address, before, after,
-                                                              encryption::PlaintextPolicy::allow, deadline);
-               }));
-  }
-  WarningCollector warnings;
-  if (check_result) {
-    warnings.add_content(
-        address, {*request.format, request.content, is_secret(services, address), std::move(check_result->warnings)});
-    co_await warnings.compare_with_published(services, ctx);
-  }
-  const std::string md5 = md5_hex(request.content);
-  Result<log::Outcome> outcome;
-  ProposalRetryPolicy retry;
-  do {
-    log::Command command;
-    log::SaveDraft& payload = *command.mutable_save_draft();
-    to_proto(address, *payload.mutable_address());
-    payload.set_format(std::string(to_string(*request.format)));
-    set_command_content(services.keyring.get(), address, request.content, md5, payload);
-    payload.set_base_release(request.base_release.value_or(latest));
-    payload.set_require_own_draft(!request.force);
-    if (request.expected_revision) to_proto(*request.expected_revision, *payload.mutable_expected());
-    outcome = co_await propose(services, ctx, std::move(command));
-  } while (co_await retry.should_retry(services, ctx, outcome));
-  CO_TRYV(outcome);
-  co_return DraftWriteResult{
-      .address = address.to_string(),
-      .md5 = md5,
-      .revision = outcome->revision(),
-      .base_release = outcome->published_size() == 1 ? outcome->published(0).release_number() : 0,
-      .replayed = outcome->is_duplicate(),
-      .validation_error = check_result ? std::nullopt : std::optional(check_result.error()),
-      .warnings = std::move(warnings.take_warnings()[address.to_string()])};
+Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const RequestContext& ctx, ProposedEdit edit,
+                                          ReplacedDraft replaced) {
+  const std::string address = edit.address.to_string();
+  DraftDestination destination(replaced);
+  CO_TRYV(authorize_edit(services, ctx, edit, destination.options));
+  CO_TRYV(co_await compare_with_draft(services, ctx, edit.address, std::get<NewContent>(edit.source)));
+  if (!edit.base_release) edit.base_release = current_base(*find_release_or_tombstone(services, edit.address));
+  std::vector<ProposedEdit> edits;
+  edits.push_back(std::move(edit));
+  CO_TRY(Submission done, co_await submit(services, ctx, std::move(edits), destination));
+  const log::Outcome& outcome = done.outcome;
+  co_return DraftWriteResult{.address = address,
+                             .md5 = std::move(destination.md5),
+                             .revision = outcome.revision(),
+                             .base_release = outcome.published_size() == 1 ? outcome.published(0).release_number() : 0,
+                             .replayed = outcome.is_duplicate(),
+                             .validation_error = std::move(destination.problem),
+                             .warnings = std::move(done.warnings[address])};
 }
 
 Task<Result<DraftWriteResult>> discard_draft(ServiceContext& services, const RequestContext& ctx,

@@ -12,19 +12,15 @@
 #include "model/types.h"
 #include "server/service/configs/expected_revision.h"
 #include "server/service/context.h"
+#include "server/service/writes/proposed_edit.h"
 #include "store/state/queries/queries.h"
 
 namespace cc::service {
 
-struct SaveDraftRequest {
-  ConfigAddress address;
-  std::string content;
-  std::optional<ConfigFormat> format;  // defaults to that of the draft, then of the config, then of the name
-  // The draft's revision. If unset, there must be no draft or only the caller's own.
-  std::optional<ExpectedRevision> expected_revision;
-  std::optional<ReleaseNumber> base_release;  // the release that was edited; defaults to the latest
-  bool force = false;                         // also replaces another user's draft
-  bool allow_empty = false;                   // accepts blank content for a config that has content
+// Which draft a request may replace. By default there must be none, or only the caller's own.
+struct ReplacedDraft {
+  std::optional<ExpectedRevision> expected_draft{};
+  bool force = false;  // Also that of another user.
 };
 
 struct DraftWriteResult {
@@ -38,8 +34,10 @@ struct DraftWriteResult {
 
 // Masks a secret draft unless the caller wrote it or may reveal it.
 Task<Result<Draft>> read_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address);
-Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const RequestContext& ctx,
-                                          SaveDraftRequest request);
+// The format defaults to that of the draft, then of the config, then of the name. The base defaults to the latest
+// release. REQUIRES: The source of `edit` is a NewContent.
+Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const RequestContext& ctx, ProposedEdit edit,
+                                          ReplacedDraft replaced = {});
 Task<Result<DraftWriteResult>> discard_draft(ServiceContext& services, const RequestContext& ctx,
                                              const ConfigAddress& address,
                                              std::optional<ExpectedRevision> expected_revision, bool force);

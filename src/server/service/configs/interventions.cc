@@ -73,10 +73,16 @@ class InterventionFinder {
     TRY(const std::vector<ReleaseInfo> releases, list_releases());
     Interventions found{.replaced = {}, .has_base = is_base(releases.back()), .latest = releases.front()};
     Revision stops_after = std::max(mark_, found.has_base || is_script() ? releases.back().revision : 0);
+    bool is_corrected = false;
     for (std::size_t i = 1; i < releases.size(); ++i) {
       const ReleaseInfo& newer = releases[i - 1];
-      if (is_script() && is_written_by(caller_, newer)) stops_after = std::max(stops_after, newer.revision);
+      if (is_script() && is_written_by(caller_, newer)) {
+        stops_after = std::max(stops_after, newer.revision);
+        is_corrected = !writer_.is_partial;
+      }
       if (!is_intervention(newer)) continue;
+      // A script that has sent a whole content since can only repeat its own, as when an older job runs again.
+      if (is_corrected && !(writer_.is_recent(newer.published_at) && is_written_by(caller_, releases[i]))) continue;
       if (found.replaced.size() >= kMaxReplacedContents && !(found.has_base && i + 1 == releases.size())) continue;
       TRY(const ReleasePtr old, load_content(releases[i]));
       TRY(const bool is_repeated, repeats(newer, old));
@@ -104,7 +110,7 @@ class InterventionFinder {
     if (is_script()) {
       // The releases of another product do not say whether people made them.
       if (is_imported_author(release.author) && !(writer_.can_force && release.rolled_back_from)) return true;
-      if (writer_.is_recent(release.published_at)) return !writer_.is_partial && is_written_by(caller_, release);
+      if (writer_.is_recent(release.published_at)) return false;
       return !writer_.can_force || release.revision <= mark_ ||
              (!release.rolled_back_from && is_access_key_actor(content_author(release)));
     }
@@ -218,6 +224,20 @@ Result<std::vector<ReplacedContent>> find_stopped_contents(const HistorySource& 
                        .refused_key = is_blamed ? stop.key : ""});
   }
   return stopped;
+}
+
+Result<> check_not_rolled_back(const state::Queries& queries, const Release& release, Timestamp now) {
+  TRY(const auto page, queries.list_releases(release.address, {.limit = kMaxReleasesSinceBase, .cursor = {}}));
+  for (const ReleaseInfo& later : page.items) {
+    if (later.number <= release.number || later.published_at <= now - kRecentPeriod) break;
+    if (!later.rolled_back_from || *later.rolled_back_from > release.number || is_access_key_actor(later.author) ||
+        is_imported_author(later.author))
+      continue;
+    if (*later.rolled_back_from == release.number) break;
+    return fail(errors::AccessKeyUndoesRollback{
+        .release = release.number, .key = release.address_text, .cause = intervention_error(later)});
+  }
+  return {};
 }
 
 Result<ReleasePtr> find_own_content(const HistorySource& history, const identity::Caller& caller,

@@ -59,6 +59,9 @@ Result<Interventions> find_interventions(const HistorySource& history, const ide
 Result<std::vector<ReplacedContent>> find_stopped_contents(const HistorySource& history, const identity::Caller& caller,
                                                            const Release& current, Revision after,
                                                            Timestamp since = {});
+// Fails with conflict if a person or the leader has rolled back `release` within the last day, and none has restored it
+// since.
+Result<> check_not_rolled_back(const state::Queries& queries, const Release& release, Timestamp now);
 // Returns the release, or the one that it has rolled back to. Returns null unless the caller wrote that.
 Result<ReleasePtr> find_own_content(const HistorySource& history, const identity::Caller& caller,
                                     const ConfigAddress& address, ReleaseNumber release_number);

@@ -39,6 +39,8 @@ struct PipelineFile {
   bool from_draft = false;
   bool requires_current_base = false;  // the state rejects the draft if it is based on another release
   ContentWriter writer{};
+  bool needs_history = true;
+  bool is_undisturbed = false;  // it is a script's, and nobody has recently intervened
 };
 
 class PipelineCheck {
@@ -54,7 +56,7 @@ class PipelineCheck {
         is_reviewed_(is_reviewed) {}
 
   // What the file would undo; nullopt: nothing. With `stopped_after`, only later stops count.
-  Result<std::optional<Error>> find_conflict(const PipelineFile& file, std::optional<Revision> stopped_after) const {
+  Result<std::optional<Error>> find_conflict(PipelineFile& file, std::optional<Revision> stopped_after) const {
     const Release& current = *file.current;
     std::optional<std::string> content;
     if (!file.remove) {
@@ -62,7 +64,8 @@ class PipelineCheck {
       if (!content) return std::nullopt;
     }
     const bool is_equal = current.deleted ? !content : content == read_content_for_validation(ctx_, current);
-    if (is_equal && !is_hidden(current)) return std::nullopt;
+    const bool is_script = file.writer.kind == ContentWriter::Kind::script;
+    if (is_equal && !is_hidden(current) && !is_script) return std::nullopt;
     // NOLINTNEXTLINE(cppcoreguidelines-slicing): the content is not needed
     Interventions since{.replaced = {}, .has_base = false, .latest = current};
     if (stopped_after) {
@@ -70,7 +73,8 @@ class PipelineCheck {
     } else {
       TRY(since, find_interventions(history_, caller_, file.writer, current));
     }
-    const bool is_script = file.writer.kind == ContentWriter::Kind::script;
+    file.is_undisturbed = is_script && since.replaced.empty();
+    if (is_equal && !is_hidden(current)) return std::nullopt;
     // A script's deletion brings back no value, only an earlier deletion.
     if (is_script && !content)
       std::erase_if(since.replaced, [](const ReplacedContent& replaced) { return replaced.content != nullptr; });
@@ -189,22 +193,34 @@ bool can_script_force(const log::Command& command) {
   return !command.has_delete_config() && !publishing.from_compat_protocol() && publishing.targeting().name() != "beta";
 }
 
-// Returns true unless the current release shows that a script's write undoes nothing. Most do so, and then need no look
-// at the history.
-bool needs_history(const ServiceContext& services, const identity::Caller& caller, const PipelineFile& file) {
+// What counts as an intervention depends on who writes.
+std::string make_undisturbed_key(const identity::Caller& caller, const PipelineFile& file) {
+  return caller.name + '\n' + file.current->address_text;
+}
+
+// Most writes of a script undo nothing, which the current release or its earlier write shows. In the second case, the
+// state must check what has happened since then, so this lowers `checked_revision`.
+void skip_needless_history(const ServiceContext& services, const identity::Caller& caller, PipelineFile& file,
+                           Revision& checked_revision) {
   const Release& current = *file.current;
   const ConfigAddress& address = current.address;
   if (file.writer.can_force &&
       services.user_directory->requires_steps(address.environment, address.application, address.name))
-    return true;  // A stop leaves no release.
-  if (current.revision == 0 || (current.number == 1 && !current.deleted)) return false;
-  if (!file.writer.can_force && !file.writer.is_recent(current.published_at)) return false;
-  return file.writer.is_partial || !is_written_by(caller, current);
+    return;  // A stop leaves no release.
+  const bool is_own = !file.writer.is_partial && is_written_by(caller, current);
+  const bool is_settled = !file.writer.is_recent(current.published_at) && (!file.writer.can_force || is_own);
+  if (current.revision != 0 && (current.number != 1 || current.deleted) && !is_settled) {
+    const auto known = services.undisturbed_revisions.find(make_undisturbed_key(caller, file));
+    if (!is_own || known == services.undisturbed_revisions.end()) return;
+    checked_revision = std::min(checked_revision, known->second);
+  }
+  file.needs_history = false;
+  file.is_undisturbed = current.revision != 0;
 }
 
-// Returns the contents of the command that must be compared with the history.
+// Returns the contents of the command that are checked.
 std::vector<PipelineFile> pipeline_files(const ServiceContext& services, const RequestContext& ctx,
-                                         const log::Command& command) {
+                                         const log::Command& command, Revision& checked_revision) {
   const log::PublishConfigs& publishing = command.publish_configs();
   const ContentWriter::Kind kind = classify_writer(ctx);
   const bool is_script = kind == ContentWriter::Kind::script, can_force = !is_script || can_script_force(command);
@@ -219,9 +235,9 @@ std::vector<PipelineFile> pipeline_files(const ServiceContext& services, const R
                    .can_force = can_force,
                    .is_partial = has_base || file.from_draft || !publishing.read_conditions().empty(),
                    .now = now};
-    if (!file.current->load_error &&
-        (!is_script || publishing.has_targeting() || needs_history(services, *ctx.caller, file)))
-      files.push_back(std::move(file));
+    if (file.current->load_error) return;
+    if (is_script && !publishing.has_targeting()) skip_needless_history(services, *ctx.caller, file, checked_revision);
+    files.push_back(std::move(file));
   };
   const auto make_file = [](const auto& item, bool from_draft) {
     return PipelineFile{nullptr, item.remove(), parse_format(item.format()).value_or(ConfigFormat::text),
@@ -275,6 +291,27 @@ class PipelineConflicts {
   boost::json::array listed_;
 };
 
+Task<Result<>> compare_with_history(ServiceContext& services, const RequestContext& ctx,
+                                    std::vector<PipelineFile>& files, bool is_reviewed) {
+  // A program that writes must not wait for the archive, and the node itself has the latest releases.
+  archive::Archive* const archive = ctx.ci_pipeline_run ? services.archive : nullptr;
+  const auto compare = [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
+    const state::Queries queries = services.queries.with_deadline(deadline);
+    const HistorySource history(*ctx.caller, queries, archive, keyring.get(), deadline);
+    const PipelineCheck check(ctx, history, keyring.get(), is_reviewed);
+    PipelineConflicts conflicts;
+    for (PipelineFile& file : files) {
+      if (!file.needs_history) continue;
+      TRY(const std::optional<Error> undone, check.find_conflict(file, std::nullopt));
+      if (undone) conflicts.add(file, *undone);
+    }
+    end_secret_validation(ctx);  // find_conflict() names no key of a hidden content
+    return conflicts.to_result();
+  };
+  co_return co_await run_on_worker(services, ctx, archive != nullptr ? WorkKind::archive_query : WorkKind::parse,
+                                   compare);
+}
+
 // In a request's context, the pipeline's directory follows the stated repository after this character, which
 // sanitize_provenance() never leaves in a repository.
 constexpr char kPipelineDirectorySeparator = '\n';
@@ -326,28 +363,34 @@ bool needs_ci_pipeline_check(const ServiceContext& /*services*/, const RequestCo
          ((publishing.skip_unchanged() || publishing.has_targeting()) && publishing.action().empty());
 }
 
-Task<Result<>> check_ci_pipeline_conflicts(ServiceContext& services, const RequestContext& ctx, log::Command& command) {
+Task<Result<std::vector<std::string>>> check_ci_pipeline_conflicts(ServiceContext& services, const RequestContext& ctx,
+                                                                   log::Command& command) {
+  Revision checked_revision = services.view.revision();
+  std::vector<PipelineFile> files = pipeline_files(services, ctx, command, checked_revision);
   // Older nodes ignore the revision of a deletion, and take a script's own releases for changes by hand.
-  if (services.command_version >= state::kCommandVersion21 || (ctx.ci_pipeline_run && !command.has_delete_config()))
-    command.set_pipeline_checked_revision(services.view.revision());
-  const std::vector<PipelineFile> files = pipeline_files(services, ctx, command);
-  if (files.empty()) co_return Result<>{};
-  // A program that writes must not wait for the archive, and the node itself has the latest releases.
-  archive::Archive* const archive = ctx.ci_pipeline_run ? services.archive : nullptr;
-  co_return co_await run_on_worker(services, ctx, archive != nullptr ? WorkKind::archive_query : WorkKind::parse,
-                                   [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
-                                     const state::Queries queries = services.queries.with_deadline(deadline);
-                                     const HistorySource history(*ctx.caller, queries, archive, keyring.get(),
-                                                                 deadline);
-                                     const PipelineCheck check(ctx, history, keyring.get(), command.has_put_change());
-                                     PipelineConflicts conflicts;
-                                     for (const PipelineFile& file : files) {
-                                       TRY(const std::optional<Error> undone, check.find_conflict(file, std::nullopt));
-                                       if (undone) conflicts.add(file, *undone);
-                                     }
-                                     end_secret_validation(ctx);  // find_conflict() names no key of a hidden content
-                                     return conflicts.to_result();
-                                   });
+  const bool is_guarded = services.command_version >= state::kCommandVersion21;
+  if (is_guarded || (ctx.ci_pipeline_run && !command.has_delete_config()))
+    command.set_pipeline_checked_revision(checked_revision);
+  if (std::ranges::any_of(files, &PipelineFile::needs_history))
+    CO_TRYV(co_await compare_with_history(services, ctx, files, command.has_put_change()));
+  std::vector<std::string> undisturbed;
+  for (const PipelineFile& file : files) {
+    if (file.is_undisturbed && is_guarded) undisturbed.push_back(make_undisturbed_key(*ctx.caller, file));
+  }
+  co_return undisturbed;
+}
+
+void record_undisturbed_configs(ServiceContext& services, std::vector<std::string> keys,
+                                std::optional<Revision> revision) {
+  constexpr std::size_t kMaxConfigs = 50'000;
+  if (services.undisturbed_revisions.size() >= kMaxConfigs) services.undisturbed_revisions.clear();
+  for (std::string& key : keys) {
+    if (revision) {
+      services.undisturbed_revisions.insert_or_assign(std::move(key), *revision);
+    } else {
+      services.undisturbed_revisions.erase(key);
+    }
+  }
 }
 
 Task<Result<>> check_no_stopped_values(ServiceContext& services, const RequestContext& ctx, const Change& change) {

@@ -2,7 +2,9 @@
 // docs/decisions/0067-git-and-people.md.
 #pragma once
 
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "base/async/task.h"
 #include "base/result.h"
@@ -34,7 +36,14 @@ bool needs_ci_pipeline_check(const ServiceContext& services, const RequestContex
 //
 // Stamps the command with the checked revision, so that the state rejects it if such an intervention happens before it
 // is applied. The caller must have checked permissions.
-Task<Result<>> check_ci_pipeline_conflicts(ServiceContext& services, const RequestContext& ctx, log::Command& command);
+//
+// Returns a key for each config of a script's command in which nobody has recently intervened. Pass them to
+// record_undisturbed_configs(), so that the script's next write needs no look at their history.
+Task<Result<std::vector<std::string>>> check_ci_pipeline_conflicts(ServiceContext& services, const RequestContext& ctx,
+                                                                   log::Command& command);
+// `revision` is that of the command's outcome, or absent if it has failed.
+void record_undisturbed_configs(ServiceContext& services, std::vector<std::string> keys,
+                                std::optional<Revision> revision);
 
 // Fails with conflict if an edit of the open change has a value of another change that was stopped after
 // Change::revision. Call it before a rebase, which sets that revision. It reads the contents itself, so `change` needs

@@ -17,13 +17,13 @@ class ScriptWrites : public testing::Test {
   enum class Protocol { native, without_force };
 
   void publish_by_hand(const std::string& content) {
-    ASSERT_TRUE(
-        node.run(publish_config(node.services(), node.admin_context(), {.address = address, .content = content})));
+    ASSERT_TRUE(node.run(
+        publish_config(node.services(), node.admin_context(), {.address = address, .source = NewContent{content}})));
   }
   bool is_accepted(Protocol protocol, const std::string& content) {
-    const auto published = node.run(publish_config(
-        node.services(), node.make_context("Bearer " + token),
-        {.address = address, .content = content, .via_compat_protocol = protocol == Protocol::without_force}));
+    const auto published = node.run(publish_config(node.services(), node.make_context("Bearer " + token),
+                                                   {.address = address, .source = NewContent{content}},
+                                                   {.via_compat_protocol = protocol == Protocol::without_force}));
     EXPECT_TRUE(published || published.error().code == Code::conflict) << published.error().message;
     return published.has_value();
   }

@@ -7,14 +7,9 @@
 #include "base/text/text.h"
 #include "server/service/authorization.h"
 #include "server/service/changes/merge_preview.h"
-#include "server/service/checks/content_check.h"
-#include "server/service/checks/content_policy.h"
-#include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
 #include "server/service/history/history_source.h"
-#include "server/service/propose.h"
 #include "server/service/run_on_worker.h"
-#include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::service {
@@ -130,71 +125,6 @@ Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const Re
         if (!second) second = mask + (!first && before != after ? " (not compared)\n" : "\n");
         return DiffContents{.before = std::move(first).value_or(mask + "\n"), .after = *std::move(second)};
       });
-}
-
-Result<> check_rollback_schemas(const RequestContext& ctx, ContentPolicy policy, const Release& release,
-                                const Deadline& deadline) {
-  const std::string& content = read_content_for_validation(ctx, release, policy);
-  auto checked =
-      check_schemas(policy, release.format, content,
-                    errors::VersionOfConfig{.version = release.number, .name = release.address.name}, deadline);
-  if (checked || checked.error().code == Code::timeout) return checked;
-  std::vector<std::string> patterns;
-  patterns.reserve(policy.schemas.size());
-  for (const state::Schema* schema : policy.schemas)
-    patterns.push_back(schema->address_pattern);
-  return fail(std::move(checked).error().with_advice(errors::RollbackAgainstSchema{.patterns = patterns}));
-}
-
-Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const RequestContext& ctx,
-                                             const ConfigAddress& address, ReleaseNumber target_release,
-                                             std::string comment, std::optional<ExpectedRevision> expected_revision) {
-  const UrgentScope urgent(ctx);
-  CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_rollback, address));
-  CO_TRYV(validate_text_field(services.limits, comment, "comment"));
-  CO_TRYV(resolve_expected_revision(services, ctx, address, expected_revision));
-  Result<log::Outcome> outcome;
-  ProposalRetryPolicy retry;
-  do {
-    log::Command command;
-    log::RollBackConfig& payload = *command.mutable_roll_back_config();
-    to_proto(address, *payload.mutable_address());
-    payload.set_target_release(target_release);
-    payload.set_comment(comment);
-    payload.set_skip_unchanged(can_skip_unchanged_publish(services, ctx, address));
-    if (expected_revision) to_proto(*expected_revision, *payload.mutable_expected());
-    const bool encrypts = services.keyring && is_secret(services, address);
-    const ContentPolicy policy = make_content_policy(services, address, is_secret(services, address));
-    auto old = co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
-      return source.load_release(address, target_release);
-    });
-    // The state explains a release that is missing. One that no node can read would stop the log.
-    if (!old && old.error().code != Code::not_found && old.error().code != Code::unavailable)
-      co_return fail(std::move(old).error());
-    // The command contains the content when nodes no longer have it, or have it unencrypted and the config is secret
-    // now, or if gray releases must be merged with it.
-    const bool has_overlay = find_release_or_tombstone(services, address)->overlay != nullptr;
-    if (old &&
-        (encrypts || has_overlay || !policy.schemas.empty() || old->source != archive::ResultSource::local_node)) {
-      const Release& release = *old->value;
-      if (!policy.schemas.empty()) {
-        CO_TRYV(co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) {
-          return check_rollback_schemas(ctx, policy, release, deadline);
-        }));
-      }
-      log::PublishConfigs::Item& archived = *payload.mutable_archived();
-      copy_format_metadata(release, archived);
-      set_command_content(services.keyring.get(), address, release.is_secret || is_secret(services, address),
-                          read_content_for_validation(ctx, release),
-                          {.md5 = release.md5, .sha256 = release.sha256, .schema_revision = policy.schema_revision()},
-                          archived);
-      end_secret_validation(ctx);
-      archived.set_secret(release.is_secret);
-    }
-    outcome = co_await propose(services, ctx, std::move(command));
-  } while (co_await retry.should_retry(services, ctx, outcome));
-  CO_TRYV(outcome);
-  co_return to_publish_result(services, ctx, *std::move(outcome));
 }
 
 }  // namespace cc::service

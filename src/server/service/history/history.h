@@ -1,4 +1,4 @@
-// Releases: history, comparison and rollback.
+// Releases: history and comparison.
 #pragma once
 
 #include <optional>
@@ -9,9 +9,7 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "model/types.h"
-#include "server/service/checks/content_policy.h"
 #include "server/service/configs/configs.h"
-#include "server/service/configs/expected_revision.h"
 #include "server/service/context.h"
 #include "store/state/queries/queries.h"
 
@@ -50,15 +48,5 @@ struct DiffContents {
 // draft can be compared.
 Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const RequestContext& ctx,
                                               const ConfigAddress& address, DiffSide before, DiffSide after);
-
-// Makes a new release with the content of an earlier one.
-Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const RequestContext& ctx,
-                                             const ConfigAddress& address, ReleaseNumber target_release,
-                                             std::string comment, std::optional<ExpectedRevision> expected_revision);
-
-// Checks an old release against the current schemas before it is republished. The error names the schemas and how to
-// proceed. Blocks.
-Result<> check_rollback_schemas(const RequestContext& ctx, ContentPolicy policy, const Release& release,
-                                const Deadline& deadline);
 
 }  // namespace cc::service

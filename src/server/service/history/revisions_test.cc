@@ -13,8 +13,8 @@ class Revisions : public testing::Test {
   static ConfigAddress key(const std::string& name) { return {"dev", "shop", "default", name}; }
 
   Revision publish(const std::string& name, const std::string& content) {
-    const auto change = node.run(
-        service::publish_config(node.services(), node.admin_context(), {.address = key(name), .content = content}));
+    const auto change = node.run(service::publish_config(node.services(), node.admin_context(),
+                                                         {.address = key(name), .source = NewContent{content}}));
     EXPECT_TRUE(change);
     return change->revision;
   }

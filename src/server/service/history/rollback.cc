@@ -10,9 +10,9 @@
 #include "base/text/text.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
+#include "server/service/changes/change_access.h"
 #include "server/service/changes/changes.h"
 #include "server/service/checks/content_check.h"
-#include "server/service/checks/content_policy.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/compare.h"
@@ -20,10 +20,12 @@
 #include "server/service/history/history.h"
 #include "server/service/history/rollback_passwords.h"
 #include "server/service/history/rollback_plan.h"
-#include "server/service/propose.h"
+#include "server/service/reads/config_lookup.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "server/service/writes/submit.h"
+#include "store/state/apply/errors.h"
 #include "store/state/errors.h"
 
 namespace cc::service {
@@ -31,32 +33,60 @@ namespace {
 
 using contract::RollbackTarget;
 
-Result<log::PublishConfigs::Item> encode_rollback_item(const RequestContext& ctx, const RollbackItem& item,
-                                                       ContentPolicy policy, const encryption::Keyring* keyring,
-                                                       const Deadline& deadline) {
-  const ConfigAddress& address = item.current->address;
-  log::PublishConfigs::Item entry;
-  to_proto(address, *entry.mutable_address());
-  to_proto(ExpectedRevision(item.expected), *entry.mutable_expected());
-  if (!item.restored) {
-    entry.set_remove(true);
-    return entry;
+class RollbackDestination final : public Destination {
+ public:
+  RollbackDestination(const std::string& comment, bool force)
+      : Destination({.edits = {.force = force}, .action = AuditAction::config_rollback, .wants_warnings = false}) {
+    publishing.set_comment(comment);
+    publishing.set_action(std::string(to_string(AuditAction::config_rollback)));
   }
-  const Release& release = *item.restored;
-  copy_format_metadata(release, entry);
-  if (item.keeps_release()) {
-    entry.set_same_content_revision(item.current->revision);
-  } else {
-    TRYV(check_rollback_schemas(ctx, policy, release, deadline));
+
+  log::PublishConfigs publishing;  // The command, without its configs.
+  // These configs get no release, because they have the restored one. That tells nothing of a hidden content.
+  std::map<ConfigAddress, Revision> kept_revisions;
+
+  Task<Result<log::Command>> make_command(ServiceContext& services, const RequestContext& ctx,
+                                          std::vector<PreparedEdit> edits, WarningCollector&) override {
+    log::Command command;
+    log::PublishConfigs& payload = *command.mutable_publish_configs() = publishing;
+    for (PreparedEdit& edit : edits)
+      to_proto(services, std::move(edit), *payload.add_configs());
+    enable_skip_unchanged(services, ctx, payload);
+    for (log::PublishConfigs::Item& item : *payload.mutable_configs()) {
+      const auto kept = kept_revisions.find(from_proto(item.address()));
+      if (kept == kept_revisions.end()) continue;
+      item.set_same_content_revision(kept->second);
+      item.set_force_release(false);
+    }
+    co_return command;
   }
-  const std::string& content = read_content_for_validation(ctx, release, policy);
-  set_command_content(keyring, address, policy.is_secret, content,
-                      {.md5 = release.md5, .sha256 = release.sha256, .schema_revision = policy.schema_revision()},
-                      entry);
-  // A config that has become secret stays secret.
-  if (release.is_secret) entry.set_secret(true);
-  entry.set_rolled_back_from(release.number);
-  return entry;
+};
+
+// Marking it as a rollback exempts it from the steps. A deletion restores no release, so it names the one that it
+// undoes.
+ProposedEdit to_proposed_edit(const RollbackItem& item) {
+  ProposedEdit edit{.address = item.current->address,
+                    .source = Removal{},
+                    .expected_revision = item.expected,
+                    .rolled_back_from = (item.restored ? item.restored : item.current)->number};
+  if (item.restored) edit.source = RestoredRelease{item.restored};
+  return edit;
+}
+
+Task<Result<ReleasePtr>> load_rollback_target(ServiceContext& services, const RequestContext& ctx,
+                                              const ConfigAddress& address, ReleaseNumber number) {
+  // The caller may have seen the release on a node that is ahead of this one.
+  if (find_release_or_tombstone(services, address)->number < number)
+    CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
+  auto found = co_await query_history(services, ctx, WorkKind::sql_query, [&](const HistorySource& source) {
+    return source.load_release(address, number);
+  });
+  if (found) co_return std::move(found->value);
+  if (found.error().code != Code::not_found) co_return fail(std::move(found).error());
+  const ReleasePtr latest = find_release_or_tombstone(services, address);
+  if (latest->revision == 0) co_return fail(errors::ConfigNotFound{.key = latest->address_text});
+  co_return fail(
+      errors::RollbackVersionNotFound{.key = latest->address_text, .version = number, .newest = latest->number});
 }
 
 // A rollback must not stop a change that its preview has not shown.
@@ -68,16 +98,45 @@ Result<> check_stops_previewed(const RollbackPlan& plan, std::optional<Revision>
   return {};
 }
 
+// A rollback skips the steps because instances have run what it restores. But if it deletes the config of a cluster,
+// they get the one in `default`, which may have been published at once while that config hid it from all of them.
+Task<Result<>> check_uncovers_nothing_untested(ServiceContext& services, const RequestContext& ctx,
+                                               const RollbackPlan& plan) {
+  if (!ctx.emergency_reason.empty() || ctx.caller->kind == identity::Caller::Kind::system) co_return Result<>{};
+  std::map<ConfigAddress, const Release*> hiding;  // By the address in `default`.
+  for (const RollbackItem& item : plan.configs) {
+    ConfigAddress address = item.current->address;
+    if (!item.restored && !item.current->deleted &&
+        std::exchange(address.cluster, kDefaultCluster) != kDefaultCluster &&
+        services.user_directory->requires_steps(address.environment, address.application, address.name))
+      hiding.emplace(std::move(address), item.current.get());
+  }
+  for (const RollbackItem& item : plan.configs)
+    hiding.erase(item.current->address);
+  for (const auto& [address, removed] : hiding) {
+    const ReleasePtr fallback = find_release_or_tombstone(services, address);
+    if (fallback->deleted || fallback->revision <= removed->create_revision || fallback->rolled_back_from ||
+        !fallback->emergency_reason.empty())
+      continue;
+    const auto change = co_await load_change(services, ctx, fallback->change_number);
+    if (!change || change->start_revision != 0) continue;
+    co_return fail(errors::RollbackUncoversUntested{.environment = address.environment,
+                                                    .key = removed->address_text,
+                                                    .release = fallback->number,
+                                                    .fallback = fallback->address_text},
+                   R"({"rule":"steps"})");
+  }
+  co_return Result<>{};
+}
+
 Task<Result<log::Outcome>> propose_rollback(ServiceContext& services, const RequestContext& ctx,
                                             const contract::RollbackRequest& request, const RollbackPlan& plan,
                                             const log::StopChange* failure = nullptr) {
   const RollbackTarget& target = request.target;
   CO_TRYV(check_stops_previewed(plan, request.preview_revision));
-  log::Command command;
-  log::PublishConfigs& publishing = *command.mutable_publish_configs();
-  publishing.set_comment(request.comment);
+  RollbackDestination destination(request.comment, target.force);
+  log::PublishConfigs& publishing = destination.publishing;
   if (failure != nullptr) *publishing.mutable_failure() = *failure;
-  publishing.set_action(std::string(to_string(AuditAction::config_rollback)));
   const auto require_unchanged = [&](std::string text, bool is_prefix) {
     log::PublishConfigs::ReadCondition& read = *publishing.add_read_conditions();
     read.set_address(std::move(text));
@@ -87,32 +146,19 @@ Task<Result<log::Outcome>> propose_rollback(ServiceContext& services, const Requ
   publishing.mutable_supersedes()->Assign(plan.stops.begin(), plan.stops.end());
   const bool restores_scope = target.revision == 0 && !plan.change;
   if (restores_scope) require_unchanged(scope_prefix(target.scope), !is_config_path(target.scope));
-  std::vector<ContentPolicy> policies;  // copies, since the view may only be used on this thread
+  std::vector<ProposedEdit> edits;
+  edits.reserve(plan.configs.size());
   for (const RollbackItem& item : plan.configs) {
-    const ConfigAddress& address = item.current->address;
-    CO_TRYV(authorize(services, ctx, item.restored ? Permission::publish : Permission::remove,
-                      AuditAction::config_rollback, address));
-    policies.push_back(make_content_policy(services, address, item.is_secret()));
+    edits.push_back(to_proposed_edit(item));
+    if (item.keeps_release()) destination.kept_revisions.emplace(item.current->address, item.current->revision);
     if (!restores_scope && request.preview_revision) require_unchanged(item.current->address_text, false);
   }
-  CO_TRYV(co_await run_on_worker(
-      services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
-        for (std::size_t i = 0; i < policies.size(); ++i) {
-          TRY(*publishing.add_configs(),
-              encode_rollback_item(ctx, plan.configs[i], std::move(policies[i]), keyring.get(), deadline));
-        }
-        return {};
-      }));
-  enable_skip_unchanged(services, ctx, publishing);
-  // A release is equal to itself, which tells nothing of a hidden content.
-  for (log::PublishConfigs::Item& entry : *publishing.mutable_configs()) {
-    if (entry.same_content_revision() != 0) entry.set_force_release(false);
-  }
-  auto outcome = co_await propose(services, ctx, std::move(command));
-  const bool force_helps = !target.force && std::ranges::any_of(plan.configs, &RollbackItem::changed_since);
-  if (!outcome && outcome.error().code == Code::conflict && force_helps)
-    co_return fail(std::move(outcome).error().with_advice(errors::RollbackWithForce{}));
-  co_return outcome;
+  auto done = co_await submit(services, ctx, std::move(edits), destination);
+  if (done) co_return std::move(done->outcome);
+  const bool force_helps = !target.force && std::ranges::any_of(plan.configs, &RollbackItem::changed_since) &&
+                           done.error().code == Code::conflict && !done.error().is<errors::AccessKeyUndoesRollback>();
+  if (force_helps) co_return fail(std::move(done).error().with_advice(errors::RollbackWithForce{}));
+  co_return fail(std::move(done).error());
 }
 
 // Opens one change for each application.
@@ -122,24 +168,13 @@ Task<Result<PublishResult>> open_rollback_changes(ServiceContext& services, cons
   std::map<std::pair<std::string, std::string>, ChangeUpdate> updates;
   for (const RollbackItem& item : plan.configs) {
     if (!item.has_changes(ctx)) continue;
-    const ReleasePtr& restored = item.restored;
     const ConfigAddress& address = item.current->address;
     if (item.current->revision > request.preview_revision.value_or(item.current->revision))
       co_return fail(errors::RollbackPreviewOutdated{.key = item.current->address_text});
-    // Marking it as a rollback exempts it from the steps. A deletion restores no release, so it names the one that it
-    // undoes.
-    contract::EditRequest& edit = updates[{address.environment, address.application}].edits.emplace_back(
-        contract::EditRequest{.address = address,
-                              .remove = !restored,
-                              .expected_revision = item.expected,
-                              .allow_empty = true,
-                              .rolled_back_from = restored ? restored->number : item.current->number});
-    if (!restored) continue;
     // The author of a change sees its contents.
-    if (item.is_secret()) CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::change_open, address));
-    edit.content = reveal_content(ctx, *restored);
-    edit.format = restored->format;
-    if (restored->is_secret) edit.secret = true;
+    if (item.restored && item.is_secret())
+      CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::change_open, address));
+    updates[{address.environment, address.application}].edits.push_back(to_proposed_edit(item));
   }
   std::vector<std::string> reviewers;
   for (const auto name : std::views::split(request.reviewers, ','))
@@ -173,6 +208,24 @@ Task<Result<PublishResult>> open_rollback_changes(ServiceContext& services, cons
 
 }  // namespace
 
+Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const RequestContext& ctx,
+                                             const ConfigAddress& address, ReleaseNumber target_release,
+                                             std::string comment, std::optional<ExpectedRevision> expected_revision,
+                                             bool force) {
+  const UrgentScope urgent(ctx);
+  CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_rollback, address));
+  CO_TRYV(validate_text_field(services.limits, comment, "comment"));
+  CO_TRYV(resolve_expected_revision(services, ctx, address, expected_revision));
+  CO_TRY(ReleasePtr target, co_await load_rollback_target(services, ctx, address, target_release));
+  std::vector<ProposedEdit> edits{{.address = address,
+                                   .source = RestoredRelease{std::move(target)},
+                                   .expected_revision = expected_revision,
+                                   .rolled_back_from = target_release}};
+  RollbackDestination destination(comment, force);
+  CO_TRY(Submission done, co_await submit(services, ctx, std::move(edits), destination));
+  co_return to_publish_result(services, ctx, std::move(done.outcome));
+}
+
 Task<Result<PublishResult>> carry_out_rollback(ServiceContext& services, const RequestContext& ctx,
                                                const contract::RollbackRequest& request, const RollbackPlan& plan) {
   if (plan.already_undone) co_return PublishResult{.published = {}, .revision = plan.revision, .dry_run = ctx.dry_run};
@@ -185,6 +238,7 @@ Task<Result<PublishResult>> carry_out_rollback(ServiceContext& services, const R
                             .dry_run = ctx.dry_run,
                             .superseded = {plan.change->number}};
   }
+  CO_TRYV(co_await check_uncovers_nothing_untested(services, ctx, plan));
   if (!request.title.empty()) co_return co_await open_rollback_changes(services, ctx, request, plan);
   CO_TRY(log::Outcome outcome, co_await propose_rollback(services, ctx, request, plan));
   co_return to_publish_result(services, ctx, std::move(outcome));
@@ -232,26 +286,23 @@ Task<Result<RollbackResult>> roll_back_configs(ServiceContext& services, const R
   // A node that is behind would take an earlier change for the latest one.
   const bool undoes_change = target.revision == 0 && target.restore_point.empty() && target.release_number == 0;
   if (undoes_change) CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
-  ProposalRetryPolicy retry;
-  for (bool may_have_raced = true;;) {
-    CO_TRY(RollbackPlan plan, co_await plan_rollback(services, ctx, target, request.preview_revision));
-    auto commit = co_await carry_out_rollback(services, ctx, request, plan);
-    const ChangeNumber number = plan.change ? plan.change->number : 0;
-    if (commit)
-      co_return RollbackResult{.commit = *std::move(commit), .change = number, .already_undone = plan.already_undone};
-    // Another responder may have undone the change meanwhile, or its last step may have published it. A retry must not
-    // move on to a later change.
-    if (number != 0 && target.change == 0) {
-      target.change = number;
+  CO_TRY(RollbackPlan plan, co_await plan_rollback(services, ctx, target, request.preview_revision));
+  auto commit = co_await carry_out_rollback(services, ctx, request, plan);
+  // Another responder may have undone the change meanwhile, or its last step may have published it.
+  if (!commit && undoes_change && commit.error().code == Code::conflict) {
+    // The second plan must not move on to a later change.
+    if (plan.change && target.change == 0) {
+      target.change = plan.change->number;
       target.scope.clear();
     }
-    if (undoes_change && commit.error().code == Code::conflict && std::exchange(may_have_raced, false)) {
-      CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
-      continue;
-    }
-    const Result<log::Outcome> failure = fail(commit.error());
-    if (!co_await retry.should_retry(services, ctx, failure)) co_return fail(std::move(commit).error());
+    CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
+    CO_TRY(plan, co_await plan_rollback(services, ctx, target, request.preview_revision));
+    commit = co_await carry_out_rollback(services, ctx, request, plan);
   }
+  CO_TRYV(commit);
+  co_return RollbackResult{.commit = *std::move(commit),
+                           .change = plan.change ? plan.change->number : 0,
+                           .already_undone = plan.already_undone};
 }
 
 }  // namespace cc::service

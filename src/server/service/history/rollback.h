@@ -1,5 +1,5 @@
-// Rolls back several configs in one commit: those of a change or a revision, or a whole scope to a point in time. The
-// preview and the rollback share one planner. Both fail with not_found if history that they need is missing.
+// Rolls back one config to a release, or several in one commit: those of a change or a revision, or a whole scope to a
+// point in time. The preview and the rollback share one planner. All fail with not_found if history is missing.
 #pragma once
 
 #include <optional>
@@ -15,6 +15,13 @@ class StopChange;
 }
 
 namespace cc::service {
+
+// Makes a new release with the content of an earlier one. Without `force`, an access key cannot undo a person's recent
+// rollback.
+Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const RequestContext& ctx,
+                                             const ConfigAddress& address, ReleaseNumber target_release,
+                                             std::string comment, std::optional<ExpectedRevision> expected_revision,
+                                             bool force = false);
 
 // Reports what a rollback would do, and whether it would be rejected. Uses a strong read.
 Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& services, const RequestContext& ctx,

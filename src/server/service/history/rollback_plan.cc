@@ -288,9 +288,12 @@ Result<std::vector<state::ListedChange>> list_latest_changes(const state::Querie
                                    .now = now};
   TRY(auto found, queries.list_changes(filter, {.limit = 50, .cursor = {}}));
   std::erase_if(found.items, [](const Change& change) { return change.kind == ChangeKind::restore; });
-  // A change has the same revision as the one that it was superseded by, or as the publish that it has followed.
+  // A change has the same revision as the one that it was superseded by. Following a publish does not make it later.
   std::ranges::sort(found.items, std::greater(), [](const Change& change) {
-    return std::tuple(change.state_revision, change.state != stopped, !is_in_progress(change.state), change.number);
+    const bool has_followed = is_in_progress(change.state) &&
+                              std::ranges::count(change.edits, change.state_revision, &Edit::base_revision) != 0;
+    return std::tuple(has_followed ? change.start_revision : change.state_revision, change.state != stopped,
+                      !is_in_progress(change.state), change.number);
   });
   return std::move(found.items);
 }
@@ -622,8 +625,7 @@ Task<Result<RollbackPlan>> plan_rollback(ServiceContext& services, const Request
                              int{target.release_number != 0};
   const auto depth = std::ranges::count(target.scope, '/');
   if (selector_count > 1 || (selector_count == 0 && (depth == 0 || depth == 2)) ||
-      (goes_back && (target.scope.empty() || target.force)) ||
-      (target.release_number != 0 && !is_config_path(target.scope)))
+      (goes_back && target.scope.empty()) || (target.release_number != 0 && !is_config_path(target.scope)))
     co_return fail(errors::RollbackTargetInvalid{});
   if (target.scope.empty()) {
     CO_TRYV(authorize_in_any_scope(services, ctx, Permission::read, AuditAction::config_rollback));

@@ -29,7 +29,8 @@ class ReportedTextTest : public testing::Test {
   void publish(const std::string& address, bool is_secret = false) {
     ASSERT_TRUE(node.run(publish_config(
         node.services(), node.admin_context(),
-        {.address = ConfigAddress::parse(address).value(), .content = "a: 1\n", .secret = is_secret, .force = true})));
+        {.address = ConfigAddress::parse(address).value(), .source = NewContent{"a: 1\n"}, .secret = is_secret},
+        {.force = true})));
   }
   RequestContext user(const std::string& name) { return node.make_context(node.make_bearer_token(name)); }
   RequestContext key(contract::CreateAccessKeyRequest request = {.applications = {"shop"}, .environment = "dev"}) {

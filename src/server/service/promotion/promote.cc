@@ -19,10 +19,10 @@
 #include "server/service/promotion/environment_keys.h"
 #include "server/service/promotion/promotion_planner.h"
 #include "server/service/promotion/promotion_selection.h"
-#include "server/service/propose.h"
 #include "server/service/run_on_worker.h"
-#include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "server/service/writes/prepare_edit.h"
+#include "server/service/writes/submit.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::service {
@@ -41,33 +41,74 @@ Result<> validate_promotion(const PromotionScope& from, const PromotionRequest& 
   return {};
 }
 
-log::Command make_promote_command(const ServiceContext& services, const PromotionRequest& request,
-                                  const PromotionResult& promotion) {
-  log::Command command;
-  log::PromoteConfigs& payload = *command.mutable_promote_configs();
-  for (const PlannedPromotionWrite& planned : promotion.planned_writes) {
-    log::PromoteConfigs::Item& item = *payload.add_configs();
-    log::SaveDraft& draft = *item.mutable_draft();
-    to_proto(planned.target_address, *draft.mutable_address());
-    draft.set_format(std::string(to_string(planned.format)));
-    set_command_content(services.keyring.get(), planned.target_address, planned.content, md5_hex(planned.content),
-                        draft);
-    draft.set_base_release(planned.base_release);
-    to_proto(ExpectedRevision(planned.draft_revision), *draft.mutable_expected());
-    item.set_source_address(planned.source_address.to_string());
-    item.set_source_release(planned.source_release);
-    item.set_secret(planned.is_secret);
-    item.set_extends_draft(planned.extends_draft);
+// Saves the planned writes as drafts.
+class PromotionDestination final : public Destination {
+ public:
+  // The arguments must outlive it.
+  PromotionDestination(const PromotionRequest& request, const PromotionResult& promotion)
+      : Destination({.edits = {.saves_drafts = true},
+                     .action = AuditAction::config_promote,
+                     .is_proposal = true,
+                     .wants_warnings = false}),
+        request_(request),
+        promotion_(promotion) {}
+
+  Task<Result<log::Command>> make_command(ServiceContext& services, const RequestContext&,
+                                          std::vector<PreparedEdit> edits, WarningCollector&) override {
+    log::Command command;
+    log::PromoteConfigs& payload = *command.mutable_promote_configs();
+    for (auto edit = edits.begin(); const PlannedPromotionWrite& planned : promotion_.planned_writes) {
+      log::PromoteConfigs::Item& item = *payload.add_configs();
+      to_proto(services, std::move(*edit++), *item.mutable_draft());
+      to_proto(ExpectedRevision(planned.draft_revision), *item.mutable_draft()->mutable_expected());
+      item.set_source_address(planned.source_address.to_string());
+      item.set_source_release(planned.source_release);
+      item.set_secret(planned.is_secret());
+      item.set_extends_draft(planned.extends_draft);
+    }
+    for (const PlannedPromotionWrite& planned : promotion_.unchanged) {
+      log::PromoteConfigs::Unchanged& item = *payload.add_unchanged();
+      item.set_address(planned.edit.address.to_string());
+      item.set_release(planned.edit.base_release.value_or(0));
+      item.set_source_address(planned.source_address.to_string());
+      item.set_source_release(planned.source_release);
+    }
+    payload.mutable_selected_keys()->Add(request_.keys.begin(), request_.keys.end());
+    co_return command;
   }
-  for (const PlannedPromotionWrite& planned : promotion.unchanged) {
-    log::PromoteConfigs::Unchanged& item = *payload.add_unchanged();
-    item.set_address(planned.target_address.to_string());
-    item.set_release(planned.base_release);
-    item.set_source_address(planned.source_address.to_string());
-    item.set_source_release(planned.source_release);
+
+ private:
+  const PromotionRequest& request_;
+  const PromotionResult& promotion_;
+};
+
+// Prepares the planned writes, and shows their problems and warnings in `promotion`.
+Task<Result<std::vector<PreparedEdit>>> prepare_promotion(ServiceContext& services, const RequestContext& ctx,
+                                                          const EditOptions& options, PromotionResult& promotion) {
+  std::vector<const ProposedEdit*> edits;
+  edits.reserve(promotion.planned_writes.size());
+  for (const PlannedPromotionWrite& planned : promotion.planned_writes)
+    edits.push_back(&planned.edit);
+  CO_TRY(auto results, co_await prepare_edits(services, ctx, edits, options));
+  std::vector<PreparedEdit> prepared;
+  std::map<ConfigAddress, Error> problems;
+  WarningCollector collector;
+  for (Result<PreparedEdit>& result : results) {
+    CO_TRYV(result);
+    const PreparedEdit& edit = prepared.emplace_back(*std::move(result));
+    if (edit.problem) problems.emplace(edit.proposed->address, *edit.problem);
+    if (edit.has_warnings)
+      collector.add_content(edit.proposed->address,
+                            {edit.format, edit.content, edit.is_secret, edit.check_result.warnings});
   }
-  payload.mutable_selected_keys()->Add(request.keys.begin(), request.keys.end());
-  return command;
+  co_await collector.compare_with_published(services, ctx);
+  WarningsByAddress warnings = collector.take_warnings();
+  for (PromotedConfig& config : promotion.configs) {
+    config.warnings = contract::to_warnings(warnings[config.address.to_string()]);
+    if (const auto problem = problems.find(config.address); problem != problems.end())
+      config.problem = contract::ValidationFailure{problem->second};
+  }
+  co_return prepared;
 }
 
 // For the fingerprint: the releases, drafts and patterns that a config's promotion is computed from. Omits contents,
@@ -125,22 +166,6 @@ Result<> check_ready(const RequestContext& ctx, const PromotionResult& promotion
   return request.force ? Result<>() : check_foreign_drafts(ctx, promotion);
 }
 
-Task<Result<>> save_drafts(ServiceContext& services, const RequestContext& ctx, const PromotionRequest& request,
-                           PromotionResult& promotion) {
-  if (promotion.planned_writes.empty() && promotion.unchanged.empty()) co_return Result<>{};
-  Result<log::Outcome> outcome;
-  ProposalRetryPolicy retry;
-  do {
-    outcome = co_await propose(services, ctx, make_promote_command(services, request, promotion));
-  } while (co_await retry.should_retry(services, ctx, outcome));
-  CO_TRYV(outcome);
-  if (ctx.dry_run || promotion.planned_writes.empty()) co_return Result<>{};
-  promotion.saved = true;
-  promotion.replayed = outcome->is_duplicate();
-  promotion.revision = outcome->revision();
-  co_return Result<>{};
-}
-
 // --- changes ---
 
 // Returns the change for each application, with the drafts of the promoted configs or, before these are saved, with
@@ -148,7 +173,7 @@ Task<Result<>> save_drafts(ServiceContext& services, const RequestContext& ctx, 
 std::map<std::string, ChangeUpdate> make_promotion_updates(const std::vector<contract::PromotionChange>& changes,
                                                            const PromotionResult& promotion) {
   std::map<std::string, ChangeUpdate> updates;
-  const auto add = [&](contract::EditRequest edit) {
+  const auto add = [&](ProposedEdit edit) {
     auto change = std::ranges::find(changes, edit.address.application, &contract::PromotionChange::application);
     if (change == changes.end()) change = std::ranges::find(changes, "", &contract::PromotionChange::application);
     if (change == changes.end()) return;
@@ -164,21 +189,13 @@ std::map<std::string, ChangeUpdate> make_promotion_updates(const std::vector<con
     update.edits.push_back(std::move(edit));
   };
   for (const contract::PromotionChange& change : changes)
-    std::ranges::for_each(change.edits, add);
+    std::ranges::for_each(to_proposed_edits(change.edits), add);
   for (const PlannedPromotionWrite& planned : promotion.planned_writes) {
-    contract::EditRequest edit{.address = planned.target_address};
-    if (promotion.saved) {
-      edit.draft_revision = promotion.revision;
-    } else {
-      edit.content = planned.content;
-      edit.format = planned.format;
-      edit.allow_empty = true;
-      if (planned.is_secret) edit.secret = true;
-    }
-    add(std::move(edit));
+    add(promotion.saved ? ProposedEdit{.address = planned.edit.address, .source = FromDraft{promotion.revision}}
+                        : planned.edit);
   }
   for (auto& [application, update] : updates)
-    std::ranges::sort(update.edits, {}, &contract::EditRequest::address);
+    std::ranges::sort(update.edits, {}, &ProposedEdit::address);
   return updates;
 }
 
@@ -251,7 +268,7 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
       services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
         const state::Queries queries = services.queries.with_deadline(deadline);
         const HistorySource history(*ctx.caller, queries, nullptr, keyring.get(), deadline);
-        PromotionPlanner planner(ctx, request, keyring.get(), services.limits, deadline);
+        PromotionPlanner planner(ctx, request, keyring.get(), deadline);
         std::string inputs;
         for (auto& [key, job] : jobs) {
           if (const auto draft = target_state.drafts.find(key); draft != target_state.drafts.end()) {
@@ -281,12 +298,9 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
 Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const RequestContext& ctx,
                                               PromotionRequest request) {
   CO_TRY(PromotionResult promotion, co_await plan_promotion(services, ctx, request));
-  WarningCollector collector;
-  for (const PlannedPromotionWrite& planned : promotion.planned_writes)
-    collector.add_content(planned.target_address, {planned.format, planned.content, planned.is_secret});
-  co_await collector.compare_with_published(services, ctx);
-  for (WarningsByAddress effects = collector.take_warnings(); PromotedConfig & config : promotion.configs)
-    std::ranges::move(contract::to_warnings(effects[config.address.to_string()]), std::back_inserter(config.warnings));
+  PromotionDestination destination(request, promotion);
+  CO_TRY(std::vector<PreparedEdit> edits,
+         co_await prepare_promotion(services, ctx, destination.options.edits, promotion));
   const auto ready = check_ready(ctx, promotion, request);
   if (!ready && ctx.dry_run) {
     promotion.rejection = ready.error();
@@ -294,7 +308,14 @@ Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const Re
   }
   CO_TRYV(ready);
   CO_TRYV(co_await check_promotion_changes(services, ctx, request, promotion));
-  CO_TRYV(co_await save_drafts(services, ctx, request, promotion));
+  if (!promotion.planned_writes.empty() || !promotion.unchanged.empty()) {
+    CO_TRY(const Submission done, co_await submit(services, ctx, std::move(edits), destination));
+    promotion.saved = !ctx.dry_run && !promotion.planned_writes.empty();
+    if (promotion.saved) {
+      promotion.replayed = done.outcome.is_duplicate();
+      promotion.revision = done.outcome.revision();
+    }
+  }
   if (!ctx.dry_run) CO_TRYV(co_await open_promotion_changes(services, ctx, request, promotion));
   co_return promotion;
 }

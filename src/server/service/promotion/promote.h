@@ -14,6 +14,7 @@
 #include "model/types.h"
 #include "server/service/configs/compare.h"
 #include "server/service/context.h"
+#include "server/service/writes/proposed_edit.h"
 
 namespace cc::service {
 
@@ -23,14 +24,14 @@ using contract::PromotionRequest;
 
 // The new content of a config in the target, for a draft or another command that publishes it later.
 struct PlannedPromotionWrite {
-  ConfigAddress target_address, source_address;
+  ProposedEdit edit;  // Its base is the release of the target, or 0.
+  ConfigAddress source_address;
   ReleaseNumber source_release = 0;
-  ConfigFormat format = ConfigFormat::text;
-  std::string content;
-  ReleaseNumber base_release = 0;  // the target release that the content is based on, or 0
-  bool is_secret = false;
   Revision draft_revision = 0;  // the revision of the existing draft, or 0
   bool extends_draft = false;
+
+  const NewContent& content() const { return std::get<NewContent>(edit.source); }
+  bool is_secret() const { return edit.secret.value_or(false); }
 };
 
 struct PromotionResult : contract::PromotionResponse {
@@ -39,8 +40,8 @@ struct PromotionResult : contract::PromotionResponse {
   bool replayed = false;
 };
 
-// Computes a promotion without saving it. Fails with not_found if an environment, application, config or key does not
-// exist.
+// Computes a promotion without checking or saving its contents. Fails with not_found if an environment, application,
+// config or key does not exist.
 Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const RequestContext& ctx,
                                              const PromotionRequest& request);
 // Plans a promotion and atomically saves all changes as drafts. Fails with invalid_argument and the details

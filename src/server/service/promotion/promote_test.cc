@@ -25,7 +25,7 @@ class Promote : public testing::Test {
   }
   void put(const ConfigAddress& address, const std::string& content, std::optional<bool> secret = {}) {
     const auto done = node.run(publish_config(node.services(), node.admin_context(),
-                                              {.address = address, .content = content, .secret = secret}));
+                                              {.address = address, .source = NewContent{content}, .secret = secret}));
     EXPECT_TRUE(done) << done.error().message;
   }
   Result<PromotionResult> plan(PromotionRequest request = {.from = "dev/shop", .to = "prod"}) {
@@ -39,11 +39,11 @@ TEST_F(Promote, PlansWithTheRevisionsThatACommitNeeds) {
   const PromotionResult planned = plan().value();
   ASSERT_EQ(planned.planned_writes.size(), 1u);
   const PlannedPromotionWrite& content = planned.planned_writes.front();
-  EXPECT_EQ(content.target_address, kPromotedTo);
-  EXPECT_EQ(content.content, "pool: 20\ndb.url: prod\n");
-  EXPECT_EQ(content.format, ConfigFormat::yaml);
-  EXPECT_EQ(content.base_release, 1u);
-  EXPECT_FALSE(content.is_secret);
+  EXPECT_EQ(content.edit.address, kPromotedTo);
+  EXPECT_EQ(content.content().text, "pool: 20\ndb.url: prod\n");
+  EXPECT_EQ(content.content().format, ConfigFormat::yaml);
+  EXPECT_EQ(content.edit.base_release, 1u);
+  EXPECT_FALSE(content.is_secret());
   EXPECT_THAT(planned.configs.front().retained_keys, ElementsAre("db.url"));
   EXPECT_FALSE(planned.saved);
 }
@@ -67,7 +67,7 @@ TEST_F(Promote, ContinuesTheDraftOfAnEarlierPromotion) {
   put(kPromotedFrom, "pool: 30\ndb.url: dev\n");
   const PromotionResult planned = plan().value();
   ASSERT_EQ(planned.planned_writes.size(), 1u);
-  EXPECT_EQ(planned.planned_writes.front().content, "pool: 30\ndb.url: given\n");
+  EXPECT_EQ(planned.planned_writes.front().content().text, "pool: 30\ndb.url: given\n");
 }
 
 TEST_F(Promote, KeepsTheGivenValuesOfANewConfig) {
@@ -77,7 +77,7 @@ TEST_F(Promote, KeepsTheGivenValuesOfANewConfig) {
   ASSERT_TRUE(node.run(promote_configs(node.services(), node.admin_context(), first)));
   const PromotionResult planned = plan({.from = "dev/shop/default/new.yaml", .to = "prod"}).value();
   ASSERT_EQ(planned.planned_writes.size(), 1u);
-  EXPECT_EQ(planned.planned_writes.front().content, "db.url: given\n");
+  EXPECT_EQ(planned.planned_writes.front().content().text, "db.url: given\n");
 }
 
 TEST_F(Promote, SavesNoDraftsIfTheirChangeWouldBeRefused) {
@@ -113,8 +113,8 @@ TEST_F(Promote, UpdatesItsChangeWhoseDraftsAreRemovedWhenItIsPublished) {
 }
 
 TEST_F(Promote, KeepsAnInvalidDraft) {
-  ASSERT_TRUE(
-      node.run(save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .content = "a: [\n"})));
+  ASSERT_TRUE(node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .source = NewContent{"a: [\n"}})));
   EXPECT_EQ(plan().error().code, Code::conflict);
   EXPECT_EQ(plan({.from = "dev/shop", .to = "prod", .force = true})->planned_writes.size(), 1u);
 }
@@ -125,44 +125,47 @@ TEST_F(Promote, CreatesADraftFromTheVersionOfItsKeys) {
   ASSERT_TRUE(promoted) << promoted.error().message;
   put(kPromotedTo, "pool: 11\ndb.url: prod\n");
   EXPECT_EQ(plan({.from = "dev/shop", .to = "prod", .keys = {"pool"}}).error().reason, "promotion_own_draft_outdated");
-  const auto published = node.run(publish_draft(node.services(), node.admin_context(), {.address = kPromotedTo}));
+  const auto published =
+      node.run(publish_config(node.services(), node.admin_context(), {.address = kPromotedTo, .source = FromDraft{}}));
   EXPECT_EQ(published.error().code, Code::conflict) << "it would undo version 2";
 }
 
 TEST_F(Promote, MergesAnOlderDraftWithWhatWasPublishedSince) {
-  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(),
-                                  {.address = kPromotedTo, .content = "pool: 10\ndb.url: prod\nmine: 1\n"})));
+  ASSERT_TRUE(
+      node.run(save_draft(node.services(), node.admin_context(),
+                          {.address = kPromotedTo, .source = NewContent{"pool: 10\ndb.url: prod\nmine: 1\n"}})));
   put(kPromotedTo, "pool: 10\ndb.url: new\n");
   const auto promoted =
       node.run(promote_configs(node.services(), node.admin_context(), {.from = "dev/shop", .to = "prod"}));
   ASSERT_TRUE(promoted) << promoted.error().message;
-  EXPECT_EQ(promoted->planned_writes.front().content, "pool: 20\ndb.url: new\nmine: 1\n");
-  const auto published = node.run(publish_draft(node.services(), node.admin_context(), {.address = kPromotedTo}));
+  EXPECT_EQ(promoted->planned_writes.front().content().text, "pool: 20\ndb.url: new\nmine: 1\n");
+  const auto published =
+      node.run(publish_config(node.services(), node.admin_context(), {.address = kPromotedTo, .source = FromDraft{}}));
   ASSERT_TRUE(published) << published.error().message;
   EXPECT_EQ(node.view().find(kPromotedTo.to_string())->number, 3u);
 }
 
 TEST_F(Promote, ReplacesADraftThatCannotBeMergedOnlyWithForce) {
-  ASSERT_TRUE(
-      node.run(save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .content = "pool: 12\n"})));
+  ASSERT_TRUE(node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .source = NewContent{"pool: 12\n"}})));
   put(kPromotedTo, "pool: 11\ndb.url: prod\n");
   EXPECT_EQ(plan().error().reason, "promotion_own_draft_outdated");
   const PromotionRequest forced{.from = "dev/shop", .to = "prod", .overwrite_keys = {"pool"}, .force = true};
-  EXPECT_EQ(plan(forced)->planned_writes.front().base_release, 2u);
-  EXPECT_EQ(plan(forced)->planned_writes.front().content, "pool: 20\ndb.url: prod\n");
+  EXPECT_EQ(plan(forced)->planned_writes.front().edit.base_release, 2u);
+  EXPECT_EQ(plan(forced)->planned_writes.front().content().text, "pool: 20\ndb.url: prod\n");
 }
 
 TEST_F(Promote, RejectsSelectedKeysBetweenTwoFormats) {
   const ConfigAddress from{"dev", "shop", "default", "a.conf"}, to{"prod", "shop", "default", "a.conf"};
   const auto publish_as = [&](const ConfigAddress& address, const std::string& content, ConfigFormat format) {
     ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
-                                        {.address = address, .content = content, .format = format})));
+                                        {.address = address, .source = NewContent{content, format}})));
   };
   publish_as(from, "a: 1\n", ConfigFormat::yaml);
   publish_as(to, "a=2\n", ConfigFormat::properties);
   EXPECT_THAT(plan({.from = "dev/shop/default/a.conf", .to = "prod"})->planned_writes, IsEmpty()) << "it is a conflict";
   const PromotionRequest taken{.from = "dev/shop/default/a.conf", .to = "prod", .overwrite_keys = {"a.conf"}};
-  EXPECT_EQ(plan(taken)->planned_writes.front().format, ConfigFormat::yaml);
+  EXPECT_EQ(plan(taken)->planned_writes.front().content().format, ConfigFormat::yaml);
   publish_as(to, "a=2\ndb.url=x\n", ConfigFormat::properties);
   EXPECT_EQ(plan({.from = "dev/shop/default/a.conf", .to = "prod"}).error().code, Code::invalid_argument);
 }

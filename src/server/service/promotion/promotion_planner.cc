@@ -15,7 +15,7 @@
 #include "documents/keys/value_kind.h"
 #include "documents/promote/promote_changes.h"
 #include "model/errors.h"
-#include "server/service/checks/content_check.h"
+#include "server/service/checks/content_policy.h"
 #include "server/service/configs/errors.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_access.h"
@@ -199,7 +199,7 @@ Result<> load_caller_draft(const RequestContext& ctx, const state::Queries& quer
     return {};
   }
   TRYV(draft);
-  TRY(job.draft, reveal_draft(keyring, ctx, *std::move(draft), job.policy.is_secret));
+  TRY(job.draft, reveal_draft(keyring, ctx, *std::move(draft), job.is_target_secret));
   return {};
 }
 
@@ -244,7 +244,7 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, PromotionResult& result
              (selected_keys_.empty() || !request_.keep_keys.empty()) &&
              (job.bases.empty() || job.bases.front().source_release != source->number ||
               !job.bases.front().is_recorded)) {
-    (*planned)->content.clear();
+    (*planned)->edit.source = NewContent{};
     result.unchanged.push_back(**std::move(planned));
   }
   result.configs.push_back(std::move(config));
@@ -457,30 +457,15 @@ Result<std::optional<PlannedPromotionWrite>> PromotionPlanner::plan_text(const P
     return std::nullopt;
   }
   config.missing = std::move(promoted.missing_keys);
-  TRYV(validate_content_size(limits_, promoted.content, job.target_address.name));
-  if (config.missing.empty() && promoted.conflicts.empty()) {
-    if (!can_flatten(source.format)) TRYV(validate_syntax(source.format, promoted.content));
-    if (keyring_ != nullptr && encryption::has_encrypted_values(promoted.content))
-      TRYV(encryption::validate_encrypted_values(*keyring_, job.target_address, source.format, promoted.content));
-    ContentPolicy policy = job.policy;
-    policy.is_secret = config.secret;
-    auto warnings = enforce_content_policy(policy, source.format, promoted.content, deadline_);
-    if (warnings) {
-      config.warnings = contract::to_warnings(*warnings);
-    } else {
-      TRYV(check_deadline(deadline_));
-      config.problem = contract::ValidationFailure{std::move(warnings).error()};
-    }
-  }
-  PlannedPromotionWrite planned{.target_address = job.target_address,
-                                .source_address = job.source_address,
-                                .source_release = source.number,
-                                .format = source.format,
-                                .content = std::move(promoted.content),
-                                .base_release = target_text.base_release,
-                                .is_secret = config.secret,
-                                .draft_revision = job.draft ? job.draft->revision : 0,
-                                .extends_draft = target_text.is_draft && !selected_keys_.empty()};
+  PlannedPromotionWrite planned{
+      .edit = {.address = job.target_address,
+               .source = NewContent{.text = std::move(promoted.content), .format = source.format, .allow_empty = true},
+               .base_release = target_text.base_release,
+               .secret = config.secret ? std::optional(true) : std::nullopt},
+      .source_address = job.source_address,
+      .source_release = source.number,
+      .draft_revision = job.draft ? job.draft->revision : 0,
+      .extends_draft = target_text.is_draft && !selected_keys_.empty()};
   TRYV(compare_with_target(target, planned, config));
   explain_rows(promoted, rules, config);
   if (target_text.is_draft && !config.keys.empty()) TRYV(mark_rows_of_draft(target_text, planned, config));
@@ -507,8 +492,8 @@ Result<TextPromotionResult> PromotionPlanner::plan_whole_text(const Release& sou
 
 Result<> PromotionPlanner::mark_rows_of_draft(const TargetText& draft, const PlannedPromotionWrite& planned,
                                               PromotedConfig& config) const {
-  TRY(const auto rows, promoted_rows(config, draft.format, *draft.content, planned.format, planned.content, false,
-                                     environment_keys_, deadline_));
+  TRY(const auto rows, promoted_rows(config, draft.format, *draft.content, *planned.content().format,
+                                     planned.content().text, false, environment_keys_, deadline_));
   std::set<std::string_view> promoted;
   for (const contract::PromotedKey& row : rows)
     promoted.insert(row.key);
@@ -549,23 +534,24 @@ Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const P
   const std::string_view before = target ? std::string_view(reveal_content(ctx_, *target)) : "";
   if (!target) {
     config.result = PromotionOutcome::created;
-  } else if (before == planned.content && target->format == planned.format && target->is_secret == planned.is_secret) {
+  } else if (before == planned.content().text && target->format == *planned.content().format &&
+             target->is_secret == planned.is_secret()) {
     config.result = PromotionOutcome::unchanged;
     return {};
   } else {
-    TRY(config.keys, promoted_rows(config, target->format, before, planned.format, planned.content, false,
-                                   environment_keys_, deadline_));
+    TRY(config.keys, promoted_rows(config, target->format, before, *planned.content().format, planned.content().text,
+                                   false, environment_keys_, deadline_));
     config.result = config.keys.empty() ? PromotionOutcome::text_changed : PromotionOutcome::keys_changed;
     // In the place of a missing value, the content has that of the source.
     const std::set<std::string> missing(config.missing.begin(), config.missing.end());
     std::erase_if(config.keys,
                   [&](const contract::PromotedKey& row) { return contains_key_or_parent(missing, row.key); });
   }
-  if (!request_.with_diff || planned.is_secret || !config.missing.empty()) return {};
-  config.diff = format_unified_diff(before, planned.content,
+  if (!request_.with_diff || planned.is_secret() || !config.missing.empty()) return {};
+  config.diff = format_unified_diff(before, planned.content().text,
                                     target ? fmt::format("{} (release {})", target->address_text, target->number)
                                            : std::string("(nothing published)"),
-                                    planned.target_address.to_string());
+                                    planned.edit.address.to_string());
   return {};
 }
 

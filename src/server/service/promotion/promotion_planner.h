@@ -31,13 +31,8 @@ Result<> load_promotion_bases(const HistorySource& history, PromotionJob& job);
 class PromotionPlanner {
  public:
   PromotionPlanner(const RequestContext& ctx, const PromotionRequest& request, const encryption::Keyring* keyring,
-                   const SizeLimits& limits, const Deadline& deadline)
-      : ctx_(ctx),
-        request_(request),
-        selected_keys_(request.keys),
-        keyring_(keyring),
-        limits_(limits),
-        deadline_(deadline) {}
+                   const Deadline& deadline)
+      : ctx_(ctx), request_(request), selected_keys_(request.keys), keyring_(keyring), deadline_(deadline) {}
 
   // Sets the patterns of environment-specific keys for the following jobs: each application has its own.
   void set_environment_specific_key_patterns(const std::vector<std::string>& patterns) {
@@ -88,7 +83,6 @@ class PromotionPlanner {
   const PromotionRequest& request_;
   KeyPatterns environment_keys_, selected_keys_;
   const encryption::Keyring* keyring_;
-  const SizeLimits& limits_;
   const Deadline& deadline_;
   std::set<std::size_t> matched_keys_;           // indexes of the request's keys that were found
   std::set<std::string> used_values_;            // names of its values that were used

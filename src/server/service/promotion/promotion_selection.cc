@@ -108,7 +108,7 @@ Result<std::map<std::string, PromotionJob>> select_promotion_jobs(const ServiceC
   for (auto& [address, job] : jobs) {
     job.can_reveal_source = can_reveal_secret(*ctx.caller, job.source_address);
     job.can_reveal_target = can_reveal_secret(*ctx.caller, job.target_address);
-    job.policy = make_content_policy(services, job.target_address, is_secret(services, job.target_address));
+    job.is_target_secret = is_secret(services, job.target_address);
   }
   return jobs;
 }

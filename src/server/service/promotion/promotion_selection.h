@@ -8,7 +8,6 @@
 
 #include "base/result.h"
 #include "model/types.h"
-#include "server/service/checks/content_policy.h"
 #include "server/service/context.h"
 #include "server/service/promotion/promote.h"
 #include "store/state/queries/queries.h"
@@ -21,7 +20,7 @@ struct PromotionJob {
   ConfigAddress source_address, target_address;
   view::PackedReleasePtr source, target;  // the published releases; either may be null
   bool can_reveal_source = false, can_reveal_target = false;
-  ContentPolicy policy{};
+  bool is_target_secret = false;
   std::optional<Draft> draft{};  // the draft in the target; if it belongs to the caller, with decrypted content
   bool is_own_draft = false;
   struct Base : state::PromotionBase {
@@ -31,7 +30,7 @@ struct PromotionJob {
   std::vector<Base> draft_bases{};  // the promotions that the caller's draft has in addition
   ReleasePtr draft_origin{};        // the release that the caller's draft is based on, if that is not `target`
 
-  bool is_secret_in_target() const { return policy.is_secret || (draft && draft->secret); }
+  bool is_secret_in_target() const { return is_target_secret || (draft && draft->secret); }
 };
 
 // The parsed form of "staging", "staging/shop", "staging/shop/default" or a config address.

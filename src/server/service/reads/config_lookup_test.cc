@@ -14,9 +14,9 @@ using testing::ElementsAre;
 class LookupTest : public testing::Test {
  protected:
   void publish_test_config(std::string_view key, std::string content) {
-    ASSERT_TRUE(
-        node.run(publish_config(node.services(), node.admin_context(),
-                                {.address = ConfigAddress::parse(key).value(), .content = std::move(content)})));
+    ASSERT_TRUE(node.run(
+        publish_config(node.services(), node.admin_context(),
+                       {.address = ConfigAddress::parse(key).value(), .source = NewContent{std::move(content)}})));
   }
   std::string found(std::vector<std::string_view> clusters, std::vector<std::string> names) {
     const auto release =

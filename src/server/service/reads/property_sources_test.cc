@@ -17,9 +17,9 @@ using testing::IsEmpty;
 class PropertySourcesTest : public testing::Test {
  protected:
   void publish_test_config(std::string_view key, std::string content) {
-    ASSERT_TRUE(
-        node.run(publish_config(node.services(), node.admin_context(),
-                                {.address = ConfigAddress::parse(key).value(), .content = std::move(content)})));
+    ASSERT_TRUE(node.run(
+        publish_config(node.services(), node.admin_context(),
+                       {.address = ConfigAddress::parse(key).value(), .source = NewContent{std::move(content)}})));
   }
   PropertySources sources(const PropertySourcesRequest& request) {
     EXPECT_TRUE(authorize_property_sources(node.services(), node.admin_context(), request));

@@ -10,6 +10,7 @@
 #include "server/service/configs/configs.h"
 #include "server/service/configs/drafts.h"
 #include "server/service/history/history.h"
+#include "server/service/history/rollback.h"
 #include "server/service/propose.h"
 #include "server/service/test_node.h"
 
@@ -37,7 +38,7 @@ class Schemas : public testing::Test {
   Result<PublishResult> publish(std::string content, std::optional<bool> secret = {}) {
     return node.run(
         service::publish_config(node.services(), node.admin_context(),
-                                {.address = kAddress, .content = std::move(content), .format = {}, .secret = secret}));
+                                {.address = kAddress, .source = NewContent{std::move(content)}, .secret = secret}));
   }
 
   TestNode node;
@@ -68,7 +69,7 @@ TEST_F(Schemas, ApplyAlsoWithTheFormatText) {
   ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
   const auto refused = node.run(
       service::publish_config(node.services(), node.admin_context(),
-                              {.address = kAddress, .content = "port: eighty\n", .format = ConfigFormat::text}));
+                              {.address = kAddress, .source = NewContent{"port: eighty\n", ConfigFormat::text}}));
   EXPECT_THAT(refused.error(),
               HasReason("violation_wrong_value", {{"subject", "port"}, {"expected", errors::DescribedInteger{}}}));
 }
@@ -76,7 +77,7 @@ TEST_F(Schemas, ApplyAlsoWithTheFormatText) {
 TEST_F(Schemas, ApplyInTheFormatOfTheName) {
   const auto publish_as = [&](std::string_view name, ConfigFormat format, const std::string& content) {
     return node.run(service::publish_config(node.services(), node.admin_context(),
-                                            {.address = key(name), .content = content, .format = format}));
+                                            {.address = key(name), .source = NewContent{content, format}}));
   };
   const std::string nested = "server:\n  port: eighty\n";
   ASSERT_TRUE(publish_as("dev/shop/default/a.yaml", ConfigFormat::text, nested));
@@ -93,8 +94,8 @@ TEST_F(Schemas, ApplyInTheFormatOfTheName) {
   ASSERT_TRUE(node.run(delete_config(node.services(), node.admin_context(), plain, "", std::nullopt)));
   EXPECT_FALSE(publish_as("dev/shop/default/plain", ConfigFormat::text, nested))
       << "a deletion does not end the schema";
-  const auto again = node.run(service::publish_config(node.services(), node.admin_context(),
-                                                      {.address = plain, .content = "server:\n  port: 80\n"}));
+  const auto again = node.run(service::publish_config(
+      node.services(), node.admin_context(), {.address = plain, .source = NewContent{"server:\n  port: 80\n"}}));
   EXPECT_EQ(again.value().published.at(0).format, "yaml") << "some protocols cannot give a format";
   const auto unreadable = publish_as("dev/shop/default/b.yaml", ConfigFormat::text, nested + "a: 1\na: 2\n");
   ASSERT_FALSE(unreadable);
@@ -124,13 +125,13 @@ TEST_F(Schemas, ReturnAllProblemsToAnEditor) {
 
 TEST_F(Schemas, CheckADraftWhenItIsPublished) {
   ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
-  const auto saved =
-      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "port: eighty\n"}));
+  const auto saved = node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"port: eighty\n"}}));
   ASSERT_TRUE(saved) << saved.error().message;
   EXPECT_THAT(saved->validation_error->message,
               HasReason("violation_wrong_value", {{"subject", "port"}, {"expected", errors::DescribedInteger{}}}));
   const auto published =
-      node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress, .comment = {}}));
+      node.run(publish_config(node.services(), node.admin_context(), {.address = kAddress, .source = FromDraft{}}));
   EXPECT_THAT(published.error(),
               HasReason("violation_wrong_value", {{"subject", "port"}, {"expected", errors::DescribedInteger{}}}));
 }

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "model/changes/overlay.h"
 #include "model/environment_colors.h"
@@ -18,16 +17,14 @@
 #include "server/service/changes/guard.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/content_policy.h"
-#include "server/service/configs/command_conversion.h"
+#include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/errors.h"
 #include "server/service/history/history_source.h"
 #include "server/service/instances/instance_queries.h"
 #include "server/service/propose.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/scopes/rule_updates.h"
-#include "server/service/secrets/content_encryption.h"
-#include "server/service/secrets/secret_visibility.h"
-#include "store/encryption/inline_values.h"
+#include "server/service/writes/submit.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/errors.h"
 #include "store/state/commands/environment_change.h"
@@ -263,102 +260,63 @@ Result<> check_environment_change(ServiceContext& services, const RequestContext
   return change.refuse_warnings ? validate_warning_codes(*change.refuse_warnings) : Result<>();
 }
 
-struct CopyItem {
-  view::PackedReleasePtr source;
-  ContentPolicy policy;  // of the copy
+// Publishes the edits as a part of another command.
+class ScopeDestination final : public Destination {
+ public:
+  // `command` is a PutEnvironment or a DeleteApplication.
+  ScopeDestination(log::Command command, AuditAction action)
+      : Destination({.edits = {.names_address = true}, .action = action, .wants_warnings = false}),
+        command_(std::move(command)) {}
+
+  Task<Result<log::Command>> make_command(ServiceContext& services, const RequestContext&,
+                                          std::vector<PreparedEdit> edits, WarningCollector&) override {
+    log::Command command = command_;
+    for (PreparedEdit& edit : edits) {
+      log::PublishConfigs& publishing = command.has_put_environment()
+                                            ? *command.mutable_put_environment()->mutable_configs()
+                                            : *command.mutable_delete_application()->mutable_configs();
+      to_proto(services, std::move(edit), *publishing.add_configs());
+    }
+    co_return command;
+  }
+
+ private:
+  const log::Command command_;
 };
 
-Result<std::vector<CopyItem>> list_copy_items(const ServiceContext& services, const std::string& from,
-                                              const std::string& to) {
-  std::vector<CopyItem> items;
+// Also fills in `copy` as a preview.
+Result<std::vector<ProposedEdit>> plan_copies(const ServiceContext& services, const std::string& from,
+                                              const std::string& to, CopyEnvironmentResult& copy) {
+  std::vector<ProposedEdit> edits;
   std::uint64_t size = 0;
   for (view::PackedReleasePtr& release : services.view.list_by_prefix(from + "/", "", SIZE_MAX)) {
     size += release->content_size();
     ConfigAddress address = ConfigAddress::from_parts(split_config_address(release->address()));
-    const bool secret = is_secret(services, address);
     address.environment = to;
-    items.push_back(
-        {std::move(release), make_content_policy(services, address, secret || is_secret(services, address))});
+    copy.configs.push_back(address.to_string());
+    if (release->overlay() != nullptr && !release->overlay()->changes().empty())
+      copy.configs_with_gray_releases.emplace_back(release->address());
+    edits.push_back({.address = std::move(address), .source = CopiedRelease{std::move(release)}});
   }
-  if (size <= services.limits.max_transfer_bytes) return items;
+  if (size <= services.limits.max_transfer_bytes) return edits;
   return fail(errors::EnvironmentTooLargeToCopy{.size = format_byte_size(size),
                                                 .limit = format_byte_size(services.limits.max_transfer_bytes)});
 }
 
-// Blocks. If the source has secrets that the caller may not see, it only sets `hidden`.
-Result<> encode_copy(const RequestContext& ctx, const encryption::Keyring* keyring, const CopyItem& config,
-                     const Deadline& deadline, log::PublishConfigs::Item& out, std::optional<ConfigAddress>& hidden) {
-  const ReleasePtr source = config.source->unpack();
-  const ContentPolicy& policy = config.policy;
-  std::string content = read_content_for_validation(ctx, *source);
-  const bool has_values = keyring != nullptr && encryption::has_encrypted_values(content);
-  if ((source->is_secret || has_values) && !authorize_secret_reveal(ctx, source->address_text, source->number)) {
-    hidden = source->address;
-    return {};
-  }
-  if (has_values)
-    content = encryption::reencrypt_values_for_target(*keyring, source->address, content, policy.address, "");
-  TRY(ContentCheckResult check_result, check_content(policy, source->format, content, source->address_text, deadline));
-  to_proto(policy.address, *out.mutable_address());
-  copy_format_metadata(*source, out);
-  out.set_secret(policy.is_secret);
-  out.set_flags(source->consul_flags);
-  set_command_warnings(policy.is_secret, check_result.warnings, out);
-  set_command_content(keyring, policy.address, policy.is_secret, std::move(content), std::move(check_result), out);
-  return {};
-}
-
-// Fills in the command, and `copy` as a preview.
-Task<Result<>> plan_copy(ServiceContext& services, const RequestContext& ctx,
-                         const contract::CopyEnvironmentRequest& request, log::PutEnvironment& out,
-                         CopyEnvironmentResult& copy) {
-  copy = {};
-  copy.revision = services.view.revision();
-  CO_TRY(const auto configs, list_copy_items(services, request.source, request.target.values.name));
-  CO_TRY(out, plan_rule_update(services, request.target, {}));
-  out.set_create_only(true);
-  log::PublishConfigs& publishing = *out.mutable_configs();
-  publishing.set_comment("Copied from " + request.source);
-  log::PublishConfigs::ReadCondition& read = *publishing.add_read_conditions();
-  read.set_address(request.source + "/");
-  read.set_is_prefix(true);
-  read.set_revision(request.preview_revision.value_or(copy.revision));
-  for (const CopyItem& item : configs) {
-    copy.configs.push_back(item.policy.address.to_string());
-    const Overlay* const overlay = item.source->overlay();
-    if (overlay != nullptr && !overlay->changes().empty())
-      copy.configs_with_gray_releases.emplace_back(item.source->address());
-  }
-  std::optional<ConfigAddress> hidden;
-  const Result<> checked = co_await run_on_worker(
-      services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
-        for (const CopyItem& item : configs) {
-          TRYV(check_deadline(deadline));
-          TRYV(encode_copy(ctx, keyring.get(), item, deadline, *publishing.add_configs(), hidden));
-          if (hidden) break;
-        }
-        return {};
-      });
-  if (hidden) CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::environment_put, *hidden));
-  co_return checked;
-}
-
-// Adds the removal of each published config of the application.
-Task<Result<>> add_removals(ServiceContext& services, const RequestContext& ctx, const std::string& application,
-                            log::PublishConfigs& out) {
-  out.set_comment("The application was deleted");
+// Returns the removal of each published config of the application.
+Task<Result<std::vector<ProposedEdit>>> plan_removals(ServiceContext& services, const RequestContext& ctx,
+                                                      const std::string& application) {
+  // The state refuses the deletion if there is a config that this node does not have yet.
+  CO_TRYV(co_await await_consistency(services, ctx.session, ctx.deadline, {.linearizable = true}));
   CO_TRY(const auto environments, co_await load_environments(services, ctx));
+  std::vector<ProposedEdit> edits;
   for (const Environment& environment : environments) {
     for (const view::PackedReleasePtr& release :
-         services.view.list_by_prefix(fmt::format("{}/{}/", environment.name, application), "", SIZE_MAX)) {
-      const ConfigAddress address = ConfigAddress::from_parts(split_config_address(release->address()));
-      CO_TRYV(authorize(services, ctx, Permission::remove, AuditAction::application_delete, address));
-      log::PublishConfigs::Item& item = *out.add_configs();
-      to_proto(address, *item.mutable_address());
-      item.set_remove(true);
-    }
+         services.view.list_by_prefix(fmt::format("{}/{}/", environment.name, application), "", SIZE_MAX))
+      edits.push_back(
+          {.address = ConfigAddress::from_parts(split_config_address(release->address())), .source = Removal{}});
   }
-  co_return Result<>{};
+  co_return edits;
 }
 
 Task<Result<>> add_configs_in_use(ServiceContext& services, const RequestContext& ctx,
@@ -452,17 +410,22 @@ Task<Result<CopyEnvironmentResult>> copy_environment(ServiceContext& services, c
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::environment_put, name, request.source));
   CO_TRYV(co_await read_environment(services, ctx, request.source));
   CopyEnvironmentResult copy;
-  Result<log::Outcome> outcome;
-  ProposalRetryPolicy retry;
-  do {
-    log::Command command;
-    CO_TRYV(co_await plan_copy(services, ctx, request, *command.mutable_put_environment(), copy));
-    outcome = co_await propose(services, ctx, std::move(command));
-  } while (co_await retry.should_retry(services, ctx, outcome));
-  CO_TRYV(outcome);
+  copy.revision = services.view.revision();
+  CO_TRY(std::vector<ProposedEdit> edits, plan_copies(services, request.source, name, copy));
+  log::Command command;
+  log::PutEnvironment& payload = *command.mutable_put_environment();
+  CO_TRY(payload, plan_rule_update(services, request.target, {}));
+  payload.set_create_only(true);
+  payload.mutable_configs()->set_comment("Copied from " + request.source);
+  log::PublishConfigs::ReadCondition& read = *payload.mutable_configs()->add_read_conditions();
+  read.set_address(request.source + "/");
+  read.set_is_prefix(true);
+  read.set_revision(request.preview_revision.value_or(copy.revision));
+  ScopeDestination destination(std::move(command), AuditAction::environment_put);
+  CO_TRY(const Submission done, co_await submit(services, ctx, std::move(edits), destination));
   if (ctx.dry_run) co_return copy;
-  copy.revision = outcome->revision();
-  copy.replayed = outcome->is_duplicate();
+  copy.revision = done.outcome.revision();
+  copy.replayed = done.outcome.is_duplicate();
   co_return copy;
 }
 
@@ -544,25 +507,25 @@ Task<Result<DeleteApplicationResult>> delete_application(ServiceContext& service
   CO_TRYV(authorize_leaving_team_rules(services, ctx, AuditAction::application_delete, name,
                                        ctx.caller->application_team(name)));
   CO_TRYV(validate_name(name, "application"));
+  log::Command command;
+  log::DeleteApplication& payload = *command.mutable_delete_application();
+  payload.set_name(name);
+  if (request.preview_revision) payload.set_previewed_revision(*request.preview_revision);
+  std::vector<ProposedEdit> edits;
+  if (request.with_configs) {
+    payload.mutable_configs()->set_comment("The application was deleted");
+    CO_TRY(edits, co_await plan_removals(services, ctx, name));
+  }
   DeleteApplicationResult result{{.name = name, .revision = services.view.revision()}};
-  Result<log::Outcome> outcome;
-  ProposalRetryPolicy retry;
-  do {
-    log::Command command;
-    log::DeleteApplication& payload = *command.mutable_delete_application();
-    payload.set_name(name);
-    if (request.preview_revision) payload.set_previewed_revision(*request.preview_revision);
-    if (request.with_configs) CO_TRYV(co_await add_removals(services, ctx, name, *payload.mutable_configs()));
-    outcome = co_await propose(services, ctx, std::move(command));
-  } while (co_await retry.should_retry(services, ctx, outcome));
-  CO_TRYV(outcome);
-  for (const log::Dependent& dependent : outcome->dependents())
+  ScopeDestination destination(std::move(command), AuditAction::application_delete);
+  CO_TRY(const Submission done, co_await submit(services, ctx, std::move(edits), destination));
+  for (const log::Dependent& dependent : done.outcome.dependents())
     result.dependents.push_back({dependent.kind(), dependent.name(), dependent.scope(), dependent.effect()});
   if (ctx.dry_run) {
     CO_TRYV(co_await add_configs_in_use(services, ctx, result));
   } else {
-    result.revision = outcome->revision();
-    result.replayed = outcome->is_duplicate();
+    result.revision = done.outcome.revision();
+    result.replayed = done.outcome.is_duplicate();
   }
   co_return result;
 }

@@ -48,8 +48,8 @@ class ScopesTest : public testing::Test {
 
 TEST_F(ScopesTest, ACopyOfASecretNeedsThePermissionToRevealIt) {
   const ConfigAddress address = ConfigAddress::parse("dev/shop/default/a.properties").value();
-  ASSERT_TRUE(node.run(
-      publish_config(node.services(), node.admin_context(), {.address = address, .content = "a=1\n", .secret = true})));
+  ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
+                                      {.address = address, .source = NewContent{"a=1\n"}, .secret = true})));
   RequestContext ctx = user("vera", {.role = Role::viewer, .scope = {}});
   const auto copy_with = [&](Role role, const char* environment) {
     identity::Caller caller = *ctx.caller;

@@ -1,10 +1,8 @@
 #include "server/service/secrets/content_encryption.h"
 
 #include "base/crypto/crypto.h"
-#include "documents/formats/format.h"
 #include "model/encrypted_content.h"
 #include "server/service/configs/command_conversion.h"
-#include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::service {
@@ -93,35 +91,6 @@ Result<std::string> preserve_encrypted_values(const encryption::Keyring* keyring
   if (encryption::has_encrypted_values(content))
     TRYV(encryption::validate_encrypted_values(*keyring, address, format, content));
   return content;
-}
-
-Task<Result<ContentCheckResult>> check_and_encrypt_content(ServiceContext& services, const RequestContext& ctx,
-                                                           const ContentPolicy& policy, std::string_view display_name,
-                                                           ConfigFormat format, std::string& content,
-                                                           encryption::PlaintextPolicy plaintext_policy) {
-  const ConfigAddress& address = policy.address;
-  CO_TRY(ContentCheckResult check_result,
-         co_await check_content_async(services, ctx, policy, format, content, display_name));
-  const view::PackedRelease* const latest = services.view.find_packed(address.to_string());
-  if (services.keyring) check_result.base_revision = latest != nullptr ? latest->revision() : 0;
-  if (!services.keyring ||
-      !((latest != nullptr && latest->has_encrypted_values()) || encryption::has_encrypted_values(content)))
-    co_return check_result;
-  const ReleasePtr published = services.view.find(address.to_string());
-  const auto encrypt = [&, keyring = services.keyring](const Deadline& deadline) {
-    return preserve_encrypted_values(keyring.get(), ctx, published, address, format, content, plaintext_policy,
-                                     deadline);
-  };
-  // Both contents are parsed, and several times.
-  const bool is_slow =
-      !is_cheap_to_parse(content) || (published && !is_cheap_to_parse(published->content.unchecked_bytes()));
-  Result<std::string> encrypted =
-      co_await run_on_worker(services, ctx, is_slow ? WorkKind::parse : WorkKind::validate, encrypt);
-  if (!encrypted) co_return fail(std::move(encrypted).error().with_context(display_name));
-  check_result.md5 = md5_hex(*encrypted);
-  check_result.sha256 = sha256_hex(*encrypted);
-  content = *std::move(encrypted);
-  co_return check_result;
 }
 
 Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored_draft,

@@ -50,12 +50,6 @@ Result<std::string> preserve_encrypted_values(const encryption::Keyring* keyring
                                               const ReleasePtr& published, const ConfigAddress& address,
                                               ConfigFormat format, std::string content,
                                               encryption::PlaintextPolicy plaintext_policy, const Deadline& deadline);
-// Checks `content`, then updates it with preserve_encrypted_values() on a worker. The returned checksums describe the
-// updated content. `display_name` prefixes error messages.
-Task<Result<ContentCheckResult>> check_and_encrypt_content(ServiceContext& services, const RequestContext& ctx,
-                                                           const ContentPolicy& policy, std::string_view display_name,
-                                                           ConfigFormat format, std::string& content,
-                                                           encryption::PlaintextPolicy plaintext_policy);
 
 // Drafts, proposed contents and comments on secrets are stored encrypted. The functions below are their equivalents of
 // reveal_content() and read_content_for_validation(). Authors may always see their own text.

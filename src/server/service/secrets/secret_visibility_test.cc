@@ -8,6 +8,7 @@
 #include "server/service/configs/drafts.h"
 #include "server/service/history/history.h"
 #include "server/service/history/revisions.h"
+#include "server/service/history/rollback.h"
 #include "server/service/test_node.h"
 
 namespace cc::service {
@@ -24,8 +25,8 @@ class SecretVisibilityTest : public testing::Test {
     EXPECT_TRUE(publish_as(node.admin_context(), "a=1\n"));
   }
   Result<PublishResult> publish_as(const RequestContext& ctx, const std::string& content) {
-    return node.run(
-        publish_config(node.services(), ctx, {.address = kSecretAddress, .content = content, .secret = true}));
+    return node.run(publish_config(node.services(), ctx,
+                                   {.address = kSecretAddress, .source = NewContent{content}, .secret = true}));
   }
   RequestContext as(const std::string& user) { return node.make_context(node.make_bearer_token(user)); }
   std::string read_as(const std::string& user) {
@@ -113,8 +114,8 @@ TEST_F(SecretVisibilityTest, RecognisesARepeatedPublishWithoutAccess) {
   const ConfigAddress address{"dev", "shop", "default", "new.properties"};
   const RequestContext ctx = as("paul");
   for (const bool repeated : {false, true}) {
-    const auto published =
-        node.run(publish_config(node.services(), ctx, {.address = address, .content = "a=1\n", .secret = true}));
+    const auto published = node.run(
+        publish_config(node.services(), ctx, {.address = address, .source = NewContent{"a=1\n"}, .secret = true}));
     ASSERT_TRUE(published) << published.error().message;
     EXPECT_EQ(published->replayed, repeated);
   }
@@ -140,22 +141,22 @@ TEST_F(SecretVisibilityTest, DoesNotConfirmAGuessByARollback) {
 }
 
 TEST_F(SecretVisibilityTest, KeepsADraftSecretWhenItsConfigIsNoLongerSecret) {
-  ASSERT_TRUE(node.run(save_draft(
-      node.services(), node.admin_context(),
-      {.address = kSecretAddress, .content = "a=5\n", .format = {}, .expected_revision = {}, .base_release = {}})));
+  ASSERT_TRUE(node.run(
+      save_draft(node.services(), node.admin_context(), {.address = kSecretAddress, .source = NewContent{"a=5\n"}})));
   ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
-                                      {.address = kSecretAddress, .content = "b=1\n", .secret = false})));
+                                      {.address = kSecretAddress, .source = NewContent{"b=1\n"}, .secret = false})));
   EXPECT_EQ(read_as("paul"), "b=1\n");
   EXPECT_EQ(node.run(read_draft(node.services(), as("paul"), kSecretAddress)).value().content, kSecretMask);
 }
 
 TEST_F(SecretVisibilityTest, LetsOnlyUsersWithAccessMakeASecretConfigPublic) {
   const auto publish_openly = [&](const RequestContext& ctx) {
-    return node.run(
-        publish_config(node.services(), ctx, {.address = kSecretAddress, .content = "a=3\n", .secret = false}));
+    return node.run(publish_config(node.services(), ctx,
+                                   {.address = kSecretAddress, .source = NewContent{"a=3\n"}, .secret = false}));
   };
   const auto publish_draft_openly = [&](const RequestContext& ctx) {
-    return node.run(publish_draft(node.services(), ctx, {.address = kSecretAddress, .secret = false}));
+    return node.run(
+        publish_config(node.services(), ctx, {.address = kSecretAddress, .source = FromDraft{}, .secret = false}));
   };
   EXPECT_EQ(publish_openly(as("paul")).error().code, Code::permission_denied);
   EXPECT_EQ(publish_draft_openly(as("paul")).error().code, Code::permission_denied);
@@ -171,7 +172,8 @@ TEST_F(SecretVisibilityTest, RejectsTheMaskAsNewContent) {
 
 TEST_F(SecretVisibilityTest, RejectsComparisonsWithoutAccessToBothSides) {
   const DiffSide draft{.kind = DiffSide::Kind::draft}, published{.kind = DiffSide::Kind::published};
-  ASSERT_TRUE(node.run(save_draft(node.services(), as("paul"), {.address = kSecretAddress, .content = "a=1\n"})));
+  ASSERT_TRUE(
+      node.run(save_draft(node.services(), as("paul"), {.address = kSecretAddress, .source = NewContent{"a=1\n"}})));
   const auto guessed =
       node.run(load_diff_contents(node.services(), as("paul"), kSecretAddress, draft, published)).value();
   EXPECT_EQ(guessed.before, "a=1\n");  // the author knows the content
@@ -186,7 +188,7 @@ TEST_F(SecretVisibilityTest, HidesVersionsFromBeforeTheConfigWasSecret) {
   const ConfigAddress address{"dev", "shop", "default", "was-open.properties"};
   const auto publish_one = [&](std::optional<bool> secret) {
     return node.run(publish_config(node.services(), node.admin_context(),
-                                   {.address = address, .content = "a=1\n", .secret = secret}));
+                                   {.address = address, .source = NewContent{"a=1\n"}, .secret = secret}));
   };
   const auto first_for = [&](const std::string& user) {
     return node.run(read_release(node.services(), as(user), address, 1)).value().value->content.unchecked_bytes();
@@ -212,7 +214,7 @@ TEST_F(SecretVisibilityTest, HidesVersionsFromWhenTheConfigWasSecretInComparison
   const std::string key = kSecretAddress.to_string();
   const CompareSide then{.scope = key, .as_of = node.view().find(key)->revision}, now{.scope = key};
   ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
-                                      {.address = kSecretAddress, .content = "a=2\n", .secret = false})));
+                                      {.address = kSecretAddress, .source = NewContent{"a=2\n"}, .secret = false})));
   const CompareResponse seen = node.run(compare_scopes(node.services(), as("vera"), {then, now})).value();
   ASSERT_EQ(seen.configs.size(), 1u);
   EXPECT_EQ(seen.configs.front().kind, contract::ConfigDiffKind::hidden);
@@ -235,14 +237,16 @@ TEST_F(SecretVisibilityTest, KeepsChecksumsOfSecretsAndDraftsOutOfTheAuditLog) {
   };
   for (const std::string& name : {open, secret}) {
     const ConfigAddress address = ConfigAddress::parse(name).value();
-    ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = address, .content = "a=1\n"})));
+    ASSERT_TRUE(node.run(
+        save_draft(node.services(), node.admin_context(), {.address = address, .source = NewContent{"a=1\n"}})));
     EXPECT_THAT(records(name), testing::Not(testing::HasSubstr("md5")));
-    ASSERT_TRUE(node.run(publish_draft(node.services(), node.admin_context(), {.address = address})));
+    ASSERT_TRUE(
+        node.run(publish_config(node.services(), node.admin_context(), {.address = address, .source = FromDraft{}})));
     EXPECT_THAT(records(name), testing::HasSubstr("md5"));
   }
-  ASSERT_TRUE(
-      node.run(publish_config(node.services(), node.admin_context(),
-                              {.address = ConfigAddress::parse(secret).value(), .content = "a=1\n", .secret = true})));
+  ASSERT_TRUE(node.run(publish_config(
+      node.services(), node.admin_context(),
+      {.address = ConfigAddress::parse(secret).value(), .source = NewContent{"a=1\n"}, .secret = true})));
   EXPECT_THAT(records(open), testing::HasSubstr("md5"));
   for (const char* sum : {"md5", "sha256", "size"})
     EXPECT_THAT(records(secret), testing::Not(testing::HasSubstr(sum)));

@@ -29,6 +29,8 @@ struct ImportResult : PublishResult {
   // edit drafts, or needs approvals, can open changes instead.
   std::optional<Error> dry_run_rejection{};
   std::map<std::string, std::vector<contract::PlaintextSecret>> plaintext_secrets{};  // by config address
+  // The exported releases of the files that were merged with what others have published since, by config address.
+  std::map<std::string, ReleaseNumber> merged_bases{};
   // See contract::ImportResponse for the remaining fields.
   std::vector<contract::ImportConflict> conflicts{};
   std::vector<contract::ImportConflict> refused_applications{};
@@ -46,8 +48,8 @@ struct ImportResult : PublishResult {
 // in that order. It is secret if the manifest or the published config says so. Unchanged configs, and secret ones whose
 // file is just kSecretMask, are left alone.
 //
-// If the zip was exported from the same scope and cluster and has revisions, the import fails with conflict rather than
-// overwrite a config that has changed since. An error message names the first invalid file. The details
+// If the zip was exported from the same scope and cluster, its revisions are the bases of its files (export_bases.h).
+// An error message names the first invalid file. The details
 // {"count","errors":[{"name","message",…}]} hold the number of errors and the first hundred.
 //
 // A migration is refused as a whole. It is compared with each config's last migration, by any user. It skips configs

@@ -110,9 +110,9 @@ class Transfer : public testing::Test {
   }
   void publish_as(const std::string& user, const std::string& name, const std::string& content,
                   const std::string& comment = "") {
-    ASSERT_TRUE(node.run(
-        publish_config(node.services(), node.make_context(node.make_bearer_token(user)),
-                       {.address = {"dev", "shop", "default", name}, .content = content, .comment = comment})));
+    ASSERT_TRUE(node.run(publish_config(node.services(), node.make_context(node.make_bearer_token(user)),
+                                        {.address = {"dev", "shop", "default", name}, .source = NewContent{content}},
+                                        {.comment = comment})));
   }
   std::string published_content(const std::string& key) {
     const ReleasePtr release = node.view().find(key);
@@ -154,7 +154,7 @@ TEST_F(Transfer, KeepsFormatsThatDoNotFollowFromTheName) {
   for (const auto& [name, format] : formats) {
     ASSERT_TRUE(node.run(publish_config(
         node.services(), node.admin_context(),
-        {.address = {"dev", "shop", "default", name.substr(name.find('/') + 1)}, .content = "{}", .format = format})));
+        {.address = {"dev", "shop", "default", name.substr(name.find('/') + 1)}, .source = NewContent{"{}", format}})));
   }
   const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
   ASSERT_TRUE(zip);
@@ -169,9 +169,10 @@ TEST_F(Transfer, KeepsFormatsThatDoNotFollowFromTheName) {
 
 TEST_F(Transfer, KeepsConfigsSecret) {
   const ConfigAddress secret{"dev", "shop", "default", "passwords.json"}, open{"dev", "shop", "default", "open.json"};
-  ASSERT_TRUE(node.run(
-      publish_config(node.services(), node.admin_context(), {.address = secret, .content = "{}", .secret = true})));
-  ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(), {.address = open, .content = "{}"})));
+  ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
+                                      {.address = secret, .source = NewContent{"{}"}, .secret = true})));
+  ASSERT_TRUE(
+      node.run(publish_config(node.services(), node.admin_context(), {.address = open, .source = NewContent{"{}"}})));
   const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
   ASSERT_TRUE(zip);
   const ImportParams out{.environment = "prod", .application = "shop", .zip = *zip};
@@ -200,11 +201,11 @@ TEST_F(Transfer, ReportsConflictsIfConfigsChangedSinceTheExport) {
   EXPECT_EQ(refused.error().code, Code::conflict);
   EXPECT_THAT(
       refused.error().message,
-      AllOf(HasReason("import_changed_since_export", {{"count", 4}, {"total", 5}}),
+      AllOf(HasReason("import_changed_since_export", {{"count", 3}, {"total", 5}}),
             HasReason("import_config_published", {{"context", "default/a.txt"}, {"author", "anna"}, {"version", 2}}),
             HasSubstr("(hotfix)")));
   EXPECT_THAT(refused.error().details_json,
-              AllOf(HasSubstr("default/b.txt"), HasSubstr("default/c.txt"),
+              AllOf(testing::Not(HasSubstr("default/b.txt")), HasSubstr("default/c.txt"),
                     HasReason("import_config_deleted", {{"author", "anna"}}), HasSubstr("default/new.txt")));
   EXPECT_EQ(published_content("dev/shop/default/d.txt"), "d1");
 
@@ -263,8 +264,8 @@ TEST_F(Transfer, RecognisesARepeatedImportThatHasDeletedConfigs) {
 // The first request has changed the secret, and its user must not learn that it has this content now.
 TEST_F(Transfer, RecognisesARepeatedImportOfASecretByAUserWithoutAccess) {
   const ConfigAddress address{"dev", "shop", "default", "passwords.txt"};
-  ASSERT_TRUE(node.run(
-      publish_config(node.services(), node.admin_context(), {.address = address, .content = "old", .secret = true})));
+  ASSERT_TRUE(node.run(publish_config(node.services(), node.admin_context(),
+                                      {.address = address, .source = NewContent{"old"}, .secret = true})));
   node.create_user("paul", {{.role = Role::publisher, .scope = {.application = "shop"}}});
   const Revision exported_at = node.view().find(address.to_string())->revision;
   const std::string listing = serialize_manifest({.origin = {.cluster_id = "test", .scope = "dev/shop"},

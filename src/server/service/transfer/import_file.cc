@@ -46,11 +46,11 @@ Error newer_change_error(const ImportFile& file) {
 }
 
 bool is_hidden_from(const identity::Caller& caller, const ImportFile& file) {
-  return file.is_secret() && !can_reveal_secret(caller, file.address);
+  return file.is_secret() && !can_reveal_secret(caller, file.edit.address);
 }
 
 bool leaves_unchanged(const identity::Caller& caller, const ImportFile& file) {
-  return file.is_unchanged() && (file.removed || !is_hidden_from(caller, file));
+  return file.is_unchanged() && (file.is_removal() || !is_hidden_from(caller, file));
 }
 
 }  // namespace cc::service

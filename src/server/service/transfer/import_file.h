@@ -10,44 +10,44 @@
 
 #include "base/result.h"
 #include "model/types.h"
-#include "server/service/checks/content_check.h"
 #include "server/service/context.h"
+#include "server/service/writes/prepared_edit.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::service {
 
-// One file of an import.
+// One file of an import, or a config that the import deletes.
 struct ImportFile {
-  ConfigAddress address;
-  std::string name;  // in the zip
-  std::string content{};
-  std::optional<std::string> original_content{};  // set if values in `content` were encrypted since
-  ConfigFormat format = ConfigFormat::text;
-  bool secret = false;     // as marked in the manifest; see is_secret()
+  std::string name;        // in the zip
+  ProposedEdit edit;       // A NewContent, which gets its format when the import is planned, or a Removal.
   ReleasePtr published{};  // the published release or tombstone; null: the config has never existed
-  // 0 if the config did not exist at the time of the export. Unset if unknown or exported from another scope. In a
-  // migration, the revision that was compared.
+  // 0 if the config did not exist at the time of the export. Unset if unknown, exported from another scope, or forced.
+  // In a migration, the revision that was compared.
   std::optional<Revision> exported_revision{};
-  ContentPolicy policy{};
-  ContentCheckResult check_result{};
-  bool removed = false;                               // not in the zip: the config will be deleted
-  std::string declared_type{}, encrypted_data_key{};  // from the manifest
-  log::PublishConfigs::Item history{};                // only `origin`, `history` and `force_release`
+  PreparedEdit prepared{};              // Empty if the edit cannot be merged. It points to `edit`.
+  log::PublishConfigs::Item history{};  // only `origin`, `history` and `force_release`
+
+  bool is_removal() const { return edit.is<Removal>(); }
+  // These two require that it is no removal.
+  const NewContent& content() const { return std::get<NewContent>(edit.source); }
+  ConfigFormat format() const { return content().format.value_or(ConfigFormat::text); }
 
   bool exists() const { return published && !published->deleted; }
-  bool is_secret() const { return secret || (published && published->is_secret); }
+  bool is_secret() const { return edit.secret || (published && published->is_secret); }
   Revision revision() const { return exists() ? published->revision : 0; }
-  Permission permission() const { return removed ? Permission::remove : Permission::publish; }
+  bool is_outdated() const { return exported_revision && *exported_revision != revision(); }
+  Permission permission() const { return is_removal() ? Permission::remove : Permission::publish; }
   // requires: exists()
   bool has_same_declarations() const {
     const std::string_view type = published->declared_type;
-    return (declared_type.empty() || declared_type == (type.empty() ? to_string(format) : type)) &&
-           (encrypted_data_key.empty() || encrypted_data_key == published->encrypted_data_key);
+    return (edit.declared_type.empty() || edit.declared_type == (type.empty() ? to_string(format()) : type)) &&
+           (edit.encrypted_data_key.empty() || edit.encrypted_data_key == published->encrypted_data_key);
   }
   bool is_unchanged() const {
-    if (removed) return !exists();
-    return exists() && !history.force_release() && published->format == format &&
-           published->sha256 == check_result.sha256 && (published->is_secret || !secret) && has_same_declarations();
+    if (is_removal()) return !exists();
+    return exists() && !history.force_release() && published->format == format() &&
+           published->sha256 == prepared.check_result.sha256 && (published->is_secret || !edit.secret) &&
+           has_same_declarations();
   }
 };
 

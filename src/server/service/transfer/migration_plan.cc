@@ -28,15 +28,16 @@ ChangedSide changed_side(const encryption::Keyring* keyring, const RequestContex
   if (!file.published || file.published->revision == 0 || (last == nullptr && !file.exists()))
     return ChangedSide::source_or_none;
   const bool is_hidden = is_hidden_from(*ctx.caller, file);
-  const bool has_same_content = !is_hidden && file.exists() && file.published->sha256 == sha256_hex(file.content);
+  const bool has_same_content =
+      !is_hidden && file.exists() && file.published->sha256 == sha256_hex(file.content().text);
   if (last != nullptr && last->revision == file.revision()) return ChangedSide::source_or_none;
   if (is_hidden) return ChangedSide::unknown;
-  const bool has_same_form = file.exists() && file.published->format == file.format && file.has_same_declarations();
+  const bool has_same_form = file.exists() && file.published->format == file.format() && file.has_same_declarations();
   if (has_same_content) return last == nullptr || has_same_form ? ChangedSide::source_or_none : ChangedSide::local;
   if (last == nullptr) return ChangedSide::unknown;
   if (has_same_form && was_imported(keyring, *last, reveal_content(ctx, *file.published)))
     return ChangedSide::source_or_none;
-  return was_imported(keyring, *last, file.content) ? ChangedSide::local : ChangedSide::both;
+  return was_imported(keyring, *last, file.content().text) ? ChangedSide::local : ChangedSide::both;
 }
 
 // For a config that the source no longer has.
@@ -72,10 +73,10 @@ Result<> skip_locally_changed(const encryption::Keyring* keyring, const RequestC
   const std::size_t count = files.size();
   ImportErrors changed, foreign;
   std::erase_if(files, [&](const ImportFile& file) {
-    const std::string address = file.address.to_string();
+    const std::string address = file.edit.address.to_string();
     const auto keep = [&] {
       std::erase(result.deleted_addresses, address);
-      if (!file.removed || file.exists()) result.skipped_addresses.push_back(address);
+      if (!file.is_removal() || file.exists()) result.skipped_addresses.push_back(address);
       return true;
     };
     const auto conflict = [&](ImportErrors& kind, const Error& error) {
@@ -88,7 +89,7 @@ Result<> skip_locally_changed(const encryption::Keyring* keyring, const RequestC
     };
     const auto it = std::ranges::lower_bound(earlier, address, {}, &state::ImportedRelease::address);
     const state::ImportedRelease* const last = it != earlier.end() && it->address == address ? &*it : nullptr;
-    if (file.removed) return !can_be_removed(file, params.source, last) && keep();
+    if (file.is_removal()) return !can_be_removed(file, params.source, last) && keep();
     if (last != nullptr && !is_same_migration_source(last->source, params.source))
       return file.exists() &&
              conflict(foreign,
@@ -120,8 +121,8 @@ Result<> add_histories(const SizeLimits& limits, const state::Queries& queries, 
                        const Deadline& deadline) {
   for (ImportFile& file : files) {
     const ManifestEntry* const listed = manifest.find(file.name);
-    if (listed == nullptr || file.removed) continue;
-    HistoryImport history{params.source, file.address, *listed, file.published.get(), file.is_secret()};
+    if (listed == nullptr || file.is_removal()) continue;
+    HistoryImport history{params.source, file.edit.address, *listed, file.published.get(), file.is_secret()};
     if (file.published && !listed->earlier_releases.empty()) {
       TRY(history.current_source_time, find_source_time(queries, *file.published));
     }
@@ -133,7 +134,7 @@ Result<> add_histories(const SizeLimits& limits, const state::Queries& queries, 
       // A rollback skips the steps, so the history takes no content that has not passed them.
       const bool needs_steps =
           ctx.emergency_reason.empty() &&
-          users.requires_steps(file.address.environment, file.address.application, file.address.name);
+          users.requires_steps(file.edit.address.environment, file.edit.address.application, file.edit.address.name);
       const bool is_complete =
           !file.history.origin().author().empty() && (missing == 0 || !file.history.history().empty());
       if (is_complete && !needs_steps) {

@@ -28,7 +28,7 @@ std::set<std::string> find_sibling_sources(const identity::Caller& caller, std::
                                            const std::vector<state::ImportedRelease>& earlier);
 
 // Fills in ImportFile::history, and counts the earlier releases as a dry run reports them. A file with the published
-// content counts as changed if the source has made releases since. Requires ImportFile::check_result.
+// content counts as changed if the source has made releases since. Requires ImportFile::prepared.
 Result<> add_histories(const SizeLimits& limits, const state::Queries& queries, const identity::UserDirectory& users,
                        const encryption::Keyring* keyring, const RequestContext& ctx, const ImportParams& params,
                        const ExportManifest& manifest, std::vector<ImportFile>& files, ImportResult& result,

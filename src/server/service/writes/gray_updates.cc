@@ -27,6 +27,7 @@ struct NextContent {
   std::string_view stored{};  // As in a command, so possibly encrypted.
   ReleasePtr candidate{};     // In place of `stored`, for a change in progress.
   bool is_secret = false;
+  bool is_migrated = false;
 };
 
 bool is_edited_in_progress(const ServiceContext& services, const ConfigAddress& address) {
@@ -37,20 +38,17 @@ bool is_edited_in_progress(const ServiceContext& services, const ConfigAddress& 
 // Returns only the contents whose configs a change in progress edits.
 std::vector<NextContent> list_next_contents(const ServiceContext& services, const log::Command& command) {
   std::vector<NextContent> contents;
-  const auto add = [&](const log::ConfigAddress& config, const log::PublishConfigs::Item& item) {
-    ConfigAddress address = from_proto(config);
-    if (item.remove() || !is_edited_in_progress(services, address)) return;
-    contents.push_back({.address = std::move(address),
-                        .format = parse_format(item.format()).value_or(ConfigFormat::text),
-                        .stored = item.content(),
-                        .is_secret = item.secret()});
-  };
   for (const log::PublishConfigs* const items : {&command.publish_configs(), &command.publish_change().configs()}) {
-    for (const log::PublishConfigs::Item& item : items->configs())
-      add(item.address(), item);
+    for (const log::PublishConfigs::Item& item : items->configs()) {
+      ConfigAddress address = from_proto(item.address());
+      if (item.remove() || !is_edited_in_progress(services, address)) continue;
+      contents.push_back({.address = std::move(address),
+                          .format = parse_format(item.format()).value_or(ConfigFormat::text),
+                          .stored = item.content(),
+                          .is_secret = item.secret(),
+                          .is_migrated = !items->migration().empty()});
+    }
   }
-  if (command.roll_back_config().has_archived())
-    add(command.roll_back_config().address(), command.roll_back_config().archived());
   return contents;
 }
 
@@ -75,7 +73,11 @@ class GrayMerge {
       update.set_change(change.number);
       update.set_address(published_->address_text);
       const bool has_secret = policy_.is_secret || gray->is_secret || edit->masked;
-      auto merged = merge(history, *edit, *gray, has_secret);
+      // On the old server, a gray release overrides the later releases too. The migration sends its content next.
+      const bool overrides = next_.is_migrated && change.title == kImportedGrayTitle;
+      auto merged =
+          merge(history, *edit, *gray, has_secret, overrides ? ContestedKeys::take_ours : ContestedKeys::conflict);
+      if (!merged && overrides && !is_hidden_from_caller(*ctx_, *gray)) merged = reveal_content(*ctx_, *gray);
       TRYV(check_deadline(history.deadline()));
       update.set_conflicts(!merged);
       if (merged) {
@@ -93,7 +95,7 @@ class GrayMerge {
 
  private:
   std::expected<std::string, MergeConflict> merge(const HistorySource& history, const Edit& edit, const Release& gray,
-                                                  bool has_secret) const {
+                                                  bool has_secret, ContestedKeys contested) const {
     const std::unexpected unmergeable{MergeConflict()};
     // Only a gray release that 2.0 has started can have an older base.
     ReleasePtr base = published_;
@@ -113,8 +115,8 @@ class GrayMerge {
     if (!next) return unmergeable;
     const std::string& ours = reveal_content(*ctx_, gray);
     auto merged = merge_encrypted_contents(keyring_.get(), next_.address,
-                                           {gray.format, reveal_content(*ctx_, *base), *next, ours},
-                                           ContestedKeys::conflict, history.deadline());
+                                           {gray.format, reveal_content(*ctx_, *base), *next, ours}, contested,
+                                           history.deadline());
     if (!merged || *merged == ours || *merged == *next) return merged;
     if (!validate_content_size(limits_, *merged, next_.address.name) ||
         !check_content(policy_, gray.format, *merged, next_.address.name, history.deadline()))
@@ -157,8 +159,7 @@ Task<Result<>> merge_into_gray_releases(ServiceContext& services, const RequestC
 
 bool lacks_gray_updates(const ServiceContext& services, const log::Command& command) {
   const bool publishes = (command.has_publish_configs() && !command.publish_configs().has_targeting()) ||
-                         (command.publish_change().has_configs() && !command.publish_change().has_targeting()) ||
-                         command.has_roll_back_config();
+                         (command.publish_change().has_configs() && !command.publish_change().has_targeting());
   return publishes && services.command_version >= state::kCommandVersion21 && !command.has_gray_updates();
 }
 
@@ -182,7 +183,8 @@ Task<Result<>> add_gray_updates(ServiceContext& services, const RequestContext& 
       contents.push_back({.address = edit.address,
                           .format = candidate->format,
                           .candidate = candidate,
-                          .is_secret = candidate->is_secret});
+                          .is_secret = candidate->is_secret,
+                          .is_migrated = !change.migration.empty()});
     }
   }
   co_return co_await merge_into_gray_releases(services, ctx, std::move(contents), *command.mutable_gray_updates());

@@ -13,14 +13,18 @@
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
+#include "base/zip.h"
+#include "documents/import/export_manifest.h"
 #include "documents/keys/flat_keys.h"
 #include "server/service/changes/changes.h"
 #include "server/service/configs/configs.h"
 #include "server/service/configs/drafts.h"
 #include "server/service/history/rollback.h"
+#include "server/service/promotion/promote.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/secret_access.h"
 #include "server/service/test_node.h"
+#include "server/service/transfer/import.h"
 #include "server/service/writes/errors.h"
 
 namespace cc::service {
@@ -33,7 +37,8 @@ class AuthorHistories : public testing::Test {
       if (i % kHistoriesPerNode == 0) start_node();
       run_history(first_seed + i);
     }
-    for (const char* const outcome : {"conflict", "merged", "waited", "followed", "retried", "rolled back", "stepped"})
+    for (const char* const outcome : {"conflict", "merged", "waited", "followed", "retried", "rolled back", "stepped",
+                                      "imported", "promoted", "swapped", "restored"})
       EXPECT_NE(outcomes_[outcome], 0) << "no history has the outcome " << outcome;
   }
 
@@ -46,6 +51,7 @@ class AuthorHistories : public testing::Test {
   struct Copy {
     ReleaseNumber release = 0;
     Keys keys{};
+    Revision revision = 0;
   };
   struct KeyEdit {
     std::size_t config = 0;
@@ -61,6 +67,9 @@ class AuthorHistories : public testing::Test {
 
   void start_node() {
     node_ = std::make_unique<TestNode>();
+    log::Command staging;
+    staging.mutable_put_environment()->set_name("staging");
+    node_->must_propose(std::move(staging));
     for (const std::string author : kAuthors) {
       if (author != "admin") node_->create_user(author, {{.role = Role::admin}});
       tokens_[author] = node_->make_bearer_token(author);
@@ -77,16 +86,26 @@ class AuthorHistories : public testing::Test {
     set_policy(false, false);
     for (std::size_t config = 0; config < kNames.size(); ++config) {
       expected_.at(config) = {{"k0", "0"}, {"k1", "0"}, {"k2", "0"}, {"z", "0"}};
-      ASSERT_TRUE(node_->run(publish_config(
-          services(), as("admin"),
-          {.address = address(config), .content = write(config, expected_.at(config)), .format = {}, .comment = {}})));
+      ASSERT_TRUE(node_->run(
+          publish_config(services(), as("admin"),
+                         {.address = address(config), .source = NewContent{write(config, expected_.at(config))}})));
     }
     set_policy(pick(5) == 0, pick(2) == 0);
     for (int i = 0; i < kActionsPerHistory && !HasFailure(); ++i) {
       take_action();
       check_reads();
     }
+    for (std::size_t config = 0; HasFailure() && config < kNames.size(); ++config)
+      log_releases(config);
     EXPECT_FALSE(HasFailure()) << "seed " << seed << ":\n" << fmt::to_string(fmt::join(log_, "\n"));
+  }
+
+  void log_releases(std::size_t config) {
+    for (ReleaseNumber number = 1; const auto release = node_->queries().get_release(address(config), number);
+         ++number) {
+      log_.push_back(fmt::format("release {} of {}, by change {}: {}", number, config, (*release)->change_number,
+                                 parse(**release)));
+    }
   }
 
   // Unlike the distributions of the standard library, this gives the same histories everywhere.
@@ -112,6 +131,7 @@ class AuthorHistories : public testing::Test {
     const FlatDocuments documents = flatten_config(release.format, content_unless_secret(release)).value();
     for (const FlatKeyValue& entry : documents.at(0).keys)
       keys[entry.key] = entry.value;
+    EXPECT_EQ(std::ranges::count(content_unless_secret(release), '\n'), std::ssize(keys)) << "a key appears twice";
     return keys;
   }
 
@@ -132,7 +152,7 @@ class AuthorHistories : public testing::Test {
       Copy& copy = copies_[{intent.author, config}];
       if (copy.release == 0 || reads_first) {
         const ReleasePtr published = node_->view().find(address(config).to_string());
-        copy = {published->number, parse(*published)};
+        copy = {published->number, parse(*published), published->revision};
       }
       Keys keys = copy.keys;
       const std::string key = "k" + std::to_string(pick(5));
@@ -147,8 +167,12 @@ class AuthorHistories : public testing::Test {
   }
 
   void take_action() {
-    const std::size_t kind = pick(20);
+    const std::size_t kind = pick(25);
     const bool is_emergency = pick(8) == 0;
+    if (kind == 20) return draft_.edits.empty() ? promote() : use_draft(is_emergency);
+    if (kind == 21) return compare_and_set(is_emergency);
+    if (kind == 22) return restore_previous_release(pick(2));
+    if (kind > 22) return import_export(is_emergency);
     if (kind < 5) return publish_directly(kind == 0, is_emergency);
     if (kind < 7) return draft_.edits.empty() ? write_draft() : use_draft(is_emergency);
     if (kind < 11) return open(make_intent(1 + pick(2), pick(3) == 0), kind < 9);
@@ -182,16 +206,78 @@ class AuthorHistories : public testing::Test {
     note_publish(intent, node_->run(commit_transaction(services(), as(intent.author, is_emergency), transaction)));
   }
 
+  // As through Consul and Nacos.
+  void compare_and_set(bool is_emergency) {
+    const Intent intent = make_intent(1, pick(2) == 0);
+    const contract::EditRequest& request = intent.requests.front();
+    const auto published = node_->run(
+        publish_config(services(), as(intent.author, is_emergency),
+                       {.address = request.address,
+                        .source = NewContent{*request.content},
+                        .expected_revision = copies_.at({intent.author, intent.edits.front().config}).revision},
+                       {.via_compat_protocol = true}));
+    outcomes_["swapped"] += published ? 1 : 0;
+    note_publish(intent, published);
+  }
+
+  void import_export(bool is_emergency) {
+    const Intent intent = make_intent(1 + pick(2), pick(3) == 0);
+    ExportManifest manifest{.origin = {.cluster_id = services().cluster_id, .scope = "prod/" + application_},
+                            .configs = {}};
+    std::vector<ZipEntry> files;
+    for (std::size_t i = 0; i < intent.edits.size(); ++i) {
+      const std::string& name = intent.requests[i].address.name;
+      files.push_back({"default/" + name, *intent.requests[i].content});
+      manifest.configs[files.back().name] = {.format = format_from_extension(name),
+                                             .revision = copies_.at({intent.author, intent.edits[i].config}).revision};
+    }
+    files.push_back({std::string(kExportManifestFileName), serialize_manifest(manifest)});
+    const auto imported = node_->run(import_configs(
+        services(), as(intent.author, is_emergency),
+        {.environment = "prod", .application = application_, .zip = write_zip(files).value(), .comment = {}}));
+    outcomes_["imported"] += imported && !imported->merged_bases.empty() ? 1 : 0;
+    note(intent, imported ? Result<ChangeNumber>(imported->published.front().change) : fail(imported.error()));
+  }
+
+  // All other keys differ in the source, and the promotion must leave them alone.
+  void promote() {
+    draft_ = make_intent(1, true);
+    const KeyEdit& edit = draft_.edits.front();
+    ConfigAddress source = address(edit.config);
+    source.environment = "staging";
+    Keys keys{{"k0", "s"}, {"k1", "s"}, {"k9", "s"}};
+    keys[edit.key] = edit.value;
+    const RequestContext ctx = as(draft_.author);
+    ASSERT_TRUE(node_->run(
+        publish_config(services(), ctx, {.address = source, .source = NewContent{write(edit.config, keys)}})));
+    static_cast<void>(node_->run(discard_draft(services(), as(draft_.author), address(edit.config), {}, true)));
+    const auto promoted = node_->run(
+        promote_configs(services(), as(draft_.author),
+                        {.from = source.to_string(), .to = "prod", .keys = {edit.key}, .takes_conflicts = true}));
+    ASSERT_TRUE(promoted) << promoted.error().message;
+    draft_.requests.front() = {.address = address(edit.config), .draft_revision = promoted->revision};
+    ++outcomes_["promoted"];
+  }
+
+  // Its author has seen the published release, and asks for all keys of the one before.
+  void restore_previous_release(std::size_t config) {
+    const ReleasePtr current = node_->view().find(address(config).to_string());
+    if (current->number == 1) return;
+    log_.push_back(fmt::format("config {} goes back to release {}", config, current->number - 1));
+    const auto restored = node_->run(roll_back_config(services(), as("admin", requires_approval_), address(config),
+                                                      current->number - 1, "", current->revision));
+    ASSERT_TRUE(restored) << restored.error().message;
+    expected_.at(config) = parse(*node_->queries().get_release(address(config), current->number - 1).value());
+    ++outcomes_["restored"];
+  }
+
   void write_draft() {
     draft_ = make_intent(1, pick(2) == 0);
     contract::EditRequest& request = draft_.requests.front();
-    const auto saved = node_->run(save_draft(services(), as(draft_.author),
-                                             {.address = request.address,
-                                              .content = *request.content,
-                                              .format = {},
-                                              .expected_revision = {},
-                                              .base_release = request.base_release,
-                                              .force = true}));
+    const auto saved = node_->run(save_draft(
+        services(), as(draft_.author),
+        {.address = request.address, .source = NewContent{*request.content}, .base_release = request.base_release},
+        {.force = true}));
     ASSERT_TRUE(saved) << saved.error().message;
     request = {.address = request.address, .draft_revision = saved->revision};
   }
@@ -200,8 +286,9 @@ class AuthorHistories : public testing::Test {
     const Intent intent = std::exchange(draft_, {});
     if (pick(2) == 0) return open(intent, false);
     log_.emplace_back("the draft is published");
-    note_publish(intent, node_->run(publish_draft(services(), as(intent.author, is_emergency),
-                                                  {.address = intent.requests.front().address})));
+    note_publish(intent,
+                 node_->run(publish_config(services(), as(intent.author, is_emergency),
+                                           {.address = intent.requests.front().address, .source = FromDraft{}})));
   }
 
   void open(const Intent& intent, bool is_gray) {
@@ -214,7 +301,9 @@ class AuthorHistories : public testing::Test {
 
   void retry(ChangeNumber number) {
     if (std::exchange(intents_.at(number).was_retried, true)) return;
-    const Intent intent{.author = intents_.at(number).author, .edits = intents_.at(number).edits};
+    Intent intent{.author = intents_.at(number).author, .edits = intents_.at(number).edits};
+    // A rollback to a release can leave or bring back a part of the change, which the retry then does not ask for.
+    std::erase_if(intent.edits, [&](const KeyEdit& edit) { return expected_.at(edit.config)[edit.key] == edit.value; });
     const auto opened = node_->run(open_change(services(), as(intent.author), {.from = number}));
     note(intent, opened ? Result<ChangeNumber>(opened->number) : fail(opened.error()));
     outcomes_["retried"] += opened ? 1 : 0;
@@ -246,8 +335,8 @@ class AuthorHistories : public testing::Test {
         node_->run(roll_back_configs(services(), as("admin", requires_approval_), {.target = {.change = number}}));
     if (!undone || undone->already_undone) return;
     for (const KeyEdit& edit : intents_.at(number).edits) {
-      EXPECT_EQ(expected_.at(edit.config)[edit.key], edit.value)
-          << "the rollback undoes another change of " << edit.key;
+      const std::string& value = expected_.at(edit.config)[edit.key];
+      EXPECT_TRUE(value == edit.value || value == edit.seen) << "the rollback undoes another change of " << edit.key;
       expected_.at(edit.config)[edit.key] = edit.seen;
     }
     ++outcomes_["rolled back"];
@@ -297,7 +386,7 @@ class AuthorHistories : public testing::Test {
       for (KeyEdit& edit : intent.edits) {
         std::string& value = expected_.at(edit.config)[edit.key];
         if (state != ChangeState::published && !is_in_progress(state)) continue;
-        EXPECT_TRUE(value == edit.seen || is_own_earlier_value(number, value))
+        EXPECT_TRUE(value == edit.seen || value == edit.value || is_own_earlier_value(number, value))
             << "change " << number << " replaces a value of " << edit.key << " that its author has not seen";
         edit.seen = value;
         if (state == ChangeState::published) value = edit.value;

@@ -9,6 +9,7 @@
 #include "model/changes/change.h"
 #include "model/types.h"
 #include "server/service/configs/expected_revision.h"
+#include "store/view/packed_release.h"
 
 namespace cc::service {
 
@@ -27,13 +28,22 @@ struct FromChange {
   const Change* change = nullptr;
   const Edit* edit = nullptr;
 };
+// An earlier release of the same config, for a rollback. Only the schemas apply to it, and it may be hidden from the
+// caller. Set ProposedEdit::rolled_back_from too.
+struct RestoredRelease {
+  ReleasePtr release{};
+};
+// The release of a config in another environment. Its secrets need the permission `reveal`.
+struct CopiedRelease {
+  view::PackedReleasePtr release{};
+};
 struct Removal {};
 // In an update of a change, the edit that it already has.
 struct KeptEdit {};
 
 struct ProposedEdit {
   ConfigAddress address;
-  std::variant<NewContent, FromDraft, FromChange, Removal, KeptEdit> source{};
+  std::variant<NewContent, FromDraft, FromChange, RestoredRelease, CopiedRelease, Removal, KeptEdit> source{};
   // The release from which the author of a NewContent or a Removal started, or 0 if there was none. The edit is merged
   // with what was published since. Without a base, it replaces whatever is published.
   std::optional<ReleaseNumber> base_release{};
@@ -47,6 +57,10 @@ struct ProposedEdit {
   template <class Source>
   bool is() const {
     return std::holds_alternative<Source>(source);
+  }
+  bool removes_config() const {
+    const auto* const stored = std::get_if<FromChange>(&source);
+    return stored != nullptr ? stored->edit->remove : is<Removal>();
   }
 };
 

@@ -8,19 +8,19 @@
 #include "model/audit_action.h"
 #include "server/service/checks/warning_collector.h"
 #include "server/service/context.h"
-#include "server/service/writes/prepare_edit.h"
+#include "server/service/writes/prepared_edit.h"
 #include "server/service/writes/proposed_edit.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::service {
 
-// Where edits go: to a publish, a review or a gray release.
+// Where edits go: to a publish, a review, a gray release or drafts.
 class Destination {
  public:
   struct Options {
     EditOptions edits{};
     AuditAction action = AuditAction::config_publish;  // For denials. A removal in a publish is a config_delete.
-    bool is_review = false;                            // The edits need only the permission to edit drafts.
+    bool is_proposal = false;                          // The edits need only the permission to edit drafts.
     bool wants_warnings = true;                        // About what the edits change, which needs a comparison.
   };
 
@@ -49,8 +49,18 @@ struct Submission {
 Task<Result<Submission>> submit(ServiceContext& services, const RequestContext& ctx, std::vector<ProposedEdit> edits,
                                 Destination& destination);
 
+// Like the above, for a caller that has needed the results of prepare_edits() to choose the destination. The edits
+// must have been prepared with its options, and are prepared again only if the state has changed.
+Task<Result<Submission>> submit(ServiceContext& services, const RequestContext& ctx, std::vector<PreparedEdit> edits,
+                                Destination& destination);
+
 // The first step of submit(), for a caller that must look at other things before it submits.
-Result<> authorize_edits(ServiceContext& services, const RequestContext& ctx, const std::vector<ProposedEdit>& edits,
-                         const Destination::Options& options);
+Result<> authorize_edit(ServiceContext& services, const RequestContext& ctx, const ProposedEdit& edit,
+                        const Destination::Options& options);
+
+// A repeated request may conflict with its own first attempt, or with what others have done since. Returns the outcome
+// of that attempt, and fails with `conflict` for any other request.
+Task<Result<log::Outcome>> replay_or_fail(ServiceContext& services, RequestContext ctx,
+                                          const Destination::Options& options, Error conflict);
 
 }  // namespace cc::service

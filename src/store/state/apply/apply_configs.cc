@@ -212,6 +212,7 @@ Result<> apply(ApplyContext& context, const log::DeleteConfig& op) {
   return commit_changes(context, {&planned, 1}, {.title = op.comment()});
 }
 
+// The logs of release 2.0.0 have this command. A rollback is now a PublishConfigs.
 Result<> apply(ApplyContext& context, const log::RollBackConfig& op) {
   Release release = make_empty_release(to_config_address(op.address()));
   const std::string address = release.address_text;

@@ -65,7 +65,7 @@ Task<Result<ChangeReply>> handle_update_change(ServiceContext& services, const R
                                .title = std::move(request.title),
                                .description = std::move(request.description),
                                .reviewers = std::move(request.reviewers)};
-  if (request.edits) update.edits = *std::move(request.edits);
+  if (request.edits) update.edits = service::to_proposed_edits(*std::move(request.edits));
   CO_TRY(update.expected, parse_precondition(http));
   if (update.number == 0) co_return fail(errors::ChangeNotFound{.number = update.number});
   co_return co_await reply_with_change(services, ctx, co_await service::put_change(services, ctx, std::move(update)));

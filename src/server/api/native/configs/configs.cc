@@ -158,30 +158,21 @@ Task<Result<Reply<contract::PublishResponse>>> put_config(service::ServiceContex
                                                           contract::PublishConfigRequest config,
                                                           http::Request& request) {
   CO_TRY(const auto expected, parse_precondition(request));
+  service::ProposedEdit edit{.address = std::move(config.address),
+                             .base_release = config.base_release,
+                             .expected_revision = expected,
+                             .secret = config.secret};
   if (config.content_source) {
     if (config.format || config.base_release || !request.body.empty())
       co_return fail(errors::DraftPublishedWithContent{});
-    CO_TRY(const service::PublishResult change,
-           co_await service::publish_draft(services, ctx,
-                                           {.address = std::move(config.address),
-                                            .secret = config.secret,
-                                            .comment = std::move(config.comment),
-                                            .expected_revision = expected,
-                                            .expected_draft_revision = config.draft_revision,
-                                            .force = config.force}));
-    co_return make_publish_reply(change);
+    edit.source = service::FromDraft{config.draft_revision};
+  } else {
+    CO_TRYV(validate_document_body(request));
+    edit.source = service::NewContent{std::move(request.body), config.format, config.allow_empty};
   }
-  CO_TRYV(validate_document_body(request));
-  CO_TRY(const service::PublishResult change, co_await service::publish_config(services, ctx,
-                                                                               {.address = std::move(config.address),
-                                                                                .content = std::move(request.body),
-                                                                                .format = config.format,
-                                                                                .secret = config.secret,
-                                                                                .comment = std::move(config.comment),
-                                                                                .expected_revision = expected,
-                                                                                .force = config.force,
-                                                                                .allow_empty = config.allow_empty,
-                                                                                .base_release = config.base_release}));
+  CO_TRY(const service::PublishResult change,
+         co_await service::publish_config(services, ctx, std::move(edit),
+                                          {.comment = std::move(config.comment), .force = config.force}));
   co_return make_publish_reply(change);
 }
 

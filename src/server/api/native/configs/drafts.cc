@@ -37,14 +37,12 @@ Task<Result<Reply<contract::SaveDraftResponse>>> put_draft(service::ServiceConte
                                                            contract::SaveDraftRequest draft, http::Request& request) {
   CO_TRYV(validate_document_body(request));
   CO_TRY(const auto expected, parse_precondition(request));
-  CO_TRY(const service::DraftWriteResult saved, co_await service::save_draft(services, ctx,
-                                                                             {.address = std::move(draft.address),
-                                                                              .content = std::move(request.body),
-                                                                              .format = draft.format,
-                                                                              .expected_revision = expected,
-                                                                              .base_release = draft.base_release,
-                                                                              .force = draft.force,
-                                                                              .allow_empty = draft.allow_empty}));
+  service::ProposedEdit edit{.address = std::move(draft.address),
+                             .source = service::NewContent{std::move(request.body), draft.format, draft.allow_empty},
+                             .base_release = draft.base_release};
+  CO_TRY(
+      const service::DraftWriteResult saved,
+      co_await service::save_draft(services, ctx, std::move(edit), {.expected_draft = expected, .force = draft.force}));
   contract::SaveDraftResponse body{.address = saved.address,
                                    .revision = saved.revision,
                                    .base_release = saved.base_release,

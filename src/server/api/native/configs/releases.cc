@@ -11,6 +11,7 @@
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/service/history/history.h"
+#include "server/service/history/rollback.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_access.h"
 
@@ -171,7 +172,7 @@ Task<Result<Reply<contract::PublishResponse>>> roll_back_config(service::Service
   CO_TRY(const auto expected, parse_precondition(request));
   CO_TRY(const service::PublishResult change,
          co_await service::roll_back_config(services, ctx, params.address, params.release_number, params.comment,
-                                            expected));
+                                            expected, params.force));
   co_return make_publish_reply(change);
 }
 

@@ -71,6 +71,8 @@ contract::ImportResponse to_import_response(const service::ImportResult& result,
                                   .change = published.change});
     if (const auto found = result.plaintext_secrets.find(published.address); found != result.plaintext_secrets.end())
       response.published.back().plaintext_secrets = found->second;
+    if (const auto found = result.merged_bases.find(published.address); found != result.merged_bases.end())
+      response.published.back().base_release = found->second;
   }
   return response;
 }

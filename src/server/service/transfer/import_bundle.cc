@@ -1,0 +1,75 @@
+#include "server/service/transfer/import_bundle.h"
+
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include <boost/json.hpp>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "base/zip.h"
+#include "documents/import/third_party_export.h"
+#include "server/service/configs/errors.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/transfer/transfer_scope.h"
+
+namespace cc::service {
+namespace {
+
+Result<std::vector<ZipEntry>> unpack(const SizeLimits& limits, std::string_view zip) {
+  auto entries = read_zip(zip, limits.max_transfer_bytes);
+  if (entries) return entries;
+  Error error = std::move(entries).error();
+  // The message may contain a file name. If that cannot be printed, the values are dropped with it.
+  if (std::string sanitized = escape_unprintable(error.message); sanitized != error.message)
+    error = {error.code, std::move(sanitized), std::move(error.details_json)};
+  if (error.code == Code::exhausted) {
+    error = std::move(error).with_advice(errors::ImportLimitAdvice{});
+    error.details_json = boost::json::serialize(boost::json::object{{"limit_bytes", limits.max_transfer_bytes}});
+  }
+  return fail(std::move(error));
+}
+
+void add_files(std::vector<ZipEntry> entries, const std::string& prefix, ImportBundle& bundle) {
+  std::set<ConfigAddress> seen;
+  for (ZipEntry& entry : entries) {
+    if (entry.name.ends_with('/')) continue;  // a directory
+    auto address = ConfigAddress::parse(prefix + entry.name);
+    if (!address) {
+      bundle.file_errors.add(entry.name, address.error());
+      ++bundle.invalid_name_count;
+      continue;
+    }
+    if (!seen.insert(*address).second) bundle.file_errors.add(entry.name, errors::ImportFileTwice{});
+    bundle.files.push_back({.name = std::move(entry.name),
+                            .edit = {.address = *std::move(address), .source = NewContent{std::move(entry.content)}}});
+  }
+}
+
+}  // namespace
+
+Task<Result<ImportBundle>> unpack_bundle(ServiceContext& services, RequestContext& ctx,
+                                         const contract::ImportParams& params) {
+  const ImportTarget target{.environment = params.environment,
+                            .application = params.application,
+                            .cluster = {},
+                            .shared_application = services.user_directory->auth_policy().shared_application,
+                            .load_mappings = [mappings = services.mappings] { return *mappings; }};
+  co_return co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline&) -> Result<ImportBundle> {
+    TRY(auto entries, unpack(services.limits, params.zip));
+    for (const ZipEntry& entry : entries) {
+      ctx.request_fingerprint += keyed_hash64(services.jwt_secret + entry.name, entry.content);
+      if (!services.previous_jwt_secret.empty())
+        ctx.previous_request_fingerprint += keyed_hash64(services.previous_jwt_secret + entry.name, entry.content);
+    }
+    ImportBundle bundle;
+    TRY(bundle.manifest, extract_manifest(entries));
+    bundle.ignored_files = remove_os_metadata_files(entries, bundle.manifest);
+    TRYV(convert_third_party_export(entries, bundle.manifest, target));
+    add_files(std::move(entries), import_export_address_prefix(params.environment, params.application), bundle);
+    return bundle;
+  });
+}
+
+}  // namespace cc::service

@@ -1,0 +1,29 @@
+// Unpacks the zip of an import.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "contract/configs/import_export.h"
+#include "documents/import/export_manifest.h"
+#include "server/service/context.h"
+#include "server/service/transfer/import_file.h"
+
+namespace cc::service {
+
+struct ImportBundle {
+  std::vector<ImportFile> files{};  // They have only their names, addresses and texts.
+  ExportManifest manifest{};
+  std::size_t invalid_name_count = 0;  // These files are not in `files`.
+  ImportErrors file_errors{};
+  std::vector<std::string> ignored_files{};  // As in ImportResult.
+};
+
+// Also converts the export of another product. Adds the files to the fingerprints of `ctx`, because a retry may pack
+// them again, with other times and in another order.
+Task<Result<ImportBundle>> unpack_bundle(ServiceContext& services, RequestContext& ctx,
+                                         const contract::ImportParams& params);
+
+}  // namespace cc::service

@@ -1,0 +1,32 @@
+// Turns the files of an import into prepared edits, and finds what stands in their way.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "base/async/task.h"
+#include "base/result.h"
+#include "model/changes/change.h"
+#include "server/service/context.h"
+#include "server/service/transfer/import.h"
+#include "server/service/transfer/import_bundle.h"
+#include "server/service/transfer/import_file.h"
+#include "server/service/writes/submit.h"
+
+namespace cc::service {
+
+// Do not copy it or add files, because each file points into itself.
+struct ImportPlan {
+  Destination::Options options{};
+  std::vector<ImportFile> files{};
+  std::vector<Change> active{};               // The changes in the scope of the import.
+  std::vector<PublishedConfig> masked{};      // Secret configs whose file is only the mask. They are not in `files`.
+  std::optional<Error> export_conflict{};     // As from check_export_conflicts().
+  std::optional<Error> migration_conflict{};  // Only in a dry run, which shows the rest of the plan too.
+};
+
+// Authorizes the edits. Adds what it skips or finds to `result`.
+Task<Result<ImportPlan>> plan_import(ServiceContext& services, const RequestContext& ctx, const ImportParams& params,
+                                     ImportBundle bundle, ImportResult& result);
+
+}  // namespace cc::service
