@@ -10,11 +10,10 @@
 #include "base/crypto/crypto.h"
 #include "base/system/ip_address.h"
 #include "importers/migration/errors.h"
+#include "model/changes/gray_release.h"
 
 namespace cc::importers {
 namespace {
-
-constexpr auto kImportedGrayTitle = "imported gray release";
 
 // The name of the gray release follows. The value is "DIGEST@REVISION", with the state revision of its change.
 std::string gray_mark_prefix(const ConfigAddress& address) {
@@ -42,7 +41,7 @@ Result<> GrayReleaseImporter::sync(const ConfigAddress& address, const std::vect
   auto& running = running_[address.to_string()];
   for (const auto& [name, gray] : std::map(running)) {
     if (has_ended(name) && is_unmodified_import(address, gray)) {
-      TRYV(stop(address, gray, "it has ended on the old server"));
+      TRYV(stop(address, gray));
       running.erase(name);
     }
   }
@@ -52,18 +51,6 @@ Result<> GrayReleaseImporter::sync(const ConfigAddress& address, const std::vect
   for (const SourceGrayRelease& gray : desired)
     TRYV(upsert(address, gray, is_secret));
   return {};
-}
-
-Result<bool> GrayReleaseImporter::stop_until_sync(const ConfigAddress& address) {
-  auto& running = running_[address.to_string()];
-  const auto is_unmodified = [&](const auto& entry) { return is_unmodified_import(address, entry.second); };
-  if (running.empty() || !std::ranges::all_of(running, is_unmodified)) return false;
-  for (const auto& [name, gray] : std::exchange(running, {})) {
-    TRYV(stop(address, gray, "it starts again on a newer release of the old server"));
-    TRYV(marks_.set(gray_mark_prefix(address) + name, ""));
-  }
-  TRYV(marks_.flush());
-  return true;
 }
 
 Result<> GrayReleaseImporter::record_followed_release(const ConfigAddress& address) {
@@ -112,7 +99,7 @@ Result<> GrayReleaseImporter::upsert(const ConfigAddress& address, const SourceG
     return {};
   }
   const contract::OpenChangeRequest request{
-      .title = kImportedGrayTitle,
+      .title = std::string(kImportedGrayTitle),
       .edits = {{.address = address, .content = gray.content, .allow_empty = true}},
       .targeting = contract::Targeting{.percent = contract::Percent{kSlotCount},
                                        .labels = gray.labels,
@@ -126,31 +113,36 @@ Result<> GrayReleaseImporter::upsert(const ConfigAddress& address, const SourceG
   return marks_.flush();
 }
 
-Result<> GrayReleaseImporter::stop(const ConfigAddress& address, const contract::ChangeResponse& gray,
-                                   std::string comment) {
+Result<> GrayReleaseImporter::stop(const ConfigAddress& address, const contract::ChangeResponse& gray) {
   if (target_.is_dry_run) {
     target_.print(errors::GrayWouldStop{.address = address.to_string(), .name = gray.name});
     return {};
   }
-  TRYV(target_.call(contract::kStopChange, {.number = gray.number, .comment = std::move(comment)}));
+  TRYV(target_.call(contract::kStopChange, {.number = gray.number, .comment = "it has ended on the old server"}));
   ++change_count_;
   target_.print(errors::GrayStopped{.address = address.to_string(), .name = gray.name});
   return {};
 }
 
-Result<> import_gray_releases(const Target& target, const std::string& migration, const std::string& environment,
-                              const std::vector<SourceConfig>& configs, const contract::ImportResponse& import_result,
-                              bool force) {
-  if (std::ranges::none_of(configs, [](const SourceConfig& config) { return config.gray_releases.has_value(); }))
+Result<> import_with_gray_releases(const Target& target, const std::string& migration, const std::string& environment,
+                                   const std::vector<SourceConfig>& configs, bool force,
+                                   const std::function<Result<contract::ImportResponse>()>& import) {
+  if (std::ranges::none_of(configs, [](const SourceConfig& config) { return config.gray_releases.has_value(); })) {
+    TRYV(import());
     return {};
+  }
   Marks marks(target);
   marks.select(migration);
   if (Result<> loaded = marks.load(); !loaded && loaded.error().code != Code::permission_denied) return loaded;
   GrayReleaseImporter grays(target, marks, force);
   TRYV(grays.load(environment));
+  TRY(const contract::ImportResponse import_result, import());
   std::set<std::string> imported;
-  for (const contract::ImportedConfig& config : import_result.published)
+  for (const contract::ImportedConfig& config : import_result.published) {
     imported.insert(config.address);
+    if (!config.unchanged)
+      TRYV(grays.record_followed_release(ConfigAddress::from_parts(split_config_address(config.address))));
+  }
   Result<> result;
   for (const SourceConfig& config : configs) {
     const ConfigAddress address{environment, config.application, config.cluster, config.name};

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -27,10 +28,6 @@ class GrayReleaseImporter {
   // Starts, supersedes and stops the gray releases of one config. Returns conflict if one of the same name was started
   // here.
   Result<> sync(const ConfigAddress& address, const std::vector<SourceGrayRelease>& desired, bool is_secret);
-  // The old server lets a gray release override a key that a later release changes, which is a conflict here. So this
-  // stops the gray releases of the config, and sync() starts them again. Returns false, and stops none, unless all are
-  // unmodified imports.
-  Result<bool> stop_until_sync(const ConfigAddress& address);
   // Call this after importing a release. Its gray releases have followed it, which is no local modification.
   Result<> record_followed_release(const ConfigAddress& address);
   std::size_t change_count() const { return change_count_; }
@@ -39,7 +36,7 @@ class GrayReleaseImporter {
   bool is_locally_modified(const std::string& mark, Revision current_revision) const;
   bool is_unmodified_import(const ConfigAddress& address, const contract::ChangeResponse& gray) const;
   Result<> upsert(const ConfigAddress& address, const SourceGrayRelease& gray, bool is_secret);
-  Result<> stop(const ConfigAddress& address, const contract::ChangeResponse& gray, std::string comment);
+  Result<> stop(const ConfigAddress& address, const contract::ChangeResponse& gray);
 
   const Target& target_;
   Marks& marks_;
@@ -48,10 +45,10 @@ class GrayReleaseImporter {
   std::size_t change_count_ = 0;
 };
 
-// Syncs the gray releases of the `configs` in the `import_result` of an import. An error names the config; the import
-// can then be repeated.
-Result<> import_gray_releases(const Target& target, const std::string& migration, const std::string& environment,
-                              const std::vector<SourceConfig>& configs, const contract::ImportResponse& import_result,
-                              bool force);
+// Calls `import`, and then syncs the gray releases of those `configs` that it returns. An error of that second step
+// names the config; the import can then be repeated.
+Result<> import_with_gray_releases(const Target& target, const std::string& migration, const std::string& environment,
+                                   const std::vector<SourceConfig>& configs, bool force,
+                                   const std::function<Result<contract::ImportResponse>()>& import);
 
 }  // namespace cc::importers

@@ -150,25 +150,10 @@ class ConfigMigrator {
       const bool meets_gray = sent.error().reason == "gray_release_conflict";
       if (!meets_gray && sent.error().code != Code::invalid_argument && !api_client::is_too_large_error(sent.error()))
         return sent;
-      if (configs.size() == 1) {
-        return meets_gray ? retry_without_gray_releases(configs.front(), sent.error())
-                          : retry_with_shorter_history(configs.front(), sent.error());
-      }
+      if (configs.size() == 1) return retry_with_shorter_history(configs.front(), sent.error());
     }
     TRYV(publish(configs.first(configs.size() / 2)));
     return publish(configs.subspan(configs.size() / 2));
-  }
-
-  Result<> retry_without_gray_releases(SourceConfig& config, const Error& error) {
-    TRY(const bool has_stopped, grays_.stop_until_sync(environment_.target_address(config)));
-    if (!has_stopped) {
-      context_.report.problems.add(error, format_target_address(config));
-      return {};
-    }
-    if (!context_.target.is_dry_run) return publish({&config, 1});
-    ++counts_.published;
-    synced_addresses_.insert(format_target_address(config));
-    return {};
   }
 
   Result<> retry_with_shorter_history(SourceConfig& config, const Error& error) {

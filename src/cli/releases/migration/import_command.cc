@@ -90,10 +90,16 @@ Result<> import_environment(Session& session, const SourceFlags& flags, ImportOp
   }
   if (options.as_drafts) return import_as_drafts(session, options, tree, sources);
 
-  TRY(ImportOutcome outcome, send_import(session, options, {.environment = scope.environment}, std::move(tree)));
-  const Result<> grays = !publishes ? Result<>()
-                                    : import_gray_releases(connect_importers(session), migration, scope.environment,
-                                                           source.imported.configs, outcome.result, options.force);
+  std::optional<ImportOutcome> imported;
+  const auto import = [&]() -> Result<contract::ImportResponse> {
+    TRY(imported, send_import(session, options, {.environment = scope.environment}, std::move(tree)));
+    return imported->result;
+  };
+  const std::vector<importers::SourceConfig> none;
+  const Result<> grays = import_with_gray_releases(connect_importers(session), migration, scope.environment,
+                                                   publishes ? source.imported.configs : none, options.force, import);
+  if (!imported) return grays;
+  ImportOutcome outcome = *std::move(imported);
   if (!verifies || !grays) {
     TRYV(finish_import(session, options, std::move(outcome), is_dry_run, sources));
     return grays;
