@@ -122,8 +122,6 @@ class Session {
   Result<boost::json::value> parse_json_body(const http::ClientResponse& response);
   // Converts an error response to an Error, and adds advice such as how to log in.
   Error to_error(const http::ClientResponse& response);
-  // Gives the next change the Idempotency-Key of the last one.
-  void reuse_idempotency_key() { --sent_change_count_; }
   bool has_sent_request() const { return has_sent_request_; }
   // Returns the Retry-After delay of the last failure.
   std::chrono::milliseconds retry_after() const { return failover_.retry_after(); }

@@ -66,8 +66,11 @@ Result<std::vector<contract::EditRequest>> collect_edits(Session& session, const
     TRY(config.content, read_content(options.file, options.allow_empty));
     TRY(config.format, parse_format_option(options.format));
     if (options.secret) config.secret = true;
-    if (!options.force && !options.base_release) {
-      TRY(config.expected_revision, check_file_undoes_nothing(session, address, *config.content));
+    if (!options.force && options.base_release) {
+      TRYV(check_file_has_own_edits(session, address, *options.base_release, *config.content));
+    } else if (!options.force) {
+      TRY(const FileBase base, check_file_undoes_nothing(session, address, *config.content));
+      config.expected_revision = base.checked_revision;
     }
     TRYV(remember_file_base(session, address, options.base_release));
     configs.push_back(std::move(config));

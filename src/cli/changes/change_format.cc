@@ -37,6 +37,7 @@ std::string format_change_status(const contract::ChangeResponse& change) {
       return change.approvals.empty() ? tr("to be published when the freeze ends")
                                       : tr("approved, to be published when the freeze ends");
     }
+    if (!change.problem.empty()) return tr("could not be published");
   }
   if (change.baking_until && !change.stop) return tr("baking until {}", format_display_time(*change.baking_until));
   const bool has_selector = change.audience && !(change.audience->labels.empty() && change.audience->ip_ranges.empty());

@@ -29,13 +29,13 @@ struct EditOptions {
   bool draft = false, allow_empty = false;
 };
 
-// The state before an edit. It must be unchanged when the edit is sent.
+// The state before an edit. What is published meanwhile is merged with it, but the draft must stay unchanged.
 struct EditBase {
   std::string content;
   std::optional<std::string> published_content;
   Revision published_revision = 0;  // of the config; 0: there was none
   Revision draft_revision = 0;      // of its draft, with --draft; 0: there was none
-  ReleaseNumber base_release = 0;   // the release on which a new draft is based
+  ReleaseNumber base_release = 0;   // of the content
   bool masked = false;              // `content` is the placeholder for a secret
 };
 
@@ -113,14 +113,13 @@ Result<> finish_edit(Session& session, const EditOptions& options, const ConfigA
                      const std::string& content) {
   if (options.draft) return save_edited_draft(session, options, address, base, content);
   if (!options.review.is_set()) {
-    TRY(const auto release,
-        session.call(contract::kPublishConfig, {.address = address,
-                                                .content = content,
-                                                .comment = options.message,
-                                                .allow_empty = options.allow_empty,
-                                                .precondition = contract::make_precondition(base.published_revision)}));
-    // The user has seen all of the content.
-    const bool is_published = release.release_number != 0 && !release.unchanged;
+    TRY(const auto release, session.call(contract::kPublishConfig, {.address = address,
+                                                                    .content = content,
+                                                                    .comment = options.message,
+                                                                    .base_release = base.base_release,
+                                                                    .allow_empty = options.allow_empty}));
+    // The user has seen all of the content, unless it was merged.
+    const bool is_published = release.release_number == base.base_release + 1 && !release.unchanged;
     SeenReleases::for_session(session).remember(address.to_string(),
                                                 is_published ? SeenRelease{release.release_number, release.revision}
                                                              : SeenRelease{base.base_release, base.published_revision});
@@ -130,7 +129,7 @@ Result<> finish_edit(Session& session, const EditOptions& options, const ConfigA
   return propose_edits(session, options.review, options.message,
                        {{.address = address,
                          .content = content,
-                         .expected_revision = base.published_revision,
+                         .base_release = base.base_release,
                          .allow_empty = options.allow_empty}});
 }
 

@@ -1,3 +1,6 @@
+#include <cstdint>
+#include <limits>
+
 #include <CLI/CLI.hpp>
 
 #include "base/text/text.h"
@@ -17,7 +20,6 @@
 #include "cli/session.h"
 #include "contract/configs/configs.h"
 #include "contract/configs/drafts.h"
-#include "contract/configs/releases.h"
 #include "model/formats.h"
 
 namespace cc::cli {
@@ -88,50 +90,45 @@ Result<> propose_config(Session& session, const PublishOptions& options, const c
 
 using PublishOutcome = Result<api_client::ParsedResponse<contract::PublishResponse>>;
 
-// The first run of a command that is repeated with its --idempotency-key expected an earlier revision, or none. The
-// node knows the key, so each of these requests gets the first response or a refusal.
-PublishOutcome repeat_first_request(Session& session, contract::PublishConfigRequest config, Error refusal) {
-  constexpr std::size_t kMaxEarlierReleases = 10;
-  TRY(const auto history,
-      session.call(contract::kReadReleaseHistory, {.address = config.address, .page = {.limit = kMaxEarlierReleases}}));
-  std::vector<std::optional<Revision>> expected{std::nullopt};
-  for (const ReleaseInfo& release : history.items)
-    expected.emplace_back(release.deleted ? 0 : release.revision);
-  for (const std::optional<Revision>& revision : expected) {
-    config.precondition = contract::make_precondition(revision);
-    session.reuse_idempotency_key();
-    auto outcome = session.call(contract::kPublishConfig, config);
-    if (outcome || outcome.error().reason != refusal.reason) return outcome;
+// Publishes only if the config is still as it was when the file was checked. A command with an --idempotency-key must
+// send the same precondition each time, so it names its base instead.
+PublishOutcome publish_checked_file(Session& session, contract::PublishConfigRequest& config, const FileBase& base) {
+  if (session.idempotency_key.empty()) {
+    config.precondition = contract::make_precondition(base.checked_revision);
+  } else {
+    config.base_release = base.release;
   }
-  return fail(std::move(refusal));
+  auto outcome = session.call(contract::kPublishConfig, config);
+  // Whoever has won a race is named like anyone who was earlier.
+  if (!outcome && outcome.error().code == Code::conflict)
+    TRYV(check_file_undoes_nothing(session, config.address, config.content));
+  return outcome;
 }
 
-// Publishes only if the config is still as it was when the file was checked.
-PublishOutcome publish_checked_file(Session& session, contract::PublishConfigRequest config, Revision revision) {
-  config.precondition = contract::make_precondition(revision);
-  auto outcome = session.call(contract::kPublishConfig, config);
-  if (outcome) return outcome;
-  if (outcome.error().reason == "idempotency_key_reused" && !session.idempotency_key.empty())
-    return repeat_first_request(session, std::move(config), std::move(outcome).error());
-  // Whoever has won a race is named like anyone who was earlier.
-  if (outcome.error().code == Code::conflict) TRYV(check_file_undoes_nothing(session, config.address, config.content));
-  return outcome;
+// A command with an --idempotency-key may have succeeded before the others published. No release has the base that this
+// sends, so the node can only return that first result, or refuse.
+Result<> repeat_or_refuse(Session& session, const PublishOptions& options, contract::PublishConfigRequest config,
+                          Error refusal) {
+  if (session.idempotency_key.empty() || session.dry_run || options.review.is_set()) return fail(std::move(refusal));
+  config.base_release = std::numeric_limits<std::int32_t>::max();
+  const PublishOutcome first = session.call(contract::kPublishConfig, config);
+  return first ? wait_and_print_publish_result(session, *first) : fail(std::move(refusal));
 }
 
 // After a merge the file still lacks the changes of others, so it stays based on the same release. A change that is not
 // published yet may still be merged.
-void remember_published_file(Session& session, const PublishOptions& options, const ConfigAddress& address,
+void remember_published_file(Session& session, const contract::PublishConfigRequest& config,
                              const contract::PublishResponse& result, bool was_checked) {
   SeenReleases seen = SeenReleases::for_session(session);
   const ReleaseNumber number = result.release_number;
-  if (options.base_release && *options.base_release + (result.unchanged ? 0 : 1) != number) {
-    seen.remember(result.address, {.number = *options.base_release});
+  if (config.base_release.value_or(0) != 0 && *config.base_release + (result.unchanged ? 0 : 1) != number) {
+    seen.remember_base(result.address, *config.base_release);
   } else if (number != 0) {
     seen.remember(result.address, {number, result.unchanged ? 0 : result.revision});
   } else if (!was_checked) {
     seen.forget(result.address);
     // The change has been submitted, which a failure of this safeguard must not hide.
-    (void)remember_file_base(session, address, std::nullopt);
+    (void)remember_file_base(session, config.address, std::nullopt);
   }
 }
 
@@ -160,19 +157,23 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
   session.pipeline_header = make_ci_pipeline_header(options.file, options.force);
   TRYV(confirm_new_application(session, address));
 
-  std::optional<Revision> checked_revision;
-  if (!options.from_draft && !options.force && !options.if_match && !options.only_new && !options.base_release) {
-    TRY(checked_revision, check_file_undoes_nothing(session, address, config.content));
+  FileBase base;
+  if (options.base_release && !options.force) {
+    if (Result<> own = check_file_has_own_edits(session, address, *options.base_release, config.content); !own)
+      return repeat_or_refuse(session, options, std::move(config), std::move(own).error());
+  } else if (!options.from_draft && !options.force && !options.if_match && !options.only_new) {
+    TRY(base, find_file_base(session, address, config.content));
+    if (base.refusal) return repeat_or_refuse(session, options, std::move(config), *std::move(base.refusal));
   }
 
   if (options.review.is_set()) {
     if (!options.from_draft) TRYV(remember_file_base(session, address, options.base_release));
-    return propose_config(session, options, config, checked_revision);
+    return propose_config(session, options, config, base.checked_revision);
   }
   if (session.dry_run) return preview_publish(session, options, config);
-  TRY(const auto outcome, checked_revision ? publish_checked_file(session, config, *checked_revision)
-                                           : session.call(contract::kPublishConfig, config));
-  if (!options.from_draft) remember_published_file(session, options, address, outcome, checked_revision.has_value());
+  TRY(const auto outcome, base.checked_revision ? publish_checked_file(session, config, base)
+                                                : session.call(contract::kPublishConfig, config));
+  if (!options.from_draft) remember_published_file(session, config, outcome, base.checked_revision.has_value());
   return wait_and_print_publish_result(session, outcome);
 }
 

@@ -83,6 +83,7 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
   const contract::RollbackConfigRequest request{.address = address,
                                                 .release_number = options.release_number,
                                                 .comment = options.message,
+                                                .force = options.force,
                                                 .precondition = contract::make_precondition(options.if_match)};
   if (session.dry_run) {
     TRYV(session.send_dry_run(contract::kRollBackConfig, request));
@@ -218,7 +219,7 @@ Result<contract::RollbackTarget> build_rollback_target(const RollbackOptions& op
                                   .change = options.change,
                                   .revision = options.revision,
                                   .release_number = options.release_number,
-                                  .force = options.force && options.release_number == 0,
+                                  .force = options.force,
                                   .keep_passwords = options.keep_passwords,
                                   .stop_gray = options.stop_gray};
   if (target.scope.ends_with('/')) target.scope.pop_back();
@@ -385,7 +386,8 @@ void add_rollback_command(CLI::App& root, Session& session) {
       ->add_option("--to", options->to,
                    "Restore the configs to this revision or time, such as 1h; shows a preview first")
       ->type_name("REVISION|TIME");
-  command->add_flag("--force", options->force, "Include configs that have changed again since");
+  command->add_flag("--force", options->force,
+                    "Include configs that have changed again since; lets an access key undo a person's rollback");
   command->add_flag("--stop-gray", options->stop_gray,
                     "Also stop the gray releases of these configs, so that all instances get the rollback");
   command->add_flag("--keep-passwords", options->keep_passwords,

@@ -8,6 +8,7 @@
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
@@ -46,7 +47,10 @@ std::optional<SeenRelease> SeenReleases::find(std::string_view address) const {
     std::error_code error;
     const fs::file_time_type time = fs::last_write_time(path, error);
     SeenRelease release;
-    if (error || time < latest_time || !(std::ifstream(path) >> release.number >> release.revision)) continue;
+    std::ifstream in(path);
+    if (error || time < latest_time || !(in >> release.number >> release.revision)) continue;
+    for (ReleaseNumber number = 0; in >> number;)
+      release.key_edits.push_back(number);
     latest = release;
     latest_time = time;
   }
@@ -54,14 +58,14 @@ std::optional<SeenRelease> SeenReleases::find(std::string_view address) const {
 }
 
 void SeenReleases::remember(std::string_view address, const SeenRelease& release) {
-  if (release.number == 0 || servers_.empty() || !make_directories(directory_, 0700)) return;
+  if (release == SeenRelease() || servers_.empty() || !make_directories(directory_, 0700)) return;
   for (const std::string& server : servers_) {
     const Path path = file(server, address), temporary = directory_ / random_id();
     std::error_code error;
     if (!fs::exists(path, error)) make_room();
     // Unlike write_file(), this does not make each `get` wait for the disk.
     std::ofstream out(temporary);
-    out << release.number << ' ' << release.revision << '\n';
+    out << fmt::format("{} {} {}\n", release.number, release.revision, fmt::join(release.key_edits, " "));
     out.close();
     if (out) fs::rename(temporary, path, error);
     if (!out || error) {
@@ -72,8 +76,21 @@ void SeenReleases::remember(std::string_view address, const SeenRelease& release
   }
 }
 
+void SeenReleases::remember_base(std::string_view address, ReleaseNumber base_release) {
+  if (base_release != 0)
+    remember(address, {.number = base_release, .key_edits = find(address).value_or(SeenRelease()).key_edits});
+}
+
 void SeenReleases::remember_if_unknown(std::string_view address, const SeenRelease& release) {
   if (!find(address)) remember(address, release);
+}
+
+void SeenReleases::remember_key_edit(std::string_view address, ReleaseNumber release_number) {
+  constexpr std::size_t kMaxKeyEdits = 100;
+  std::optional<SeenRelease> seen = find(address);
+  if (!seen || release_number == 0 || seen->key_edits.size() >= kMaxKeyEdits) return;
+  seen->key_edits.push_back(release_number);
+  remember(address, *seen);
 }
 
 void SeenReleases::forget(std::string_view address) {

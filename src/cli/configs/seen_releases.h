@@ -1,7 +1,7 @@
 // Remembers which release of each config the user last read or wrote, in $XDG_STATE_HOME/config-center/releases.
 //
-// Each server, user and config has a file of its own with two numbers, so concurrent commands need no lock. The memory
-// is only a safeguard: if it cannot be read or written, nothing fails.
+// Each server, user and config has a file of its own with a few numbers, so concurrent commands need no lock. The
+// memory is only a safeguard: if it cannot be read or written, nothing fails.
 #pragma once
 
 #include <cstddef>
@@ -19,8 +19,9 @@ namespace cc::cli {
 class Session;
 
 struct SeenRelease {
-  ReleaseNumber number = 0;
-  Revision revision = 0;  // tells it from the release that has its number after a restore; 0 if it is not known
+  ReleaseNumber number = 0;  // 0 if only the revision is known
+  Revision revision = 0;     // tells it from the release that has its number after a restore; 0 if it is not known
+  std::vector<ReleaseNumber> key_edits{};  // later releases that the user has made with `set`, and not from a file
   bool operator==(const SeenRelease&) const = default;
 };
 
@@ -39,8 +40,12 @@ class SeenReleases {
   bool is_enabled() const { return !servers_.empty(); }
   std::optional<SeenRelease> find(std::string_view address) const;
   void remember(std::string_view address, const SeenRelease& release);
+  // For a file that was sent with this base. Keeps SeenRelease::key_edits.
+  void remember_base(std::string_view address, ReleaseNumber base_release);
   // For a write that was not made from a file, such as `set`: the user's file is still based on the earlier release.
   void remember_if_unknown(std::string_view address, const SeenRelease& release);
+  // Adds to SeenRelease::key_edits.
+  void remember_key_edit(std::string_view address, ReleaseNumber release_number);
   void forget(std::string_view address);
 
  private:

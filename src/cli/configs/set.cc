@@ -15,6 +15,7 @@
 #include "cli/configs/conflict_checks.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
+#include "cli/configs/seen_releases.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/i18n.h"
 #include "cli/session.h"
@@ -248,6 +249,10 @@ Result<> set_values(Session& session, const SetOptions& options) {
         tr_plural(edits.size(), "Really change {} config?", "Really change {} configs?", edits.size())));
   }
   TRY(const auto outcome, session.call(contract::kWriteConfigs, writes));
+  SeenReleases seen = SeenReleases::for_session(session);
+  for (const contract::PublishResponse& config : outcome.published) {
+    if (!config.unchanged) seen.remember_key_edit(config.address, config.release_number);
+  }
   return wait_and_print_commit_result(session, outcome);
 }
 

@@ -9,6 +9,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/changes/change_format.h"
+#include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/seen_releases.h"
 #include "cli/i18n.h"
@@ -34,6 +35,10 @@ Result<History> read_recent_history(Session& session, const ConfigAddress& addre
   if (page) return std::move(page->items);
   if (page.error().code == Code::not_found || page.error().code == Code::permission_denied) return History();
   return fail(std::move(page).error());
+}
+
+const std::string& content_author(const ReleaseInfo& release) {
+  return release.draft_author.empty() ? release.author : release.draft_author;
 }
 
 // Revisions only increase, even in a restore, after which release numbers are used again.
@@ -121,21 +126,19 @@ Result<FileBase> find_file_base(Session& session, const ConfigAddress& address, 
   if (!is_published_after(latest, *seen)) return up_to_date;
 
   TRY(const auto caller, session.call(contract::kWhoAmI));
-  const auto is_own = [&](const ReleaseInfo& release) {
-    return (release.draft_author.empty() ? release.author : release.draft_author) == caller.name;
-  };
+  const auto is_own = [&](const ReleaseInfo& release) { return content_author(release) == caller.name; };
   std::vector<std::string> authors;
   auto release = history.begin();
   for (; release != history.end() && is_published_after(*release, *seen); ++release) {
-    const std::string author = format_actor(release->draft_author.empty() ? release->author : release->draft_author);
+    const std::string author = format_actor(content_author(*release));
     if (!is_own(*release) && std::ranges::count(authors, author) == 0) authors.push_back(author);
   }
   if (authors.empty() || (latest.deleted && is_own(latest))) return up_to_date;
 
   // A purge or a restore may have removed the release that the user has seen.
   const bool has_base = !latest.deleted && release != history.end() && !release->deleted &&
-                        release->number == seen->number && (seen->revision == 0 || release->revision == seen->revision);
-  const auto before = has_base ? try_fetch_release(session, address, seen->number) : std::nullopt;
+                        (seen->revision != 0 ? release->revision == seen->revision : release->number == seen->number);
+  const auto before = has_base ? try_fetch_release(session, address, release->number) : std::nullopt;
   const auto current = latest.deleted ? std::nullopt : try_fetch_release(session, address, latest.number);
   if (current && current->content == content) return up_to_date;
   std::vector<std::string> keys;
@@ -145,15 +148,44 @@ Result<FileBase> find_file_base(Session& session, const ConfigAddress& address, 
     // The message may end up in a log.
     if (!before->is_secret && !current->is_secret) keys = *std::move(undone);
   }
-  const auto base = before ? std::optional(seen->number) : std::nullopt;
+  const auto base = before ? std::optional(release->number) : std::nullopt;
+  if (Result<> own = base ? check_file_has_own_edits(session, address, *base, content) : Result<>(); !own)
+    return FileBase{.refusal = std::move(own).error()};
   return FileBase{.release = base, .refusal = make_refusal(latest, authors, keys, base)};
 }
 
-Result<std::optional<Revision>> check_file_undoes_nothing(Session& session, const ConfigAddress& address,
-                                                          std::string_view content) {
+Result<FileBase> check_file_undoes_nothing(Session& session, const ConfigAddress& address, std::string_view content) {
   TRY(FileBase base, find_file_base(session, address, content));
   if (base.refusal) return fail(*std::move(base.refusal));
-  return base.checked_revision;
+  return base;
+}
+
+Result<> check_file_has_own_edits(Session& session, const ConfigAddress& address, ReleaseNumber base_release,
+                                  std::string_view content) {
+  if (is_running_in_ci()) return {};
+  TRY(History history, read_recent_history(session, address, PageRequest::kMaxLimit));
+  std::erase_if(history, [&](const ReleaseInfo& release) { return release.number <= base_release || release.deleted; });
+  const SeenRelease seen = SeenReleases::for_session(session).find(address.to_string()).value_or(SeenRelease());
+  if (history.empty()) return {};
+  TRY(const auto caller, session.call(contract::kWhoAmI));
+  const auto latest = try_fetch_release(session, address, history.front().number);
+  for (const ReleaseInfo& release : history) {
+    if (!latest || content_author(release) != caller.name || release.rolled_back_from ||
+        std::ranges::count(seen.key_edits, release.number) != 0)
+      continue;
+    const auto before = try_fetch_release(session, address, release.number - 1),
+               after = try_fetch_release(session, address, release.number);
+    // An edit that is no longer published needs no taking back.
+    if (!before || !after || find_undone_keys(*before, *after, latest->content)) continue;
+    const auto keys = find_undone_keys(*before, *after, content);
+    if (!keys) continue;
+    const std::string edited = keys->empty() || after->is_secret ? address.to_string() : format_first_names(*keys);
+    return fail(Code::conflict, tr("you changed {} in release {}, but this file is based on release {} and has it "
+                                   "otherwise; nothing was changed\n",
+                                   edited, release.number, base_release) +
+                                    tr("get the config again, and repeat your edits in that content"));
+  }
+  return {};
 }
 
 Result<> remember_file_base(Session& session, const ConfigAddress& address, std::optional<ReleaseNumber> base_release) {
@@ -165,7 +197,11 @@ Result<> remember_file_base(Session& session, const ConfigAddress& address, std:
   const ReleaseInfo& latest = history.front();
   // The node refuses a release that does not exist yet. In the memory, it would hide all publishes up to it.
   if (base_release > latest.number) return {};
-  seen.remember(name, base_release ? SeenRelease{*base_release} : SeenRelease{latest.number, latest.revision});
+  if (base_release) {
+    seen.remember_base(name, *base_release);
+  } else {
+    seen.remember(name, {latest.number, latest.revision});
+  }
   return {};
 }
 

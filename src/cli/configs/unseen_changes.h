@@ -16,7 +16,8 @@ namespace cc::cli {
 struct FileBase {
   // The revision that the config must still have when the file is sent; 0 if it is deleted.
   std::optional<Revision> checked_revision{};
-  // The latest release if the file undoes nothing. Otherwise the one that the user has seen, if it still exists.
+  // The latest release if the file undoes nothing. Otherwise the one that the user has seen, if the file can be merged
+  // from it.
   std::optional<ReleaseNumber> release{};
   // Set if the file would undo the change of another user. Names the keys, that user and the way out.
   std::optional<Error> refusal{};
@@ -25,9 +26,14 @@ struct FileBase {
 // Compares `content` with what others have published. Sends no request if nothing is remembered of the config.
 Result<FileBase> find_file_base(Session& session, const ConfigAddress& address, std::string_view content);
 
-// Returns FileBase::checked_revision, or fails with FileBase::refusal.
-Result<std::optional<Revision>> check_file_undoes_nothing(Session& session, const ConfigAddress& address,
-                                                          std::string_view content);
+// Like find_file_base(), but fails with FileBase::refusal.
+Result<FileBase> check_file_undoes_nothing(Session& session, const ConfigAddress& address, std::string_view content);
+
+// Fails with conflict if `content` lacks an edit that the user has published since `base_release`. The file may take
+// that edit back, which a merge would ignore. Edits with `set` were never in a file, and a pipeline's files are not
+// checked.
+Result<> check_file_has_own_edits(Session& session, const ConfigAddress& address, ReleaseNumber base_release,
+                                  std::string_view content);
 
 // For a file that is not published at once: a draft, a change or a gray release. The user may send a revised file after
 // others have published, so its base is remembered: `base_release`, or else, if none is known, the latest release.

@@ -68,6 +68,8 @@ Result<> run_draft_save(Session& session, const DraftOptions& options) {
     TRY(const FileBase base, find_file_base(session, address, content));
     if (base.refusal && !base.release && !options.force) return fail(*base.refusal);
     base_release = base.release;
+  } else if (!options.force) {
+    TRYV(check_file_has_own_edits(session, address, *base_release, content));
   }
   if (session.dry_run) {
     TRYV(check_draft(session, options, address));
@@ -83,7 +85,7 @@ Result<> run_draft_save(Session& session, const DraftOptions& options) {
                                                            .allow_empty = options.allow_empty,
                                                            .force = options.force,
                                                            .precondition = {format_etag(options.if_match), {}}})));
-  SeenReleases::for_session(session).remember(address.to_string(), {.number = draft.base_release});
+  SeenReleases::for_session(session).remember_base(address.to_string(), draft.base_release);
   if (draft.problem)
     session.add_notice(tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error)));
   report_warnings(session, draft.address, draft.warnings);

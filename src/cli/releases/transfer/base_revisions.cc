@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/crypto/crypto.h"
 #include "cli/address.h"
 #include "cli/releases/transfer/directory_manifest.h"
 #include "cli/releases/transfer/import_request.h"
@@ -69,9 +70,16 @@ Result<> record_imported_revisions(const Path& directory, std::string_view scope
                                    const contract::ImportResponse& import_result) {
   TRY(ExportManifest manifest, load_export_manifest(directory, scope));
   if (manifest.origin.cluster_id.empty() || !import_result.was_conflict_checked) return {};
-  for (const contract::ImportedConfig& config : import_result.published)
-    TRYV(update_manifest_entry(manifest.configs[path_relative_to_scope(scope, config.address)], config,
-                               config.release_number != 0 || config.unchanged));
+  for (const contract::ImportedConfig& config : import_result.published) {
+    const std::string name = path_relative_to_scope(scope, config.address);
+    if (config.base_release == 0) {
+      TRYV(update_manifest_entry(manifest.configs[name], config, config.release_number != 0 || config.unchanged));
+      continue;
+    }
+    // The file still lacks what it was merged with, so it keeps its base. But the next export may replace it.
+    TRY(const std::string content, read_file(directory / name));
+    manifest.configs[name].md5 = md5_hex(content);
+  }
   for (const std::string& address : import_result.deleted) {
     const auto manifest_entry = manifest.configs.find(path_relative_to_scope(scope, address));
     if (manifest_entry == manifest.configs.end()) continue;

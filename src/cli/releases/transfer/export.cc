@@ -8,6 +8,7 @@
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/release_output.h"
+#include "cli/configs/seen_releases.h"
 #include "cli/i18n.h"
 #include "cli/releases/transfer/base_revisions.h"
 #include "cli/releases/transfer/config_tree.h"
@@ -107,6 +108,17 @@ std::vector<std::string> masked_files(const ConfigTree& tree) {
   return names;
 }
 
+// A file of the export may be edited and published by itself. A large export would only push all else out of the
+// memory.
+void remember_exported_releases(Session& session, const ConfigTree& tree, const std::vector<std::string>& masked) {
+  if (tree.entries.size() > SeenReleases::kMaxFiles / 2) return;
+  SeenReleases seen = SeenReleases::for_session(session);
+  for (const auto& [name, config] : tree.manifest.configs) {
+    if (std::ranges::count(masked, name) == 0)
+      seen.remember(tree.manifest.origin.scope + "/" + name, {.revision = config.revision});
+  }
+}
+
 Result<> export_configs(Session& session, const ExportOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.scope));
   if (scope.environment.empty() || !scope.name_prefix.empty()) {
@@ -127,6 +139,7 @@ Result<> export_configs(Session& session, const ExportOptions& options) {
   if (!options.force) TRYV(check_no_local_edits(options, tree));
   TRYV(write_tree_to_destination(options.destination, tree));
   const std::vector<std::string> masked = masked_files(tree);
+  remember_exported_releases(session, tree, masked);
   for (const std::string& name : masked) {
     fmt::print(stderr, "{}",
                tr("warning: {} is secret and was exported as ***: its content requires the reveal permission\n",

@@ -13,6 +13,7 @@
 #include "cli/address.h"
 #include "cli/configs/conflict_checks.h"
 #include "cli/configs/release_output.h"
+#include "cli/configs/unseen_changes.h"
 #include "cli/i18n.h"
 #include "cli/releases/stale_drafts.h"
 #include "cli/releases/transfer/base_revisions.h"
@@ -62,6 +63,8 @@ Result<std::vector<PendingDraft>> collect_pending_drafts(Session& session, const
     PendingDraft draft{.address = std::move(address), .file = &entry, .is_new = !before};
     if (before && !options.force) {
       TRY(draft.base_release, find_exported_release(session, draft.address, *before, manifest_entry));
+      if (draft.base_release)
+        TRYV(check_file_has_own_edits(session, draft.address, *draft.base_release, entry.content));
     }
     if (!options.force) TRYV(check_draft_ownership(session, draft.address));
     out.push_back(std::move(draft));

@@ -15,6 +15,7 @@
 #include "cli/changes/change_wait.h"
 #include "cli/configs/confirm_new_application.h"
 #include "cli/configs/release_output.h"
+#include "cli/configs/unseen_changes.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/i18n.h"
 #include "cli/releases/transfer/base_revisions.h"
@@ -48,7 +49,9 @@ Result<std::string> compute_import_diff(Session& session, const contract::Import
     TRY(const ConfigAddress address, parse_config_address(name));
     TRY(const auto before, fetch_published_config(session, address));
     TRY(const bool was_secret, before ? before->is_secret : is_secret_config(session, address));
-    out += make_preview_diff(name, before, after->second, was_secret || secrets.contains(name));
+    const auto base = config.base_release == 0 ? std::nullopt : std::optional(config.base_release);
+    out += make_preview_diff(name, before, preview_merge(session, address, before, base, after->second),
+                             was_secret || secrets.contains(name));
   }
   return out;
 }
@@ -82,6 +85,11 @@ void warn_about_plaintext_secrets(const contract::ImportResponse& outcome, const
 void report_import_caveats(const contract::ImportResponse& outcome) {
   for (const std::string& address : outcome.imported_as_text)
     fmt::print(stderr, "{}", tr("JSON with comments is treated as text: {}\n", escape_for_terminal(address)));
+  for (const contract::ImportedConfig& config : outcome.published) {
+    if (config.base_release == 0) continue;
+    fmt::print(stderr, "{}",
+               tr("{} keeps what others have published since the export; export again to get it\n", config.address));
+  }
   for (const std::string& address : outcome.not_deleted)
     fmt::print(stderr, "{}",
                tr("not deleted, because this pipeline has not published it: {}\n", escape_for_terminal(address)));
