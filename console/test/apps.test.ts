@@ -1,5 +1,6 @@
 // The list of applications, and the page of an application.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { test } from "node:test";
 
 import { setUpConsole } from "./console.ts";
@@ -108,6 +109,37 @@ test("an import shows what it would change, and then does it", async () => {
   await dialog.getByRole("button", { name: "Import 2 configs into dev" }).click();
   await page.getByText("2 configs imported").waitFor();
   assert.equal(await node.request("GET", "configs/dev/shop/default/limits.properties"), "rate=7\n");
+});
+
+test("the preview of an outdated export shows only its own edits", async () => {
+  const key = "dev/exported/default/a.properties";
+  await node.publish(key, "mine=1\ntheirs=1\n");
+  const exported = await fetch(`${node.url}/v1/export/dev/exported`, {
+    headers: { Authorization: `Bearer ${await node.logIn("admin", node.password)}` },
+  });
+  const editArchive = `import io, sys, zipfile
+old = zipfile.ZipFile(io.BytesIO(sys.stdin.buffer.read()))
+with zipfile.ZipFile(packed := io.BytesIO(), "w") as files:
+    for name in old.namelist():
+        files.writestr(name, old.read(name).replace(b"mine=1", b"mine=2"))
+sys.stdout.buffer.write(packed.getvalue())`;
+  const buffer = execFileSync("python3", ["-c", editArchive], { input: Buffer.from(await exported.arrayBuffer()) });
+  const access = { application: "exported", environment: "dev", role: "publisher" };
+  const { key: token } = (await node.request("POST", "keys", access)) as { key: string };
+  const headers = { Authorization: `Bearer ${token}` };
+  await fetch(`${node.url}/v1/configs/${key}`, { method: "PUT", headers, body: "mine=1\ntheirs=7\n" });
+
+  const page = await console.open("/apps/exported");
+  await page.getByRole("button", { name: "Import" }).click();
+  const dialog = page.getByRole("dialog");
+  await page.locator("input[type=file]").first().setInputFiles({ name: "a.zip", mimeType: "application/zip", buffer });
+  await dialog.getByText("Keeps later releases").waitFor();
+  await dialog.getByRole("button", { name: "a.properties" }).click();
+  await dialog.getByText("mine=2").waitFor();
+  assert.equal(await dialog.getByText("theirs=7").count(), 0);
+  await dialog.getByRole("button", { name: "Import 1 config into dev" }).click();
+  await page.getByText("1 config imported").waitFor();
+  assert.equal(await node.request("GET", `configs/${key}`), "mine=2\ntheirs=7\n");
 });
 
 test("a new config has the format that was chosen for it", async () => {

@@ -109,7 +109,10 @@ test("a conflict with a newer release is refused in the words of the page", asyn
   const number = await node.openChange(key, "a: 1\nb: 1\nc: 2\nd: 1\n", { title: "Raise c" });
   await node.publish(key, "a: 1\nb: 5\nc: 5\nd: 1\n");
   const page = await console.open(`/changes/${number}`);
-  await page.getByText("Edit the change to resolve the conflict.").first().waitFor();
+  await page
+    .getByText("admin has published other values for c. Edit the change to resolve the conflict.")
+    .first()
+    .waitFor();
   assert.equal(await page.getByText("config-center change update").count(), 0);
 
   await page.getByRole("button", { name: "Edit", exact: true }).click();

@@ -31,11 +31,12 @@ const readContent = async (
 };
 
 // Fetches the published content without decrypting its values. Resolves to null if the config does not exist.
-export const readPublished = (address: ConfigAddress) =>
+// With `release`, it fetches that one.
+export const readPublished = (address: ConfigAddress, release?: number) =>
   readContent(
     api.GET("/v1/configs/{env}/{app}/{cluster}/{name}", {
       // What is encrypted in it stays so when it is published again.
-      params: { path: { ...address }, header: { "X-Config-Values": "encrypted" } },
+      params: { path: { ...address }, query: { release }, header: { "X-Config-Values": "encrypted" } },
       parseAs: "text",
     }),
     "X-Config-Release",

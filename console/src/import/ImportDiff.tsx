@@ -9,12 +9,18 @@ import { Diff } from "../editor/Diff";
 import { useMessages } from "../i18n";
 import { messages } from "./messages";
 
-// What is published now, and what the import would publish.
-export function ImportDiff({ name, content }: { name: string; content: Uint8Array }) {
+interface Props {
+  name: string;
+  content: Uint8Array;
+  baseRelease: number | undefined; // set if the node merges the file with later releases
+}
+
+// What the import changes. A file that is merged changes only what differs from the release that was exported.
+export function ImportDiff({ name, content, baseRelease }: Props) {
   const t = useMessages(messages);
   const published = useQuery({
-    queryKey: ["import", name],
-    queryFn: () => readPublished(parseAddress(name)),
+    queryKey: ["import", name, baseRelease],
+    queryFn: () => readPublished(parseAddress(name), baseRelease),
     meta: dependsOn(["config"], parseAddress(name)),
   });
   if (published.error) return <ErrorAlert error={published.error} />;

@@ -16,19 +16,21 @@ interface Line {
   key: string;
   kind: Kind;
   note: string;
+  baseRelease?: number;
 }
 
 const colors: Record<Kind, string> = { new: "teal", changed: "blue", deleted: "caution", equal: "gray" };
 const kinds = Object.keys(colors) as Kind[];
 const maxRows = 500;
 
-const toRows = ({ published, deleted, as_text }: ImportResult, asText: string): Line[] =>
+const toRows = ({ published, deleted, as_text }: ImportResult, asText: string, merged: string): Line[] =>
   [
     ...deleted.map((address): Line => ({ key: address, kind: "deleted", note: "" })),
-    ...published.map(({ address, release, unchanged, format }): Line => ({
+    ...published.map(({ address, release, unchanged, format, base_release: baseRelease }): Line => ({
       key: address,
       kind: unchanged ? "equal" : release === 1 ? "new" : "changed",
-      note: as_text.includes(address) ? asText : format,
+      note: as_text.includes(address) ? asText : baseRelease ? merged : format,
+      baseRelease,
     })),
   ].sort((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind) || a.key.localeCompare(b.key));
 
@@ -42,7 +44,7 @@ export function ImportPreview({ result, files, application }: Props) {
   const t = useMessages(messages);
   const [showEqual, setShowEqual] = useState(false);
   const [open, setOpen] = useState<string>();
-  const lines = toRows(result, t("as_text"));
+  const lines = toRows(result, t("as_text"), t("merged"));
   const filtered = lines.filter(({ kind }) => showEqual || kind !== "equal");
   const visible = filtered.slice(0, maxRows);
   const count = (kind: Kind) => lines.filter((line) => line.kind === kind).length;
@@ -95,7 +97,7 @@ export function ImportPreview({ result, files, application }: Props) {
               </Table.Tr>
             </Table.Thead>
             <Table.Tbody>
-              {visible.map(({ key, kind, note }) => {
+              {visible.map(({ key, kind, note, baseRelease }) => {
                 const content = kind === "changed" ? getContent(key) : undefined;
                 return (
                   <Fragment key={key}>
@@ -122,7 +124,7 @@ export function ImportPreview({ result, files, application }: Props) {
                     {content && open === key && (
                       <Table.Tr>
                         <Table.Td colSpan={3}>
-                          <ImportDiff name={key} content={content} />
+                          <ImportDiff name={key} content={content} baseRelease={baseRelease} />
                         </Table.Td>
                       </Table.Tr>
                     )}

@@ -28,13 +28,13 @@ function ConfigDiff({
   const t = useMessages(messages);
   const sides = getSides(edit);
   if (!sides) return <Alert py="xs">{t(edit.masked ? "masked" : "not_kept")}</Alert>;
-  const base = edit.outdated ? t("current") : t("live", { version: edit.base_release ?? 0 });
+  const base = t("live", { version: edit.base_release ?? 0 });
   return (
     <Diff
       {...sides}
       {...comments}
       format={edit.format ?? edit.base_format ?? "text"}
-      beforeLabel={{ name: edit.create && !edit.outdated ? t("nothing") : base }}
+      beforeLabel={{ name: edit.create ? t("nothing") : base }}
       afterLabel={{
         name: edit.remove ? t("deletes") : edit.release ? t("live", { version: edit.release }) : t("proposed"),
       }}
