@@ -8,7 +8,7 @@ import pytest
 
 from harness.accounts import make_key
 from harness.changes import CHANGES, stop
-from harness.client import Client, config_path
+from harness.client import Client, config_path, releases_path
 from harness.command import Command
 from harness.errors import has_reason
 from harness.nacos_grpc import NacosGrpc
@@ -91,6 +91,39 @@ def test_a_rollback_holds_and_a_new_value_passes(rolled_back, write):
         assert has_reason(write(content), "pipeline_rolled_back", author="admin")
     assert rolled_back.published() == "pool=4"
     assert write("pool=5") == ""
+
+
+def test_a_rollback_still_holds_after_corrected_values(rolled_back, write):
+    assert write("pool=5") == write("pool=6") == write("pool=7") == ""
+    assert has_reason(write("pool=0"), "pipeline_rolled_back", author="admin")
+    assert write("pool=5") == ""
+
+
+def test_the_writes_of_another_access_key_do_not_end_the_check(rolled_back, write, node, admin, app):
+    other = Script(node, admin, app)
+    assert other.consul("pool=5") == other.consul("pool=6") == other.consul("pool=7") == write("pool=8") == ""
+    assert has_reason(write("pool=0"), "pipeline_rolled_back", author="admin")
+
+
+def test_a_script_that_writes_often_notices_a_person_in_between(script, write, admin):
+    assert write("pool=1") == write("pool=2") == write("pool=3") == ""
+    admin.publish(script.address, "pool=4")
+    assert write("pool=5") == ""
+    assert has_reason(write("pool=3"), "pipeline_changed_by_hand", author="admin")
+
+
+@pytest.mark.parametrize("target", ["{address} 2", "{scope} --to {revision}", "--change {change}"])
+def test_a_script_rolls_back_a_rollback_only_with_force(rolled_back, admin, node, tmp_path, target):
+    rollback, bad, _ = admin.items(releases_path(rolled_back.address))
+    scope = rolled_back.address.removesuffix("/default/a.properties")
+    words = target.format(
+        address=rolled_back.address, scope=scope, revision=bad["revision"], change=rollback["change"]
+    ).split()
+    run = Command(tmp_path / "runner", node, CONFIG_CENTER_TOKEN=rolled_back.token)
+    refused = run("rollback", *words, "--yes", expect=1).stderr
+    assert has_reason(refused, "access_key_undoes_rollback", release=2) and "--force" in refused
+    run("rollback", *words, "--yes", "--force")
+    assert rolled_back.published() == "pool=0"
 
 
 def test_a_replaced_value_stays_replaced(script, write, admin):

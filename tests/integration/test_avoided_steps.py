@@ -282,6 +282,28 @@ def test_a_new_cluster_cannot_draw_instances_away_at_once(shop, admin):
     shop.get(f"/spring/{shop.scope}/default/berlin", "shop-1", expect=404)
 
 
+@pytest.mark.parametrize("path", ["configs", "configfiles/json"])
+def test_a_reader_of_apollo_that_never_polls_counts_for_its_cluster(shop, admin, path):
+    admin.publish(f"{shop.scope}/frankfurt/application.yaml", OLD, headers=EMERGENCY)
+    shop.get(f"/apollo/{shop.environment}/{path}/{shop.application}/eu/application.yaml", dataCenter="frankfurt")
+    for cluster, names in (("eu", ["shop-0"]), ("us", [])):
+        body = {"configs": [f"{shop.scope}/{cluster}/application.yaml"], "targeting": {"percent": 50}}
+        assert [item["name"] for item in admin.post(f"{CHANGES}/audience", body, expect=200).json()["items"]] == names
+
+
+def test_a_rollback_cannot_uncover_a_content_that_took_no_steps(shop, admin):
+    override = f"{shop.scope}/eu/application.yaml"
+    admin.publish(override, OLD, headers=EMERGENCY)
+    assert "refusal" not in admin.get("/v1/rollback", query={"scope": override}, expect=200).json()
+    # A node that has just started does not know that the config has no instances, so this stands for that case.
+    admin.put(f"/v1/environments/{shop.environment}", {"steps": None}, expect=200)
+    admin.publish(shop.address, NEW.encode())
+    shop.require()
+    refused = admin.post("/v1/rollback", query={"scope": override}, expect=403)
+    assert has_reason(refused, "rollback_uncovers_untested", release=2)
+    admin.post("/v1/rollback", query={"scope": override}, headers=EMERGENCY, expect=200)
+
+
 def test_a_cluster_cannot_be_deleted_under_its_instances(shop, admin):
     cluster = f"/v1/clusters/{shop.scope}/eu"
     admin.put(cluster, {}, expect=201)

@@ -233,7 +233,7 @@ def test_rejected_edit_keeps_the_text(cli, admin, address, tmp_path):
     other = tmp_path / "other.yaml"
     other.write_text("a: 2\n")
     for editor, reason in (
-        (f'sh -c \'"{BINARY}" publish {address} --file {other} && echo b: 1 >> "$1"\' editor', "revision"),
+        (f'sh -c \'"{BINARY}" publish {address} --file {other} && echo a: 5 > "$1"\' editor', "both change a"),
         ("sh -c 'echo a: 3 >> \"$1\"' editor", "line"),
     ):
         cli.variables["VISUAL"] = editor

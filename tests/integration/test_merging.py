@@ -1,12 +1,15 @@
 """No write undoes what its author never saw: docs/reference/change-rules.md#merging."""
 
+import io
+import json
 import uuid
+import zipfile
 
 import pytest
 
 from harness import changes
 from harness.accounts import make_key
-from harness.client import Client, config_path, draft_path
+from harness.client import Client, config_path, draft_path, releases_path
 from harness.errors import has_reason
 from harness.node import Node, wait_until
 
@@ -65,6 +68,19 @@ def current_revision(client, address):
     return client.read(address).revision
 
 
+def import_export(client, address, content):
+    environment, application, name = address.split("/", 2)
+    scope = f"{environment}/{application}"
+    with zipfile.ZipFile(io.BytesIO(client.get(f"/v1/export/{scope}", expect=200).body)) as exported:
+        manifest = json.loads(exported.read(".config-center.json"))
+    manifest["configs"][name]["revision"] = client.items(releases_path(address))[-1]["revision"]
+    edited = io.BytesIO()
+    with zipfile.ZipFile(edited, "w") as archive:
+        archive.writestr(".config-center.json", json.dumps(manifest))
+        archive.writestr(name, content)
+    return client.post(f"/v1/import/{scope}", edited.getvalue())
+
+
 # Each publishes a content that was written when release 1 was the latest.
 WRITES = {
     "publish": lambda client, address, content: client.put(config_path(address), content, query={"base_release": 1}),
@@ -110,6 +126,24 @@ def test_conflict_names_the_key_and_its_author_and_changes_nothing(admin, li, ma
     assert refused.status == 412 and has_reason(refused, "edit_conflict"), refused
     assert (details(refused)["keys"], details(refused)["author"]) == (["pool"], "admin")
     assert admin.read(address).release_number == 3
+
+
+@pytest.mark.parametrize(
+    ("name", "base_release", "reason"), [("a.txt", 1, "both_change_line"), ("a.txt", 7, "base_release_missing")]
+)
+def test_conflict_without_keys_names_its_cause(admin, li, address, name, base_release, reason):
+    address = address.replace("application.yaml", name)
+    admin.publish(address, BASE)
+    admin.publish(address, THEIRS)
+    assert has_reason(li.put(config_path(address), CONTESTED, query={"base_release": base_release}, expect=412), reason)
+
+
+def test_export_is_merged_and_its_conflict_names_the_key(admin, li, address):
+    admin.publish(address, THEIRS)
+    refused = import_export(li, address, CONTESTED)
+    assert refused.status == 412 and "both change pool" in refused.text and "admin published release 2" in refused.text
+    assert import_export(li, address, OURS).json()["published"][0]["base_release"] == 1
+    assert admin.read(address).text == MERGED
 
 
 def test_publish_without_a_base_replaces_the_config(admin, li, address):
@@ -172,6 +206,7 @@ def test_approval_outlasts_a_publish_of_other_keys_but_not_of_its_own(admin, li,
     shown = changes.read(admin, contested)
     [refusal] = [action["refusal"] for action in shown["actions"] if action["action"] == "publish"]
     assert shown["edits"][0]["outdated"] and "both change pool" in refusal["message"]
+    assert shown["edits"][0]["base_content"] == BASE, "the diff has only what its author changed"
     assert has_reason(changes.publish(li, contested, expect=412), "edit_conflict")
 
 
@@ -268,6 +303,15 @@ class TestGrayRelease:
         assert [stop["number"] for stop in preview["stops"]] == [gray["number"]]
         admin.post("/v1/rollback", query={"change": bad}, expect=200)
         assert canary().text == BASE
+
+    def test_following_a_publish_does_not_make_it_the_latest_change_of_its_other_configs(self, admin, li, address):
+        other = address.replace("application.yaml", "other.yaml")
+        admin.publish(other, BASE)
+        edits = [{"address": each, "content": OURS} for each in (address, other)]
+        li.post(changes.CHANGES, {"edits": edits, "targeting": {"labels": ["canary"]}}, expect=201)
+        latest = admin.publish(other, THEIRS)["change"]
+        admin.publish(address, THEIRS)
+        assert admin.get("/v1/rollback", query={"scope": other}, expect=200).json()["change"]["number"] == latest
 
     def test_its_author_cannot_read_the_new_password(self, admin, li, address, canary):
         admin.publish(address, "password: leaked\npool: 4\n", secret="true")

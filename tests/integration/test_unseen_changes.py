@@ -57,6 +57,59 @@ def test_revised_file_keeps_the_base_of_its_first_change(admin, newcomer, addres
     assert "undo that for pool;" in refusal and "--base-release 1" in refusal
 
 
+@pytest.mark.parametrize("command", ["publish", "draft save", "change open --title Shorter"])
+@pytest.mark.parametrize("base", ["", "--base-release 1"])
+def test_taking_back_a_merged_edit_is_refused_rather_than_ignored(admin, li, address, command, base):
+    admin.publish(address, HOTFIX)
+    publish(li, address, EDITED, "--base-release", 1)
+    taken_back = CONTENT.replace("a: 1", "a: 2")
+    refused = li(*command.split(), address, "--file", "-", *base.split(), input=taken_back, expect=1).stderr
+    assert "you changed timeout in release 3" in refused and "get the config again" in refused
+    publish(li, address, EDITED.replace("a: 1", "a: 2"), "--base-release", 1)
+    assert admin.read(address).text == BOTH.replace("a: 1", "a: 2")
+
+
+def test_export_counts_as_reading(admin, li, address, tmp_path):
+    scope = address.rpartition("/")[0]
+    admin.publish(address, HOTFIX)
+    li("export", scope, tmp_path / "out")
+    publish(li, address, BOTH.replace("a: 1", "a: 2"), "--dry-run")
+    admin.publish(address, HOTFIX.replace("a: 1", "a: 3"))
+    assert "--base-release 2" in publish(li, address, BOTH, expect=1).stderr
+
+
+def test_exported_directory_is_merged_but_never_drops_an_edit(admin, li, address, tmp_path):
+    scope, _, name = address.rpartition("/")
+    directory = tmp_path / "out"
+    li("export", scope, directory)
+    admin.publish(address, HOTFIX)
+    (directory / name).write_text(EDITED)
+    preview = li("apply", directory, "--dry-run").stdout
+    assert "+timeout: 9" in preview and "-pool" not in preview
+    assert "export again" in li("apply", directory).stderr
+    assert admin.read(address).text == BOTH
+
+    # Against the exported release, taking the edit back would look like no edit at all.
+    (directory / name).write_text(CONTENT)
+    (directory / "new.txt").write_text("new\n")
+    assert has_reason(li("apply", directory, expect=1).stderr, "import_changed_since_export")
+    assert "you changed timeout" in li("apply", directory, "--draft", expect=1).stderr
+
+    (directory / name).write_text(EDITED)
+    li("export", scope, directory)
+    assert (directory / name).read_text() == BOTH
+
+
+def test_edit_is_merged_with_a_publish_while_the_editor_is_open(node, admin, address, tmp_path):
+    admin.publish(address, CONTENT)
+    hotfix = f"curl -sf -X PUT -H 'Authorization: Bearer {admin.token}' --data-binary '{HOTFIX}' {node.url}{config_path(address)}"
+    editor = tmp_path / "editor"
+    editor.write_text(f"#!/bin/sh\n{hotfix} >/dev/null && sed -i 's/timeout: 1/timeout: 9/' \"$1\"\n")
+    editor.chmod(0o755)
+    Command(tmp_path / "editing", node, CONFIG_CENTER_TOKEN=admin.token, EDITOR=str(editor))("edit", address)
+    assert admin.read(address).text == BOTH
+
+
 def test_mistyped_base_is_not_remembered(admin, li, address):
     admin.publish(address, HOTFIX)
     publish(li, address, EDITED, "--change-request", "Longer", "--base-release", 99, expect=1)
@@ -78,7 +131,7 @@ def test_file_with_a_base_is_merged_and_still_cannot_undo_the_other_change(admin
     publish(li, address, EDITED, "--base-release", 1)
     assert admin.read(address).text == BOTH
     assert "undo that for pool;" in publish(li, address, EDITED, expect=1).stderr
-    conflict = publish(li, address, CONTENT.replace("pool: 4", "pool: 5"), "--base-release", 1, expect=1).stderr
+    conflict = publish(li, address, EDITED.replace("pool: 4", "pool: 5"), "--base-release", 1, expect=1).stderr
     assert has_reason(conflict, "edit_conflict") and "pool" in conflict
 
 
@@ -170,9 +223,13 @@ def test_publish_between_the_check_and_the_request_is_noticed(node, admin, li, a
     assert admin.read(address).text == HOTFIX
 
 
-def test_repeated_command_gets_the_first_result(li, address, app):
+def test_repeated_command_gets_the_first_result(admin, li, address, app):
     results = [publish(li, address, EDITED, "--idempotency-key", f"once-{app}").stdout for _ in range(2)]
-    assert results[0] == results[1] and "release 2" in results[0]
+    admin.publish(address, BOTH)
+    results.append(publish(li, address, EDITED, "--idempotency-key", f"once-{app}").stdout)
+    assert len(set(results)) == 1 and "release 2" in results[0]
+    assert "undo that for pool" in publish(li, address, EDITED, "--idempotency-key", f"new-{app}", expect=1).stderr
+    assert admin.read(address).text == BOTH
 
 
 def test_state_directory_that_cannot_be_written_breaks_nothing(li, address):
