@@ -11,6 +11,7 @@
 
 #include <boost/algorithm/string/replace.hpp>
 
+#include "base/text/text.h"
 #include "documents/diff/key_diff.h"
 #include "documents/diff/merge.h"
 #include "documents/edit/copy_keys.h"
@@ -69,6 +70,11 @@ std::set<MergeKey> find_changed_keys(const MergeSide& before, const MergeSide& a
 
 std::string to_display_key(const MergeKey& key) {
   return key.second + format_document_number_suffix(key.first);
+}
+
+std::multiset<std::string_view> collect_lines(std::string_view text) {
+  const auto lines = split(text, '\n');
+  return {lines.begin(), lines.end()};
 }
 
 class ContentMerge {
@@ -154,9 +160,31 @@ class ContentMerge {
     return std::nullopt;
   }
 
+  bool allows_repeated_keys() const { return format_ == ConfigFormat::properties || format_ == ConfigFormat::env; }
+
+  // Both sides may have moved the line of a key, to different places.
+  bool repeats_a_key(std::string_view text) const {
+    if (!allows_repeated_keys()) return false;
+    const auto merged = collect_lines(text), theirs = collect_lines(theirs_.text), ours = collect_lines(ours_.text);
+    return std::ranges::any_of(merged, [&](std::string_view line) {
+      return !trim(line).empty() && !trim(line).starts_with('#') &&
+             merged.count(line) > std::max({std::size_t{1}, theirs.count(line), ours.count(line)});
+    });
+  }
+
+  // In doubt, a line has a comment.
+  bool keeps_comments(const MergeSide& side) const {
+    const auto collect_comments = [](std::string_view text) {
+      auto lines = collect_lines(text);
+      std::erase_if(lines, [](std::string_view line) { return !line.contains('#') && !trim(line).starts_with('!'); });
+      return lines;
+    };
+    return format_ == ConfigFormat::json || collect_comments(side.text) == collect_comments(base_.text);
+  }
+
   bool has_merged_keys(const std::optional<std::string>& text) const {
     const std::optional<MergeSide> merged = text ? parse_merge_side(format_, *text) : std::nullopt;
-    return merged && validate_syntax(format_, *text) &&
+    return merged && validate_syntax(format_, *text) && !repeats_a_key(*text) &&
            std::ranges::all_of(our_keys_, [&](const MergeKey& key) { return merged->find(key) == ours_.find(key); }) &&
            std::ranges::all_of(find_changed_keys(theirs_, *merged),
                                [&](const MergeKey& key) { return our_keys_.contains(key); });
@@ -187,7 +215,7 @@ class ContentMerge {
       if (is_double && (theirs_.find(key) == ours_.find(key)) == (&side == &ours_)) dropped.insert(key);
     }
     std::string text(side.text);
-    if (dropped.empty() || (format_ != ConfigFormat::properties && format_ != ConfigFormat::env)) return text;
+    if (dropped.empty() || !allows_repeated_keys()) return text;
     return with_keys(text, base_, dropped).value_or(text);
   }
 
@@ -204,11 +232,13 @@ class ContentMerge {
     if (base && theirs && ours) merged = merge_lines(*base, *theirs, *ours, CompetingInsertions::keep_both);
     if (has_merged_keys(merged)) return merged;
 
-    // The text of one side will do if the other has changed nothing but keys. JSON has no comments to lose.
-    const bool has_only_layout = format_ == ConfigFormat::json;
-    if ((has_only_layout || base_with_ours == ours_.text) && has_merged_keys(theirs)) return theirs;
+    // The text of one side will do if the other has changed nothing but keys.
+    if (base_with_ours == ours_.text && has_merged_keys(theirs)) return theirs;
     const auto base_with_theirs = with_keys(std::string(base_.text), theirs_, find_changed_keys(base_, theirs_));
-    if ((has_only_layout || base_with_theirs == theirs_.text) && has_merged_keys(ours)) return ours;
+    if (base_with_theirs == theirs_.text && has_merged_keys(ours)) return ours;
+    // Both have changed the layout. One of them may be lost, but no comment.
+    if (keeps_comments(ours_) && has_merged_keys(theirs)) return theirs;
+    if (keeps_comments(theirs_) && has_merged_keys(ours)) return ours;
     return std::nullopt;
   }
 

@@ -67,6 +67,12 @@ TEST(MergeContents, RefusesAListWithAGapOrWithOneNewItemTwice) {
   EXPECT_EQ(merged_yaml("h:\n- a\n- b\n", "h:\n- x\n- a\n- b\n", "h:\n- a\n- b\n- x\n"), "conflict: h");
 }
 
+TEST(MergeContents, WritesAKeyOnceThatBothSidesHaveMoved) {
+  EXPECT_EQ(merged_text(ConfigFormat::properties, "a=0\nb=0\nz=0\nc=0\n", "a=0\nb=0\nc=0\nd=1\nz=0\n",
+                        "a=1\nb=0\nc=0\nz=0\n"),
+            "a=1\nb=0\nc=0\nd=1\nz=0\n");
+}
+
 TEST(MergeContents, MergesKeysThatShareALine) {
   EXPECT_EQ(merged_text(ConfigFormat::json, R"({"a":1,"b":2})", R"({"a":5,"b":2})", R"({"a":1,"b":7})"),
             R"({"a":5,"b":7})");
@@ -137,6 +143,7 @@ std::string write_keys(ConfigFormat format, const RandomKeys& keys, std::mt19937
                     : format == ConfigFormat::yaml ? fmt::format("{}: {}", key, value)
                                                    : fmt::format("{}={}", key, value));
   }
+  if (random() % 4 == 0) std::swap(lines.at(random() % lines.size()), lines.back());
   if (format != ConfigFormat::json) return fmt::format("{}\n", fmt::join(lines, "\n"));
   return fmt::format("{{{}}}\n", fmt::join(lines, random() % 2 == 0 ? ", " : ",\n"));
 }

@@ -131,7 +131,8 @@ class AuthorHistories : public testing::Test {
     const FlatDocuments documents = flatten_config(release.format, content_unless_secret(release)).value();
     for (const FlatKeyValue& entry : documents.at(0).keys)
       keys[entry.key] = entry.value;
-    EXPECT_EQ(std::ranges::count(content_unless_secret(release), '\n'), std::ssize(keys)) << "a key appears twice";
+    EXPECT_EQ(std::ranges::count(content_unless_secret(release), '\n'), std::ssize(keys))
+        << "a key appears twice in " << content_unless_secret(release);
     return keys;
   }
 
