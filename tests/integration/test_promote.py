@@ -278,7 +278,7 @@ def test_needs_read_access_to_the_source_and_draft_access_to_the_target(admin, m
     promote(make_user("developer", application=app), app)
     assert admin.items("/v1/audit", action="draft.promote", target=keys[1])[0]["after"]
     for body in (
-        {"from": "staging", "to": "prod"},
+        {"from": "", "to": "prod"},
         {"from": f"staging/{app}", "to": "staging"},
         {"from": f"staging/{app}"},
     ):
