@@ -17,6 +17,7 @@ from harness.node import free_port, wait_until
 
 PAGES = tomllib.loads((ROOT / "tests/conformance/metrics_pages.toml").read_text())["pages"]
 ALWAYS_PROMISE = ("python", "node")  # The others cannot see each planned exit without the program's help.
+WORK = ("healthy", "requests", "metrics_problem")
 
 
 class Site(http.server.ThreadingHTTPServer):
@@ -72,11 +73,17 @@ def wait_for_work(stub_proxy, programs, **work):
     """Ends all waits at once, as a server does during a rollout, until the programs report exactly this."""
 
     def has_work(body):
-        return {name: value for name, value in body["process"].items() if name in ("healthy", "requests")} == work
+        return {name: value for name, value in body["process"].items() if name in WORK} == work
 
     stub_proxy.respond_with(response(204))
     for program in programs:
         wait_for_body(stub_proxy, program, has_work)
+
+
+def show_count(site, stub_proxy, programs, completed):
+    """Changes the metrics page, and waits until all programs have reported it."""
+    site.page = 200, f'http_requests_total{{code="200"}} {completed}\n'
+    wait_for_work(stub_proxy, programs, requests={"completed": completed, "failed": 0, "slow": 0})
 
 
 def goodbyes(stub_proxy, program):
@@ -107,7 +114,8 @@ def test_goodbye_has_the_report_and_the_final_counts(run, stub_proxy):
     for program in programs:
         [body] = goodbyes(stub_proxy, program)
         assert "wait" not in body and body["applied"] == body["after"], program.name
-        assert body["process"]["requests"] == {"completed": 4, "failed": 2, "slow": 2}, program.name
+        counts = {"completed": 4, "failed": 2, "slow": 2, "duration_ms": 3700}
+        assert body["process"]["requests"] == counts, program.name
         assert body["process"]["healthy"] is True, program.name
 
 
@@ -122,7 +130,8 @@ def test_promised_goodbye_is_said_at_a_planned_exit_and_never_at_an_error(run, s
         has_promised = any(body["process"].get("says_goodbye") for body in bodies(stub_proxy, program))
         assert has_promised or program.name not in ALWAYS_PROMISE, program.name
         if status == 3 or has_promised:
-            assert len(goodbyes(stub_proxy, program)) == (status != 3), program.name
+            # Python does not reveal the status of an exit.
+            assert len(goodbyes(stub_proxy, program)) == (status != 3 or program.name == "python"), program.name
 
 
 def test_refused_start_says_no_goodbye(start, shop, stub_proxy):
@@ -262,24 +271,82 @@ def test_evidence_of_a_rollout_names_the_restart_keys(start, make_node):
 def test_polls_carry_the_health_and_the_counts_of_the_program(run, stub_proxy):
     programs = run()
     command(programs, "healthy false", "request 1 failed")
-    wait_for_work(stub_proxy, programs, healthy=False, requests={"completed": 1, "failed": 1, "slow": 0})
+    counts = {"completed": 1, "failed": 1, "slow": 0, "duration_ms": 1000}
+    wait_for_work(stub_proxy, programs, healthy=False, requests=counts)
     command(programs, "healthy true", "request 1.1 ok")
-    wait_for_work(stub_proxy, programs, healthy=True, requests={"completed": 2, "failed": 1, "slow": 1})
+    counts = {"completed": 2, "failed": 1, "slow": 1, "duration_ms": 2100}
+    wait_for_work(stub_proxy, programs, healthy=True, requests=counts)
+
+
+def test_durations_below_a_millisecond_add_up(run, stub_proxy):
+    programs = run()
+    command(programs, "request 0.0004 ok")
+    wait_for_work(stub_proxy, programs, requests={"completed": 1, "failed": 0, "slow": 0})
+    command(programs, *["request 0.0004 ok"] * 7)
+    wait_for_work(stub_proxy, programs, requests={"completed": 8, "failed": 0, "slow": 0, "duration_ms": 3})
+
+
+@pytest.mark.parametrize("language", ["python", "go"])
+def test_logged_errors_are_counted_except_those_of_the_library(run, shop, stub_proxy, language):
+    [program] = programs = run()
+    assert bodies(stub_proxy, program)[-1]["process"]["logged_errors"] == 0
+    shop.publish("throw in listener")
+    shop.wait_state(programs.get("throw in listener").get("hello"), "refused")
+    command(programs, "log error", "log warning", "log error")
+    programs.close()
+    assert [body["process"]["logged_errors"] for body in goodbyes(stub_proxy, program)] == [2]
+    assert program.log().count("a job has failed") == 3
 
 
 def test_counts_are_read_from_the_metrics_url(run, stub_proxy, closing):
     site = closing(Site(200))
     programs = run(metrics_url=site.url)
-    for page in PAGES:
+    # Counts that fall would make the page unusable.
+    for page in sorted(PAGES, key=lambda page: page.get("requests", {}).get("completed", 0)):
         print(page["name"])
         site.page = 200, page["text"]
-        wait_for_work(stub_proxy, programs, **{name: page[name] for name in page.keys() & {"requests"}})
+        work = {"requests": page.get("requests"), "metrics_problem": page.get("problem")}
+        wait_for_work(stub_proxy, programs, **{name: value for name, value in work.items() if value})
     for status in (500, None):
         site.page = 200, PAGES[0]["text"]
         wait_for_work(stub_proxy, programs, requests=PAGES[0]["requests"])
         site.page = status, PAGES[0]["text"]
         wait_for_work(stub_proxy, programs)
     assert not [headers for headers in site.headers if "Authorization" in headers]
+
+
+def test_requests_for_the_two_urls_are_no_traffic(run, stub_proxy, closing):
+    routes = {"/page": 1, "/ping": 2, "/ping/pong": 4, "/my/page": 8}
+    lines = [f'http_requests_total{{code="200",path="{route}"}} {count}\n' for route, count in routes.items()]
+    site = closing(Site(200, "".join(lines)))
+    programs = run(metrics_url=site.url, health_url=site.url.replace("/page", "/ping"))
+    wait_for_work(stub_proxy, programs, healthy=True, requests={"completed": 12, "failed": 0, "slow": 0})
+
+
+def test_page_without_a_status_is_unusable_while_that_lasts(run, stub_proxy, closing):
+    site = closing(Site(200, "http_requests_total 5\n"))
+    programs = run(metrics_url=site.url)
+    for _ in range(2):
+        wait_for_work(stub_proxy, programs, metrics_problem="no_status")
+    show_count(site, stub_proxy, programs, 6)
+    for program in programs:
+        assert len([line for line in program.log().splitlines() if "no status" in line]) == 1, program.name
+
+
+def test_page_whose_counts_fall_twice_within_20_reads_is_unusable_for_good(run, stub_proxy, closing):
+    site = closing(Site(200))
+    programs = run(metrics_url=site.url)
+    for completed in (500, 400):
+        show_count(site, stub_proxy, programs, completed)
+    stub_proxy.wait_for(programs, 25)
+    for completed in (300, 600):
+        show_count(site, stub_proxy, programs, completed)
+    site.page = 200, 'http_requests_total{code="200"} 350\n'
+    wait_for_work(stub_proxy, programs, metrics_problem="counters_jump")
+    stub_proxy.wait_for(programs, 25)
+    wait_for_work(stub_proxy, programs, metrics_problem="counters_jump")
+    for program in programs:
+        assert len([line for line in program.log().splitlines() if "multiprocess" in line]) == 1, program.name
 
 
 def test_health_url_counts_once_it_was_healthy_and_is_not_asked_for_the_goodbye(run, stub_proxy, closing):

@@ -54,6 +54,8 @@ def obey(config: config_center.Client[Shop], command: str) -> None:
             config.record_request(float(seconds), outcome == "failed")
         case ["healthy", healthy]:
             config.set_healthy(healthy == "true")
+        case ["log", level]:
+            getattr(logging.getLogger("shop"), level)("a job has failed")
         case ["release"]:
             releases.release()
         case ["exit", status]:
