@@ -35,6 +35,9 @@ final class ConfigChange {
   final Set<ConfigurationPropertyName> added = new LinkedHashSet<>();
   final Set<ConfigurationPropertyName> removed = new LinkedHashSet<>();
 
+  /** The keys that have left their source, also if another source still has a value for them. */
+  final Map<ConfigurationPropertyName, String> dropped;
+
   /** For each key whose value has placeholders after the change, the keys that they name. */
   final Map<String, Set<ConfigurationPropertyName>> references = new LinkedHashMap<>();
 
@@ -44,8 +47,11 @@ final class ConfigChange {
     after = Sources.environment(running, to);
     ConfigurationPropertySources.attach(before);
     ConfigurationPropertySources.attach(after);
-    compare(to, from);
-    compare(from, to);
+    Map<ConfigurationPropertyName, String> written = differing(to, from);
+    dropped = differing(from, to);
+    dropped.keySet().removeAll(written.keySet());
+    written.forEach(this::compare);
+    dropped.forEach(this::compare);
     followPlaceholders();
   }
 
@@ -104,19 +110,22 @@ final class ConfigChange {
     return null;
   }
 
-  private void compare(PropertySources these, PropertySources others) {
+  /** Returns the keys that the other source of the same name lacks, or has with another value. */
+  private static Map<ConfigurationPropertyName, String> differing(
+      PropertySources these, PropertySources others) {
+    Map<ConfigurationPropertyName, String> found = new LinkedHashMap<>();
     for (PropertySource<?> source : these) {
       PropertySource<?> other = others.get(source.getName());
       if (source != other) {
-        Map<String, String> differing = Sources.content(source);
-        differing.entrySet().removeAll(Sources.content(other).entrySet());
-        differing.keySet().forEach(this::compare);
+        Map<String, String> content = Sources.content(source);
+        content.entrySet().removeAll(Sources.content(other).entrySet());
+        content.keySet().forEach(key -> found.putIfAbsent(name(key), key));
       }
     }
+    return found;
   }
 
-  private void compare(String key) {
-    ConfigurationPropertyName name = name(key);
+  private void compare(ConfigurationPropertyName name, String key) {
     String oldText = text(before, name);
     String newText = text(after, name);
     if (!Objects.equals(oldText, newText)) {

@@ -234,11 +234,17 @@ final class ConfigCheck {
     } else if (readers.get().conditions.keys.contains(name)) {
       verdict.unchecked(key, "a condition reads it");
     } else if (!isRead(change, name)) {
-      for (ConfigurationPropertyName gone : change.removed) {
-        if (change.added.contains(name) && isMisspelling(name, gone) && isRead(change, gone)) {
-          verdict.problem(key, "looks like a misspelling of " + change.keys.get(gone));
-        }
-      }
+      change.dropped.forEach(
+          (gone, spelling) -> {
+            if (!change.added.contains(name) || !isRead(change, gone)) {
+              return;
+            }
+            if (isMisspelling(name, gone)) {
+              verdict.problem(key, "looks like a misspelling of " + spelling);
+            } else if (areOfOneClass(name, gone)) {
+              verdict.problem(spelling, "is gone, and no field takes the new key " + key);
+            }
+          });
       verdict.unchecked(key, "no bean is known to read it");
     } else if (resolved(change.after, text) == null
         && readers.get().propertiesBeans.stream().anyMatch(bean -> bean.reads(name))) {
@@ -256,6 +262,16 @@ final class ConfigCheck {
         || MAIN.isAncestorOf(name)
         || readers.get().conditions.keys.contains(name)
         || change.references.values().stream().anyMatch(names -> names.contains(name));
+  }
+
+  /**
+   * Tells whether a new key stands beside one that a properties class of the application reads.
+   * Anywhere else, code that the check cannot see may well read it.
+   */
+  private boolean areOfOneClass(ConfigurationPropertyName added, ConfigurationPropertyName read) {
+    return read.getParent().isParentOf(added)
+        && readers.get().propertiesBeans.stream()
+            .anyMatch(bean -> !bean.ofLibrary && !bean.prefix.isEmpty() && bean.reads(read));
   }
 
   /** Tells whether two keys differ by one slip of the hand. Keys such as v1 and v2 do not. */

@@ -23,6 +23,7 @@ final class Defaults {
 
   private final Map<Field, Object> values = new HashMap<>();
   private final Map<Field, Defaults> nested = new HashMap<>();
+  private boolean knowsAll = true;
 
   /** Reads the fields, and calls none of the object's methods. */
   Defaults(Object object) {
@@ -42,6 +43,7 @@ final class Defaults {
           Object value = read(field, object);
           // Copying an injected @Lazy collection would create its beans.
           if (AopUtils.isAopProxy(value)) {
+            knowsAll = false;
             continue;
           }
           values.put(field, copyOf(value));
@@ -49,7 +51,7 @@ final class Defaults {
             nested.put(field, new Defaults(value, depth + 1));
           }
         } catch (RuntimeException inaccessible) {
-          // The default of this field stays unknown.
+          knowsAll = false;
         }
       }
     }
@@ -88,6 +90,20 @@ final class Defaults {
         ReflectionUtils.setField(field, fresh, value);
       }
     }
+  }
+
+  /** Tells whether a fresh object has a value wherever the running one had, such as a bean. */
+  boolean areAllIn(Object fresh) {
+    for (Map.Entry<Field, Object> entry : values.entrySet()) {
+      Field field = entry.getKey();
+      if (entry.getValue() != null) {
+        Object own = field.getDeclaringClass().isInstance(fresh) ? read(field, fresh) : null;
+        if (own == null || nested.containsKey(field) && !nested.get(field).areAllIn(own)) {
+          return false;
+        }
+      }
+    }
+    return knowsAll;
   }
 
   static Object read(Field field, Object object) {

@@ -48,6 +48,8 @@ final class PropertiesCheck extends AbstractBindHandler {
   private static final boolean VALIDATES_ALL_NESTED =
       String.valueOf(SpringBootVersion.getVersion()).matches("(2|3\\.[0-3])\\..*");
 
+  private static final String UNKNOWN = "is not a known property";
+
   private final ConfigChange change;
   private final SideEffects sideEffects;
   private final ConfigurableEnvironment environment;
@@ -60,6 +62,9 @@ final class PropertiesCheck extends AbstractBindHandler {
   private ConfigurationPropertyName root;
   private boolean ignoresInvalidFields;
   private boolean ignoresUnknownFields = true;
+
+  /** Tells whether the running bean may have been given something that the fresh object lacks. */
+  private boolean mayLackBeans = true;
 
   PropertiesCheck(
       ConfigChange change,
@@ -83,12 +88,23 @@ final class PropertiesCheck extends AbstractBindHandler {
     if (Validator.class.isAssignableFrom(bean.type)) {
       all.add(onlyFor(bean.type, PropertiesCheck::validateItself));
     }
-    if (!canCreate(bean.type, bean.constructorBound)) {
+    boolean canCreate = canCreate(bean.type, bean.constructorBound);
+    if (!canCreate) {
       convert(root, bean.type, defaults, all);
     } else if (bean.constructorBound) {
+      mayLackBeans = false;
       bind(root, Bindable.of(bean.type), all);
     } else {
-      bind(root, fresh(bean.type, defaults), all);
+      Bindable<?> fresh = fresh(bean.type, defaults);
+      mayLackBeans = defaults == null || !defaults.areAllIn(fresh.getValue().get());
+      bind(root, fresh, all);
+    }
+    // The binder only finds unknown keys after it has bound the whole class.
+    if (!ignoresUnknownFields && (!canCreate || !unbound.isEmpty())) {
+      change.keys.keySet().stream()
+          .filter(key -> root.isAncestorOf(key) && ConfigChange.text(environment, key) != null)
+          .filter(key -> !bean.reads(key))
+          .forEach(key -> verdict.problem(key, UNKNOWN));
     }
   }
 
@@ -203,8 +219,23 @@ final class PropertiesCheck extends AbstractBindHandler {
       if (e.getCause() instanceof BindValidationException) {
         ValidationErrors errors = ((BindValidationException) e.getCause()).getValidationErrors();
         errors.forEach(each -> violation(errors.getName(), each));
+      } else if (e.getCause() instanceof UnboundConfigurationPropertiesException) {
+        leftUnbound((UnboundConfigurationPropertiesException) e.getCause());
       } else if (unbound.isEmpty()) {
-        throw e;
+        refusedBy("the binder", e.getName(), NestedExceptionUtils.getMostSpecificCause(e));
+      }
+    }
+  }
+
+  private void leftUnbound(UnboundConfigurationPropertiesException error) {
+    for (ConfigurationProperty property : error.getUnboundProperties()) {
+      ConfigurationPropertyName name = property.getName();
+      if (!ConfigChange.anyWithin(name, unbound)
+          && unbound.stream().noneMatch(failed -> failed.isAncestorOf(name))) {
+        verdict.problem(name, UNKNOWN);
+      } else if (ignoresInvalidFields && !isEncrypted(name)) {
+        // A start skips the invalid value, and then takes its key for an unknown one.
+        verdict.problem(name, "cannot be bound");
       }
     }
   }
@@ -242,12 +273,7 @@ final class PropertiesCheck extends AbstractBindHandler {
       return null;
     }
     if (cause instanceof UnboundConfigurationPropertiesException) {
-      for (ConfigurationProperty property :
-          ((UnboundConfigurationPropertiesException) cause).getUnboundProperties()) {
-        if (!ConfigChange.anyWithin(property.getName(), unbound)) {
-          verdict.problem(property.getName(), "is not a known property");
-        }
-      }
+      leftUnbound((UnboundConfigurationPropertiesException) cause);
       return null;
     }
     boolean followsEarlierFailure = ConfigChange.anyWithin(name, unbound);
@@ -258,7 +284,7 @@ final class PropertiesCheck extends AbstractBindHandler {
       return null;
     } else if (isEncrypted(name)) {
       verdict.unchecked(name, "it is encrypted");
-    } else if (cause instanceof NullPointerException && !ofConstructor) {
+    } else if (cause instanceof NullPointerException && !ofConstructor && mayLackBeans) {
       verdict.unchecked(name, "its setter may need other beans");
     } else if (error instanceof ConversionException) {
       verdict.problem(name, "is not a valid " + type);

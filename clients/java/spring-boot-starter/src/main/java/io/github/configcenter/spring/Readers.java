@@ -83,7 +83,8 @@ final class Readers {
           return reads(property.type, child, key);
         }
       }
-      return false;
+      // The binder fills the object that is there, whose class can have further properties.
+      return Modifier.isAbstract(type.toClass().getModifiers());
     }
   }
 

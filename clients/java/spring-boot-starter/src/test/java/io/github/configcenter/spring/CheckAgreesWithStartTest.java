@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -148,6 +149,45 @@ class CheckAgreesWithStartTest {
     @Autowired @Lazy List<Thread> all;
   }
 
+  @ConfigurationProperties(prefix = "strict", ignoreUnknownFields = false)
+  public static class Strict {
+    private final Store main = new Store();
+    private final List<String> hosts = new ArrayList<>();
+    private Store spare;
+
+    public Store getMain() {
+      return main;
+    }
+
+    public List<String> getHosts() {
+      return hosts;
+    }
+
+    public void setSpareTills(int tills) {
+      spare.setTills(tills);
+    }
+  }
+
+  @ConfigurationProperties(prefix = "strict-legacy", ignoreUnknownFields = false)
+  public static class StrictLegacy extends Legacy {}
+
+  @ConfigurationProperties(
+      prefix = "lenient",
+      ignoreUnknownFields = false,
+      ignoreInvalidFields = true)
+  public static class Lenient extends Store {}
+
+  /** Its setter only works with a bean, which the fresh object of a check lacks. */
+  @ConfigurationProperties(prefix = "wired", ignoreUnknownFields = false)
+  public static class Wired {
+    @Autowired private Strict strict;
+    private int tills;
+
+    public void setExtraTills(int extra) {
+      tills = strict.getMain().getTills() + extra;
+    }
+  }
+
   public static class Sender implements Runnable {
     @Value("${sender.pageSize:20}")
     int pageSize;
@@ -184,7 +224,16 @@ class CheckAgreesWithStartTest {
     String patterns;
   }
 
-  @EnableConfigurationProperties({Chain.class, Legacy.class, Careless.class, Plugins.class})
+  @EnableConfigurationProperties({
+    Chain.class,
+    Legacy.class,
+    Careless.class,
+    Plugins.class,
+    Strict.class,
+    StrictLegacy.class,
+    Lenient.class,
+    Wired.class
+  })
   static class Application {
     @Bean
     static PropertySourcesPlaceholderConfigurer placeholders() {
@@ -252,6 +301,9 @@ class CheckAgreesWithStartTest {
         "legacy.retry.attempts=3",
         "legacy.floor=1 & legacy.limit=2",
         "legacy.stores.eu.tills=3 & legacy.branches[0].port=80",
+        "strict.main.tills=2 & strict.hosts[0]=a",
+        "strict-legacy.port=80 & strict-legacy.stores.eu.tills=3",
+        "wired.extra-tills=1",
         "sender.limits={a:1,b:2}",
         "sender.pageSize",
         "xss.enabled & xss.patterns",
@@ -271,6 +323,14 @@ class CheckAgreesWithStartTest {
         "legacy.stores.eu.tills=many | legacy.stores.eu.tills is not a valid int",
         "legacy.branches[0].floor=many | legacy.branches[0].floor is not a valid int",
         "careless.token=secret! | careless is refused by a validator",
+        "strict.other=1 | strict.other is not a known property",
+        "strict.main.other=1 | strict.main.other is not a known property",
+        "strict.main.staff=-1 & strict.main.tills=2 | strict.main.staff is refused by its setter with IllegalArgumentException",
+        "strict.hosts[1]=a | strict.hosts[1] is not a known property",
+        "strict.spare-tills=1 | strict.spare-tills is refused by its setter with NullPointerException",
+        "strict-legacy.other=1 | strict-legacy.other is not a known property",
+        "strict-legacy.main.other=1 | strict-legacy.main.other is not a known property",
+        "wired.extra-tills=1 & wired.other=1 | wired.other is not a known property",
         "tokens.length=many | tokens.length is not a valid int",
         "sender.pageSize=many | sender.pageSize is not a valid int",
         "sender.threads=many | sender.threads is not a valid int",
@@ -290,6 +350,7 @@ class CheckAgreesWithStartTest {
       value = {
         "sender.pageSize & sender.page-size=5 | sender.pageSize must keep this spelling",
         "chain.stores.eu.tills & chain.stores.eu.tils=2 | chain.stores.eu.tils looks like a misspelling",
+        "chain.stores.eu.tills & chain.stores.eu.counters=2 | chain.stores.eu.tills is gone, and no field takes the new key chain.stores.eu.counters",
         "xss.enabled & xss.enabeld=true | xss.enabeld looks like a misspelling",
       })
   void refusesWhatStartsButLosesAValue(String edits, String problem) {
@@ -306,6 +367,7 @@ class CheckAgreesWithStartTest {
         "legacy.main.tills=0",
         "legacy.stores.eu.tills=0",
         "legacy.sale.end=31.12.2030",
+        "lenient.tills=many",
       })
   void followsTheRulesOfThisVersion(String edits) {
     assertThat(check(edits).problems.isEmpty()).isEqualTo(starts(edits));
@@ -315,6 +377,22 @@ class CheckAgreesWithStartTest {
   void passesARemovalThatThePlaceholderConfigurerMakesUpFor() {
     application = WithLocalFile.class;
     passesWhatStarts("sender.threads");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"2", "3"})
+  void refusesAMisspellingWhileTheOwnFileKeepsTheOldKey(String ownValue) {
+    try (AnnotationConfigApplicationContext context = start(RUNNING)) {
+      context
+          .getEnvironment()
+          .getPropertySources()
+          .addLast(
+              new MapPropertySource(
+                  "own file", Collections.singletonMap("chain.stores.eu.tills", ownValue)));
+      assertThat(check(context, "chain.stores.eu.tills & chain.stores.eu.tils=4").problems)
+          .containsExactly(
+              "chain.stores.eu.tils looks like a misspelling of chain.stores.eu.tills");
+    }
   }
 
   @Test
