@@ -151,6 +151,17 @@ def test_names_and_a_percentage_count_together_in_any_order(shop, admin):
         stop(admin, change)
 
 
+@pytest.mark.parametrize(("content", "status"), [("pool-size=9\n", 403), ("timeout=9\n", 201)])
+def test_gray_releases_of_different_configs_count_together_if_they_edit_one_key(shop, admin, content, status):
+    shop.add_instances(10)
+    other = f"{shop.scope}/default/other.properties"
+    admin.publish(other, b"b=1\n")
+    for number in range(10):
+        shop.get(config_path(other), f"shop-{number}")
+    start_gray(admin, shop.address, "a: 1\npoolSize: 9\n", members=[f"shop-{number}" for number in range(5)])
+    start_gray(admin, other, "b=1\n" + content, expect=status, members=[f"shop-{number}" for number in range(5, 10)])
+
+
 def test_a_percentage_cannot_grow_beside_names(shop, admin):
     shop.add_instances(10)
     spared = shop.list_names(50, selected=False)[:3]

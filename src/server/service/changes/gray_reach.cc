@@ -2,14 +2,20 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
 
+#include "base/text/text.h"
 #include "model/changes/audience.h"
 #include "model/changes/policy.h"
 #include "model/changes/steps.h"
+#include "server/service/changes/edited_keys.h"
 #include "server/service/instances/instance_queries.h"
+#include "server/service/run_on_worker.h"
 #include "store/state/changes/targeting.h"
 
 namespace cc::service {
@@ -68,6 +74,46 @@ std::size_t count_reached(std::span<const InstanceIdentity> instances, std::span
   return instances.size() - spared.size() + std::min(chosen, spared.size());
 }
 
+// Programs merge the configs of an application, so two of them can give one key the same value.
+class SharedKeys {
+ public:
+  SharedKeys(const state::Queries& queries, const Deadline& deadline) : queries_(queries), deadline_(deadline) {}
+
+  // Returns true if `other` edits the config of `edit`, or one of its keys. Keys that are not known may be the same.
+  bool meets(const Change& change, const Edit& edit, const Change& other) {
+    if (other.find_edit(edit.address) != nullptr) return true;
+    return has_keys(edit) && std::ranges::any_of(other.edits, [&](const Edit& their) {
+             if (!has_keys(their)) return false;
+             const Keys &ours = list_keys(change, edit), &theirs = list_keys(other, their);
+             return !ours || !theirs ||
+                    std::ranges::any_of(*ours, [&](const std::string& key) { return theirs->contains(key); });
+           });
+  }
+
+ private:
+  using Keys = std::optional<std::set<std::string>>;
+
+  static bool has_keys(const Edit& edit) { return edit.remove || can_flatten(edit.format); }
+
+  const Keys& list_keys(const Change& change, const Edit& edit) {
+    const auto [entry, is_new] = keys_.try_emplace(&edit);
+    const auto edited = is_new ? find_edited_keys(queries_, change.number, edit, deadline_) : std::nullopt;
+    if (!edited) return entry->second;
+    entry->second.emplace();
+    for (const ChangedKey& changed : *edited) {
+      // Spring and the environment of a process have several spellings for one key.
+      std::string key = to_lower_ascii(changed.key);
+      std::erase_if(key, [](char c) { return c == '-' || c == '_' || c == '.'; });
+      entry->second->insert(std::move(key));
+    }
+    return entry->second;
+  }
+
+  const state::Queries& queries_;
+  const Deadline& deadline_;
+  std::map<const Edit*, Keys> keys_;
+};
+
 }  // namespace
 
 Task<Result<>> check_gray_reach(ServiceContext& services, const RequestContext& ctx, Change change, std::uint32_t share,
@@ -76,7 +122,7 @@ Task<Result<>> check_gray_reach(ServiceContext& services, const RequestContext& 
   // A gray release that waits for a rollout will start without another request.
   std::erase_if(others, [&](const Change& other) {
     const bool will_start = other.is_pending() && other.steps;
-    return other.number == change.number || !other.overlaps(change) || !(is_in_progress(other.state) || will_start);
+    return other.number == change.number || !(is_in_progress(other.state) || will_start);
   });
   std::vector<Change> changes = std::move(others);
   std::vector<std::size_t> unchosen;
@@ -87,6 +133,9 @@ Task<Result<>> check_gray_reach(ServiceContext& services, const RequestContext& 
   changes.push_back(std::move(change));
   allocate_final_slots(changes, share);
 
+  const Change& gray = changes.back();
+  const auto overlapping_count =
+      std::ranges::count_if(changes, [&](const Change& each) { return each.overlaps(gray); });
   std::vector<GrayReach> reaches;
   for (std::size_t i = 0; i < changes.size(); ++i) {
     const Change& each = changes[i];
@@ -94,25 +143,36 @@ Task<Result<>> check_gray_reach(ServiceContext& services, const RequestContext& 
     if (each.pinned_audience) reaches.push_back({.change = &each, .audience = AudienceMatcher(*each.pinned_audience)});
     if (each.is_rollout()) continue;
     // The policy also limits the first step of a single gray release.
-    const bool is_plain =
-        !each.audience.has_selector() && each.audience.members.empty() && (unchosen[i] == 0 || changes.size() == 1);
+    const bool is_plain = !each.audience.has_selector() && each.audience.members.empty() && each.overlaps(gray) &&
+                          (unchosen[i] == 0 || overlapping_count == 1);
     reaches.push_back({.change = &each,
                        .audience = AudienceMatcher(each.audience),
                        .unchosen_count = unchosen[i],
                        .is_plain_percentage = is_plain});
   }
 
-  for (const Edit& edit : changes.back().edits) {
-    const ConfigAddress& address = edit.address;
-    if (!services.user_directory->requires_steps(address.environment, address.application, address.name)) continue;
-    std::vector<const GrayReach*> of_config;
-    for (const GrayReach& reach : reaches) {
-      if (reach.change->find_edit(address) != nullptr) of_config.push_back(&reach);
+  const auto group_reaches = [&](const state::Queries& queries) -> Result<std::vector<std::vector<const GrayReach*>>> {
+    const Deadline deadline(services.clock, ctx.deadline);
+    SharedKeys keys(queries, deadline);
+    std::vector<std::vector<const GrayReach*>> by_edit;
+    for (const Edit& edit : gray.edits) {
+      std::vector<const GrayReach*>& group = by_edit.emplace_back();
+      for (const GrayReach& reach : reaches) {
+        if (keys.meets(gray, edit, *reach.change)) group.push_back(&reach);
+      }
     }
+    return by_edit;
+  };
+  CO_TRY(const auto reaches_by_edit, co_await query_state(services, ctx, WorkKind::sql_query, group_reaches));
+
+  for (std::size_t i = 0; i < gray.edits.size(); ++i) {
+    const ConfigAddress& address = gray.edits[i].address;
+    if (!services.user_directory->requires_steps(address.environment, address.application, address.name)) continue;
+    const std::vector<const GrayReach*>& of_config = reaches_by_edit[i];
     if (std::ranges::all_of(of_config, &GrayReach::is_plain_percentage)) continue;
     const std::string key = address.to_string();
     CO_TRY(const ConfigReaders readers, co_await find_config_readers(services, ctx, key));
-    const Audience& audience = changes.back().audience;
+    const Audience& audience = gray.audience;
     const bool is_one_instance = of_config.size() == 1 && audience.slots.empty() &&
                                  audience.members.size() + of_config.front()->unchosen_count <= 1;
     CO_TRYV(check_gray_coverage(address.environment, key,

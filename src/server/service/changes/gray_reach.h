@@ -12,10 +12,12 @@
 namespace cc::service {
 
 // Fails with permission_denied if more than kMaxManualShare of the instances of a config, and more than one, would have
-// gray releases once all of these have taken their steps. The result does not depend on which of them came first. If
-// all have plain percentages, it leaves the limit to evaluate_policy().
+// gray releases once all of these have taken their steps. Those of other configs count if they edit one of the same
+// keys. The result does not depend on which came first. If all have plain percentages of that config, it leaves the
+// limit to evaluate_policy().
 //
-// `change` has its new selector and steps, but still its old slots, which are to become `share`. `others` are the other
+// `change` has its new selector and steps, but still its old slots, which are to become `share`. If it is not stored
+// yet, it needs its contents. `others` are the other
 // active changes of its application. Checks no permissions.
 Task<Result<>> check_gray_reach(ServiceContext& services, const RequestContext& ctx, Change change, std::uint32_t share,
                                 std::vector<Change> others);

@@ -209,9 +209,12 @@ class GrayDestination final : public Destination {
     std::uint64_t bytes = 0;
     for (PreparedEdit& edit : edits) {
       CO_TRYV(check_can_encrypt(services, edit));
-      change.edits.push_back({.address = edit.proposed->address});
+      Edit& planned = change.edits.emplace_back(make_blank_edit(services, edit.proposed->address));
+      planned.remove = edit.proposed->removes_config();
+      planned.format = edit.format;
       log::PublishConfigs::Item& item = *payload.add_configs();
       to_proto(services, std::move(edit), item);
+      planned.content = item.content();
       item.set_force_release(request_.force);  // see check_ci_pipeline_conflicts()
       CO_TRYV(check_total_size(services.limits, bytes += item.content().size()));
     }

@@ -47,14 +47,6 @@ void inherit_audience(Change& change, const std::string& name, std::vector<Chang
   others.erase(found);
 }
 
-// Returns an edit without content and format, which suffices to find the instances of the config.
-Edit make_blank_edit(const ServiceContext& services, const ConfigAddress& address) {
-  Edit edit{.address = address};
-  const view::PackedRelease* const published = services.view.find_packed(address.to_string());
-  if (published != nullptr && !published->is_deleted()) edit.base_release = published->number();
-  return edit;
-}
-
 // Returns the programs that read a config of the change, or would, except lost ones.
 Task<Result<ProgramPage>> sample_programs(ServiceContext& services, const RequestContext& ctx, const Change& change) {
   CO_TRY(ProgramPage page, co_await list_programs(services, ctx, {}, &change, kMaxSampledInstances));
@@ -84,6 +76,13 @@ std::pair<int, Revision> precedence_key(const Change& change) {
 }
 
 }  // namespace
+
+Edit make_blank_edit(const ServiceContext& services, const ConfigAddress& address) {
+  Edit edit{.address = address};
+  const view::PackedRelease* const published = services.view.find_packed(address.to_string());
+  if (published != nullptr && !published->is_deleted()) edit.base_release = published->number();
+  return edit;
+}
 
 ReleasePtr find_gray_content(const ServiceContext& services, const ConfigAddress& address, std::string_view name) {
   const view::PackedRelease* const published = services.view.find_packed(address.to_string());

@@ -11,6 +11,9 @@
 
 namespace cc::service {
 
+// Returns an edit without content and format, which suffices to find the instances of the config.
+Edit make_blank_edit(const ServiceContext& services, const ConfigAddress& address);
+
 // Validates the targeting of `change`, which needs only its scope and the addresses of its edits if it has not started.
 // Where steps are required, an audience that may widen must pass check_gray_reach(). Check permissions first.
 Task<Result<log::Targeting>> prepare_targeting(ServiceContext& services, const RequestContext& ctx, Change change,

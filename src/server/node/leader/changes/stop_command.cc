@@ -7,9 +7,8 @@
 #include <vector>
 
 #include "base/crypto/crypto.h"
-#include "documents/diff/key_diff.h"
-#include "model/encrypted_content.h"
 #include "server/node/raft_future.h"
+#include "server/service/changes/edited_keys.h"
 #include "server/service/changes/stop_report.h"
 
 namespace cc::node {
@@ -17,29 +16,6 @@ namespace {
 
 constexpr std::size_t kMaxKeyBytes = 200;
 constexpr std::chrono::milliseconds kKeySearchTimeout{500};
-
-// Returns nullopt if the keys are secret or not known.
-std::optional<std::vector<ChangedKey>> find_edited_keys(const state::Queries& queries, ChangeNumber number,
-                                                        const Edit& edit, const Deadline& deadline) {
-  const Result<ReleasePtr> none = ReleasePtr();
-  const ReleaseNumber base = edit.release_number != 0 ? edit.release_number - 1 : edit.base_release;
-  const Result<ReleasePtr> before = base != 0 ? queries.get_release(edit.address, base) : none;
-  const Result<ReleasePtr> after = edit.remove                ? none
-                                   : edit.release_number != 0 ? queries.get_release(edit.address, edit.release_number)
-                                                              : queries.get_edit_content(edit.address, number);
-  if (!before || !after || edit.masked || (!edit.remove && !*after)) return std::nullopt;
-  std::vector<std::pair<ConfigFormat, std::string_view>> sides;
-  for (const Release* const release : {before->get(), after->get()}) {
-    if (release == nullptr || release->deleted) {
-      sides.emplace_back(ConfigFormat::properties, "");
-      continue;
-    }
-    const std::string_view content = release->content.unchecked_bytes();
-    if (release->is_secret || is_encrypted(content) || !can_flatten(release->format)) return std::nullopt;
-    sides.emplace_back(release->format, content);
-  }
-  return diff_keys(sides[0].first, sides[0].second, sides[1].first, sides[1].second, deadline);
-}
 
 // A library refuses all edits of a change together, so the key can be in another config than the evidence.
 void add_refused_key(const state::Queries& queries, const Change& change, std::string_view text, Stop& stop) {
@@ -51,7 +27,7 @@ void add_refused_key(const state::Queries& queries, const Change& change, std::s
   for (const Edit& edit : change.edits) {
     const std::string address = edit.address.to_string();
     if (change.edits.size() > kMaxEdits && address != stop.config) continue;
-    const auto keys = find_edited_keys(queries, change.number, edit, deadline);
+    const auto keys = service::find_edited_keys(queries, change.number, edit, deadline);
     is_complete = is_complete && keys;
     for (const ChangedKey& changed : keys.value_or(std::vector<ChangedKey>()))
       edited.emplace_back(address, changed.key);
@@ -80,7 +56,7 @@ std::vector<std::string> find_restart_keys(const state::Queries& queries, const 
   for (const Edit& edit : change.edits) {
     if (hashes.empty() || deadline.is_expired()) break;
     for (const ChangedKey& changed :
-         find_edited_keys(queries, change.number, edit, deadline).value_or(std::vector<ChangedKey>())) {
+         service::find_edited_keys(queries, change.number, edit, deadline).value_or(std::vector<ChangedKey>())) {
       if (keys.size() < Evidence::kMaxRestartKeys && changed.key.size() <= kMaxKeyBytes && is_reported(changed.key))
         keys.insert(changed.key);
     }
