@@ -327,3 +327,15 @@ class TestGrayRelease:
         nacos.post("/nacos/v1/cs/configs", query=config | {"content": OURS, "betaIps": "10.0.0.7"}, expect=200)
         [beta] = admin.publish(address, THEIRS)["overlays"]
         assert admin.read(address, change=beta).text == OURS
+
+
+def test_edit_that_only_takes_back_a_merged_one_is_refused(admin, li, address):
+    def publish(content, expect):
+        return li.put(config_path(address), content, query={"base_release": 1}, expect=expect)
+
+    admin.publish(address, THEIRS)
+    publish(OURS, 200)
+    assert publish(OURS, 200).json()["unchanged"]
+    refused = publish(BASE, 409)
+    assert has_reason(refused, "edit_conflict") and "cannot take that back" in refused.text
+    assert admin.read(address).text == MERGED

@@ -8,6 +8,7 @@
 
 #include "base/text/text.h"
 #include "server/service/checks/content_policy.h"
+#include "server/service/configs/interventions.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "server/service/writes/errors.h"
 #include "store/encryption/inline_values.h"
@@ -46,6 +47,7 @@ class EditMerge {
     if (base && can_merge(*base)) {
       TRY(ours, encrypt_revealed_values(*base, std::move(ours)));
       auto merged = merge(*base, published_, ours, ContestedKeys::conflict);
+      if (merged && *merged == reveal_content(ctx_, published_)) TRYV(check_takes_nothing_back(base, newer, ours));
       if (merged) return *std::move(merged);
       conflict = std::move(merged).error();
       TRY(merged, merge_release_by_release(base, newer, ours, other));
@@ -150,6 +152,24 @@ class EditMerge {
     return newer.empty() ? Merged(std::unexpect) : merged;
   }
 
+  // An edit that changes nothing once it is merged, but lacks what its author has published since, can only be meant to
+  // take that back.
+  Result<> check_takes_nothing_back(ReleasePtr previous, const std::vector<ReleaseInfo>& newer,
+                                    std::string_view ours) const {
+    if (edit_.change != nullptr || !edit_.is_written_by_caller) return {};
+    for (const ReleaseInfo& info : newer) {
+      TRY(ReleasePtr release, load(info.number));
+      if (!release || release->format != edit_.format || release->load_error ||
+          (release->is_secret && !published_.is_secret))
+        return {};
+      if (is_written_by(*ctx_.caller, info) &&
+          merge(*previous, *release, ours, ContestedKeys::take_ours).value_or("") != ours)
+        return fail(conflict_error(info, errors::EditWouldBeIgnored{.release = edit_.base_release}, {}));
+      previous = std::move(release);
+    }
+    return {};
+  }
+
   // Whoever publishes twice during a rollout knows the first content, although no release had it yet.
   bool is_own_earlier_request(const ReleaseInfo& release) const {
     const Change* const change = edit_.change;
@@ -175,7 +195,10 @@ class EditMerge {
   Error conflict_error(const ReleaseInfo& other, const Release* base, MergeConflict conflict) const {
     const std::size_t line = conflict.line;
     const std::vector<std::string> keys = list_conflicting_keys(std::move(conflict));
-    const LocalizedMessage cause = describe_cause(base, keys, line);
+    return conflict_error(other, describe_cause(base, keys, line), keys);
+  }
+  Error conflict_error(const ReleaseInfo& other, const LocalizedMessage& cause,
+                       const std::vector<std::string>& keys) const {
     const LocalizedMessage remedy = edit_.change == nullptr ? LocalizedMessage(errors::RepeatTheEdit{})
                                                             : errors::UpdateTheChange{.number = edit_.change->number};
     Error error = errors::EditConflict{
