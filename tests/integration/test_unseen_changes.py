@@ -1,6 +1,8 @@
 """A file that the command line sends does not undo what others have published since its user read the config."""
 
 import concurrent.futures
+import shutil
+import subprocess
 
 import pytest
 
@@ -98,6 +100,48 @@ def test_exported_directory_is_merged_but_never_drops_an_edit(admin, li, address
     (directory / name).write_text(EDITED)
     li("export", scope, directory)
     assert (directory / name).read_text() == BOTH
+
+
+def test_copy_of_an_exported_directory_keeps_its_bases(node, admin, cli, li, address, tmp_path):
+    environment, application, *path = address.split("/")
+    cli("export", f"{environment}/{application}", tmp_path / "out")
+    copy = shutil.copytree(tmp_path / "out", tmp_path / "copy", copy_function=shutil.copyfile)
+    admin.publish(address, HOTFIX)
+    assert has_reason(li("apply", copy, expect=1).stderr, "import_changed_since_export")
+    copy.joinpath(*path).write_text(EDITED)
+    li("apply", copy / path[0])
+    assert admin.read(address).text == BOTH
+    assert [file.parent for file in copy.rglob(".config-center.json")] == [copy]
+
+
+def test_revisions_that_are_committed_to_git_do_not_count(cli, li, admin, address, tmp_path):
+    scope, _, name = address.rpartition("/")
+    cli("export", scope, tmp_path / "out")
+    admin.publish(address, HOTFIX)
+    clone = tmp_path / "clone"
+    clone.mkdir()
+    for file in (tmp_path / "out").iterdir():
+        shutil.copyfile(file, clone / file.name)
+    for words in ("init", "add ."):
+        subprocess.run(["git", "-C", clone, *words.split()], check=True, capture_output=True)
+    manifest = (clone / ".config-center.json").read_text()
+    (clone / name).write_text(HOTFIX.replace("pool: 8", "pool: 9"))
+    li("apply", clone, "--to", scope)
+    assert "pool: 9" in admin.read(address).text and (clone / ".config-center.json").read_text() == manifest
+
+
+def test_exported_file_keeps_its_base_after_a_later_read(admin, li, address, tmp_path):
+    scope, _, name = address.rpartition("/")
+    li("export", scope, tmp_path / "out")
+    admin.publish(address, HOTFIX)
+    li("get", address)
+    file = tmp_path / "out" / name
+    file.write_text(EDITED)
+    assert "--base-release 1" in li("publish", address, "--file", file, expect=1).stderr
+    li("publish", address, "--file", file, "--force")
+    file.write_text(EDITED.replace("timeout: 9", "timeout: 10"))
+    li("publish", address, "--file", file)
+    assert admin.read(address).text == file.read_text()
 
 
 def test_edit_is_merged_with_a_publish_while_the_editor_is_open(node, admin, address, tmp_path):

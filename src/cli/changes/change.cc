@@ -69,7 +69,7 @@ Result<std::vector<contract::EditRequest>> collect_edits(Session& session, const
     if (!options.force && options.base_release) {
       TRYV(check_file_has_own_edits(session, address, *options.base_release, *config.content));
     } else if (!options.force) {
-      TRY(const FileBase base, check_file_undoes_nothing(session, address, *config.content));
+      TRY(const FileBase base, check_file_undoes_nothing(session, address, options.file, *config.content));
       config.expected_revision = base.checked_revision;
     }
     TRYV(remember_file_base(session, address, options.base_release));

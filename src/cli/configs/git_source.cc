@@ -50,6 +50,12 @@ bool is_running_in_ci() {
   return !ci_variable({"CI", "GITHUB_ACTIONS", "GITHUB_SHA", "CI_COMMIT_SHA", "JENKINS_URL"}).empty();
 }
 
+bool is_tracked_by_git(const std::filesystem::path& path) {
+  std::error_code error;
+  const std::filesystem::path directory = std::filesystem::is_directory(path, error) ? path : path.parent_path();
+  return !run_git(directory, {"ls-files", "--", path.string()}).value_or("").empty();
+}
+
 ReleaseProvenance detect_release_source(const std::filesystem::path& path) {
   ReleaseProvenance source = release_source_from_ci();
   std::error_code error;
@@ -57,7 +63,7 @@ ReleaseProvenance detect_release_source(const std::filesystem::path& path) {
   if (error) return source;
   const std::filesystem::path directory =
       std::filesystem::is_directory(canonical_path, error) ? canonical_path : canonical_path.parent_path();
-  if (run_git(directory, {"ls-files", "--", canonical_path.string()}).value_or("").empty()) return source;
+  if (!is_tracked_by_git(canonical_path)) return source;
   if (!is_running_in_ci() && run_git(directory, {"status", "--porcelain", "--", canonical_path.string()}) != "")
     return source;
   const std::string commit = run_git(directory, {"rev-parse", "--verify", "HEAD"}).value_or(source.commit);

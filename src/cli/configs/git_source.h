@@ -11,6 +11,9 @@ namespace cc::cli {
 // Whether the environment has the variables of a CI job.
 bool is_running_in_ci();
 
+// `path` must be absolute. Returns false if Git is not installed.
+bool is_tracked_by_git(const std::filesystem::path& path);
+
 // Queries Git if it tracks `path`, and otherwise reads the CI environment variables. Outside CI, the commit is omitted
 // if the files differ from it.
 ReleaseProvenance detect_release_source(const std::filesystem::path& path);

@@ -17,6 +17,7 @@
 #include "cli/configs/warnings_output.h"
 #include "cli/i18n.h"
 #include "cli/option_validators.h"
+#include "cli/releases/transfer/base_revisions.h"
 #include "cli/session.h"
 #include "contract/configs/configs.h"
 #include "contract/configs/drafts.h"
@@ -92,7 +93,8 @@ using PublishOutcome = Result<api_client::ParsedResponse<contract::PublishRespon
 
 // Publishes only if the config is still as it was when the file was checked. A command with an --idempotency-key must
 // send the same precondition each time, so it names its base instead.
-PublishOutcome publish_checked_file(Session& session, contract::PublishConfigRequest& config, const FileBase& base) {
+PublishOutcome publish_checked_file(Session& session, const Path& file, contract::PublishConfigRequest& config,
+                                    const FileBase& base) {
   if (session.idempotency_key.empty()) {
     config.precondition = contract::make_precondition(base.checked_revision);
   } else {
@@ -101,7 +103,7 @@ PublishOutcome publish_checked_file(Session& session, contract::PublishConfigReq
   auto outcome = session.call(contract::kPublishConfig, config);
   // Whoever has won a race is named like anyone who was earlier.
   if (!outcome && outcome.error().code == Code::conflict)
-    TRYV(check_file_undoes_nothing(session, config.address, config.content));
+    TRYV(check_file_undoes_nothing(session, config.address, file, config.content));
   return outcome;
 }
 
@@ -162,7 +164,7 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
     if (Result<> own = check_file_has_own_edits(session, address, *options.base_release, config.content); !own)
       return repeat_or_refuse(session, options, std::move(config), std::move(own).error());
   } else if (!options.from_draft && !options.force && !options.if_match && !options.only_new) {
-    TRY(base, find_file_base(session, address, config.content));
+    TRY(base, find_file_base(session, address, options.file, config.content));
     if (base.refusal) return repeat_or_refuse(session, options, std::move(config), *std::move(base.refusal));
   }
 
@@ -171,9 +173,13 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
     return propose_config(session, options, config, base.checked_revision);
   }
   if (session.dry_run) return preview_publish(session, options, config);
-  TRY(const auto outcome, base.checked_revision ? publish_checked_file(session, config, base)
+  TRY(const auto outcome, base.checked_revision ? publish_checked_file(session, options.file, config, base)
                                                 : session.call(contract::kPublishConfig, config));
   if (!options.from_draft) remember_published_file(session, config, outcome, base.checked_revision.has_value());
+  // Without this record, the next publish of the file could only be refused.
+  if (!config.base_release && outcome.release_number != 0 && !outcome.unchanged &&
+      find_exported_revision(session, options.file, address).value_or(std::nullopt))
+    (void)record_published_file(options.file, address, outcome.revision, config.content);
   return wait_and_print_publish_result(session, outcome);
 }
 

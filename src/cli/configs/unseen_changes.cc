@@ -14,6 +14,7 @@
 #include "cli/configs/seen_releases.h"
 #include "cli/i18n.h"
 #include "cli/option_validators.h"
+#include "cli/releases/transfer/base_revisions.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
 #include "contract/configs/releases.h"
@@ -110,26 +111,23 @@ Error make_refusal(const ReleaseInfo& latest, const std::vector<std::string>& au
                                           : tr("get the config again, and repeat your edits in that content"))};
 }
 
-}  // namespace
-
-Result<FileBase> find_file_base(Session& session, const ConfigAddress& address, std::string_view content) {
-  const std::optional<SeenRelease> seen = SeenReleases::for_session(session).find(address.to_string());
-  if (!seen) return FileBase();
+Result<FileBase> compare_with_newer_releases(Session& session, const ConfigAddress& address, const SeenRelease& seen,
+                                             std::string_view content) {
   TRY(History history, read_recent_history(session, address, 1));
-  if (!history.empty() && is_published_after(history.front(), *seen)) {
+  if (!history.empty() && is_published_after(history.front(), seen)) {
     TRY(history, read_recent_history(session, address, PageRequest::kMaxLimit));
   }
   if (history.empty()) return FileBase();
   const ReleaseInfo& latest = history.front();
   FileBase up_to_date{.checked_revision = latest.deleted ? 0 : latest.revision,
                       .release = latest.deleted ? 0 : latest.number};
-  if (!is_published_after(latest, *seen)) return up_to_date;
+  if (!is_published_after(latest, seen)) return up_to_date;
 
   TRY(const auto caller, session.call(contract::kWhoAmI));
   const auto is_own = [&](const ReleaseInfo& release) { return content_author(release) == caller.name; };
   std::vector<std::string> authors;
   auto release = history.begin();
-  for (; release != history.end() && is_published_after(*release, *seen); ++release) {
+  for (; release != history.end() && is_published_after(*release, seen); ++release) {
     const std::string author = format_actor(content_author(*release));
     if (!is_own(*release) && std::ranges::count(authors, author) == 0) authors.push_back(author);
   }
@@ -137,7 +135,7 @@ Result<FileBase> find_file_base(Session& session, const ConfigAddress& address, 
 
   // A purge or a restore may have removed the release that the user has seen.
   const bool has_base = !latest.deleted && release != history.end() && !release->deleted &&
-                        (seen->revision != 0 ? release->revision == seen->revision : release->number == seen->number);
+                        (seen.revision != 0 ? release->revision == seen.revision : release->number == seen.number);
   const auto before = has_base ? try_fetch_release(session, address, release->number) : std::nullopt;
   const auto current = latest.deleted ? std::nullopt : try_fetch_release(session, address, latest.number);
   if (current && current->content == content) return up_to_date;
@@ -154,8 +152,19 @@ Result<FileBase> find_file_base(Session& session, const ConfigAddress& address, 
   return FileBase{.release = base, .refusal = make_refusal(latest, authors, keys, base)};
 }
 
-Result<FileBase> check_file_undoes_nothing(Session& session, const ConfigAddress& address, std::string_view content) {
-  TRY(FileBase base, find_file_base(session, address, content));
+}  // namespace
+
+Result<FileBase> find_file_base(Session& session, const ConfigAddress& address, const Path& file,
+                                std::string_view content) {
+  TRY(const std::optional<Revision> exported, find_exported_revision(session, file, address));
+  const std::optional<SeenRelease> seen =
+      exported ? SeenRelease{.revision = *exported} : SeenReleases::for_session(session).find(address.to_string());
+  return seen ? compare_with_newer_releases(session, address, *seen, content) : FileBase();
+}
+
+Result<FileBase> check_file_undoes_nothing(Session& session, const ConfigAddress& address, const Path& file,
+                                           std::string_view content) {
+  TRY(FileBase base, find_file_base(session, address, file, content));
   if (base.refusal) return fail(*std::move(base.refusal));
   return base;
 }

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "base/result.h"
+#include "base/system/file.h"
 #include "cli/configs/release_output.h"
 #include "cli/session.h"
 #include "model/types.h"
@@ -23,11 +24,14 @@ struct FileBase {
   std::optional<Error> refusal{};
 };
 
-// Compares `content` with what others have published. Sends no request if nothing is remembered of the config.
-Result<FileBase> find_file_base(Session& session, const ConfigAddress& address, std::string_view content);
+// Compares `content`, which was read from `file`, with what others have published. A file of an export is based on that
+// export, whatever its user has read since. Sends no request if nothing is known of the file and the config.
+Result<FileBase> find_file_base(Session& session, const ConfigAddress& address, const Path& file,
+                                std::string_view content);
 
 // Like find_file_base(), but fails with FileBase::refusal.
-Result<FileBase> check_file_undoes_nothing(Session& session, const ConfigAddress& address, std::string_view content);
+Result<FileBase> check_file_undoes_nothing(Session& session, const ConfigAddress& address, const Path& file,
+                                           std::string_view content);
 
 // Fails with conflict if `content` lacks an edit that the user has published since `base_release`. The file may take
 // that edit back, which a merge would ignore. Edits with `set` were never in a file, and a pipeline's files are not

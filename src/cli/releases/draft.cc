@@ -65,7 +65,7 @@ Result<> run_draft_save(Session& session, const DraftOptions& options) {
   TRYV(confirm_new_application(session, address));
   std::optional<ReleaseNumber> base_release = options.base_release;
   if (!base_release) {
-    TRY(const FileBase base, find_file_base(session, address, content));
+    TRY(const FileBase base, find_file_base(session, address, options.file, content));
     if (base.refusal && !base.release && !options.force) return fail(*base.refusal);
     base_release = base.release;
   } else if (!options.force) {

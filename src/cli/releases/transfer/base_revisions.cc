@@ -9,6 +9,7 @@
 
 #include "base/crypto/crypto.h"
 #include "cli/address.h"
+#include "cli/configs/git_source.h"
 #include "cli/releases/transfer/directory_manifest.h"
 #include "cli/releases/transfer/import_request.h"
 #include "contract/cluster/nodes.h"
@@ -64,6 +65,24 @@ Result<std::map<std::string, Revision>> fetch_current_revisions(Session& session
   return current;
 }
 
+struct ExportedFile {
+  Path directory;
+  std::string name;
+  ExportManifest manifest;  // Of `directory`. It has a revision for `name`.
+};
+
+std::optional<ExportedFile> find_exported_file(const Path& file, const ConfigAddress& address) {
+  std::error_code error;
+  if (is_running_in_ci() || !std::filesystem::is_regular_file(file, error)) return std::nullopt;
+  ExportedFile out{std::filesystem::absolute(file, error).parent_path(), file.filename().string(), {}};
+  out.manifest = read_directory_manifest(out.directory).value_or(ExportManifest{});
+  const ManifestEntry* const manifest_entry = out.manifest.find(out.name);
+  if (manifest_entry == nullptr || manifest_entry->revision == 0 ||
+      out.manifest.origin.scope + "/" + out.name != address.to_string())
+    return std::nullopt;
+  return out;
+}
+
 }  // namespace
 
 Result<> record_imported_revisions(const Path& directory, std::string_view scope,
@@ -89,7 +108,7 @@ Result<> record_imported_revisions(const Path& directory, std::string_view scope
       manifest.configs.erase(manifest_entry);
     }
   }
-  return write_directory_manifest(directory, manifest);
+  return update_directory_manifest(directory, manifest);
 }
 
 Result<> record_saved_drafts(const Path& directory, std::string_view scope, const std::vector<DraftDigest>& drafts) {
@@ -100,7 +119,26 @@ Result<> record_saved_drafts(const Path& directory, std::string_view scope, cons
     manifest_entry.format = draft.format;
     manifest_entry.proposed_md5 = draft.md5;
   }
-  return write_directory_manifest(directory, manifest);
+  return update_directory_manifest(directory, manifest);
+}
+
+Result<std::optional<Revision>> find_exported_revision(Session& session, const Path& file,
+                                                       const ConfigAddress& address) {
+  const std::optional<ExportedFile> exported = find_exported_file(file, address);
+  if (!exported) return std::nullopt;
+  TRY(const auto node, session.call(contract::kReadNodeStatus));
+  if (node.cluster_id != exported->manifest.origin.cluster_id) return std::nullopt;
+  return exported->manifest.find(exported->name)->revision;
+}
+
+Result<> record_published_file(const Path& file, const ConfigAddress& address, Revision revision,
+                               std::string_view content) {
+  std::optional<ExportedFile> exported = find_exported_file(file, address);
+  if (!exported) return {};
+  ManifestEntry& manifest_entry = exported->manifest.configs.at(exported->name);
+  manifest_entry.revision = revision;
+  manifest_entry.md5 = md5_hex(content);
+  return update_directory_manifest(exported->directory, exported->manifest);
 }
 
 Result<> refresh_base_revisions(Session& session, const Path& directory) {
@@ -130,7 +168,7 @@ Result<> refresh_base_revisions(Session& session, const Path& directory) {
       manifest_entry.md5 = std::exchange(manifest_entry.proposed_md5, {});
     }
   }
-  return changed ? write_directory_manifest(directory, manifest) : Result<>();
+  return changed ? update_directory_manifest(directory, manifest) : Result<>();
 }
 
 }  // namespace cc::cli

@@ -3,6 +3,7 @@
 // for other files.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +27,13 @@ struct DraftDigest {
 };
 // Like record_imported_revisions(), but for contents saved as drafts.
 Result<> record_saved_drafts(const Path& directory, std::string_view scope, const std::vector<DraftDigest>& drafts);
+
+// For a single file that is sent to the config from which it was exported. Pipelines have their own check.
+Result<std::optional<Revision>> find_exported_revision(Session& session, const Path& file,
+                                                       const ConfigAddress& address);
+// Makes `revision`, which has exactly `content`, the base of such a file.
+Result<> record_published_file(const Path& file, const ConfigAddress& address, Revision revision,
+                               std::string_view content);
 
 // Must be called before the revisions are used. If proposed contents were published since, the directory is based on
 // these releases.

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/crypto/crypto.h"
+#include "cli/configs/git_source.h"
 #include "cli/credential_store.h"
 #include "cli/i18n.h"
 
@@ -42,7 +43,16 @@ std::string read_export_id(const Path& directory) {
   return out.find_first_not_of("0123456789abcdefghijklmnopqrstuvwxyz") == std::string::npos ? out : "";
 }
 
+// `directory` is canonical.
+bool is_managed_in_git(const Path& directory) {
+  return is_running_in_ci() || is_tracked_by_git(directory);
+}
+
 Result<std::string> read_revisions(const Path& directory) {
+  if (auto text = read_file(directory / kExportManifestFileName)) {
+    const bool has_revisions = !parse_manifest(*text).value_or(ExportManifest{}).origin.cluster_id.empty();
+    if (has_revisions && !is_managed_in_git(directory)) return text;
+  }
   if (const std::string name = read_export_id(directory); !name.empty())
     if (auto text = read_file(export_state_dir() / (name + ".json"))) return text;
   return read_file(revisions_file_path(directory));
@@ -59,21 +69,27 @@ void purge_old_revisions() {
   }
 }
 
-// The revisions of the directory, or of a parent directory: dev/shop in an export of dev.
-std::optional<ExportManifest> find_exported_revisions(const Path& directory) {
+struct Export {
+  Path root;
+  std::string part;  // The path of a subdirectory, or "".
+  ExportManifest manifest;
+};
+
+// The directory may be a part of the export: dev/shop in an export of dev.
+std::optional<Export> find_export(const Path& directory) {
   Path part;
   for (Path ancestor = canonical_directory(directory); ancestor.has_filename(); ancestor = ancestor.parent_path()) {
     if (const auto text = read_revisions(ancestor)) {
       auto manifest = parse_manifest(*text);
       if (!manifest) return std::nullopt;
-      return part.empty() ? *std::move(manifest) : make_subdirectory_manifest(part.generic_string(), *manifest);
+      return Export{ancestor, part.generic_string(), *std::move(manifest)};
     }
     part = part.empty() ? ancestor.filename() : ancestor.filename() / part;
   }
   return std::nullopt;
 }
 
-// Keeps only the information that is stored in the directory itself.
+// Leaves out the revisions, and what the names of the files show.
 ExportManifest portable_manifest(const ExportManifest& manifest) {
   ExportManifest out;
   for (const auto& [name, manifest_entry] : manifest.configs) {
@@ -96,10 +112,16 @@ Result<ExportManifest> read_directory_manifest(const Path& directory) {
   } else if (text.error().code != Code::not_found && std::filesystem::is_directory(directory)) {
     return fail(text.error());
   }
-  auto revisions = find_exported_revisions(directory);
-  if (!revisions) return manifest;
-  if (manifest.origin.cluster_id.empty()) manifest.origin = std::move(revisions->origin);
-  for (auto& [name, known] : revisions->configs) {
+  if (!manifest.origin.cluster_id.empty()) {
+    if (!is_managed_in_git(canonical_directory(directory))) return manifest;
+    manifest = portable_manifest(manifest);
+  }
+  std::optional<Export> exported = find_export(directory);
+  if (!exported) return manifest;
+  ExportManifest revisions = exported->part.empty() ? std::move(exported->manifest)
+                                                    : make_subdirectory_manifest(exported->part, exported->manifest);
+  manifest.origin = std::move(revisions.origin);
+  for (auto& [name, known] : revisions.configs) {
     const auto [it, is_new] = manifest.configs.emplace(name, known);
     if (!is_new && it->second.revision == 0) {
       it->second.revision = known.revision;
@@ -112,11 +134,12 @@ Result<ExportManifest> read_directory_manifest(const Path& directory) {
 
 Result<> write_directory_manifest(const Path& directory, const ExportManifest& manifest) {
   const Path file = directory / kExportManifestFileName;
-  const ExportManifest portable = portable_manifest(manifest);
+  const ExportManifest stored =
+      is_managed_in_git(canonical_directory(directory)) ? portable_manifest(manifest) : manifest;
   std::error_code error;
   // Replaces the manifest of an earlier export, even with an empty one.
-  if (!portable.empty() || std::filesystem::exists(file, error))
-    TRYV(write_output_file(file, serialize_manifest(portable)));
+  if (!stored.empty() || std::filesystem::exists(file, error))
+    TRYV(write_output_file(file, serialize_manifest(stored)));
 
   const Path revisions = revisions_file_path(canonical_directory(directory));
   if (manifest.origin.cluster_id.empty()) {
@@ -136,6 +159,15 @@ Result<> write_directory_manifest(const Path& directory, const ExportManifest& m
   return fail(Code::unavailable,
               tr("cannot save the revisions of this export, so an import will not detect newer changes: {}",
                  localize_error(written.error())));
+}
+
+Result<> update_directory_manifest(const Path& directory, const ExportManifest& manifest) {
+  std::optional<Export> exported = find_export(directory);
+  if (!exported || exported->part.empty()) return write_directory_manifest(directory, manifest);
+  TRY(ExportManifest whole, read_directory_manifest(exported->root));
+  std::erase_if(whole.configs, [&](const auto& entry) { return entry.first.starts_with(exported->part + "/"); });
+  whole.configs.merge(prefix_manifest_paths(exported->part, manifest).configs);
+  return write_directory_manifest(exported->root, whole);
 }
 
 }  // namespace cc::cli

@@ -1,8 +1,8 @@
 // Metadata of the configs in an exported directory.
 //
-// Formats and secrecy, which file names do not show, are stored in the directory. The revisions of the export are
-// stored for this user, in $XDG_STATE_HOME/config-center/exports, by the path of the directory, and also apply to its
-// subdirectories. So the directory itself contains only configs, and can be managed in Git.
+// It is stored in the directory, so a copy has it too, and also applies to its subdirectories. Where Git manages the
+// files, revisions in them would be outdated after each run of a pipeline. So they are also stored for this user, in
+// $XDG_STATE_HOME/config-center/exports, and only those count for such a directory.
 #pragma once
 
 #include "base/result.h"
@@ -17,5 +17,8 @@ Result<ExportManifest> read_directory_manifest(const Path& directory);
 
 // Replaces earlier information. Returns unavailable if only the revisions could not be saved.
 Result<> write_directory_manifest(const Path& directory, const ExportManifest& manifest);
+
+// Like write_directory_manifest(), but a subdirectory of an export updates its part of that export's manifest.
+Result<> update_directory_manifest(const Path& directory, const ExportManifest& manifest);
 
 }  // namespace cc::cli
