@@ -13,8 +13,8 @@ if(NOT TARGET nlohmann_json::nlohmann_json)
 endif()
 
 add_library(config_center
-  src/files.cc src/metrics.cc src/process.cc src/restart_keys.cc src/settings.cc src/transport.cc src/untyped_text.cc
-  src/watcher.cc)
+  src/files.cc src/key_usage.cc src/metrics.cc src/process.cc src/restart_keys.cc src/settings.cc src/transport.cc
+  src/untyped_text.cc src/watcher.cc)
 add_library(config_center::config_center ALIAS config_center)
 target_compile_features(config_center PUBLIC cxx_std_17)
 target_compile_definitions(config_center PRIVATE CONFIG_CENTER_VERSION="${PROJECT_VERSION}")

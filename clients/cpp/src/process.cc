@@ -30,11 +30,33 @@ void Process::prepare_goodbye(Transport& transport) {
 }
 
 void Process::take_counts(const Response& page) {
-  probed_counts_ = page.status == 200 ? parse_metrics(page.body) : std::nullopt;
-  if (page.status == 200 && !probed_counts_ && !std::exchange(has_logged_unknown_metrics_, true)) {
-    log(settings_.logger, Level::warning,
-        "The metrics page has no known HTTP metric yet. Check CONFIG_CENTER_METRICS_URL.");
+  probed_counts_.reset();
+  if (page.status != 200) return;
+  const auto metrics = parse_metrics(page.body, {settings_.metrics_url, settings_.health_url});
+  lacks_status_ = metrics && metrics->lacks_status;
+  ++reads_since_fall_;
+  if (!metrics) {
+    warn_once("The metrics page has no known HTTP or gRPC metric yet. Check CONFIG_CENTER_METRICS_URL.");
+    return;
   }
+  if (lacks_status_) {
+    warn_once(
+        "The requests on the metrics page have no status label, so failures cannot be seen. Add a label such as status "
+        "or code, or call record_request.");
+    return;
+  }
+  if (metrics->counts.completed < std::exchange(last_completed_, metrics->counts.completed) &&
+      std::exchange(reads_since_fall_, 0) < kReadsForTwoFalls) {
+    counters_jump_ = true;
+    warn_once(
+        "The counts on the metrics page keep falling, so they are no longer reported. If it shows one of several "
+        "workers, turn on its multiprocess mode, or call record_request.");
+  }
+  if (!counters_jump_) probed_counts_ = metrics->counts;
+}
+
+void Process::warn_once(const std::string& message) {
+  if (warnings_.insert(message).second) log(settings_.logger, Level::warning, message);
 }
 
 nlohmann::json Process::report() const {
@@ -47,9 +69,14 @@ nlohmann::json Process::report() const {
   auto counts = probed_counts_;
   // Reading `completed` last keeps it from being less than the others.
   const std::uint64_t failed = work_->failed, slow = work_->slow, completed = work_->completed;
-  if (completed > 0) counts = RequestCounts{completed, failed, slow};
-  if (counts)
+  if (completed > 0) counts = RequestCounts{completed, failed, slow, 0, work_->microseconds / 1000};
+  if (counts) {
     report["requests"] = {{"completed", counts->completed}, {"failed", counts->failed}, {"slow", counts->slow}};
+    if (counts->declined > 0) report["requests"]["declined"] = counts->declined;
+    if (counts->duration_ms > 0) report["requests"]["duration_ms"] = counts->duration_ms;
+  } else if (counters_jump_ || lacks_status_) {
+    report["metrics_problem"] = counters_jump_ ? "counters_jump" : "no_status";
+  }
   return report;
 }
 

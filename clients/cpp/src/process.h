@@ -2,6 +2,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include <nlohmann/json_fwd.hpp>
@@ -27,14 +28,20 @@ class Process {
   nlohmann::json report() const;
 
  private:
+  // One fall of the counts can be the restart of a worker. Two within this many reads are not.
+  static constexpr std::uint64_t kReadsForTwoFalls = 20;
+
   void take_counts(const Response& page);
+  void warn_once(const std::string& message);
 
   const Settings& settings_;
   const std::shared_ptr<const Work> work_;
   std::string id_;
   std::optional<bool> probed_health_;
   std::optional<RequestCounts> probed_counts_;
-  bool is_goodbye_ = false, has_logged_unknown_metrics_ = false;
+  std::uint64_t last_completed_ = 0, reads_since_fall_ = kReadsForTwoFalls;
+  bool is_goodbye_ = false, lacks_status_ = false, counters_jump_ = false;
+  std::set<std::string> warnings_;
 };
 
 }  // namespace config_center::detail

@@ -38,8 +38,12 @@ constexpr auto kApplyingWait = 1s;
 constexpr auto kListenerGrace = 100ms;  // Listeners that return within it need no report of their own.
 constexpr auto kGoodbyeTimeout = 1s;
 constexpr auto kRequestTimeout = 5s;  // in addition to the wait
+// A process must run with a snapshot for this long before it replaces the copy.
+constexpr auto kPublishedTrial = 10s;
+constexpr auto kInProgressTrial = 60s;
 constexpr std::chrono::milliseconds kInitialBackoff = 100ms;
 constexpr std::size_t kMaxReasonBytes = 300;
+constexpr std::size_t kMaxUnusedKeys = 200;
 constexpr std::size_t kMaxLoggedErrors = 4;  // errors of each kind, in one outage
 
 // Replaces invalid UTF-8, for which dump() would throw.
@@ -52,8 +56,12 @@ std::optional<RawSnapshot> parse_snapshot(const std::string& body) {
     const Json json = Json::parse(body);
     const auto cursor = json.at("cursor").get<std::string>();
     if (cursor.empty() || !json.at("values").is_object()) return std::nullopt;
-    return RawSnapshot{body, cursor, json.value("revision", std::uint64_t{0}), json.value("secret", false),
-                       json.value("sources", std::vector<std::string>())};
+    return RawSnapshot{body,
+                       cursor,
+                       json.value("revision", std::uint64_t{0}),
+                       json.value("secret", false),
+                       json.value("sources", std::vector<std::string>()),
+                       json.value("in_progress", false)};
   } catch (const Json::exception&) {
     return std::nullopt;  // The message is not used, because it quotes the body.
   }
@@ -65,6 +73,13 @@ std::optional<std::string> parse_error_message(const std::string& body) {
   } catch (const Json::exception&) {
     return std::nullopt;
   }
+}
+
+std::optional<std::vector<std::string>> first_keys(const std::optional<std::set<std::string>>& keys) {
+  if (!keys) return std::nullopt;
+  std::vector<std::string> first(keys->begin(), keys->end());
+  first.resize(std::min(first.size(), kMaxUnusedKeys));
+  return first;
 }
 
 // FNV-1a. Unlike std::hash, it is the same in each build.
@@ -103,7 +118,8 @@ class WatchLoop {
         path_(request_path(application)),
         settings_(resolve_settings(settings)),
         apply_(std::move(apply)),
-        process_(settings_, std::move(work)) {
+        work_(std::move(work)),
+        process_(settings_, work_) {
     for (const auto& url : settings_.servers) {
       servers_.push_back({url});
     }
@@ -120,16 +136,20 @@ class WatchLoop {
     if (copy) set_after(copy->cursor);
     const auto snapshot = fetch_initial_snapshot();
     const std::string refusal = snapshot ? handle_snapshot(*snapshot) : "";
-    if (snapshot && refusal.empty()) return;
+    if (snapshot && refusal.empty()) {
+      if (!copy) save_copy();
+      return;
+    }
 
     const std::string cause = snapshot ? refusal_message(*snapshot, refusal)
                                        : "No server gave the configs of " + application_ + " within " +
                                              std::to_string(settings_.start_timeout.count()) + " ms: " + last_error_;
-    if (copy && apply_(*copy) == "") {
+    if (const ApplyResult result = copy ? apply_(*copy) : ApplyResult(); result.refusal == "") {
       warn(cause + ". Starting with the copy of revision " + std::to_string(copy->revision) + ".");
       restart_keys_.update(*copy);
       const MutexLock lock(mutex_);
       report_.applied = copy->cursor;
+      report_.unused_keys = first_keys(result.unused_keys);
     } else if (snapshot) {
       poll(report(), 0s, Clock::now() + kRequestTimeout);  // reports the refusal
       throw Error(Error::Kind::refused, cause + ". Correct the config, or roll it back.");
@@ -156,11 +176,16 @@ class WatchLoop {
 
   // Runs on the second thread, until stop().
   void run_listeners() {
-    while (const auto snapshot = dequeue()) {
-      if (const auto refusal = handle_snapshot(*snapshot); !refusal.empty()) {
+    while (await_snapshot_or_trial()) {
+      if (on_trial_ && Clock::now() >= trial_end_) save_copy();
+      const auto snapshot = dequeue();
+      if (const auto refusal = snapshot ? handle_snapshot(*snapshot) : ""; !refusal.empty()) {
         warn(refusal_message(*snapshot, refusal) + ". The program keeps its values.");
       }
     }
+    // A program that is about to exit with an error says so by its health, because the client cannot see the status.
+    if (on_trial_ && !on_trial_->in_progress && is_planned_end() && work_->health != Work::Health::unhealthy)
+      save_copy();
   }
 
   void withdraw(const std::string& cursor, const std::string& reason) {
@@ -181,6 +206,7 @@ class WatchLoop {
   struct Report {
     std::string after, applied, refusal;
     std::vector<std::string> restart_keys;
+    std::optional<std::vector<std::string>> unused_keys;
     bool was_enqueued = false;  // It is false at startup, when `after` can be the cursor of the copy.
 
     bool is_applying() const { return was_enqueued && refusal.empty() && applied != after; }
@@ -269,7 +295,7 @@ class WatchLoop {
 
   void say_goodbye() {
     const Server& server = servers_[current_];
-    if (const MutexLock lock(mutex_); !is_planned_end_) return;
+    if (!is_planned_end()) return;
     if (server.has_failed && Clock::now() < server.not_before) return;
     const auto deadline = Clock::now() + kGoodbyeTimeout;
     await_listeners();
@@ -292,6 +318,7 @@ class WatchLoop {
     if (!report.refusal.empty()) body["refusal"] = report.refusal;
     if (report.is_applying()) body["applying"] = true;
     if (!report.restart_keys.empty()) body["restart_keys"] = report.restart_keys;
+    if (report.unused_keys && !report.applied.empty()) body["unused_keys"] = *report.unused_keys;
     body["process"] = process_.report();
     if (wait > 0s) body["wait"] = std::to_string(wait.count()) + "s";
     return dump_json(body);
@@ -320,6 +347,11 @@ class WatchLoop {
     return report_;
   }
 
+  bool is_planned_end() {
+    const MutexLock lock(mutex_);
+    return is_planned_end_;
+  }
+
   void set_after(const std::string& cursor) {
     const MutexLock lock(mutex_);
     report_.after = cursor;
@@ -328,17 +360,26 @@ class WatchLoop {
   // Hands the snapshot to the second thread. It replaces one that is still waiting.
   void enqueue(RawSnapshot snapshot) {
     const MutexLock lock(mutex_);
-    report_ = {snapshot.cursor, report_.applied, "", report_.restart_keys, true};
+    report_ = {snapshot.cursor, report_.applied, "", report_.restart_keys, report_.unused_keys, true};
     pending_ = std::move(snapshot);
     changed_.notify_all();
   }
 
-  // Returns nothing after stop().
-  std::optional<RawSnapshot> dequeue() {
+  // Waits for a snapshot, or for the end of a trial. Returns false after stop().
+  bool await_snapshot_or_trial() {
     const MutexLock lock(mutex_);
     while (!pending_ && !is_stopped_) {
-      changed_.wait(mutex_);
+      if (!on_trial_) {
+        changed_.wait(mutex_);
+      } else if (changed_.wait_until(mutex_, trial_end_) == std::cv_status::timeout) {
+        break;
+      }
     }
+    return !is_stopped_;
+  }
+
+  std::optional<RawSnapshot> dequeue() {
+    const MutexLock lock(mutex_);
     return is_stopped_ ? std::nullopt : std::exchange(pending_, std::nullopt);
   }
 
@@ -353,11 +394,12 @@ class WatchLoop {
 
   // Offers a snapshot to the program, and records the result for the next request. Returns the reason of a refusal.
   std::string handle_snapshot(const RawSnapshot& snapshot) {
-    const auto refusal = apply_(snapshot);
+    const auto [refusal, unused_keys] = apply_(snapshot);
     if (!refusal) return "";
     std::vector<std::string> restart_keys;
     if (refusal->empty()) {
-      save_copy(snapshot);
+      on_trial_ = snapshot;
+      trial_end_ = Clock::now() + (snapshot.in_progress ? kInProgressTrial : kPublishedTrial);
       restart_keys = restart_keys_.update(snapshot);
     }
     const MutexLock lock(mutex_);
@@ -367,14 +409,18 @@ class WatchLoop {
     if (refusal->empty() && (!is_latest || report_.refusal.empty())) {
       report_.applied = snapshot.cursor;
       report_.restart_keys = std::move(restart_keys);
+      report_.unused_keys = first_keys(unused_keys);
     }
     changed_.notify_all();
     return *refusal;
   }
 
-  void save_copy(const RawSnapshot& snapshot) const {
+  // Ends the trial. A snapshot that a new listener has refused meanwhile is not saved.
+  void save_copy() {
+    const auto snapshot = std::exchange(on_trial_, std::nullopt);
+    if (!snapshot || copy_path_.empty() || report().applied != snapshot->cursor) return;
     try {
-      if (!copy_path_.empty()) write_private_file(copy_path_, snapshot.body);
+      write_private_file(copy_path_, snapshot->body);
     } catch (const std::system_error& error) {
       warn(std::string("Cannot write the copy ") + error.what() +
            ". Set CONFIG_CENTER_COPIES to a writable directory.");
@@ -412,9 +458,14 @@ class WatchLoop {
   const std::string path_;
   const Settings settings_;
   const ApplyCallback apply_;
+  const std::shared_ptr<const Work> work_;
   std::string copy_path_;  // Empty if there are no copies.
   Transport transport_{settings_};
-  RestartKeys restart_keys_{settings_};  // After start(), only the second thread uses it.
+
+  // After start(), only the second thread uses these.
+  RestartKeys restart_keys_{settings_};
+  std::optional<RawSnapshot> on_trial_;  // It is applied, but not saved yet.
+  Clock::time_point trial_end_;
 
   // After start(), only the first thread uses these.
   Process process_;

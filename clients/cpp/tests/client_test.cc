@@ -128,7 +128,7 @@ TEST(Decoding, UnusedKeysAreLoggedOnceWithoutTheirValues) {
   Options<Shop> options;
   options.logger = [&](Level, const std::string& message) { logged.push_back(message); };
   Fake<Shop> fake({{"color", "secret"}, {"texts", {{"a", "b"}}}}, options);
-  fake.set(nlohmann::json::parse(R"({"color":1,"Greeting":"a","replicas":[{"szie":1},{"szie":2}]})"));
+  fake.set(nlohmann::json::parse(R"({"color":1,"texts":{},"Greeting":"a","replicas":[{"szie":1},{"szie":2}]})"));
   const std::string start = "No member takes these keys; check their spelling: ";
   EXPECT_EQ(logged, (Strings{start + "color", start + "Greeting, replicas[].szie"}));
 }
@@ -136,8 +136,32 @@ TEST(Decoding, UnusedKeysAreLoggedOnceWithoutTheirValues) {
 TEST(Decoding, KeyThatOnlyFromJsonKnowsIsNotUnused) {
   detail::Decoder<shop::Login> decoder(R"({"values":{"user":"a","password":"b","color":"c"}})");
   EXPECT_EQ(decoder.decode().password, "b");
-  EXPECT_EQ(decoder.unused_keys(), std::set<std::string>{"color"});
+  EXPECT_EQ(decoder.key_usage().unused, std::set<std::string>{"color"});
 }
+
+TEST(Decoding, UnusedAndLostKeysAreNamedAsTheyAreWritten) {
+  detail::Decoder<Shop> first(R"({"values":{"POOL":{"SIZE":2},"replicas":[{"note":1}]},"formats":{"":"env"}})");
+  detail::Decoder<Shop> next(R"({"values":{"POOL":{"SZIE":2},"replicas":[{"note":1}]},"formats":{"":"env"}})");
+  first.decode();
+  next.decode();
+  EXPECT_EQ(first.key_usage().unused, std::set<std::string>{"replicas[0].note"});
+  EXPECT_EQ(detail::find_misspelling(first.key_usage(), next.key_usage()),
+            "POOL.SIZE is gone, and no field takes the new key POOL.SZIE");
+}
+
+TEST(Decoding, ItemsOfAListAreComparedByPositionAndCanBeRemoved) {
+  const auto change_to = [](const std::string& values) {
+    Fake<Shop> fake(nlohmann::json::parse(R"({"replicas":[{"size":2},{"note":1}],"texts":{"a":"b"}})"));
+    return thrown_message([&] { fake.set(nlohmann::json::parse(values)); });
+  };
+  EXPECT_EQ(change_to(R"({"replicas":[{"szie":2}],"texts":{}})"),
+            "replicas[0].size is gone, and no field takes the new key replicas[0].szie");
+  EXPECT_EQ(change_to(R"({"replicas":[{"note":1}],"texts":{}})"), "no failure");
+  EXPECT_EQ(change_to(R"({"replicas":[],"texts":{},"other":1})"), "no failure");
+}
+
+static_assert(detail::kRevealsMembers<Shop> && !detail::kRevealsMembers<shop::Custom>);
+static_assert(!detail::kRevealsMembers<nlohmann::json> && !detail::kRevealsMembers<std::map<std::string, int>>);
 
 TEST(Decoding, ReasonNamesTheKeyButNoValue) {
   EXPECT_EQ(refusal_reason(R"({"greeting":"a","pool":{"size":"secret"}})"),
@@ -360,7 +384,11 @@ TEST_F(Threads, PollingGoesOnDuringASlowListenerAndTheLatestSnapshotWins) {
     if (greeting == "slow") entered.get_future().wait();
     auto request = receive();
     request.erase("process");
-    EXPECT_EQ(request, (nlohmann::json{{"after", greeting}, {"applied", "first"}, {"applying", true}, {"wait", "1s"}}));
+    EXPECT_EQ(request, (nlohmann::json{{"after", greeting},
+                                       {"applied", "first"},
+                                       {"applying", true},
+                                       {"unused_keys", Strings()},
+                                       {"wait", "1s"}}));
   }
   release.set_value();
   done.get_future().wait();
@@ -384,8 +412,9 @@ TEST_F(Threads, DestructorSaysGoodbyeWithTheFinalCounts) {
   auto request = receive();
   respond("first");
   EXPECT_EQ(request["process"].erase("id"), 1U);
-  EXPECT_EQ(request, nlohmann::json::parse(R"({"after": "first", "applied": "first",
-    "process": {"goodbye": true, "healthy": true, "requests": {"completed": 3, "failed": 2, "slow": 1}}})"));
+  EXPECT_EQ(request, nlohmann::json::parse(R"({"after": "first", "applied": "first", "unused_keys": [],
+    "process": {"goodbye": true, "healthy": true,
+                "requests": {"completed": 3, "failed": 2, "slow": 1, "duration_ms": 2001}}})"));
 }
 
 TEST_F(Threads, StackUnwindingSaysNoGoodbye) {

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <cmath>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -127,6 +128,8 @@ class Client {
     ++state_->work.completed;
     if (failed) ++state_->work.failed;
     if (duration > std::chrono::seconds(1)) ++state_->work.slow;
+    if (duration.count() > 0)
+      state_->work.microseconds += static_cast<std::uint64_t>(std::llround(duration.count() * 1e6));
   }
 
   // Sets the health that the client reports from its next request on.
@@ -161,13 +164,16 @@ class Client {
   struct State {
     explicit State(const Options<T>& options) : check(options.check), logger(options.logger) {}
 
-    // See detail::ApplyCallback.
+    // Returns detail::ApplyResult::refusal.
     std::optional<std::string> apply(const detail::RawSnapshot& raw) {
       std::shared_ptr<const Snapshot<T>> next;
+      detail::KeyUsage keys;
       try {
         detail::Decoder<T> decoder(raw.body);
         next = std::make_shared<Snapshot<T>>(Snapshot<T>{decoder.decode(), raw.revision, raw.secret, raw.sources});
-        log_unused_keys(decoder.unused_keys());
+        keys = decoder.key_usage();
+        if (const auto reason = find_misspelling(keys); !reason.empty()) return detail::truncate_reason(reason);
+        log_unused_keys(keys.unused);
         if (const auto reason = check ? check(next->value) : ""; !reason.empty())
           return detail::truncate_reason(reason);
       } catch (...) {
@@ -192,7 +198,20 @@ class Client {
         }
         return reason;
       }
+      const detail::MutexLock keys_lock(mutex);
+      applied_keys = std::move(keys);
       return "";
+    }
+
+    // It finds none at the start, when no member has a key that it could lose.
+    std::string find_misspelling(const detail::KeyUsage& keys) {
+      const detail::MutexLock lock(mutex);
+      return detail::find_misspelling(applied_keys, keys);
+    }
+
+    std::optional<std::set<std::string>> unused_keys() {
+      const detail::MutexLock lock(mutex);
+      return detail::kRevealsMembers<T> ? std::optional(applied_keys.unused) : std::nullopt;
     }
 
     std::shared_ptr<const Snapshot<T>> exchange_current(std::shared_ptr<const Snapshot<T>> next) {
@@ -205,7 +224,8 @@ class Client {
       {
         const detail::MutexLock lock(mutex);
         for (const std::string& key : keys) {
-          if (logged_keys.insert(key).second) names += (names.empty() ? "" : ", ") + key;
+          const std::string name = detail::without_indexes(key);
+          if (logged_keys.insert(name).second) names += (names.empty() ? "" : ", ") + name;
         }
       }
       if (!names.empty())
@@ -239,6 +259,7 @@ class Client {
 
     detail::Mutex mutex;  // It is held only briefly, and never while user code runs.
     std::shared_ptr<const Snapshot<T>> current CONFIG_CENTER_GUARDED_BY(mutex);
+    detail::KeyUsage applied_keys CONFIG_CENTER_GUARDED_BY(mutex);
     std::set<std::string> logged_keys CONFIG_CENTER_GUARDED_BY(mutex);
 
     using Listeners = std::map<std::uint64_t, std::shared_ptr<Listener>>;
@@ -258,7 +279,8 @@ template <class T>
 Client<T> open(const std::string& application, const Options<T>& options) {
   Client<T> client(options);
   auto watcher = std::make_unique<detail::Watcher>(
-      application, options, [state = client.state_](const auto& raw) { return state->apply(raw); },
+      application, options,
+      [state = client.state_](const auto& raw) { return detail::ApplyResult{state->apply(raw), state->unused_keys()}; },
       std::shared_ptr<const detail::Work>(client.state_, &client.state_->work));
   {
     const detail::MutexLock lock(client.state_->mutex);

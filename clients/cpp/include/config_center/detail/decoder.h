@@ -14,9 +14,18 @@
 
 #include <nlohmann/json.hpp>
 
+#include "config_center/detail/key_usage.h"
 #include "config_center/detail/untyped_text.h"
 
 namespace config_center::detail {
+
+// Tells whether T has members whose names to_json reveals. A map and nlohmann::json take any key.
+template <class T, class = void>
+inline constexpr bool kRevealsMembers =
+    std::is_constructible_v<nlohmann::json, const T&> && !std::is_same_v<T, nlohmann::json> &&
+    !std::is_same_v<T, nlohmann::ordered_json>;
+template <class T>
+inline constexpr bool kRevealsMembers<T, std::void_t<typename T::mapped_type>> = false;
 
 // Decodes the values of one snapshot by T's from_json, and adds what nlohmann/json lacks for configs: the type of the
 // member decides how a scalar is read, null counts as a missing key, integers are not cut to fit, and errors name the
@@ -48,8 +57,8 @@ class Decoder {
     }
   }
 
-  // Returns the keys that decode() gave to no member, such as "replicas[].port". It finds none if T lacks to_json.
-  const std::set<std::string>& unused_keys() const { return unused_keys_; }
+  // Returns which keys decode() gave to which members. It is empty if T lacks to_json.
+  const KeyUsage& key_usage() const { return key_usage_; }
 
  private:
   using Json = nlohmann::json;
@@ -157,7 +166,8 @@ class Decoder {
   // Finds the unused keys. Returns true if it has renamed an untyped one to the name of a member that has no key.
   bool match_names(const Json& decoded) {
     std::vector<UnusedKey> keys;
-    collect_unused_keys(values_, decoded, Pointer(), "", keys);
+    key_usage_ = {};
+    compare_keys(values_, decoded, Pointer(), "", keys);
     // to_json can omit a member that from_json reads. That one does not accept binary data.
     std::vector<Json*> values;
     for (const UnusedKey& key : keys) {
@@ -166,10 +176,9 @@ class Decoder {
     const bool are_all_unused = keys.empty() || probe_with_binary(values).empty();
 
     bool has_renamed = false;
-    unused_keys_.clear();
     for (const UnusedKey& key : keys) {
       if (!are_all_unused && !probe_with_binary({&values_.at(key.path)}).empty()) continue;
-      unused_keys_.insert(key.name);
+      key_usage_.unused.insert(key.name);
       if (!is_untyped(key.path)) continue;
       for (const auto& member : key.members->items()) {
         if (is_same_name(member.key(), key.path.back()) &&
@@ -189,20 +198,30 @@ class Decoder {
     const Json* members;  // The struct that lacks the key, as to_json writes it.
   };
 
-  static void collect_unused_keys(const Json& input, const Json& decoded, const Pointer& path, const std::string& name,
-                                  std::vector<UnusedKey>& keys) {
+  // Notes the members with and without a key, and adds the keys that `decoded` lacks to `keys`.
+  void compare_keys(const Json& input, const Json& decoded, const Pointer& path, const std::string& name,
+                    std::vector<UnusedKey>& keys) {
     if (input.is_object() && decoded.is_object()) {
       for (const auto& item : input.items()) {
-        const std::string item_name = (path.empty() ? "" : name + ".") + item.key();
+        const Pointer item_path = path / item.key();
+        const auto renamed = written_names_.find(item_path.to_string());
+        const std::string item_name =
+            (path.empty() ? "" : name + ".") + (renamed == written_names_.end() ? item.key() : renamed->second);
         if (!decoded.contains(item.key())) {
-          keys.push_back({path / item.key(), item_name, &decoded});
-        } else if (item.value().is_structured()) {
-          collect_unused_keys(item.value(), decoded.at(item.key()), path / item.key(), item_name, keys);
+          keys.push_back({item_path, item_name, &decoded});
+        } else if (!item.value().is_null()) {
+          key_usage_.taken[item_path.to_string()] = item_name;
+          compare_keys(item.value(), decoded.at(item.key()), item_path, item_name, keys);
         }
+      }
+      for (const auto& member : decoded.items()) {
+        if (!input.contains(member.key()) || input.at(member.key()).is_null())
+          key_usage_.missing.insert((path / member.key()).to_string());
       }
     } else if (input.is_array() && decoded.is_array()) {
       for (std::size_t i = 0; i < std::min(input.size(), decoded.size()); ++i) {
-        if (input[i].is_structured()) collect_unused_keys(input[i], decoded[i], path / i, name + "[]", keys);
+        if (input[i].is_structured())
+          compare_keys(input[i], decoded[i], path / i, name + "[" + std::to_string(i) + "]", keys);
       }
     }
   }
@@ -220,6 +239,7 @@ class Decoder {
       }
     }
     formats_[to] = format_of(path);
+    written_names_[to] = path.back();
     Json& parent = values_.at(path.parent_pointer());
     parent[name] = std::move(parent.at(path.back()));
     parent.erase(path.back());
@@ -324,8 +344,9 @@ class Decoder {
 
   Json values_;
   TextByPointer literals_, formats_;
+  TextByPointer written_names_;                    // of the keys that were renamed
   std::set<std::string> converted_, split_lists_;  // JSON Pointers
-  std::set<std::string> unused_keys_;
+  KeyUsage key_usage_;
   std::vector<Pointer> paths_;
   std::size_t last_found_ = 0;
 };

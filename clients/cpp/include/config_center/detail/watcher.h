@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <thread>
 #include <vector>
@@ -22,17 +23,25 @@ struct RawSnapshot {
   std::uint64_t revision = 0;
   bool secret = false;
   std::vector<std::string> sources;
+  bool in_progress = false;  // Some of its content comes from a rollout or a gray release.
 };
 
-// Gives a snapshot to the program. Returns the reason of a refusal, "" if the program has accepted it, or nothing if
-// the client was closed before all listeners had it.
-using ApplyCallback = std::function<std::optional<std::string>(const RawSnapshot&)>;
+struct ApplyResult {
+  // The reason of a refusal, "" if the program has accepted the snapshot, or nothing if the client was closed before
+  // all listeners had it.
+  std::optional<std::string> refusal;
+  // Those of the snapshot that is applied now, or nothing if the program's type does not reveal them.
+  std::optional<std::set<std::string>> unused_keys;
+};
+
+// Gives a snapshot to the program.
+using ApplyCallback = std::function<ApplyResult(const RawSnapshot&)>;
 
 // Holds what the program has said about its requests and its health.
 struct Work {
   enum class Health { unknown, healthy, unhealthy };
 
-  std::atomic<std::uint64_t> completed = 0, failed = 0, slow = 0;
+  std::atomic<std::uint64_t> completed = 0, failed = 0, slow = 0, microseconds = 0;
   std::atomic<Health> health = Health::unknown;
 };
 

@@ -1,0 +1,23 @@
+// Not part of the API.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+
+namespace config_center::detail {
+
+// Holds what a decoder has found out about the keys of one snapshot and the members of the type.
+struct KeyUsage {
+  std::set<std::string> unused;              // The keys that no member takes, such as "replicas[0].port".
+  std::map<std::string, std::string> taken;  // The key of each member that has one, by the member's JSON Pointer.
+  std::set<std::string> missing;             // The JSON Pointers of the members without a key.
+};
+
+// Returns the reason of a refusal if a member has lost its key while a new unused key has appeared, or else "".
+std::string find_misspelling(const KeyUsage& applied, const KeyUsage& next);
+
+// Turns "replicas[0].port" into "replicas[].port", which stands for this key in any item of the list.
+std::string without_indexes(const std::string& key);
+
+}  // namespace config_center::detail
