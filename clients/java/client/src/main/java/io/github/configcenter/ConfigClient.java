@@ -140,7 +140,7 @@ public abstract class ConfigClient<T> implements AutoCloseable {
    * or a URL.
    */
   public final void recordRequest(Duration duration, boolean failed) {
-    if (work.record(failed, duration.compareTo(Duration.ofSeconds(1)) > 0)) {
+    if (work.record(duration, failed)) {
       reportNow();
     }
   }
@@ -171,6 +171,15 @@ public abstract class ConfigClient<T> implements AutoCloseable {
    */
   public final void setRequestsSupplier(Supplier<RequestCounts> supplier) {
     work.useRequestsSupplier(supplier);
+    reportNow();
+  }
+
+  /**
+   * Asks before each poll and for the goodbye how many errors the program has logged since its
+   * start. Null, an exception or one second keeps the last known count.
+   */
+  public final void setLoggedErrorsSupplier(Supplier<Long> supplier) {
+    work.useLoggedErrorsSupplier(supplier);
     reportNow();
   }
 
@@ -224,7 +233,7 @@ public abstract class ConfigClient<T> implements AutoCloseable {
    * time.
    */
   final boolean apply(RawSnapshot raw) {
-    Snapshot<T> snapshot = new Snapshot<>(decodeAndCheck(raw), raw);
+    Snapshot<T> snapshot = decodeAndCheck(raw);
     if (closed) {
       return false;
     }
@@ -243,10 +252,19 @@ public abstract class ConfigClient<T> implements AutoCloseable {
     return isComplete;
   }
 
-  private T decodeAndCheck(RawSnapshot raw) {
+  /** Tells whether the program has declared a type, whose fields can leave keys unused. */
+  final boolean isTyped() {
+    return Decoders.hasFields(decoder);
+  }
+
+  private Snapshot<T> decodeAndCheck(RawSnapshot raw) {
     try {
-      Set<String> unused = new TreeSet<>();
-      T value = type.cast(decoder.decode(raw.values, unused));
+      KeyUsage keys = new KeyUsage();
+      T value = type.cast(decoder.decode(raw.values, keys));
+      if (accepted != null) {
+        keys.refuseMisspelling(accepted.keys);
+      }
+      Set<String> unused = new TreeSet<>(keys.unused);
       unused.removeAll(loggedKeys);
       if (loggedKeys.addAll(unused)) {
         LOG.warning(
@@ -256,7 +274,7 @@ public abstract class ConfigClient<T> implements AutoCloseable {
       if (currentCheck != null) {
         currentCheck.check(value);
       }
-      return value;
+      return new Snapshot<>(value, raw, keys);
     } catch (RefusedException refusal) {
       throw refusal;
     } catch (Throwable error) { // An Error must not end the client's thread either.

@@ -1,13 +1,11 @@
 package io.github.configcenter;
 
-import java.util.Set;
-
 /** Turns the values of a snapshot into a type of the program. */
 interface Decoder {
   /**
-   * Adds the keys that no field takes to {@code unused}.
+   * Notes in {@code keys} which fields take which keys.
    *
    * @throws RefusedException with a reason that names the key, and never quotes the value
    */
-  Object decode(Node node, Set<String> unused);
+  Object decode(Node node, KeyUsage keys);
 }

@@ -68,10 +68,10 @@ final class Decoders {
         Instant.class);
     scalar("a URI", node -> URI.create(node.text), URI.class);
     scalar("a path", node -> Paths.get(node.text), Path.class);
-    known.put(Object.class, (node, unused) -> node.toPlain());
+    known.put(Object.class, (node, keys) -> node.toPlain());
     known.put(
         Values.class,
-        (node, unused) -> {
+        (node, keys) -> {
           read(node, "a map", map -> map.members);
           return new Values(node);
         });
@@ -85,9 +85,14 @@ final class Decoders {
     return new Decoders().compile(type);
   }
 
+  /** Tells whether a decoder is that of a class or a record, and so can leave keys unused. */
+  static boolean hasFields(Decoder decoder) {
+    return decoder instanceof Struct;
+  }
+
   private void scalar(String expected, Function<Node, Object> convert, Class<?>... types) {
     for (Class<?> type : types) {
-      known.put(type, (node, unused) -> read(node, expected, convert));
+      known.put(type, (node, keys) -> read(node, expected, convert));
     }
   }
 
@@ -160,9 +165,9 @@ final class Decoders {
   }
 
   private static Decoder collection(Decoder item, boolean isSet) {
-    return (node, unused) -> {
+    return (node, keys) -> {
       List<Object> items = new ArrayList<>();
-      read(node, "a list", Node::asList).forEach(child -> items.add(item.decode(child, unused)));
+      read(node, "a list", Node::asList).forEach(child -> items.add(item.decode(child, keys)));
       return isSet
           ? Collections.unmodifiableSet(new LinkedHashSet<>(items))
           : Collections.unmodifiableList(items);
@@ -170,13 +175,13 @@ final class Decoders {
   }
 
   private static Decoder map(Decoder key, Decoder value) {
-    return (node, unused) -> {
+    return (node, keys) -> {
       Map<Object, Object> map = new LinkedHashMap<>();
       for (Map.Entry<String, Node> entry : read(node, "a map", Node::asMap).entrySet()) {
         // A key is always sent as a text, so it is read as an untyped value is.
         Node name = new Node(new JsonPrimitive(entry.getKey()), entry.getValue().key, "properties");
         if (!entry.getValue().isNull()) {
-          map.put(key.decode(name, unused), value.decode(entry.getValue(), unused));
+          map.put(key.decode(name, keys), value.decode(entry.getValue(), keys));
         }
       }
       return Collections.unmodifiableMap(map);
@@ -190,7 +195,7 @@ final class Decoders {
     }
     String expected = "one of " + String.join(", ", byName.keySet());
     new HashMap<>(byName).forEach((name, constant) -> byName.putIfAbsent(relax(name), constant));
-    return (node, unused) ->
+    return (node, keys) ->
         read(node, expected, name -> byName.getOrDefault(name.text, byName.get(relax(name.text))));
   }
 
@@ -261,15 +266,19 @@ final class Decoders {
     }
 
     @Override
-    public Object decode(Node node, Set<String> unused) {
-      Map<String, Node> members = match(read(node, "a map", Node::asMap), unused);
+    public Object decode(Node node, KeyUsage keys) {
+      Map<String, Node> members = match(read(node, "a map", Node::asMap), keys);
       Map<String, Object> values = new HashMap<>();
       members.forEach(
           (name, member) -> {
             if (!member.isNull()) {
-              values.put(name, decoders.get(name).decode(member, unused));
+              keys.taken.put(Node.join(node.key, name), member.key);
+              values.put(name, decoders.get(name).decode(member, keys));
             }
           });
+      fields.keySet().stream()
+          .filter(name -> !values.containsKey(name))
+          .forEach(name -> keys.missing.add(Node.join(node.key, name)));
       try {
         if (isRecord) {
           // A record has no defaults, so a missing key is null, zero or false.
@@ -296,7 +305,7 @@ final class Decoders {
     /**
      * Returns the members by the names of the fields that they fill. An exact match comes first.
      */
-    private Map<String, Node> match(Map<String, Node> members, Set<String> unused) {
+    private Map<String, Node> match(Map<String, Node> members, KeyUsage keys) {
       Map<String, String> free = new HashMap<>();
       fields.keySet().stream()
           .filter(name -> !members.containsKey(name))
@@ -307,7 +316,7 @@ final class Decoders {
             String name =
                 fields.containsKey(key) ? key : member.isUntyped() ? free.remove(relax(key)) : null;
             if (name == null) {
-              unused.add(member.key);
+              keys.unused.add(member.key);
             } else {
               matched.put(name, member);
             }

@@ -17,9 +17,22 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 
-/** Stores the last accepted snapshot, so that a program can start while no server is reachable. */
+/**
+ * Stores the last snapshot that has worked, so that a program can start while no server is
+ * reachable. It is thread-safe.
+ */
 final class DiskCopy {
+  private static final long PUBLISHED_TRIAL_MILLIS = 10_000;
+  private static final long IN_PROGRESS_TRIAL_MILLIS = 60_000;
+
   private final Path path; // null if copies are off
+
+  // Guarded by this.
+  private RawSnapshot loaded;
+  private boolean hasStarted;
+  private RawSnapshot onTrial;
+  private RawSnapshot refused;
+  private long dueAt = Threads.NEVER;
 
   DiskCopy(Settings settings) {
     List<String> identity =
@@ -39,21 +52,64 @@ final class DiskCopy {
    * Returns null unless the copy is a valid, regular file of this user, because the directory may
    * be shared.
    */
-  RawSnapshot load() {
+  synchronized RawSnapshot load() {
     try {
       if (path == null || !Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS) || !isOwn()) {
         return null;
       }
       try (InputStream file = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
-        return RawSnapshot.parse(Connection.readAll(file));
+        loaded = RawSnapshot.parse(Connection.readAll(file));
+        return loaded;
       }
     } catch (IOException unreadable) {
       return null;
     }
   }
 
+  /** Takes each applied snapshot. Only that of a start without a copy is saved at once. */
+  synchronized void beginTrial(RawSnapshot snapshot) {
+    onTrial = snapshot;
+    if (snapshot == loaded) {
+      endTrial(false);
+    } else if (loaded == null && !hasStarted) {
+      endTrial(true);
+    } else {
+      dueAt =
+          Threads.now() + (snapshot.inProgress ? IN_PROGRESS_TRIAL_MILLIS : PUBLISHED_TRIAL_MILLIS);
+    }
+    hasStarted = true;
+  }
+
+  /** Keeps a snapshot from being saved. Its trial may not have begun yet. */
+  synchronized void refuse(RawSnapshot snapshot) {
+    refused = snapshot;
+  }
+
+  /** Returns when to call {@link #saveIfDue}. */
+  synchronized long dueAt() {
+    return dueAt;
+  }
+
+  synchronized void saveIfDue() {
+    if (Threads.now() >= dueAt) {
+      endTrial(true);
+    }
+  }
+
+  synchronized void saveAtPlannedEnd() {
+    endTrial(onTrial != null && !onTrial.inProgress);
+  }
+
+  private void endTrial(boolean hasWorked) {
+    if (hasWorked && onTrial != refused) {
+      save(onTrial);
+    }
+    onTrial = null;
+    dueAt = Threads.NEVER;
+  }
+
   /** Replaces the copy atomically. An I/O error is logged, not thrown. */
-  void save(RawSnapshot snapshot) {
+  private void save(RawSnapshot snapshot) {
     if (path == null) {
       return;
     }

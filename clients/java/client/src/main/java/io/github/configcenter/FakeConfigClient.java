@@ -37,6 +37,7 @@ public final class FakeConfigClient<T> extends ConfigClient<T> {
             ++revision,
             Collections.emptyList(),
             false,
+            false,
             new Node(values, "", "json")));
   }
 }

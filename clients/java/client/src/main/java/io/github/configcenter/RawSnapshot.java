@@ -14,6 +14,10 @@ final class RawSnapshot {
   final long revision;
   final List<String> sources;
   final boolean secret;
+
+  /** Tells whether some of its content comes from a rollout or a gray release. */
+  final boolean inProgress;
+
   final Node values;
 
   RawSnapshot(
@@ -22,12 +26,14 @@ final class RawSnapshot {
       long revision,
       List<String> sources,
       boolean secret,
+      boolean inProgress,
       Node values) {
     this.body = body;
     this.cursor = cursor;
     this.revision = revision;
     this.sources = Collections.unmodifiableList(sources);
     this.secret = secret;
+    this.inProgress = inProgress;
     this.values = values;
   }
 
@@ -46,10 +52,11 @@ final class RawSnapshot {
       }
       long revision = json.has("revision") ? json.get("revision").getAsLong() : 0;
       boolean secret = json.has("secret") && json.get("secret").getAsBoolean();
+      boolean inProgress = json.has("in_progress") && json.get("in_progress").getAsBoolean();
       Node root =
           new Node(
               values, "", "json", "", Json.object(json, "literals"), Json.object(json, "formats"));
-      return new RawSnapshot(body, cursor, revision, sources, secret, root);
+      return new RawSnapshot(body, cursor, revision, sources, secret, inProgress, root);
     } catch (RuntimeException wrongType) {
       return null;
     }

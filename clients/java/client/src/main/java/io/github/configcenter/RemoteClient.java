@@ -42,7 +42,7 @@ final class RemoteClient<T> extends ConfigClient<T> {
   private RawSnapshot received;
   private RawSnapshot handled; // The program has applied or refused it.
   private String refusal; // of `handled`
-  private String appliedCursor;
+  private Snapshot<T> applied;
   private Set<String> changedRestartKeys = Collections.emptySet();
   private boolean hasStarted;
   private Snapshot<T> refusedByNewListener;
@@ -87,7 +87,7 @@ final class RemoteClient<T> extends ConfigClient<T> {
       }
       hasStarted = true;
     }
-    noteApplied(accepted.raw);
+    noteApplied();
     Threads.start("apply", this::applyChanges);
     if (settings.confirmsStart) {
       reportNow();
@@ -117,7 +117,8 @@ final class RemoteClient<T> extends ConfigClient<T> {
       JsonObject report = buildReport();
       report.getAsJsonObject("process").addProperty("goodbye", true);
       pool.sendLast(report, deadline);
-      awaitOutcome(deadline); // This lets the other thread finish the copy.
+      awaitOutcome(deadline);
+      copy.saveAtPlannedEnd();
       if (wasInterrupted) {
         Thread.currentThread().interrupt();
       }
@@ -131,6 +132,7 @@ final class RemoteClient<T> extends ConfigClient<T> {
 
   @Override
   void refuseCurrent(Snapshot<T> snapshot, String reason) {
+    copy.refuse(snapshot.raw);
     synchronized (lock) {
       refusedByNewListener = snapshot;
       reasonOfNewListener = reason;
@@ -276,11 +278,16 @@ final class RemoteClient<T> extends ConfigClient<T> {
 
   private void applyChanges() {
     while (true) {
+      // A listener that interrupts this thread must neither end it nor fail the write of the copy.
+      Thread.interrupted();
+      if (!closed) {
+        copy.saveIfDue();
+      }
+      long dueAt = copy.dueAt();
       RawSnapshot snapshot;
       synchronized (lock) {
-        // A listener that interrupts this thread must not end it.
-        while (!Threads.await(lock, () -> closed || received != handled, Threads.NEVER)) {
-          Thread.interrupted();
+        if (!Threads.await(lock, () -> closed || received != handled, dueAt)) {
+          continue;
         }
         if (closed) {
           return;
@@ -289,8 +296,7 @@ final class RemoteClient<T> extends ConfigClient<T> {
       }
       try {
         if (apply(snapshot)) {
-          Thread.interrupted(); // An interrupt would also fail the write of the copy.
-          noteApplied(snapshot);
+          noteApplied();
         }
       } catch (RefusedException refused) {
         noteRefused(snapshot, refused);
@@ -298,16 +304,17 @@ final class RemoteClient<T> extends ConfigClient<T> {
     }
   }
 
-  private void noteApplied(RawSnapshot snapshot) {
-    copy.save(snapshot);
+  private void noteApplied() {
+    RawSnapshot snapshot = accepted.raw;
+    copy.beginTrial(snapshot);
     Set<String> keys = restartKeys.update(snapshot.values);
     synchronized (lock) {
       // The start with the copy does not settle the snapshot that was refused before it.
-      if (appliedCursor != null || handled == null) {
+      if (applied != null || handled == null) {
         handled = snapshot;
         refusal = null;
       }
-      appliedCursor = snapshot.cursor;
+      applied = accepted;
       changedRestartKeys = keys;
       lock.notifyAll();
     }
@@ -343,7 +350,12 @@ final class RemoteClient<T> extends ConfigClient<T> {
     synchronized (lock) {
       boolean isInUse = refusedByNewListener != accepted;
       report = newReport(received.cursor);
-      report.addProperty("applied", isInUse ? appliedCursor : null);
+      if (isInUse && applied != null) {
+        report.addProperty("applied", applied.raw.cursor);
+        if (isTyped()) {
+          applied.keys.addTo(report);
+        }
+      }
       if (received != handled) {
         report.addProperty("applying", true);
       } else {

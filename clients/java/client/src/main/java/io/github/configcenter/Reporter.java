@@ -82,6 +82,11 @@ public final class Reporter implements AutoCloseable {
     work.useRequestsSupplier(supplier);
   }
 
+  /** See {@link ConfigClient#setLoggedErrorsSupplier}. */
+  public void setLoggedErrorsSupplier(Supplier<Long> supplier) {
+    work.useLoggedErrorsSupplier(supplier);
+  }
+
   /**
    * Replaces the report, and sends it at once without blocking. An equal one is sent too: the
    * response tells an instance that a rollout has begun elsewhere.

@@ -6,10 +6,12 @@ import java.util.List;
 public final class Snapshot<T> {
   private final T value;
   final RawSnapshot raw;
+  final KeyUsage keys;
 
-  Snapshot(T value, RawSnapshot raw) {
+  Snapshot(T value, RawSnapshot raw, KeyUsage keys) {
     this.value = value;
     this.raw = raw;
+    this.keys = keys;
   }
 
   /** Returns the decoded value. All threads share it, so do not modify it. */

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -15,12 +16,13 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * The program's health and its counts of requests, from its calls, its suppliers or its URLs. It is
- * thread-safe.
+ * The program's health and its counts of requests and errors, from its calls, its suppliers or its
+ * URLs. It is thread-safe.
  */
 final class Work {
   private static final long PROBE_TIMEOUT_MILLIS = 1000;
   private static final long FINAL_PROBE_TIMEOUT_MILLIS = 100;
+  private static final Duration SLOW = Duration.ofSeconds(1);
 
   /** Asks the program in another thread, so that one that hangs does not stop the reports. */
   private static final class Probe<V> {
@@ -43,14 +45,17 @@ final class Work {
   private final String processId = String.format("%016x", new SecureRandom().nextLong());
   private volatile Probe<Boolean> healthProbe;
   private volatile Probe<RequestCounts> requestsProbe;
+  private volatile Probe<Long> errorsProbe;
   private volatile boolean hasRequestsSupplier;
-  private volatile boolean hasWarned;
+  private volatile MetricsPage page;
 
   // Guarded by this. Each is null while it is unknown.
   private Boolean toldHealth;
   private Boolean probedHealth;
   private RequestCounts recorded;
+  private Duration recordedTime = Duration.ZERO;
   private RequestCounts probedRequests;
+  private Long loggedErrors;
 
   /** Either URL can be null. */
   void useUrls(URI health, URI metrics) {
@@ -63,6 +68,7 @@ final class Work {
               });
     }
     if (metrics != null) {
+      page = new MetricsPage(new ProbeRoutes(health, metrics));
       requestsProbe = new Probe<>(() -> readMetrics(metrics));
     }
   }
@@ -76,6 +82,10 @@ final class Work {
     hasRequestsSupplier = true;
   }
 
+  void useLoggedErrorsSupplier(Supplier<Long> supplier) {
+    errorsProbe = new Probe<>(supplier::get);
+  }
+
   /** Returns whether this is the first call. */
   synchronized boolean setHealthy(boolean healthy) {
     boolean isFirst = toldHealth == null;
@@ -84,12 +94,17 @@ final class Work {
   }
 
   /** Returns whether this is the first call. */
-  synchronized boolean record(boolean failed, boolean slow) {
+  synchronized boolean record(Duration duration, boolean failed) {
     boolean isFirst = recorded == null;
     RequestCounts old = isFirst ? new RequestCounts(0, 0, 0) : recorded;
+    recordedTime = duration.isNegative() ? recordedTime : recordedTime.plus(duration);
     recorded =
         new RequestCounts(
-            old.completed + 1, old.failed + (failed ? 1 : 0), old.slow + (slow ? 1 : 0));
+            old.completed + 1,
+            old.failed + (failed ? 1 : 0),
+            old.slow + (duration.compareTo(SLOW) > 0 ? 1 : 0),
+            0,
+            recordedTime.toMillis());
     return isFirst;
   }
 
@@ -97,6 +112,7 @@ final class Work {
   void probe() {
     long deadline = Threads.now() + PROBE_TIMEOUT_MILLIS;
     Future<Boolean> health = healthProbe == null ? null : healthProbe.start();
+    probeErrors(deadline);
     RequestCounts requests =
         requestsProbe == null ? null : resultOf(requestsProbe.start(), deadline, null);
     Boolean healthy = health == null ? null : resultOf(health, deadline, false);
@@ -109,13 +125,21 @@ final class Work {
     }
   }
 
-  /** Asks only a supplier of counts, because the program may have closed its port already. */
+  /** Asks only the suppliers of counts, because the program may have closed its port already. */
   void probeFinalCounts() {
     long deadline = Threads.now() + FINAL_PROBE_TIMEOUT_MILLIS;
+    probeErrors(deadline);
     RequestCounts requests =
         hasRequestsSupplier ? resultOf(requestsProbe.start(), deadline, null) : null;
     synchronized (this) {
       probedRequests = requests != null ? requests : probedRequests;
+    }
+  }
+
+  private void probeErrors(long deadline) {
+    Long errors = errorsProbe == null ? null : resultOf(errorsProbe.start(), deadline, null);
+    synchronized (this) {
+      loggedErrors = errors != null && errors >= 0 ? errors : loggedErrors;
     }
   }
 
@@ -132,6 +156,11 @@ final class Work {
     }
     if (recorded != null || probedRequests != null) {
       process.add("requests", (recorded != null ? recorded : probedRequests).toJson());
+    } else if (!hasRequestsSupplier && page != null && page.problem() != null) {
+      process.addProperty("metrics_problem", page.problem());
+    }
+    if (loggedErrors != null) {
+      process.addProperty("logged_errors", loggedErrors);
     }
     return process;
   }
@@ -149,14 +178,7 @@ final class Work {
 
   private RequestCounts readMetrics(URI url) throws IOException {
     Connection.Response response = get(url);
-    RequestCounts counts =
-        response.status == 200 ? Metrics.count(new String(response.body, UTF_8)) : null;
-    if (response.status == 200 && counts == null && !hasWarned) {
-      hasWarned = true;
-      ConfigClient.LOG.warning(
-          "The metrics URL has no known metric of HTTP requests, or none yet.");
-    }
-    return counts;
+    return response.status == 200 ? page.read(new String(response.body, UTF_8)) : null;
   }
 
   private static Connection.Response get(URI url) throws IOException {

@@ -3,6 +3,7 @@ package io.github.configcenter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.gson.JsonParser;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Duration;
@@ -33,6 +34,7 @@ class DecodersTest {
     Set<URI> peers;
     Map<Integer, String> pages;
     Shop fallback;
+    List<Shop> branches;
   }
 
   static class WithConstant {
@@ -74,6 +76,22 @@ class DecodersTest {
     assertEquals("mode must be one of READ_ONLY, READ_WRITE", refusalOf("{'mode': 's3cret'}"));
     assertEquals(
         "fallback.peers[0] must be a URI", refusalOf("{'fallback': {'peers': ['s3 cret']}}"));
+  }
+
+  @Test
+  void itemsOfAListAreComparedByPositionAndCanBeRemoved() {
+    String first = "{branches: [{timeout: '1s'}, {note: 1}], pages: {'404': 'gone'}}";
+    assertEquals(
+        "branches[0].timeout is gone, and no field takes the new key branches[0].timeuot",
+        assertThrows(RefusedException.class, () -> change(first, "{branches: [{timeuot: '1s'}]}"))
+            .reason());
+    change(first, "{branches: [{note: 1}], pages: {}}");
+    change(first, "{branches: [], pages: {}, other: 1}");
+  }
+
+  private static void change(String from, String to) {
+    new FakeConfigClient<>(Shop.class, JsonParser.parseString(from).toString(), null)
+        .set(JsonParser.parseString(to).toString());
   }
 
   @Test

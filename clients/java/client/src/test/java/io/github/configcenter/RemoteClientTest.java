@@ -112,6 +112,12 @@ class RemoteClientTest {
   }
 
   @Test
+  void programWithoutATypeReportsNoUnusedKeys() throws Exception {
+    client = options().open();
+    assertFalse(awaitRequest("'applied':'first'").has("unused_keys"));
+  }
+
+  @Test
   void listenerCanChooseTheReason() throws Exception {
     client = options().open();
     client.onChange(
@@ -131,11 +137,13 @@ class RemoteClientTest {
     client.setRestartKeysSupplier(() -> Arrays.asList("b", "a"));
     client.setHealthSupplier(() -> true);
     client.setRequestsSupplier(counts::get);
+    client.setLoggedErrorsSupplier(() -> counts.get().completed);
     awaitRequest("'healthy':true,'requests':{'completed':3,'failed':2,'slow':1}");
     awaitRequest("'restart_keys':['a','b']");
-    counts.set(new RequestCounts(4, 2, 1));
+    counts.set(new RequestCounts(4, 2, 1, 1, 1500));
     client.close();
-    awaitRequest("'completed':4,'failed':2,'slow':1},'goodbye':true");
+    awaitRequest(
+        "'completed':4,'failed':2,'slow':1,'declined':1,'duration_ms':1500},'logged_errors':4,'goodbye':true");
   }
 
   @Test
