@@ -183,7 +183,7 @@ final class ApolloGuard {
       }
     }
     String reason = refusal;
-    Guard.log.error("The change of " + namespace.config.name + " is held back: " + reason);
+    OwnErrors.log("The change of " + namespace.config.name + " is held back: " + reason, null);
     outcomes.execute(() -> reports.settle(version, config -> reason));
     return false;
   }

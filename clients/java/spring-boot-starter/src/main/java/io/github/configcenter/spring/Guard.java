@@ -170,7 +170,7 @@ final class Guard {
       refresh.accept(change);
       return null;
     } catch (RuntimeException e) {
-      log.error("The refresh failed", e);
+      OwnErrors.log("The refresh failed", e);
       return Failures.describe(e);
     }
   }

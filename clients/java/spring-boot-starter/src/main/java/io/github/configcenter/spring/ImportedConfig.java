@@ -38,6 +38,7 @@ final class ImportedConfig {
     client.setRestartKeysSupplier(guard::restartKeys);
     ServiceSignals.health(guard.context).ifPresent(client::setHealthSupplier);
     ServiceSignals.requests(guard.context).ifPresent(client::setRequestsSupplier);
+    ServiceSignals.loggedErrors(guard.context).ifPresent(client::setLoggedErrorsSupplier);
     client.started();
   }
 

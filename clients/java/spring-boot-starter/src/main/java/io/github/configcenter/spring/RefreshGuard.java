@@ -103,7 +103,7 @@ final class RefreshGuard implements BeanPostProcessor {
         // The client may try again, as after an outage of its server.
         throw e;
       }
-      Guard.log.error("The change is held back: " + refusal);
+      OwnErrors.log("The change is held back: " + refusal, null);
       reports.settle(versions(RefreshingClient::versionsAfterFailure), config -> refusal);
       return Collections.emptySet();
     }
@@ -157,7 +157,7 @@ final class RefreshGuard implements BeanPostProcessor {
     heldBack = refused;
     String reason = refusal;
     if (reason != null) {
-      Guard.log.error("The change of " + refused.keySet() + " is held back: " + reason);
+      OwnErrors.log("The change of " + refused.keySet() + " is held back: " + reason, null);
     }
     reports.settle(
         versions,

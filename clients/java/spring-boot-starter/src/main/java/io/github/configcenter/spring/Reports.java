@@ -113,6 +113,7 @@ final class Reports {
   private void addSignals(Reporter reporter) {
     ServiceSignals.health(guard.context).ifPresent(reporter::setHealthSupplier);
     ServiceSignals.requests(guard.context).ifPresent(reporter::setRequestsSupplier);
+    ServiceSignals.loggedErrors(guard.context).ifPresent(reporter::setLoggedErrorsSupplier);
   }
 
   private void send() {
