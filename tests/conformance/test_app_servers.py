@@ -182,7 +182,7 @@ def test_gevent_runs_no_greenlet_in_a_subprocess_and_says_goodbye_at_sigterm(sho
 @pytest.mark.parametrize("language", ["python"])
 @pytest.mark.parametrize(
     "end, status",
-    [("gevent.spawn(os.write, 1, b'too late'); os._exit(0)", 0), ("gevent.spawn(lambda: sys.exit(1)).join()", 1)],
+    [("gevent.spawn(os.write, 1, b'too late'); os._exit(0)", 0), ("gevent.spawn(lambda: os._exit(1)).join()", 1)],
     ids=["planned", "failed"],
 )
 def test_exit_under_gevent_runs_no_greenlet_and_says_goodbye_if_planned(

@@ -13,6 +13,7 @@ import pytest
 
 from config_center import Fake, RefusedError, SettingsError
 from config_center._decode import make_decoder
+from config_center._keys import KeyUsage
 from config_center._snapshot import parse_snapshot
 
 
@@ -73,7 +74,7 @@ def holder(kind):
 )
 def test_types(kind, text, expected):
     values = parse_snapshot(b'{"cursor": "c", "values": {"key": %s}}' % text.encode()).values
-    value = make_decoder(holder(kind))(values, []).key
+    value = make_decoder(holder(kind))(values, KeyUsage()).key
     assert (value, type(value)) == (expected, type(expected))
 
 
@@ -100,7 +101,7 @@ def test_types(kind, text, expected):
 def test_a_type_reads_what_is_written(kind, format, value, literal, expected):
     """tests/conformance/vectors.toml has the types that all libraries share."""
     snapshot = {"cursor": "c", "values": {"key": value}, "literals": {"/key": literal}, "formats": {"": format}}
-    value = make_decoder(holder(kind))(parse_snapshot(json.dumps(snapshot).encode()).values, []).key
+    value = make_decoder(holder(kind))(parse_snapshot(json.dumps(snapshot).encode()).values, KeyUsage()).key
     assert repr(value) == repr(expected)
 
 
@@ -135,7 +136,7 @@ def test_missing_null_unknown_and_renamed_keys():
 
 def test_each_unused_key_is_logged_once_and_without_its_value(caplog):
     fake = Fake(Tree, {"other": {"a": "secret"}, "children": [{"pool": {"sise": "secret"}}]})
-    fake.set({"other": 1, "new": "secret"})
+    fake.set({"other": 1, "new": "secret", "children": []})
     fake.set({"new": 2})
     Fake(dict, {"other": 1})
     assert [message.partition(": ")[2] for message in caplog.messages] == ["children[0].pool.sise, other", "new"]

@@ -39,15 +39,14 @@ def goodbyes(server):
         (OPEN + TERMINATE, -signal.SIGTERM, 1),
         (HANDLER + OPEN + TERMINATE, 0, 1),
         (OPEN + HANDLER + "with config: " + TERMINATE, 0, 1),
-        (OPEN + "old = signal.signal(15, lambda *args: (old(*args), sys.exit(3)))\n" + TERMINATE, 3, 0),
-        (OPEN + "sys.exit(2)", 2, 0),
+        (OPEN + "old = signal.signal(15, lambda *args: (old(*args), os._exit(3)))\n" + TERMINATE, 3, 0),
+        (OPEN + "sys.exit(2)", 2, 1),  # Python does not reveal this status.
+        (OPEN + "assert sys.exit.__self__ is sys", 0, 1),
         (OPEN + "os._exit(1)", 1, 0),
-        ("sys.exit(config_center.open('prod/shop', dict) and 0)", 0, 1),
-        ("sys.exit(config_center.open('prod/shop', dict) and 2)", 2, 0),
         (OPEN + "1 / 0", 1, 0),
         (OPEN + "with config: raise SystemExit('failed')", 1, 0),
         (OPEN + "try: 1 / 0\nfinally: config.close()", 1, 0),
-        (OPEN + "import atexit; atexit.register(config.close); sys.exit(2)", 2, 0),
+        (OPEN + "import atexit; atexit.register(config.close); 1 / 0", 1, 0),
     ],
 )
 def test_only_a_planned_end_says_goodbye(server, program, status, count):
@@ -87,3 +86,21 @@ def test_a_child_that_ends_at_once_is_never_heard_of(server):
     program += "child.terminate(); child.join(); subprocess.run('true', preexec_fn=int); os.fork() and os.wait()"
     assert start(server, program).wait(TIMEOUT) == 0
     assert len({request["process"]["id"] for request in server.requests}) == len(goodbyes(server)) == 1
+
+
+def test_logged_errors_are_counted_without_a_change_to_logging(server):
+    program = """
+import logging
+config = config_center.open("prod/shop", dict, logger=logging.getLogger("shop"))
+assert not logging.root.handlers
+logging.getLogger("shop").propagate = False
+logging.getLogger("shop").critical("counted")
+logging.warning("not counted")
+logging.makeLogRecord({})
+config.on_change(lambda _: 1 / 0)
+if not os.fork():
+    os._exit(config_center._logged_errors.count)
+sys.exit(os.wait()[1] > 0)
+"""
+    assert start(server, program).wait(TIMEOUT) == 0
+    assert server.requests[-1]["process"]["logged_errors"] == 1

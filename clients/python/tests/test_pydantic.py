@@ -17,6 +17,7 @@ from typing_extensions import TypedDict
 import config_center
 from config_center import Fake, RefusedError
 from config_center._decode import make_decoder
+from config_center._keys import KeyUsage
 from config_center._snapshot import parse_snapshot
 from config_center.pydantic_settings import ConfigCenterSource
 
@@ -48,8 +49,9 @@ def test_a_text_field_takes_numbers_and_booleans():
 
 def decode(kind, **snapshot):
     """Returns the value and the unused keys."""
-    unused = []
-    return make_decoder(kind)(parse_snapshot(json.dumps({"cursor": "c", **snapshot}).encode()).values, unused), unused
+    keys = KeyUsage()
+    value = make_decoder(kind)(parse_snapshot(json.dumps({"cursor": "c", **snapshot}).encode()).values, keys)
+    return value, keys.unused
 
 
 class Image(TypedDict):

@@ -5,6 +5,7 @@ import contextlib
 import inspect
 import json
 import logging
+import math
 import sys
 import threading
 from collections.abc import AsyncGenerator, Callable, Mapping
@@ -14,7 +15,9 @@ from typing import Any, Generic, Literal, TypeVar
 from ._decode import make_decoder, refusal_reason
 from ._snapshot import RawSnapshot
 from ._errors import CALLBACK_ERRORS, RefusedError
+from ._keys import KeyUsage
 from ._middleware import Application, wrap_asgi, wrap_wsgi
+from ._requests import Counts, Outcome, is_probe
 from ._settings import LOGGER
 from ._values import Decoder, build_node
 
@@ -50,6 +53,8 @@ class Client(Generic[T]):
 
     _snapshot: Snapshot[T]
     _accepted: Snapshot[T]  # differs from `_snapshot` while listeners run
+    _keys: KeyUsage  # of `_decoded`
+    _probe_paths: frozenset[str] = frozenset()
 
     def __init__(self, decode: Decoder, check: Callable[[T], object] | None, logger: logging.Logger) -> None:
         if inspect.iscoroutinefunction(check):
@@ -63,8 +68,9 @@ class Client(Generic[T]):
         self._listeners: list[_Listener[T]] = []
         self._wakeups: list[Callable[[], None]] = []
         self._decoded: RawSnapshot | None = None
+        self._accepted_keys = KeyUsage()
         self._healthy: bool | None = None
-        self._counts: tuple[int, int, int] | None = None  # replaced as a whole, so that reading needs no lock
+        self._counts: Counts | None = None  # replaced as a whole, so that reading needs no lock
         self._counts_lock = threading.RLock()
 
     @property
@@ -106,7 +112,7 @@ class Client(Generic[T]):
 
     def record_request(self, duration: float, failed: bool = False) -> None:
         """Counts a finished unit of work that took `duration` seconds. Rollouts compare these counts."""
-        self._count(1, bool(failed), duration > 1)
+        self._record(duration, "failed" if failed else "ok")
 
     def set_healthy(self, healthy: bool) -> None:
         """Reports whether the process can do its work, until the next call. Do not call it for a shutdown."""
@@ -116,14 +122,17 @@ class Client(Generic[T]):
             self._report_now()
 
     def wsgi_middleware(self, app: Application) -> Application:
-        """Returns a WSGI application that records the requests of `app`, by the time until each response starts."""
-        self._count(0, 0, 0)
-        return wrap_wsgi(app, self.record_request)
+        """Returns a WSGI application that records the requests of `app`, by the time until each response starts.
+
+        Requests for health checks and metrics are not counted.
+        """
+        self._count(Counts())
+        return wrap_wsgi(app, self._record, self._is_probe)
 
     def asgi_middleware(self, app: Application) -> Application:
         """Like `wsgi_middleware`, for ASGI. WebSockets pass through, and are not counted."""
-        self._count(0, 0, 0)
-        return wrap_asgi(app, self.record_request)
+        self._count(Counts())
+        return wrap_asgi(app, self._record, self._is_probe)
 
     async def watch(self) -> AsyncGenerator[T, None]:
         """Yields the current value and then each new one, until `close`. A slow consumer skips to the latest."""
@@ -185,34 +194,42 @@ class Client(Generic[T]):
     def _refuse_current(self, snapshot: Snapshot[T], reason: str) -> None:
         """Lets the real client report that the first call of a listener has failed."""
 
-    def _count(self, completed: int, failed: int, slow: int) -> None:
+    def _is_probe(self, path: str) -> bool:
+        return is_probe(path, self._probe_paths)
+
+    def _record(self, duration: float, outcome: Outcome) -> None:
+        seconds = float(duration) if 0 < duration < math.inf else 0  # One NaN would spoil the sum for good.
+        self._count(Counts(1, outcome == "failed", outcome == "declined", duration > 1, seconds))
+
+    def _count(self, counts: Counts) -> None:
         self._check_process()
         with self._counts_lock:
-            is_first, old = self._counts is None, self._counts or (0, 0, 0)
-            self._counts = (old[0] + completed, old[1] + failed, old[2] + slow)
+            is_first, self._counts = self._counts is None, counts.plus(self._counts or Counts())
         if is_first:
             self._report_now()
 
     def _apply(self, raw: RawSnapshot) -> None:
         """Makes the snapshot the current value and calls the listeners, or raises RefusedError."""
         if raw is not self._decoded:  # A forked child goes on where its parent was, and repeats no listener.
-            snapshot = Snapshot(self._decode_and_check(raw), raw.revision, raw.sources, raw.secret)
+            keys = KeyUsage()
+            snapshot = Snapshot(self._decode_and_check(raw, keys), raw.revision, raw.sources, raw.secret)
             if self._closed:
                 return
-            self._snapshot, self._decoded = snapshot, raw
+            self._snapshot, self._keys, self._decoded = snapshot, keys, raw
         if failure := next(filter(None, map(self._call_listener, self._listeners.copy())), None):
             self._snapshot, self._decoded = self._accepted, None
             for listener in self._listeners.copy():
                 self._call_listener(listener)
             raise RefusedError(failure[1])
-        self._accepted = self._snapshot
+        self._accepted, self._accepted_keys = self._snapshot, self._keys
         self._wake_watchers()
 
-    def _decode_and_check(self, raw: RawSnapshot) -> T:
-        unused: list[str] = []
+    def _decode_and_check(self, raw: RawSnapshot, keys: KeyUsage) -> T:
         try:
-            value: T = self._decode(raw.values, unused)
-            self._log_unused(unused)
+            value: T = self._decode(raw.values, keys)
+            self._log_unused(keys.unused)
+            if reason := keys.find_misspelling(self._accepted_keys):
+                raise ValueError(reason)
             if self._check and self._check(value) is False:
                 raise ValueError("the check returned False")
         except CALLBACK_ERRORS as error:

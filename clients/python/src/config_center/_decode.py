@@ -13,7 +13,8 @@ from collections.abc import Callable
 from typing import Any
 
 from ._errors import SettingsError
-from ._values import DecodeError, Decoder, Node, join_key, match_names
+from ._keys import KeyUsage
+from ._values import DecodeError, Decoder, Node, filling_key, join_key, match_names
 
 
 def make_decoder(kind: Any) -> Decoder:
@@ -72,7 +73,7 @@ _COLLECTIONS: dict[Any, Callable[[Any], Any]] = {
 def _compile(kind: Any, cache: dict[type, Decoder]) -> Decoder:
     origin, arguments = typing.get_origin(kind) or kind, typing.get_args(kind)
     if kind is Any or kind is object:
-        return lambda node, unused: node.to_builtin()
+        return lambda node, keys: node.to_builtin()
     if isinstance(kind, typing.NewType):
         return _compile(kind.__supertype__, cache)
     if hasattr(origin, "__pydantic_validator__"):
@@ -123,7 +124,7 @@ def _read(node: Node, expected: str, convert: Callable[[Node], Any]) -> Any:
 
 
 def _scalar_decoder(expected: str, convert: Callable[[Node], Any]) -> Decoder:
-    return lambda node, unused: _read(node, expected, convert)
+    return lambda node, keys: _read(node, expected, convert)
 
 
 def _choice_decoder(choices: list[Any], names: dict[str, Any]) -> Decoder:
@@ -141,40 +142,42 @@ def _union_decoder(members: dict[Any, Decoder], arguments: tuple[Any, ...]) -> D
     # A text takes any scalar, and a list takes any untyped one, so they come last.
     ordered = sorted(members, key=lambda kind: ((typing.get_origin(kind) or kind) in _COLLECTIONS, kind is str))
 
-    def decode(node: Node, unused: list[str]) -> Any:
+    def decode(node: Node, keys: KeyUsage) -> Any:
         if node.value is None and type(None) in arguments:
             return None
-        errors, count = [], len(unused)
+        errors = []
         for member in sorted(ordered, key=lambda member: member is not type(node.value)):
             try:
-                return members[member](node, unused)
+                value = members[member](node, trial := KeyUsage())
             except DecodeError as error:
                 errors.append(error)
-                del unused[count:]
+            else:
+                keys.merge(trial)
+                return value
         raise errors[0]
 
     return decode
 
 
 def _tuple_decoder(items: list[Decoder]) -> Decoder:
-    def decode(node: Node, unused: list[str]) -> Any:
+    def decode(node: Node, keys: KeyUsage) -> Any:
         nodes = node.as_list()
         if nodes is None or len(nodes) != len(items):
             raise DecodeError(f"{node.key} must be a list of {len(items)} items")
-        return tuple(item(child, unused) for item, child in zip(items, nodes))
+        return tuple(item(child, keys) for item, child in zip(items, nodes))
 
     return decode
 
 
 def _collection_decoder(factory: Callable[[Any], Any], item: Decoder) -> Decoder:
-    return lambda node, unused: factory(item(child, unused) for child in _read(node, "a list", Node.as_list))
+    return lambda node, keys: factory(item(child, keys) for child in _read(node, "a list", Node.as_list))
 
 
 def _map_decoder(name: Decoder, item: Decoder) -> Decoder:
-    def decode(node: Node, unused: list[str]) -> Any:
+    def decode(node: Node, keys: KeyUsage) -> Any:
         # A key is always sent as a text, so it is read as an untyped value is.
         return {
-            name(Node(member.key, "properties", text, text), unused): item(member, unused)
+            name(Node(member.key, "properties", text, text), keys): item(member, keys)
             for text, member in _read(node, "a map", Node.as_map).items()
         }
 
@@ -182,20 +185,21 @@ def _map_decoder(name: Decoder, item: Decoder) -> Decoder:
 
 
 def _dataclass_decoder(kind: Any, cache: dict[type, Decoder]) -> Decoder:
-    def decode(node: Node, unused: list[str]) -> Any:
+    def decode(node: Node, keys: KeyUsage) -> Any:
         members = match_names(_read(node, "a map", Node.as_map), names)
-        unused += [member.key for name, member in members.items() if name not in names]
+        keys.unused += [member.key for name, member in members.items() if name not in names]
         arguments = {}
         for name, field, decode_field in fields:
             member, hint = members.get(name), hints[field.name]
             required = field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING
             nullable = hint is Any or (type(None) in typing.get_args(hint) and _is_union(hint))
+            keys.note_field(node.key, name, filling_key(member))
             if member and member.value is not None:
-                arguments[field.name] = decode_field(member, unused)
+                arguments[field.name] = decode_field(member, keys)
             elif nullable and (required or member):
                 arguments[field.name] = None
             elif required and dataclasses.is_dataclass(hint):  # its fields can have defaults
-                arguments[field.name] = decode_field(Node(join_key(node.key, name), node.format, {}), unused)
+                arguments[field.name] = decode_field(Node(join_key(node.key, name), node.format, {}), KeyUsage())
             elif required:
                 raise DecodeError(f"{join_key(node.key, name)} is missing")
         return kind(**arguments)

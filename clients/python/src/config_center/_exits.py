@@ -3,8 +3,6 @@
 import _thread
 import asyncio
 import atexit
-import builtins
-import dis
 import functools
 import os
 import signal
@@ -12,7 +10,6 @@ import sys
 import threading
 import time
 from collections.abc import Callable
-from types import FrameType
 from typing import Any
 
 from . import _uwsgi
@@ -20,7 +17,6 @@ from . import _uwsgi
 GOODBYE_TIMEOUT = 1.0
 
 _goodbyes: set[Callable[[float], None]] = set()
-_failed_exit: FrameType | None = None  # the main thread's outermost frame, if its last sys.exit had an error status
 _forking = threading.local()
 
 
@@ -52,7 +48,6 @@ def sees_sigterm() -> bool:
 def is_failing(error: BaseException | None = None) -> bool:
     """Whether the process is ending with an error, or would if nothing caught this one."""
     if isinstance(error, SystemExit):
-        _note_status(error.code)  # It may have been raised without sys.exit.
         return not _is_success(error.code)
     if error is not None and not isinstance(error, asyncio.CancelledError | GeneratorExit):
         return True
@@ -60,12 +55,8 @@ def is_failing(error: BaseException | None = None) -> bool:
 
 
 def _has_failed() -> bool:
-    """Only meaningful after the main thread has ended."""
-    if hasattr(sys, "last_value"):  # an uncaught exception
-        return True
-    # A frame that has returned has caught its SystemExit.
-    frame = _failed_exit
-    return frame is not None and not dis.opname[frame.f_code.co_code[frame.f_lasti]].startswith("RETURN")
+    """Whether an uncaught exception has ended the main thread. Python does not reveal the status of an exit."""
+    return hasattr(sys, "last_value")
 
 
 def _is_success(status: object) -> bool:
@@ -117,15 +108,6 @@ def _on_raise_signal(number: int) -> None:
         _say_goodbyes()
 
 
-def _note_status(status: object = None) -> None:
-    global _failed_exit
-    # gevent passes the SystemExit of each greenlet on to the main one.
-    if _in_main_thread() or ("gevent" in sys.modules and sys.modules["gevent"].get_hub().main_hub):
-        _failed_exit = None if _is_success(status) else sys._getframe()
-        while _failed_exit and _failed_exit.f_back:
-            _failed_exit = _failed_exit.f_back
-
-
 def _call_before(module: Any, name: str, hook: Callable[..., object]) -> None:
     if original := getattr(module, name, None):
 
@@ -151,10 +133,7 @@ def _after_fork() -> None:
         signal.pthread_sigmask(signal.SIG_SETMASK, mask)
 
 
-# atexit does not tell the status, and multiprocessing's children and uvicorn skip it. This cannot wait for `open`,
-# because `sys.exit(main())` looks the function up first.
-_call_before(sys, "exit", _note_status)
-_call_before(builtins, "exit", _note_status)
+# The children of multiprocessing and uvicorn skip atexit.
 _call_before(os, "_exit", lambda status: _say_goodbyes() if _is_success(status) else None)
 _call_before(signal, "raise_signal", _on_raise_signal)
 atexit.register(lambda: None if _has_failed() else _say_goodbyes())

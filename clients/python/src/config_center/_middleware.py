@@ -4,8 +4,11 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
+from ._requests import Outcome, http_outcome
+
 Application = Callable[..., Any]
-Record = Callable[[float, bool], None]
+Record = Callable[[float, Outcome], None]
+IsProbe = Callable[[str], bool]
 
 
 class _Request:
@@ -13,16 +16,16 @@ class _Request:
         self._record: Record | None = record
         self._started_at = time.monotonic()
         self.duration: float | None = None
-        self._failed = False
+        self._outcome: Outcome = "ok"
 
     def respond(self, status: int) -> None:
-        self.duration, self._failed = time.monotonic() - self._started_at, status >= 500
+        self.duration, self._outcome = time.monotonic() - self._started_at, http_outcome(str(int(status)))
 
     def finish(self, failed: bool = False) -> None:
         record, self._record = self._record, None
         if record:
             duration = time.monotonic() - self._started_at if self.duration is None else self.duration
-            record(duration, failed or self._failed)
+            record(duration, "failed" if failed else self._outcome)
 
 
 class _LazyBody:
@@ -43,8 +46,10 @@ class _LazyBody:
         self._request.finish()
 
 
-def wrap_wsgi(app: Application, record: Record) -> Application:
+def wrap_wsgi(app: Application, record: Record, is_probe: IsProbe) -> Application:
     def middleware(environ: Any, start_response: Callable[..., Any]) -> Any:
+        if is_probe(environ.get("SCRIPT_NAME", "") + environ.get("PATH_INFO", "")):
+            return app(environ, start_response)
         request = _Request(record)
 
         def start(status: str, *args: Any, **kwargs: Any) -> Any:
@@ -64,9 +69,9 @@ def wrap_wsgi(app: Application, record: Record) -> Application:
     return middleware
 
 
-def wrap_asgi(app: Application, record: Record) -> Application:
+def wrap_asgi(app: Application, record: Record, is_probe: IsProbe) -> Application:
     async def middleware(scope: Any, receive: Any, send: Any) -> Any:
-        if scope["type"] != "http":
+        if scope["type"] != "http" or is_probe(scope.get("path", "")):
             return await app(scope, receive, send)
         request = _Request(record)
 

@@ -5,14 +5,18 @@ import math
 import re
 import threading
 import time
-from collections import defaultdict
-from typing import Any
+from collections import defaultdict, deque
+from collections.abc import Collection
+from typing import Any, NamedTuple
 from urllib.parse import SplitResult
 
+from ._requests import Counts, Outcome, http_outcome, is_probe
 from ._settings import Settings
 from ._transport import Transport
 
 PROBE_TIMEOUT = 1.0
+# One fall can be the restart of a worker. Two within this many reads mean that each read shows another worker.
+JUMP_WINDOW = 20
 
 # In order of preference, each with one second in its unit.
 _DURATIONS = {
@@ -31,50 +35,93 @@ _COUNTERS = (
     "http_request_total",
     "flask_http_request_total",
     "django_http_responses_total_by_status_view_method_total",
+    "http_server_requests_total",
 )
 _STATUS_LABELS = ("http_response_status_code", "http_status_code", "status_code", "status", "code")
 _ROUTE_LABELS = ("http_route", "http_target", "route", "handler", "path", "uri", "view")
-# Requests for these pages go on when the real traffic has ceased.
-_MONITORING_PAGES = ("metrics", "prometheus", "prometheus-django-metrics", "health", "healthz", "livez", "readyz")
+_GRPC_FAILURES = ("unknown", "deadlineexceeded", "unimplemented", "internal", "unavailable", "dataloss")
+_WARNINGS = {
+    "no_metric": "The metrics URL has no known metric of HTTP or gRPC requests, or none yet.",
+    "no_status": "The requests at the metrics URL have no status label, so rollouts cannot see failures. "
+    "Add the label `status`, or use the middleware.",
+    "counters_jump": "The counters at the metrics URL keep falling, so they are no longer reported. With several "
+    "workers, turn on the exporter's multiprocess mode, or use the middleware.",
+}
 _SAMPLE = re.compile(
-    r'^((?:http|flask|starlette|django)_\w+)(?:[ \t]*\{((?:[^"}\n]|"(?:[^"\\\n]|\\.)*")*)\}|[ \t])[ \t]*(\S+)', re.M
+    r'^((?:http|flask|starlette|django|grpc_server)_\w+)(?:[ \t]*\{((?:[^"}\n]|"(?:[^"\\\n]|\\.)*")*)\}|[ \t])[ \t]*(\S+)',
+    re.M,
 )
 _LABEL = re.compile(r'(\w+)\s*=\s*"((?:[^"\\]|\\.)*)"')
 
 
-def count_requests(page: str) -> dict[str, int] | None:
-    """Returns None if a page in the Prometheus text format has no known family."""
-    series: defaultdict[str, list[tuple[str | None, float, float]]] = defaultdict(list)
-    for name, text, number in _SAMPLE.findall(page):
-        labels = dict(_LABEL.findall(text))
-        status = next((labels[label] for label in _STATUS_LABELS if label in labels), None)
-        route = next(filter(None, map(labels.get, _ROUTE_LABELS)), "")
-        is_work = route.rstrip("/").rpartition("/")[2] not in _MONITORING_PAGES
-        with contextlib.suppress(ValueError):
-            if 0 <= (value := float(number)) < 2**53:
-                series[name].append((status, float(labels.get("le", math.inf)), value if is_work else 0))
+class _Sample(NamedTuple):
+    outcome: Outcome | None
+    bound: float
+    value: float
 
-    totals, slow = [], 0.0
-    if family := next((name for name in _DURATIONS if series[f"{name}_count"]), None):
-        totals, buckets = series[f"{family}_count"], series[f"{family}_bucket"]
-        if bounds := [bound for _, bound, _ in buckets if bound <= _DURATIONS[family]]:
+
+class _Page:
+    """Holds the samples of a page in the Prometheus text format. Those of probes count as 0."""
+
+    def __init__(self, text: str, probe_paths: Collection[str]) -> None:
+        self._series: defaultdict[str, list[_Sample]] = defaultdict(list)
+        for name, label_text, number in _SAMPLE.findall(text):
+            labels = dict(_LABEL.findall(label_text))
+            route = next(filter(None, map(labels.get, _ROUTE_LABELS)), "")
+            is_work = not is_probe(route, probe_paths) and labels.get("grpc_service") != "grpc.health.v1.Health"
+            with contextlib.suppress(ValueError):
+                if 0 <= (value := float(number)) < 2**53:
+                    bound = float(labels.get("le", math.inf))
+                    self._series[name].append(_Sample(_find_outcome(labels), bound, value if is_work else 0))
+
+    def count_requests(self) -> Counts | str:
+        """Returns the name of a warning if the page has no usable counts."""
+        family = next((name for name in _DURATIONS if self._series[f"{name}_count"]), "")
+        http, grpc = self._series[f"{family}_count"], self._series["grpc_server_handled_total"]
+        if not _has_status(http):
+            http = next((self._series[name] for name in _COUNTERS if self._series[name]), http)
+        if not grpc and not _has_status(http):
+            return "no_status" if http else "no_metric"
+        counts = self._add_up(http, family, _DURATIONS.get(family, 1))
+        return counts.plus(self._add_up(grpc, "grpc_server_handling_seconds", 1)) if grpc else counts
+
+    def _add_up(self, requests: list[_Sample], family: str, second: int) -> Counts:
+        slow, buckets = 0.0, self._series[f"{family}_bucket"]
+        if bounds := [bucket.bound for bucket in buckets if bucket.bound <= second]:
             largest = max(bounds)
-            slow = sum(value for *_, value in totals) - sum(value for _, bound, value in buckets if bound == largest)
-    if all(status is None for status, *_ in totals):
-        totals = next((series[name] for name in _COUNTERS if series[name]), totals)
-    if not totals:
-        return None
-    completed = int(sum(value for *_, value in totals))
-    failed = int(sum(value for status, _, value in totals if status and status.startswith("5")))
-    return {"completed": completed, "failed": failed, "slow": max(0, min(int(slow), completed))}
+            slow = _total(self._series[f"{family}_count"]) - _total([b for b in buckets if b.bound == largest])
+        return Counts(
+            completed=_total(requests),
+            failed=_total([sample for sample in requests if sample.outcome == "failed"]),
+            declined=_total([sample for sample in requests if sample.outcome == "declined"]),
+            slow=max(0, min(slow, _total(requests))),
+            seconds=_total(self._series[f"{family}_sum"]) / second,
+        )
+
+
+def _find_outcome(labels: dict[str, str]) -> Outcome | None:
+    if code := labels.get("grpc_code", "").replace("_", "").lower():
+        return "failed" if code in _GRPC_FAILURES else "ok" if code in ("ok", "canceled", "cancelled") else "declined"
+    status = next(filter(None, map(labels.get, _STATUS_LABELS)), None)
+    return http_outcome(status) if status else None
+
+
+def _has_status(samples: list[_Sample]) -> bool:
+    return any(sample.outcome for sample in samples)
+
+
+def _total(samples: list[_Sample]) -> float:
+    return sum(sample.value for sample in samples)
 
 
 class Probes:
     def __init__(self, settings: Settings) -> None:
-        self.latest: dict[str, Any] = {"healthy": None, "requests": None}
+        self.latest: dict[str, Any] = {"healthy": None, "requests": None, "metrics_problem": None}
         """Holds these members of a process's report, as `read` has found them."""
         self._settings = settings
-        self._has_warned = False
+        self._warnings: set[str] = set()
+        self._completed = 0.0
+        self._falls: deque[bool] = deque(maxlen=JUMP_WINDOW)
 
     def read(self) -> None:
         """Takes at most PROBE_TIMEOUT for both URLs."""
@@ -87,17 +134,31 @@ class Probes:
                 thread.start()
             except RuntimeError:  # The interpreter is ending.
                 return
-        if metrics_url:
-            status, page = self._get(metrics_url, deadline)
-            self.latest["requests"] = count_requests(page.decode(errors="replace")) if status == 200 else None
-            if status == 200 and not self.latest["requests"] and not self._has_warned:
-                self._has_warned = True
-                self._settings.logger.warning("The metrics URL has no known metric of HTTP requests, or none yet.")
+        if metrics_url and self.latest["metrics_problem"] != "counters_jump":
+            self._read_metrics(metrics_url, deadline)
         if health_url:
             thread.join(max(0, deadline - time.monotonic()))
             healthy = any(200 <= status < 400 for status in statuses)
             if healthy or self.latest["healthy"] is not None:  # A program that is starting is not unhealthy.
                 self.latest["healthy"] = healthy
+
+    def _read_metrics(self, url: SplitResult, deadline: float) -> None:
+        status, page = self._get(url, deadline)
+        if status != 200:
+            self.latest.update(requests=None, metrics_problem=None)
+            return
+        result = _Page(page.decode(errors="replace"), self._settings.probe_paths).count_requests()
+        if isinstance(result, Counts):
+            self._falls.append(result.completed < self._completed)
+            self._completed = result.completed
+            if sum(self._falls) < 2:
+                self.latest.update(requests=result.to_report(), metrics_problem=None)
+                return
+            result = "counters_jump"
+        self.latest.update(requests=None, metrics_problem=None if result == "no_metric" else result)
+        if result not in self._warnings:
+            self._warnings.add(result)
+            self._settings.logger.warning(_WARNINGS[result])
 
     def _get(self, url: SplitResult, deadline: float) -> tuple[int, bytes]:
         with contextlib.suppress(Exception), contextlib.closing(Transport(self._settings)) as transport:

@@ -8,7 +8,8 @@ from typing import Any
 
 from pydantic import TypeAdapter, ValidationError
 
-from ._values import READERS, DecodeError, Decoder, Node, join_key, match_names
+from ._keys import KeyUsage
+from ._values import READERS, DecodeError, Decoder, Node, filling_key, join_key, match_names
 
 Schema = Mapping[str, Any]  # a core schema of pydantic
 
@@ -27,9 +28,9 @@ _ANY: Schema = {"type": "any"}
 def model_decoder(kind: Any) -> Decoder:
     adapter = TypeAdapter(kind)
 
-    def decode(node: Node, unused: list[str]) -> Any:
+    def decode(node: Node, keys: KeyUsage) -> Any:
         # As JSON, because a strict model takes an enum or a date only from there.
-        return adapter.validate_json(json.dumps(prepare_input(adapter.core_schema, node, unused)))
+        return adapter.validate_json(json.dumps(prepare_input(adapter.core_schema, node, keys)))
 
     return with_safe_errors(decode)
 
@@ -37,9 +38,9 @@ def model_decoder(kind: Any) -> Decoder:
 def with_safe_errors(decoder: Decoder) -> Decoder:
     """Replaces pydantic's errors, which quote values."""
 
-    def decode(node: Node, unused: list[str]) -> Any:
+    def decode(node: Node, keys: KeyUsage) -> Any:
         try:
-            return decoder(node, unused)
+            return decoder(node, keys)
         except ValidationError as error:
             raise DecodeError(format_validation_error(error, node.key)) from None
 
@@ -60,12 +61,12 @@ def format_validation_error(error: BaseException, key: str) -> str:
     return "; ".join(messages)
 
 
-def prepare_input(schema: Schema, node: Node, unused: list[str]) -> Any:
+def prepare_input(schema: Schema, node: Node, keys: KeyUsage) -> Any:
     """Returns the values as the types of their fields read them. What does not fit is left for pydantic to judge.
 
     The core schema is used instead of annotations, because it has resolved aliases, generics and forward references.
     """
-    return _Walker({}).prepare(schema, node, unused)
+    return _Walker({}).prepare(schema, node, keys)
 
 
 @dataclass(frozen=True)
@@ -76,7 +77,7 @@ class _Walker:
     by_name: bool = False
     """Whether the enclosing model also takes a field with an alias by its name."""
 
-    def prepare(self, schema: Schema, node: Node, unused: list[str]) -> Any:
+    def prepare(self, schema: Schema, node: Node, keys: KeyUsage) -> Any:
         kind = schema["type"]
         self.definitions.update((entry["ref"], entry) for entry in schema.get("definitions", ()))
         if kind in ("model", "dataclass", "typed-dict"):
@@ -88,9 +89,9 @@ class _Walker:
         if node.text is not None and (kind == "json" or (kind in _PARSERS and node.is_untyped)):
             return node.text  # the program's own parser gets the text, as it did from the file
         if kind in _PARSERS and isinstance(node.value, dict):
-            left: list[str] = []
-            value = self.prepare(schema.get("schema", _ANY), node, left)
-            unused += set(left) - {member.key for member in node.value.values()}  # the parser can take any of these
+            value = self.prepare(schema.get("schema", _ANY), node, trial := KeyUsage())
+            own = {member.key for member in node.value.values()}  # The parser can take any of these.
+            keys.merge(replace(trial, unused=[key for key in trial.unused if key not in own]))
             return value
         if kind in _SCALARS and (value := _SCALARS[kind](node)) is not None:
             return value
@@ -99,16 +100,16 @@ class _Walker:
             if (index := node.find_choice(choices)) is not None:
                 return choices[index]
         if kind in ("union", "tagged-union"):
-            return self._prepare_union(schema, node, unused)
+            return self._prepare_union(schema, node, keys)
         if kind in _OBJECTS and (members := node.as_map()) is not None:
-            return self._prepare_object(schema, members, unused)
+            return self._prepare_object(schema, node.key, members, keys)
         if "values_schema" in schema and (members := node.as_map()) is not None:
-            return {name: self.prepare(schema["values_schema"], item, unused) for name, item in members.items()}
+            return {name: self.prepare(schema["values_schema"], item, keys) for name, item in members.items()}
         if (schemas := _item_schemas(schema)) and (items := node.as_list()) is not None:
             schemas += schemas[-1:] * len(items)
-            return [self.prepare(item_schema, item, unused) for item_schema, item in zip(schemas, items)]
+            return [self.prepare(item_schema, item, keys) for item_schema, item in zip(schemas, items)]
         inner = self._unwrap(schema)
-        return self.prepare(inner, node, unused) if inner else node.to_builtin()
+        return self.prepare(inner, node, keys) if inner else node.to_builtin()
 
     def _unwrap(self, schema: Schema) -> Schema | None:
         """Returns the schema that gets the same input."""
@@ -118,21 +119,24 @@ class _Walker:
             return typing.cast(Schema, schema["steps"][0])
         return schema.get("schema") or schema.get("lax_schema") or schema.get("json_schema")
 
-    def _prepare_object(self, schema: Schema, members: dict[str, Node], unused: list[str]) -> dict[str, Any]:
+    def _prepare_object(self, schema: Schema, key: str, members: dict[str, Node], keys: KeyUsage) -> dict[str, Any]:
         fields = schema["fields"]
         schemas: dict[str, Schema] = {}
+        owners: dict[str, str] = {}
         for name, field in fields.items() if isinstance(fields, dict) else ((field["name"], field) for field in fields):
             alias = field.get("validation_alias") or name
             paths = [[alias]] if isinstance(alias, str) else alias if isinstance(alias[0], list) else [alias]
             for head, *rest in [*paths, [name]] if self.by_name else paths:
-                schemas[head] = _ANY if rest else field["schema"]
+                schemas[head], owners[head] = _ANY if rest else field["schema"], name
         members = match_names(members, schemas)
+        for head, name in owners.items():
+            keys.note_field(key, name, filling_key(members.get(head)))
         if (schema.get("extra_behavior") or self.extra) != "allow":
-            unused += [member.key for name, member in members.items() if name not in schemas]
+            keys.unused += [member.key for name, member in members.items() if name not in schemas]
         other: Schema = schema.get("extras_schema", _ANY)
-        return {name: self.prepare(schemas.get(name, other), member, unused) for name, member in members.items()}
+        return {name: self.prepare(schemas.get(name, other), member, keys) for name, member in members.items()}
 
-    def _prepare_union(self, schema: Schema, node: Node, unused: list[str]) -> Any:
+    def _prepare_union(self, schema: Schema, node: Node, keys: KeyUsage) -> Any:
         choices, tag, members = schema["choices"], schema.get("discriminator"), node.as_map()
         if isinstance(choices, dict):
             tags = [getattr(value, "value", value) for value in choices]
@@ -145,15 +149,14 @@ class _Walker:
             return node.value  # `int | str` keeps its number
         candidates = []
         for choice in choices:
-            left: list[str] = []
             if self._takes_shape(choice, node):
-                candidates.append((self.prepare(choice, node, left), left))
+                candidates.append((self.prepare(choice, node, trial := KeyUsage()), trial))
         if not candidates:
             return node.to_builtin()
         # pydantic prefers the model that takes the most keys.
-        fewest = min((left for _, left in candidates), key=len)
-        unused += fewest
-        first, *others = (value for value, left in candidates if len(left) == len(fewest))
+        best = min((trial for _, trial in candidates), key=lambda trial: len(trial.unused))
+        keys.merge(best)
+        first, *others = (value for value, trial in candidates if len(trial.unused) == len(best.unused))
         if node.text is not None:
             return next((value for value in (first, *others) if type(value) is not type(node.value)), first)
         return first if all(other == first for other in others) else node.to_builtin()

@@ -19,11 +19,12 @@ from pydantic_settings import (
 )
 
 from ._errors import SettingsError
+from ._keys import KeyUsage
 from ._pydantic import prepare_input, with_safe_errors
-from ._values import DecodeError, Decoder, Node, match_names
+from ._values import DecodeError, Decoder, Node, join_key, match_names
 
-# The class that is being decoded, the values of the snapshot, and the list for the keys that no field takes.
-_decoding: ContextVar[tuple[type[BaseSettings], Node, list[str]] | None] = ContextVar("decoding", default=None)
+# The class that is being decoded, the values of the snapshot, and the record of the keys that its fields take.
+_decoding: ContextVar[tuple[type[BaseSettings], Node, KeyUsage] | None] = ContextVar("decoding", default=None)
 
 
 class SnapshotSource(PydanticBaseSettingsSource):
@@ -40,37 +41,37 @@ class SnapshotSource(PydanticBaseSettingsSource):
         if type(self).__name__ in self.settings_sources_data:
             raise SettingsError(f"{self.settings_cls.__name__} has two ConfigCenterSources. Use a class for each.")
         decoding = _decoding.get()
-        node, unused = decoding[1:] if decoding and decoding[0] is self.settings_cls else (self._fetch(), [])
+        node, keys = decoding[1:] if decoding and decoding[0] is self.settings_cls else (self._fetch(), KeyUsage())
         if (members := node.as_map()) is None:
             raise DecodeError(f"{node.key} must be a map")
         variables: dict[str, Node] = {}
         members = _extract_variables(members, variables, "")
-        values = self._read_members(members, unused)
+        values = self._read_members(members, keys)
         if not variables:
             return values
         source = copy.copy(self.dotenv) if self.dotenv else DotEnvSettingsSource(self.settings_cls, env_file=None)
-        overrides, taken = _read_variables(source, variables)
-        unused += [node.key for name, node in variables.items() if name not in taken]
+        overrides, taken = _read_variables(source, variables, keys)
+        keys.unused += [node.key for name, node in variables.items() if name not in taken]
         return deep_update(values, overrides)
 
     def _fetch(self) -> Node:
         """Returns the values when the program itself creates the settings."""
         raise NotImplementedError
 
-    def _read_members(self, members: dict[str, Node], unused: list[str]) -> dict[str, Any]:
+    def _read_members(self, members: dict[str, Node], keys: KeyUsage) -> dict[str, Any]:
         section: Any = self.config.get("yaml_config_section") or ""
         table: Any = self.config.get("toml_table_header") or ()
         for name in [section] if section in members else table or section.split("."):
             if name in members and isinstance(members[name].value, dict):
-                unused += [member.key for other, member in members.items() if other != name]
+                keys.unused += [member.key for other, member in members.items() if other != name]
                 members = members[name].value
         names = [key for name in self.settings_cls.model_fields for key in _field_keys(self.settings_cls, name)]
         members = match_names(members, names, ignore_case=not self.config.get("case_sensitive"))
         if self.config.get("extra") == "forbid":
             # BaseSettings forbids unknown keys by default, but a snapshot also has those of shared configs.
-            unused += [member.key for name, member in members.items() if name not in names]
+            keys.unused += [member.key for name, member in members.items() if name not in names]
             members = {name: member for name, member in members.items() if name in names}
-        values = prepare_input(self.settings_cls.__pydantic_core_schema__, Node("", "json", members), unused)
+        values = prepare_input(self.settings_cls.__pydantic_core_schema__, Node("", "json", members), keys)
         return InitSettingsSource(self.settings_cls, values)()
 
 
@@ -82,13 +83,19 @@ def _field_keys(kind: type[BaseSettings], name: str) -> Iterator[str]:
         yield name
 
 
-def _read_variables(source: DotEnvSettingsSource, variables: dict[str, Node]) -> tuple[dict[str, Any], set[str]]:
+def _read_variables(
+    source: DotEnvSettingsSource, variables: dict[str, Node], keys: KeyUsage, parent: str = ""
+) -> tuple[dict[str, Any], set[str]]:
     """Returns what the source makes of a file with these variables, and the names of those that are taken."""
     kind, delimiter, extra = source.settings_cls, source.env_nested_delimiter, source.config.get("extra")
-    names = {info[1] for name, field in kind.model_fields.items() for info in source._extract_field_info(field, name)}
-    prefixes = tuple(name + delimiter for name in names) if delimiter else ()
     cased = {name: name if source.case_sensitive else name.lower() for name in variables}
-    taken = {name for name in variables if extra == "allow" or cased[name] in names or cased[name].startswith(prefixes)}
+    taken = set(variables) if extra == "allow" else set()
+    for field_name, field in kind.model_fields.items():
+        names = {info[1] for info in source._extract_field_info(field, field_name)}
+        prefixes = tuple(name + delimiter for name in names) if delimiter else ()
+        own = [name for name in variables if cased[name] in names or cased[name].startswith(prefixes)]
+        keys.note_field(parent, field_name, min(own, default=None))
+        taken.update(own)
     texts = {name: node.text for name, node in variables.items() if name in taken or extra != "forbid"}
     source.env_vars = _parse_env_vars(texts, source.case_sensitive, source.env_ignore_empty, source.env_parse_none_str)
     values = source()
@@ -98,7 +105,8 @@ def _read_variables(source: DotEnvSettingsSource, variables: dict[str, Node]) ->
         inner: Any = field.annotation
         is_settings = isinstance(inner, type) and not get_origin(inner) and issubclass(inner, BaseSettings)
         if is_settings and (inner.model_config.get("env_prefix") or inner.model_config.get("env_file")):
-            inner_values, inner_taken = _read_variables(DotEnvSettingsSource(inner, env_file=None), variables)
+            inner_source = DotEnvSettingsSource(inner, env_file=None)
+            inner_values, inner_taken = _read_variables(inner_source, variables, keys, join_key(parent, name))
             if inner_taken:
                 # These become its arguments, which must not override the variables of the process.
                 inner_values = deep_update(inner_values, EnvSettingsSource(inner)())
@@ -126,8 +134,8 @@ def _extract_variables(members: dict[str, Node], variables: dict[str, Node], pre
     return others
 
 
-def create_settings(kind: type[BaseSettings], node: Node, unused: list[str], arguments: dict[str, Any]) -> BaseSettings:
-    token = _decoding.set((kind, node, unused))
+def create_settings(kind: type[BaseSettings], node: Node, keys: KeyUsage, arguments: dict[str, Any]) -> BaseSettings:
+    token = _decoding.set((kind, node, keys))
     try:
         return kind(**arguments)
     finally:
@@ -149,8 +157,8 @@ def settings_decoder(kind: type[BaseSettings]) -> Decoder:
     namespace = {"__module__": kind.__module__, "settings_customise_sources": classmethod(customise)}
     subclass = type(kind.__name__, (kind,), namespace)
 
-    def decode(node: Node, unused: list[str]) -> BaseSettings:
-        settings = create_settings(subclass, node, unused, {})
+    def decode(node: Node, keys: KeyUsage) -> BaseSettings:
+        settings = create_settings(subclass, node, keys, {})
         object.__setattr__(settings, "__class__", kind)  # == and pickle need the program's own class
         return settings
 

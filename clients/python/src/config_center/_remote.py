@@ -12,13 +12,14 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
-from . import _exits, _uwsgi
+from . import _exits, _logged_errors, _uwsgi
 from ._client import Client, Snapshot, T
 from ._decode import make_decoder
 from ._transport import CONNECT_TIMEOUT
 from ._snapshot import DiskCopy, RawSnapshot
 from ._errors import RefusedError, RejectedError, UnavailableError
 from ._probes import Probes
+from ._requests import Counts
 from ._restart_keys import RestartKeys
 from ._server_pool import REQUEST_TIMEOUT, PollResult, ServerPool
 from ._settings import Options, Settings
@@ -72,6 +73,7 @@ class _Outcome:
     snapshot: RawSnapshot
     applied: str | None
     restart_keys: Sequence[str] = ()
+    unused_keys: Sequence[str] | None = None
     refusal: str | None = None
 
 
@@ -98,6 +100,7 @@ class RemoteClient(Client[T]):
         super().__init__(decode, check, settings.logger)
         self._settings = settings
         self._application = settings.application
+        self._probe_paths = settings.probe_paths
         self._copy = DiskCopy(settings)
         self._restart_keys = RestartKeys(settings)
         self._logged_errors: dict[str, set[str | None]] = {}  # errors by kind, since the last good response
@@ -105,6 +108,7 @@ class RemoteClient(Client[T]):
         self._process = _Process(settings)
         self._pid: int | None = os.getpid()  # of `_process`; None while uWSGI has yet to fork
         self._claims: dict[int, object] = {}
+        _logged_errors.start_counting()
         _exits.add(self._say_goodbye)  # here, because open_async starts the client outside the main thread
 
     def start(self) -> None:
@@ -144,15 +148,18 @@ class RemoteClient(Client[T]):
         if was_closed or self._pid != os.getpid():
             return
         self._wait_for_outcome(self._process, APPLYING_DELAY)
-        if not _exits.is_failing(error):  # Otherwise the exit status decides, as the program may catch the error.
+        if not _exits.is_failing(error):
             self._say_goodbye(deadline)
             _exits.remove(self._say_goodbye)
-        self._wait_for_outcome(self._process, deadline - time.monotonic())  # lets it finish the copy
+        elif isinstance(error, SystemExit):  # The program may catch any other error, and then end as planned.
+            _exits.remove(self._say_goodbye)
+        self._wait_for_outcome(self._process, deadline - time.monotonic())
 
     def _say_goodbye(self, deadline: float) -> None:
         process = self._process
         if self._pid == os.getpid() and process.owes_goodbye and not process.has_ended:
             process.has_ended = True
+            self._copy.save_if_proven(at_planned_end=True)
             # The probes are not read again: the program may have closed its port already.
             process.pool.send_last(self._build_report(goodbye=True), deadline)
 
@@ -161,12 +168,13 @@ class RemoteClient(Client[T]):
             "id": self._process.id,
             "says_goodbye": _exits.sees_sigterm() or None,
             "goodbye": goodbye or None,
+            "logged_errors": _logged_errors.count,
             **self._process.probes.latest,
         }
         if self._healthy is not None:
             members["healthy"] = self._healthy and members["healthy"] is not False
         if counts := self._counts:
-            members["requests"] = dict(zip(("completed", "failed", "slow"), counts))
+            members.update(requests=counts.to_report(), metrics_problem=None)
         return {name: value for name, value in members.items() if value is not None}
 
     def _build_report(self, goodbye: bool = False) -> dict[str, Any]:
@@ -180,17 +188,21 @@ class RemoteClient(Client[T]):
             "applying": applying,
             "refusal": None if applying else refusal,
             "restart_keys": outcome.restart_keys,
+            "unused_keys": outcome.unused_keys,
             "process": self._describe_process(goodbye),
         }
 
     def _note_applied(self, snapshot: RawSnapshot) -> None:
-        self._outcome = _Outcome(snapshot, snapshot.cursor, self._restart_keys.update(snapshot.values))
+        restart_keys = self._restart_keys.update(snapshot.values)
+        self._outcome = _Outcome(snapshot, snapshot.cursor, restart_keys, self._accepted_keys.to_report())
 
     def _report_now(self) -> None:
         self._process.pool.transport.interrupt()
 
     def _refuse_current(self, snapshot: Snapshot[T], reason: str) -> None:
         self._refused_current = snapshot, reason
+        if snapshot is self._accepted:
+            self._copy.cancel_trial()
         self._report_now()
 
     def _initialize(self) -> None:
@@ -213,7 +225,10 @@ class RemoteClient(Client[T]):
             self._log_refusal(snapshot, error)
         else:
             self._note_applied(snapshot)
-            self._copy.save(snapshot)
+            if copy:
+                self._copy.start_trial(snapshot)
+            else:
+                self._copy.save(snapshot)
 
     def _fetch_initial_snapshot(self, after: str | None) -> RawSnapshot:
         timeout = self._settings.start_timeout
@@ -283,7 +298,8 @@ class RemoteClient(Client[T]):
         process.pool.transport.aborted.wait(delay)
         while not self._closed and process is self._process:
             if (snapshot := self._received) is self._outcome.snapshot:
-                process.has_snapshot.wait()
+                self._copy.save_if_proven()
+                process.has_snapshot.wait(self._copy.remaining_trial())
                 process.has_snapshot.clear()
                 continue
             try:
@@ -294,7 +310,7 @@ class RemoteClient(Client[T]):
             else:
                 if self._decoded is not snapshot:  # closed during the check
                     return
-                self._copy.save(snapshot)
+                self._copy.start_trial(snapshot)
                 self._note_applied(snapshot)
             process.has_outcome.set()
 
@@ -343,7 +359,7 @@ class RemoteClient(Client[T]):
             return False
         self._process.pool.transport.close_after_fork()
         self._process = _Process(self._settings)
-        self._counts, self._counts_lock = self._counts and (0, 0, 0), threading.RLock()
+        self._counts, self._counts_lock = self._counts and Counts(), threading.RLock()
         self._wakeups.clear()  # they would wake the parent's event loops
         for listener in self._listeners:
             listener.lock = threading.RLock()

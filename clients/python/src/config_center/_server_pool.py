@@ -94,7 +94,9 @@ class ServerPool:
 
     def _request(self, transport: Transport, url: SplitResult, payload: dict[str, Any], deadline: float) -> PollResult:
         members = {**self._settings.selection, **payload}
-        body = json.dumps({name: value for name, value in members.items() if value}).encode()
+        # An empty list of unused keys says that the program has a type, and takes all keys.
+        sent = {name: value for name, value in members.items() if value or (name, value) == ("unused_keys", [])}
+        body = json.dumps(sent).encode()
         try:
             response, content = transport.post(url, body, deadline)
         except Exception as error:

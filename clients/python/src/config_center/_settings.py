@@ -120,6 +120,7 @@ class Settings:
         self.restart_keys = _parse_list(options.get("restart_keys"))
         self.metrics_url = _parse_probe_url("metrics", setting("metrics_url"))
         self.health_url = _parse_probe_url("health", setting("health_url"))
+        self.probe_paths = frozenset(url.path or "/" for url in (self.metrics_url, self.health_url) if url)
         self.start_timeout = options.get("start_timeout", 10)
         if not self.start_timeout > 0:
             raise SettingsError("start_timeout is not positive. Set it to a number of seconds.")

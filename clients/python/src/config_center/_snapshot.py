@@ -6,10 +6,15 @@ import json
 import os
 import stat
 import tempfile
+import time
 from dataclasses import dataclass
 
 from ._settings import Settings
 from ._values import Node, build_node
+
+# Content has worked when the process has run with it for so many seconds.
+PUBLISHED_TRIAL = 10
+IN_PROGRESS_TRIAL = 60
 
 
 @dataclass(frozen=True, repr=False)
@@ -20,6 +25,7 @@ class RawSnapshot:
     sources: tuple[str, ...]
     secret: bool
     values: Node
+    in_progress: bool = False
 
 
 def parse_snapshot(body: bytes) -> RawSnapshot | None:
@@ -30,12 +36,13 @@ def parse_snapshot(body: bytes) -> RawSnapshot | None:
         if cursor and isinstance(cursor, str) and isinstance(values, dict):
             revision, sources = int(payload.get("revision", 0)), tuple(payload.get("sources", ()))
             root = build_node(values, payload.get("literals") or {}, payload.get("formats") or {}, "json")
-            return RawSnapshot(body, cursor, revision, sources, bool(payload.get("secret")), root)
+            secret, in_progress = bool(payload.get("secret")), bool(payload.get("in_progress"))
+            return RawSnapshot(body, cursor, revision, sources, secret, root, in_progress)
     return None
 
 
 class DiskCopy:
-    """Stores the last accepted snapshot, so that a program can start while no server is reachable."""
+    """Stores the last snapshot that has worked, so that a program can start while no server is reachable."""
 
     def __init__(self, settings: Settings) -> None:
         servers = [url.geturl() for url in settings.servers]
@@ -44,6 +51,26 @@ class DiskCopy:
             settings.copies_dir and settings.copies_dir / f"{hashlib.sha256(identity.encode()).hexdigest()}.json"
         )
         self._logger = settings.logger
+        self._on_trial: tuple[RawSnapshot, float] | None = None  # with the time.monotonic() at which it has worked
+
+    def start_trial(self, snapshot: RawSnapshot) -> None:
+        """Takes each snapshot that the program begins to run with."""
+        self._on_trial = snapshot, time.monotonic() + (IN_PROGRESS_TRIAL if snapshot.in_progress else PUBLISHED_TRIAL)
+
+    def cancel_trial(self) -> None:
+        self._on_trial = None
+
+    def remaining_trial(self) -> float | None:
+        """Returns the seconds until `save_if_proven` has something to do."""
+        trial = self._on_trial
+        return max(0, trial[1] - time.monotonic()) if trial else None
+
+    def save_if_proven(self, *, at_planned_end: bool = False) -> None:
+        if trial := self._on_trial:
+            snapshot, due = trial
+            if not snapshot.in_progress if at_planned_end else time.monotonic() >= due:
+                self.save(snapshot)
+                self.cancel_trial()
 
     def load(self) -> RawSnapshot | None:
         """Returns None unless the copy is a valid, regular file of this user, because the directory may be shared."""

@@ -10,6 +10,8 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from ._keys import KeyUsage
+
 _DECIMAL = re.compile(r"[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d{1,4})?", re.ASCII)
 _NOT_FINITE = {"yaml": r"[+-]?\.(inf|Inf|INF)|\.(nan|NaN|NAN)", "toml": r"[+-]?(inf|nan)"}
 _YAML_BOOLEANS = {"y": True, "yes": True, "on": True, "n": False, "no": False, "off": False}
@@ -104,8 +106,8 @@ READERS: dict[type, Callable[[Node], Any]] = {
     float: Node.as_float,
 }
 
-Decoder = Callable[[Node, list[str]], Any]
-"""Returns the typed value, and appends the keys that no field takes to the list. Raises DecodeError."""
+Decoder = Callable[[Node, KeyUsage], Any]
+"""Returns the typed value, and notes which keys its fields take. Raises DecodeError."""
 
 
 def build_node(
@@ -144,6 +146,11 @@ def match_names(members: Mapping[str, Node], names: Collection[str], *, ignore_c
                 key = name
         matched[key] = member
     return matched
+
+
+def filling_key(member: Node | None) -> str | None:
+    """Returns the key of a field's member, unless it is missing or null."""
+    return member.key if member and member.value is not None else None
 
 
 def _relax(name: str) -> str:

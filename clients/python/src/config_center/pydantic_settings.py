@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from pydantic_settings import BaseSettings
 
+from ._keys import KeyUsage
 from ._pydantic_settings import SnapshotSource, create_settings
 from ._remote import RemoteClient
 from ._settings import Options, Settings
@@ -31,8 +32,8 @@ class ConfigCenterSource(SnapshotSource):
 
     def _fetch(self) -> Node:
         # Without a trial, invalid values would replace the good copy on disk, and the server would not be told.
-        def decode(node: Node, unused: list[str]) -> Node:
-            create_settings(self.settings_cls, node, unused, self.current_state)
+        def decode(node: Node, keys: KeyUsage) -> Node:
+            create_settings(self.settings_cls, node, keys, self.current_state)
             return node
 
         client: RemoteClient[Node] = RemoteClient(Settings(self._application, self._options), decode, None)
