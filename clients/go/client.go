@@ -14,7 +14,8 @@
 //
 // A type that encoding/json or go-yaml fills from a file gets the same values here: its tags, embedded structs and
 // unmarshalers apply. A missing key keeps its default, and so does a null, except in a pointer or an interface. A list
-// replaces its default, and a map is merged into it. Keys that no field takes are logged once.
+// replaces its default, and a map is merged into it. Keys that no field takes are logged once, and a
+// change is refused if such a key appears while a field loses its own.
 //
 // The type of the field decides: a string gets any scalar as it was written, and values of .env and properties configs
 // are converted. A [time.Duration] takes text such as "5s". The README has all rules.
@@ -82,6 +83,7 @@ type Client[T any] struct {
 type version[T any] struct {
 	Snapshot[T]
 	cursor string
+	keys   keyUsage
 }
 
 type listener[T any] struct {
@@ -108,6 +110,7 @@ func Open[T any](ctx context.Context, application string, opts *Options[T]) (*Cl
 	}
 	c := newClient(opts)
 	c.log = c.log.With("application", application)
+	c.work.probePaths = s.probePaths
 	c.watcher = newWatcher(s, c.apply, &c.work, c.log)
 	if err := c.watcher.start(ctx); err != nil {
 		c.watcher.pool.disconnect()
@@ -196,7 +199,7 @@ func (c *Client[T]) apply(snapshot *rawSnapshot) error {
 		return errClosed
 	}
 	previous := c.current.Load()
-	next := &version[T]{Snapshot[T]{value, snapshot.Revision, snapshot.Sources}, snapshot.Cursor}
+	next := &version[T]{Snapshot[T]{value, snapshot.Revision, snapshot.Sources}, snapshot.Cursor, snapshot.keys}
 	for _, l := range c.store(next) {
 		if err = c.notify(l, next); err != nil {
 			break
@@ -221,7 +224,7 @@ func (c *Client[T]) store(v *version[T]) []*listener[T] {
 func (c *Client[T]) decodeAndCheck(snapshot *rawSnapshot) (value *T, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			c.log.Error("config-center: the check panicked", "panic", p, "stack", string(debug.Stack()))
+			c.log.ErrorContext(ownRecord, "config-center: the check panicked", "panic", p, "stack", string(debug.Stack()))
 			err = fmt.Errorf("the check panicked: %v", p)
 		}
 	}()
@@ -229,8 +232,11 @@ func (c *Client[T]) decodeAndCheck(snapshot *rawSnapshot) (value *T, err error) 
 	if c.defaults != nil {
 		*value = c.defaults()
 	}
-	unusedKeys, err := decode(snapshot, value)
-	c.logUnusedKeys(unusedKeys)
+	snapshot.keys, err = decode(snapshot, value)
+	c.logUnusedKeys(snapshot.keys.unused)
+	if applied := c.current.Load(); applied != nil && err == nil {
+		err = snapshot.keys.checkSpelling(applied.keys)
+	}
 	if v, ok := any(value).(interface{ Validate() error }); ok && err == nil {
 		err = v.Validate()
 	}
@@ -240,11 +246,14 @@ func (c *Client[T]) decodeAndCheck(snapshot *rawSnapshot) (value *T, err error) 
 	return value, err
 }
 
-func (c *Client[T]) logUnusedKeys(keys []string) {
-	keys = slices.DeleteFunc(keys, func(key string) bool {
-		_, isLogged := c.loggedKeys.LoadOrStore(key, nil)
-		return isLogged
-	})
+func (c *Client[T]) logUnusedKeys(unused []string) {
+	var keys []string
+	for _, key := range unused {
+		key = withoutIndexes(key)
+		if _, isLogged := c.loggedKeys.LoadOrStore(key, nil); !isLogged {
+			keys = append(keys, key)
+		}
+	}
 	if len(keys) > 0 {
 		c.log.Warn("config-center: no field takes these keys; check their spelling", "keys", strings.Join(keys, ", "))
 	}
@@ -267,7 +276,7 @@ func (c *Client[T]) notify(l *listener[T], v *version[T]) error {
 func (c *Client[T]) callListener(l *listener[T], v *version[T]) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			c.log.Error("config-center: a listener panicked", "panic", p, "stack", string(debug.Stack()))
+			c.log.ErrorContext(ownRecord, "config-center: a listener panicked", "panic", p, "stack", string(debug.Stack()))
 			name := runtime.FuncForPC(reflect.ValueOf(l.fn).Pointer()).Name()
 			err = fmt.Errorf("the listener %s panicked with a value of type %T", name, p)
 		}

@@ -10,20 +10,20 @@ import (
 	"time"
 )
 
-// decode decodes a snapshot over the defaults in target, and returns the keys that no field took. Its error names a
+// decode decodes a snapshot over the defaults in target, and returns which keys the fields took. Its error names a
 // key, and never quotes a value.
 //
 // Neither encoding/json nor go-yaml can do this alone: one snapshot merges configs of several formats, each reads only
 // its own tags and methods, and their errors quote values. The differential test compares this code with both.
-func decode(snapshot *rawSnapshot, target any) (unusedKeys []string, err error) {
+func decode(snapshot *rawSnapshot, target any) (keyUsage, error) {
 	root, err := parseValues(snapshot, "")
+	if err == nil {
+		err = decodeValue(root, reflect.ValueOf(target))
+	}
 	if err != nil {
-		return nil, err
+		return keyUsage{}, err
 	}
-	if err := decodeValue(root, reflect.ValueOf(target)); err != nil {
-		return nil, err
-	}
-	return root.unusedKeys(nil), nil
+	return newKeyUsage(root), nil
 }
 
 type decodeError struct {
@@ -32,7 +32,7 @@ type decodeError struct {
 }
 
 func (e *decodeError) Error() string {
-	return strings.TrimPrefix(e.value.path(true)+": ", ": ") + "expected " + e.expected
+	return strings.TrimPrefix(e.value.path()+": ", ": ") + "expected " + e.expected
 }
 
 func expect(ok bool, v *value, expected string) error {
@@ -201,7 +201,9 @@ func decodeMembers(members []*value, target reflect.Value) error {
 }
 
 func decodeStruct(v *value, target reflect.Value) error {
-	v.filledStruct = true
+	if v.fields == nil {
+		v.fields = map[fieldID]string{}
+	}
 	own := fieldsOf(target.Type(), v.format)
 	for _, index := range own.unmarshalers {
 		if err := decodeValue(v, fieldAt(target, index)); err != nil {
@@ -226,6 +228,10 @@ func decodeStruct(v *value, target reflect.Value) error {
 		}
 	}
 
+	parent := v.path()
+	for _, f := range own.named {
+		v.fields[fieldID{parent, target.Type(), f.id}] = ""
+	}
 	var others []*value
 	for _, m := range matches {
 		if m.field == nil || best[m.field.id].member != m.member {
@@ -233,6 +239,9 @@ func decodeStruct(v *value, target reflect.Value) error {
 			continue
 		}
 		m.member.isTaken = true
+		if m.member.kind != nullValue {
+			v.fields[fieldID{parent, target.Type(), m.field.id}] = m.member.path()
+		}
 		destination := fieldAt(target, m.field.index)
 		if m.field.isQuoted {
 			m.member = unquote(m.member, destination.Type())

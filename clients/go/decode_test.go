@@ -23,7 +23,8 @@ func snapshotOf(format, values string) *rawSnapshot {
 func expectDecoded[T any](t *testing.T, format, values string, want T, wantUnused ...string) {
 	t.Helper()
 	var got T
-	unused, err := decode(snapshotOf(format, values), &got)
+	keys, err := decode(snapshotOf(format, values), &got)
+	unused := keys.unused
 	if err != nil || !reflect.DeepEqual(got, want) || !slices.Equal(unused, wantUnused) {
 		t.Errorf("%s %s:\ngot  %+v, unused %q, %v\nwant %+v, unused %q", format, values, got, unused, err, want, wantUnused)
 	}
@@ -193,7 +194,7 @@ func TestTagOfTheConfigsFormatComesFirst(t *testing.T) {
 		Limit    int64  `json:"max,string" yaml:"limit" toml:"most" env:"SHOP_LIMIT"`
 	}
 	expectDecoded(t, "yaml", `{"password":"a","max":1,"limit":2}`, config{"a", 2}, "max")
-	expectDecoded(t, "json", `{"password":"a","max":"1","limit":2}`, config{"", 1}, "password", "limit")
+	expectDecoded(t, "json", `{"password":"a","max":"1","limit":2}`, config{"", 1}, "limit", "password")
 	expectDecoded(t, "yaml", `{"max":1}`, config{"", 1})
 	expectDecoded(t, "toml", `{"most":1}`, config{"", 1})
 	expectDecoded(t, "env", `{"SHOP_LIMIT":"01"}`, config{"", 1})
@@ -232,7 +233,7 @@ func TestUnmarshalers(t *testing.T) {
 	expectDecoded(t, "json", `{"timeout":null}`, config{})
 	expectDecoded(t, "yaml", `{"raw":{"b":[1.10,null],"a":"<"}}`, config{Raw: []byte(`{"b":[1.10,null],"a":"<"}`)})
 	expectDecoded(t, "yaml", `{"endpoints":["a",{"host":"b","prot":1}]}`,
-		config{Endpoints: []endpoint{{"a", 80}, {"b", 80}}}, "endpoints[].prot")
+		config{Endpoints: []endpoint{{"a", 80}, {"b", 80}}}, "endpoints[1].prot")
 
 	_, err := decode(snapshotOf("yaml", `{"endpoints":[{"port":"secret"}]}`), new(config))
 	if fmt.Sprint(err) != "endpoints[0].port: expected an integer that fits uint16" {

@@ -8,15 +8,31 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync"
+	"time"
 )
 
-// A diskCopy is the file with the last accepted snapshot. Its path is empty if copies are turned off.
-type diskCopy struct{ path string }
+// Content has worked when the process has run with it for this long.
+const (
+	publishedTrial  = 10 * time.Second
+	inProgressTrial = time.Minute
+)
 
-func newDiskCopy(s *settings, log *slog.Logger) diskCopy {
+// A diskCopy is the file with the last snapshot that has worked.
+type diskCopy struct {
+	path string // empty if copies are turned off
+	log  *slog.Logger
+
+	mu       sync.Mutex // held while the file is written, and guards the fields below
+	onTrial  *rawSnapshot
+	timer    *time.Timer // ends the trial
+	isClosed bool        // No copy is written after close has returned.
+}
+
+func copyPath(s *settings, log *slog.Logger) string {
 	dir := s.copiesDir
 	if dir == "none" {
-		return diskCopy{}
+		return ""
 	}
 	if dir == "" {
 		cache := os.Getenv("XDG_CACHE_HOME")
@@ -24,18 +40,18 @@ func newDiskCopy(s *settings, log *slog.Logger) diskCopy {
 			home, err := os.UserHomeDir()
 			if err != nil {
 				log.Warn("config-center: no directory for the copy on disk; set CONFIG_CENTER_COPIES", "error", err)
-				return diskCopy{}
+				return ""
 			}
 			cache = filepath.Join(home, ".cache")
 		}
 		dir = filepath.Join(cache, "config-center")
 	}
 	identity, _ := json.Marshal([]any{s.servers, s.path, s.selection, s.instance, s.labels}) // cannot fail
-	return diskCopy{filepath.Join(absPath(dir), fmt.Sprintf("%x.json", sha256.Sum256(identity)))}
+	return filepath.Join(absPath(dir), fmt.Sprintf("%x.json", sha256.Sum256(identity)))
 }
 
 // load returns nil if there is no copy that can be read.
-func (c diskCopy) load() *rawSnapshot {
+func (c *diskCopy) load() *rawSnapshot {
 	body, err := readPrivateFile(c.path)
 	if err != nil {
 		return nil
@@ -43,8 +59,58 @@ func (c diskCopy) load() *rawSnapshot {
 	return parseSnapshot(body)
 }
 
-// save replaces the copy atomically.
-func (c diskCopy) save(snapshot *rawSnapshot) error {
+// startTrial takes each snapshot that the program begins to run with, and saves it unless something ends the trial.
+func (c *diskCopy) startTrial(snapshot *rawSnapshot) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.endTrial(false)
+	if c.isClosed {
+		return
+	}
+	duration := publishedTrial
+	if snapshot.InProgress {
+		duration = inProgressTrial
+	}
+	c.onTrial, c.timer = snapshot, time.AfterFunc(duration, func() { c.decide(snapshot.Cursor, true) })
+}
+
+// decide ends the trial of this snapshot, if it is still running.
+func (c *diskCopy) decide(cursor string, hasWorked bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.onTrial != nil && c.onTrial.Cursor == cursor {
+		c.endTrial(hasWorked)
+	}
+}
+
+// close saves published content at a planned end.
+func (c *diskCopy) close(isPlanned bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.endTrial(isPlanned && c.onTrial != nil && !c.onTrial.InProgress)
+	c.isClosed = true
+}
+
+// endTrial needs c.mu.
+func (c *diskCopy) endTrial(hasWorked bool) {
+	if c.onTrial == nil {
+		return
+	}
+	c.timer.Stop()
+	if hasWorked {
+		c.save(c.onTrial)
+	}
+	c.onTrial = nil
+}
+
+func (c *diskCopy) save(snapshot *rawSnapshot) {
+	if err := c.write(snapshot); err != nil {
+		c.log.Warn("config-center: cannot write the copy on disk; check CONFIG_CENTER_COPIES", "error", err)
+	}
+}
+
+// write replaces the copy atomically.
+func (c *diskCopy) write(snapshot *rawSnapshot) error {
 	if c.path == "" {
 		return nil
 	}

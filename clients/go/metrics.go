@@ -2,7 +2,6 @@ package configcenter
 
 import (
 	"math"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,60 +17,103 @@ var (
 	}
 	requestCounters = []string{
 		"http_requests_total", "http_request_total", "flask_http_request_total",
-		"django_http_responses_total_by_status_view_method_total",
+		"django_http_responses_total_by_status_view_method_total", "http_server_requests_total",
 	}
 	routeLabels  = []string{"http_route", "http_target", "route", "handler", "path", "uri", "view"}
 	statusLabels = []string{"http_response_status_code", "http_status_code", "status_code", "status", "code"}
 )
 
-// Requests for these pages go on when the real traffic has ceased.
-var monitoringPages = []string{
-	"metrics", "prometheus", "prometheus-django-metrics", "health", "healthz", "livez", "readyz",
-}
-
 // A metricSum adds up the series of one name.
 type metricSum struct {
-	total, failed float64
-	hasStatus     bool
-	byBound       map[float64]float64 // by the label le
+	total, failed, declined float64
+	hasStatus               bool
+	byBound                 map[float64]float64 // by the label le
 }
 
-// parseMetrics returns the counts of a page in the Prometheus text format, or nil if it has no known family.
-func parseMetrics(page string) *requestCounts {
-	sums := sumMetrics(page)
-	var requests *metricSum
-	var slow float64
-	if i := slices.IndexFunc(durationFamilies, func(f string) bool { return sums[f+"_count"] != nil }); i >= 0 {
-		requests = sums[durationFamilies[i]+"_count"]
-		limit, best := slowRequest.Seconds(), math.Inf(-1)
-		if strings.HasPrefix(durationFamilies[i], "http_server_duration") { // in milliseconds
-			limit *= 1000
-		}
-		if buckets := sums[durationFamilies[i]+"_bucket"]; buckets != nil {
-			for bound, fast := range buckets.byBound {
-				if bound <= limit && bound > best {
-					best, slow = bound, max(requests.total-fast, 0)
-				}
-			}
-		}
-	}
-	if i := slices.IndexFunc(requestCounters, func(name string) bool { return sums[name] != nil }); i >= 0 &&
-		(requests == nil || !requests.hasStatus) {
-		requests = sums[requestCounters[i]]
-	}
-	if requests == nil {
-		return nil
-	}
-	return &requestCounts{uint64(requests.total), uint64(requests.failed), uint64(min(slow, requests.total))}
+// metricSums has the sums of a page by their names. A missing name gives zeros.
+type metricSums map[string]metricSum
+
+func (s metricSums) has(name string) bool {
+	_, ok := s[name]
+	return ok
 }
 
-// sumMetrics skips malformed lines, and values that are not counts.
-func sumMetrics(page string) map[string]*metricSum {
-	sums := map[string]*metricSum{}
+// parseMetrics returns the counts of a page in the Prometheus text format, or why it has none.
+func parseMetrics(page string, probePaths []string) (*requestCounts, metricsProblem) {
+	const grpcCounter = "grpc_server_handled_total"
+	sums, family := sumMetrics(page, probePaths), ""
+	if i := slices.IndexFunc(durationFamilies, func(f string) bool { return sums.has(f + "_count") }); i >= 0 {
+		family = durationFamilies[i]
+	}
+	counter := family + "_count"
+	if i := slices.IndexFunc(requestCounters, sums.has); i >= 0 && !sums[counter].hasStatus {
+		counter = requestCounters[i]
+	}
+	var counts requestCounts
+	milliseconds := sums.addTo(&counts, counter, family)
+	switch {
+	case sums.has(grpcCounter):
+		milliseconds += sums.addTo(&counts, grpcCounter, "grpc_server_handling_seconds")
+	case !sums.has(counter):
+		return nil, noMetric
+	case !sums[counter].hasStatus:
+		return nil, noStatus
+	}
+	counts.DurationMS = uint64(math.Round(milliseconds))
+	return &counts, ""
+}
+
+// addTo adds the requests of a counter and the slow ones of a family of durations, and returns the family's sum.
+func (s metricSums) addTo(counts *requestCounts, counter, family string) (milliseconds float64) {
+	second := 1.0
+	if strings.HasPrefix(family, "http_server_duration") { // in milliseconds
+		second = 1000
+	}
+	slow, best := 0.0, math.Inf(-1)
+	for bound, fast := range s[family+"_bucket"].byBound {
+		if bound <= slowRequest.Seconds()*second && bound > best {
+			best, slow = bound, max(s[family+"_count"].total-fast, 0)
+		}
+	}
+	requests := s[counter]
+	counts.Completed += uint64(requests.total)
+	counts.Failed += uint64(requests.failed)
+	counts.Declined += uint64(requests.declined)
+	counts.Slow += uint64(min(slow, requests.total))
+	return s[family+"_sum"].total * (1000 / second)
+}
+
+// outcomeOf returns false if a series has no status.
+func outcomeOf(labels map[string]string) (result outcome, ok bool) {
+	switch strings.ToLower(strings.ReplaceAll(labels["grpc_code"], "_", "")) {
+	case "":
+		status := firstLabel(labels, statusLabels)
+		return httpOutcome(status), status != ""
+	case "ok", "canceled", "cancelled":
+		return requestOK, true
+	case "unknown", "deadlineexceeded", "unimplemented", "internal", "unavailable", "dataloss":
+		return requestFailed, true
+	}
+	return requestDeclined, true
+}
+
+func firstLabel(labels map[string]string, names []string) string {
+	for _, name := range names {
+		if labels[name] != "" {
+			return labels[name]
+		}
+	}
+	return ""
+}
+
+// sumMetrics skips malformed lines, and values that are not counts. The series of probes count as 0.
+func sumMetrics(page string, probePaths []string) metricSums {
+	sums := metricSums{}
 	for _, line := range strings.Split(page, "\n") {
 		line = strings.TrimSpace(line)
 		end := strings.IndexAny(line, "{ \t")
-		if end < 0 || !(strings.Contains(line[:end], "http_") || strings.HasPrefix(line, "starlette_")) {
+		if end < 0 || !(strings.Contains(line[:end], "http_") || strings.HasPrefix(line, "starlette_") ||
+			strings.HasPrefix(line, "grpc_server_")) {
 			continue
 		}
 		labels, rest := cutLabels(strings.TrimSpace(line[end:]))
@@ -83,24 +125,26 @@ func sumMetrics(page string) map[string]*metricSum {
 		if err != nil || !(value >= 0 && value < 1<<53) {
 			continue
 		}
-		if i := slices.IndexFunc(routeLabels, func(name string) bool { return labels[name] != "" }); i >= 0 &&
-			slices.Contains(monitoringPages, path.Base(labels[routeLabels[i]])) {
+		if isProbe(firstLabel(labels, routeLabels), probePaths) || labels["grpc_service"] == "grpc.health.v1.Health" {
 			value = 0
 		}
-		sum := sums[line[:end]]
-		if sum == nil {
-			sum = &metricSum{byBound: map[float64]float64{}}
-			sums[line[:end]] = sum
+		sum, ok := sums[line[:end]]
+		if !ok {
+			sum.byBound = map[float64]float64{}
 		}
 		sum.total += value
-		if i := slices.IndexFunc(statusLabels, func(name string) bool { return labels[name] != "" }); i >= 0 {
-			if sum.hasStatus = true; labels[statusLabels[i]][0] == '5' {
-				sum.failed += value
-			}
+		result, hasStatus := outcomeOf(labels)
+		sum.hasStatus = sum.hasStatus || hasStatus
+		switch result {
+		case requestFailed:
+			sum.failed += value
+		case requestDeclined:
+			sum.declined += value
 		}
 		if bound, err := strconv.ParseFloat(labels["le"], 64); err == nil {
 			sum.byBound[bound] += value
 		}
+		sums[line[:end]] = sum
 	}
 	return sums
 }

@@ -38,20 +38,23 @@ type report struct {
 	Refusal     string        `json:"refusal,omitempty"`
 	Applying    bool          `json:"applying,omitempty"`
 	RestartKeys []string      `json:"restart_keys,omitempty"`
+	UnusedKeys  *[]string     `json:"unused_keys,omitempty"`
 	Process     processReport `json:"process"`
 }
 
 // A rawSnapshot is a snapshot as a server sends it.
 type rawSnapshot struct {
-	Cursor   string          `json:"cursor"`
-	Revision int64           `json:"revision"`
-	Sources  []string        `json:"sources"`
-	Values   json.RawMessage `json:"values"`
+	Cursor     string          `json:"cursor"`
+	Revision   int64           `json:"revision"`
+	InProgress bool            `json:"in_progress"`
+	Sources    []string        `json:"sources"`
+	Values     json.RawMessage `json:"values"`
 	// Literals and Formats are keyed by JSON Pointers into Values.
 	Literals map[string]string `json:"literals"`
 	Formats  map[string]string `json:"formats"`
 
 	body []byte
+	keys keyUsage // set when the program decodes the snapshot
 }
 
 // parseSnapshot returns nil if body is not a snapshot.

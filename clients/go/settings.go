@@ -90,6 +90,7 @@ type settings struct {
 
 	restartKeys           []string
 	metricsURL, healthURL string
+	probePaths            []string // the paths of these two URLs
 	closesOnSIGTERM       bool
 }
 
@@ -109,9 +110,14 @@ func resolveSettings[T any](application string, o Options[T]) (*settings, error)
 		closesOnSIGTERM: o.ClosesOnSIGTERM,
 	}
 	for _, page := range []string{s.metricsURL, s.healthURL} {
-		if u, err := url.Parse(page); page != "" && (err != nil || !isHTTP(u)) {
+		if page == "" {
+			continue
+		}
+		u, err := url.Parse(page)
+		if err != nil || !isHTTP(u) {
 			return nil, errors.New("the metrics URL or the health URL is invalid; write http[s]://host[:port][/path]")
 		}
+		s.probePaths = append(s.probePaths, "/"+strings.TrimPrefix(u.Path, "/"))
 	}
 	if s.token == "" && s.tokenFile == "" { // either option has priority over both variables
 		s.token, s.tokenFile = optionOrEnv("", "TOKEN"), optionOrEnv("", "TOKEN_FILE")

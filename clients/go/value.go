@@ -36,7 +36,8 @@ type value struct {
 	isSplit bool   // it is an item of a comma-separated list
 
 	// Unmarshalers can decode a value several times, so what is unused is known only at the end.
-	filledStruct, isTaken bool
+	isTaken bool
+	fields  map[fieldID]string // the key of each field, or ""; nil unless this map has filled a struct
 }
 
 var pointerEscaper = strings.NewReplacer("~", "~0", "/", "~1")
@@ -91,34 +92,17 @@ func (v *value) isScalar() bool  { return v.kind != nullValue && v.kind < listVa
 func (v *value) isUntyped() bool { return v.format == "env" || v.format == "properties" }
 func (v *value) isJSON() bool    { return v.format == "json" || v.format == "" }
 
-// path returns a key such as "backends[0].port", or "backends[].port" without indexes.
-func (v *value) path(withIndexes bool) string {
+// path returns a key such as "backends[0].port".
+func (v *value) path() string {
 	switch {
 	case v.parent == nil:
 		return ""
-	case v.parent.kind == listValue && withIndexes:
-		return v.parent.path(true) + "[" + v.key + "]"
 	case v.parent.kind == listValue:
-		return v.parent.path(false) + "[]"
+		return v.parent.path() + "[" + v.key + "]"
 	case v.parent.parent == nil:
 		return v.key
 	}
-	return v.parent.path(withIndexes) + "." + v.key
-}
-
-// unusedKeys appends the keys below v that a struct was offered and did not take.
-func (v *value) unusedKeys(keys []string) []string {
-	if v.parsed != nil {
-		return v.parsed.unusedKeys(keys)
-	}
-	for _, child := range v.children {
-		if v.filledStruct && !child.isTaken {
-			keys = append(keys, child.path(false))
-		} else {
-			keys = child.unusedKeys(keys)
-		}
-	}
-	return keys
+	return v.parent.path() + "." + v.key
 }
 
 // takeAll records that a target has taken everything below v.

@@ -37,12 +37,10 @@ type watcher struct {
 	stopPolling func() // ends that goroutine, and waits for it
 	closeOnce   sync.Once
 
-	saveMu   sync.Mutex // held while the copy is written, and guards isClosed
-	isClosed bool       // No copy is written after close has returned.
-
 	mu                      sync.Mutex // guards the fields below, once follow has been called
 	after, applied, refusal string
 	needRestart             []string      // the restart keys of the applied snapshot
+	unusedKeys              *[]string     // those of the applied snapshot
 	pending                 *rawSnapshot  // the latest snapshot, while it waits for its turn
 	applying                chan struct{} // nil unless snapshots are being applied, and closed after that
 	interrupt               func()        // ends the open poll
@@ -50,7 +48,7 @@ type watcher struct {
 
 func newWatcher(s *settings, apply func(*rawSnapshot) error, work *work, log *slog.Logger) *watcher {
 	return &watcher{
-		copy:         newDiskCopy(s, log),
+		copy:         diskCopy{path: copyPath(s, log), log: log},
 		startTimeout: s.startTimeout,
 		apply:        apply,
 		restartKeys:  restartKeys{prefixes: s.restartKeys, log: log},
@@ -66,7 +64,7 @@ func (w *watcher) report() report {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return report{
-		After: w.after, Applied: w.applied, Refusal: w.refusal, RestartKeys: w.needRestart,
+		After: w.after, Applied: w.applied, Refusal: w.refusal, RestartKeys: w.needRestart, UnusedKeys: w.unusedKeys,
 		Applying: w.applying != nil && w.refusal == "" && w.applied != w.after,
 		Process:  w.process.report(),
 	}
@@ -103,6 +101,9 @@ func (w *watcher) start(ctx context.Context) error {
 
 	w.after = res.snapshot.Cursor
 	err := w.handleSnapshot(res.snapshot)
+	if err == nil && saved == nil {
+		w.copy.decide(res.snapshot.Cursor, true) // There is no better content to keep.
+	}
 	if err == nil || (saved != nil && w.startFromCopy(saved, errors.New(w.refusal)) == nil) {
 		return nil
 	}
@@ -147,7 +148,7 @@ func (w *watcher) startFromCopy(saved *rawSnapshot, cause error) error {
 	if err := w.apply(saved); err != nil {
 		return err
 	}
-	w.applied, w.needRestart = saved.Cursor, w.restartKeys.update(saved)
+	w.applied, w.needRestart, w.unusedKeys = saved.Cursor, w.restartKeys.update(saved), saved.keys.report()
 	w.log.Warn("config-center: starting with the copy on disk", "revision", saved.Revision, "error", cause)
 	return nil
 }
@@ -243,13 +244,7 @@ func (w *watcher) handleSnapshot(snapshot *rawSnapshot) error {
 	var needRestart []string
 	if err == nil {
 		needRestart = w.restartKeys.update(snapshot)
-	}
-	w.saveMu.Lock()
-	defer w.saveMu.Unlock()
-	if err == nil && !w.isClosed {
-		if err := w.copy.save(snapshot); err != nil {
-			w.log.Warn("config-center: cannot write the copy on disk; check CONFIG_CENTER_COPIES", "error", err)
-		}
+		w.copy.startTrial(snapshot)
 	}
 
 	w.mu.Lock()
@@ -258,7 +253,7 @@ func (w *watcher) handleSnapshot(snapshot *rawSnapshot) error {
 	if err != nil && isLatest {
 		w.refusal = refusalReason(err)
 	} else if err == nil && (!isLatest || w.refusal == "") { // A new listener can have refused it meanwhile.
-		w.applied, w.needRestart = snapshot.Cursor, needRestart
+		w.applied, w.needRestart, w.unusedKeys = snapshot.Cursor, needRestart, snapshot.keys.report()
 	}
 	return err
 }
@@ -266,6 +261,7 @@ func (w *watcher) handleSnapshot(snapshot *rawSnapshot) error {
 // withdraw reports at once that the program refuses a snapshot which it had accepted. A request can only refuse the
 // latest snapshot. An earlier one only ceases to count as applied, so that a later refusal also counts against it.
 func (w *watcher) withdraw(cursor string, reason error) {
+	w.copy.decide(cursor, false)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.applied == cursor {
@@ -285,6 +281,7 @@ func (w *watcher) close(isPlanned bool) {
 		defer cancel()
 		w.awaitListeners(ctx)
 		w.stopPolling()
+		w.copy.close(isPlanned)
 		if isPlanned && !w.pool.isBackingOff() {
 			// The health URL is not read again, because it fails in a program that is shutting down.
 			w.process.probeMetrics(ctx, goodbyeTimeout/4)
@@ -292,9 +289,6 @@ func (w *watcher) close(isPlanned bool) {
 			r.Process.Goodbye = true
 			w.pool.post(ctx, w.pool.current, r, 0)
 		}
-		w.saveMu.Lock()
-		defer w.saveMu.Unlock()
-		w.isClosed = true
 	})
 }
 

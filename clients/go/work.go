@@ -5,59 +5,121 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 )
 
 const slowRequest = time.Second
 
-// requestCounts are cumulative. Completed includes the failed and the slow requests.
+// requestCounts are cumulative. Completed includes the failed, the declined and the slow requests.
 type requestCounts struct {
-	Completed uint64 `json:"completed"`
-	Failed    uint64 `json:"failed"`
-	Slow      uint64 `json:"slow"`
+	Completed  uint64 `json:"completed"`
+	Failed     uint64 `json:"failed"`
+	Slow       uint64 `json:"slow"`
+	Declined   uint64 `json:"declined,omitempty"`
+	DurationMS uint64 `json:"duration_ms,omitempty"`
+}
+
+type outcome int
+
+const (
+	requestOK outcome = iota
+	requestDeclined
+	requestFailed
+)
+
+// httpOutcome also takes a class of statuses, such as "4xx".
+func httpOutcome(status string) outcome {
+	switch {
+	case status == "" || status == "304":
+	case status[0] == '5':
+		return requestFailed
+	case status[0] == '3' || status[0] == '4':
+		return requestDeclined
+	}
+	return requestOK
+}
+
+var probeNames = []string{
+	"metrics", "prometheus", "prometheus-django-metrics", "health", "healthz", "healthcheck", "livez", "readyz",
+	"liveness", "readiness",
+}
+
+// isProbe reports whether requests for this route go on when the real traffic has ceased.
+func isProbe(route string, probePaths []string) bool {
+	trimmed := strings.TrimPrefix(strings.TrimRight(route, "/*"), "/")
+	first, _, _ := strings.Cut(trimmed, "/")
+	parent, last := path.Split(trimmed)
+	if last == "live" || last == "ready" || last == "started" {
+		if name := path.Base(parent); name == "health" || name == "healthz" {
+			return true
+		}
+	}
+	return first == "actuator" || slices.Contains(probeNames, last) || slices.Contains(probePaths, route)
 }
 
 // work is what the program has said about its requests and its health.
 type work struct {
-	isCounting              atomic.Bool
-	completed, failed, slow atomic.Uint64
-	healthy                 atomic.Pointer[bool]
+	isCounting                        atomic.Bool
+	completed, failed, declined, slow atomic.Uint64
+	microseconds                      atomic.Uint64 // Nanoseconds could overflow in a busy process.
+	probePaths                        []string
+	healthy                           atomic.Pointer[bool]
 }
 
 // counts returns nil if the program does not count its requests.
 func (w *work) counts() *requestCounts {
 	// Reading completed last keeps it from being less than the others.
-	counts := requestCounts{Failed: w.failed.Load(), Slow: w.slow.Load(), Completed: w.completed.Load()}
+	counts := requestCounts{Failed: w.failed.Load(), Declined: w.declined.Load(), Slow: w.slow.Load(),
+		DurationMS: w.microseconds.Load() / 1000, Completed: w.completed.Load()}
 	if counts.Completed == 0 && !w.isCounting.Load() {
 		return nil
 	}
 	return &counts
 }
 
-// RecordRequest counts a request or another unit of work, so that a rollout can stop a change that makes it fail or
-// take more than a second. It takes no lock.
-func (c *Client[T]) RecordRequest(duration time.Duration, failed bool) {
-	c.work.completed.Add(1)
-	if failed {
-		c.work.failed.Add(1)
+func (w *work) record(duration time.Duration, result outcome) {
+	w.completed.Add(1)
+	w.microseconds.Add(uint64(max(duration.Microseconds(), 0)))
+	switch result {
+	case requestFailed:
+		w.failed.Add(1)
+	case requestDeclined:
+		w.declined.Add(1)
 	}
 	if duration > slowRequest {
-		c.work.slow.Add(1)
+		w.slow.Add(1)
 	}
+}
+
+// RecordRequest counts a request or another unit of work, so that a rollout can stop a change that makes it fail or
+// slow. It takes no lock.
+func (c *Client[T]) RecordRequest(duration time.Duration, failed bool) {
+	result := requestOK
+	if failed {
+		result = requestFailed
+	}
+	c.work.record(duration, result)
 }
 
 // SetHealthy sets the health that the client reports from its next request on.
 func (c *Client[T]) SetHealthy(ok bool) { c.work.healthy.Store(&ok) }
 
-// Middleware returns a handler that calls next, and counts each request with [Client.RecordRequest]. A status of 500 or
-// more is a failure, and so is a panic, which continues. The duration is the time to the response header. A stream is
-// counted when it is first flushed or hijacked.
+// Middleware returns a handler that calls next, and counts each request except those for health checks and metrics. A
+// status of 500 or more is a failure, and so is a panic, which continues. The duration is the time to the response
+// header. A stream is counted when it is first flushed or hijacked.
 func (c *Client[T]) Middleware(next http.Handler) http.Handler {
 	c.work.isCounting.Store(true)
-	record := c.RecordRequest
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		observer := &responseObserver{ResponseWriter: w, record: record, startedAt: time.Now()}
+		if isProbe(r.URL.Path, c.work.probePaths) {
+			next.ServeHTTP(w, r)
+			return
+		}
+		observer := &responseObserver{ResponseWriter: w, work: &c.work, startedAt: time.Now()}
 		panicked := true
 		defer func() { observer.count(panicked) }()
 		next.ServeHTTP(observer, r)
@@ -69,7 +131,7 @@ func (c *Client[T]) Middleware(next http.Handler) http.Handler {
 // net/http, because many handlers assert them instead of using a [http.ResponseController].
 type responseObserver struct {
 	http.ResponseWriter
-	record    func(time.Duration, bool)
+	work      *work
 	startedAt time.Time
 	status    int // 0 until the header is written
 	duration  time.Duration
@@ -86,7 +148,11 @@ func (o *responseObserver) count(panicked bool) {
 	if !o.isCounted {
 		o.isCounted = true
 		o.noteHeader(http.StatusOK)
-		o.record(o.duration, panicked || o.status >= 500)
+		result := httpOutcome(strconv.Itoa(o.status))
+		if panicked || o.status >= 500 {
+			result = requestFailed
+		}
+		o.work.record(o.duration, result)
 	}
 }
 

@@ -3,6 +3,7 @@ package configcenter
 import (
 	"io"
 	"log"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -18,7 +19,7 @@ func TestRequestsAreReportedOnlyOnceTheProgramCountsThem(t *testing.T) {
 	fake.RecordRequest(time.Second, false)
 	fake.RecordRequest(time.Second+1, true)
 	fake.RecordRequest(0, true)
-	if got := *fake.work.counts(); got != (requestCounts{Completed: 3, Failed: 2, Slow: 1}) {
+	if got := *fake.work.counts(); got != (requestCounts{Completed: 3, Failed: 2, Slow: 1, DurationMS: 2000}) {
 		t.Error(got)
 	}
 }
@@ -87,5 +88,35 @@ func TestMiddlewareCountsAStreamOnceWhenItBegins(t *testing.T) {
 		if during.Completed != 1 || after != during || body != "event" {
 			t.Errorf("%s: %+v, then %+v, %q", name, during, after, body)
 		}
+	}
+}
+
+func TestMiddlewareCountsDeclinedRequestsAndServesProbesWithoutCountingThem(t *testing.T) {
+	fake := newPool()
+	fake.work.probePaths = []string{"/ping"}
+	for target, status := range map[string]int{
+		"/a": 200, "/b": 302, "/c": 304, "/streams/live": 404, "/ping?deep": 500, "/q/health/live": 503, "/actuator": 404,
+	} {
+		response := httptest.NewRecorder()
+		handler := fake.Middleware(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) }))
+		if handler.ServeHTTP(response, httptest.NewRequest("GET", target, nil)); response.Code != status {
+			t.Error(target, response.Code)
+		}
+	}
+	if got := *fake.work.counts(); got.Completed != 4 || got.Declined != 2 || got.Failed != 0 {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestErrorsAreReportedOnlyOnceTheProgramCountsThem(t *testing.T) {
+	defer loggedErrors.Store(nil)
+	if got := countLoggedErrors(); got != nil {
+		t.Error(*got)
+	}
+	logger := slog.New(CountErrors(discardLogger.Handler())).With("job", 1).WithGroup("queue")
+	logger.Warn("retrying")
+	logger.Error("failed")
+	if got := *countLoggedErrors(); got != 1 {
+		t.Error(got)
 	}
 }

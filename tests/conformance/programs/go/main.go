@@ -9,6 +9,7 @@ import (
 	"flag"
 	"fmt"
 	"log"
+	"log/slog"
 	"os"
 	"strconv"
 	"strings"
@@ -55,6 +56,7 @@ func appendTo(list *[]string) func(string) error {
 }
 
 func main() {
+	slog.SetDefault(slog.New(configcenter.CountErrors(slog.NewTextHandler(os.Stderr, nil))))
 	opts := configcenter.Options[Config]{Defaults: defaults}
 	seconds := flag.Float64("start-timeout", 0, "in seconds")
 	flag.Func("profile", "a profile", appendTo(&opts.Profiles))
@@ -93,6 +95,9 @@ func main() {
 			client.RecordRequest(duration, result == "failed")
 		case "healthy":
 			client.SetHealthy(argument == "true")
+		case "log":
+			level := map[string]slog.Level{"error": slog.LevelError, "warning": slog.LevelWarn}[argument]
+			slog.Log(context.Background(), level, "a job has failed")
 		case "release":
 			releases <- true
 		case "exit":
