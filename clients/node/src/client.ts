@@ -1,9 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { BaseConfig, type Config, type Snapshot, type Values } from "./config.js";
-import { loadDiskCopy, saveDiskCopy } from "./disk-copy.js";
-import { ConfigError, errorMessage, refusedError } from "./error.js";
+import { DiskCopy } from "./disk-copy.js";
+import { ConfigError, refusedError } from "./error.js";
 import { GOODBYE_TIMEOUT_MS, pendingGoodbyes, seesSigterm } from "./exits.js";
+import { reportUnused } from "./keys.js";
 import { Probes } from "./probes.js";
 import type { RawSnapshot, Report } from "./protocol.js";
 import { RestartKeys } from "./restart-keys.js";
@@ -47,12 +48,13 @@ class RemoteClient<T> extends BaseConfig<T> {
   readonly #transport: Transport;
   readonly #pool: ServerPool;
   readonly #probes: Probes;
+  readonly #copy: DiskCopy;
   readonly #restartKeys: RestartKeys;
   readonly #id = randomBytes(8).toString("hex");
   readonly #closing = new AbortController();
   // No other timer or socket of the client keeps the process alive.
   readonly #keepAlive: NodeJS.Timeout;
-  #state: Pick<Report, "after" | "applied" | "refusal" | "restart_keys"> = {};
+  #state: Pick<Report, "after" | "applied" | "refusal" | "restart_keys" | "unused_keys"> = {};
   #refusedCurrent: { snapshot: Snapshot<T>; reason: string } | undefined;
   #next: RawSnapshot | undefined; // It waits for the listeners, and a newer one replaces it.
   #applyLoop: Promise<void> | undefined; // It runs beside the polls, so that a slow listener does not look like a crash.
@@ -68,19 +70,21 @@ class RemoteClient<T> extends BaseConfig<T> {
     this.#transport = new Transport(this.#settings);
     this.#pool = new ServerPool(this.#settings.servers, this.#transport, this.log);
     this.#probes = new Probes(this.#settings, this.log);
+    this.probePaths = this.#probes.paths;
+    this.#copy = new DiskCopy(this.#settings.copyPath, this.log);
     this.#restartKeys = new RestartKeys(this.#settings.restartKeys, this.log);
     this.#keepAlive = setInterval(() => {}, MAX_TIMER_MS);
   }
 
   async start(persistent: boolean): Promise<void> {
     await this.#transport.checkCredentials();
-    const { copyPath } = this.#settings;
-    const copy = copyPath ? await loadDiskCopy(copyPath) : undefined;
+    const copy = await this.#copy.load();
     this.#state.after = copy?.cursor;
 
     const snapshot = await this.#fetchInitialSnapshot();
     if (snapshot) this.#state.after = snapshot.cursor;
     if (!snapshot || !(await this.#handleSnapshot(snapshot))) await this.#startFromCopy(copy);
+    if (!copy) await this.#copy.save(); // There is no better content to keep.
     if (!persistent) this.#keepAlive.unref();
     pendingGoodbyes().add(this.#goodbye);
     this.#watchLoop = this.#untilClosed(this.#watch());
@@ -96,6 +100,7 @@ class RemoteClient<T> extends BaseConfig<T> {
 
   protected override refuseCurrent(snapshot: Snapshot<T>, reason: string): void {
     this.#refusedCurrent = { snapshot, reason };
+    if (snapshot === this.accepted) this.#copy.cancelTrial();
     this.reportNow();
   }
 
@@ -104,8 +109,9 @@ class RemoteClient<T> extends BaseConfig<T> {
     void super.close();
     this.#closing.abort();
     this.#polling?.abort();
+    await this.#applyLoop; // It does not wait for the listeners any more.
+    await this.#copy.close();
     if (this.#watchLoop) {
-      await this.#applyLoop; // It only finishes the copy.
       if (!pendingGoodbyes().mayBeFailing()) await this.#sayGoodbye(); // Otherwise the exit status decides.
       await this.#watchLoop;
     }
@@ -124,6 +130,7 @@ class RemoteClient<T> extends BaseConfig<T> {
 
   // The probes are not read again: the program may have closed its port already.
   readonly #goodbye = () => {
+    this.#copy.saveAtPlannedEnd();
     const server = this.#pool.reachableServer;
     const report = this.#buildReport();
     report.process.goodbye = true;
@@ -132,14 +139,15 @@ class RemoteClient<T> extends BaseConfig<T> {
 
   #buildReport(): Report {
     const { latest } = this.#probes;
-    const { healthy = latest.healthy, requests = latest.requests } = this.work;
+    const { healthy = latest.healthy, counts } = this.work;
     const report: Report = {
       ...this.#state,
       process: {
         id: this.#id,
         says_goodbye: seesSigterm() || undefined,
         healthy: healthy && latest.healthy !== false,
-        requests,
+        requests: counts?.toReport() ?? latest.requests,
+        metrics_problem: counts ? undefined : latest.metrics_problem,
       },
     };
     if (this.#refusedCurrent && this.#refusedCurrent.snapshot === this.accepted) {
@@ -242,20 +250,14 @@ class RemoteClient<T> extends BaseConfig<T> {
     this.#state.refusal = await this.#applyUnlessClosed(snapshot);
     if (this.#state.refusal !== undefined) return false;
     this.#noteApplied(snapshot);
-    try {
-      if (this.#settings.copyPath) await saveDiskCopy(this.#settings.copyPath, snapshot);
-    } catch (error) {
-      this.log(
-        "warn",
-        `Cannot save the copy on disk: ${errorMessage(error)}. Set CONFIG_CENTER_COPIES to another directory.`,
-      );
-    }
+    this.#copy.startTrial(snapshot);
     return true;
   }
 
   #noteApplied(snapshot: RawSnapshot): void {
     this.#state.applied = snapshot.cursor;
     this.#state.restart_keys = this.#restartKeys.update(snapshot);
+    this.#state.unused_keys = reportUnused(this.acceptedKeys);
   }
 
   // An asynchronous schema, check or listener can take any time, and `close` must not wait for it.

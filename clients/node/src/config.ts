@@ -1,9 +1,10 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-import type { ServerResponse } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import { decode, type DecodeResult, type Frozen, type Schema } from "./decode.js";
 import { ConfigError, errorMessage } from "./error.js";
+import { findMisspelling, type KeyUsage } from "./keys.js";
 import { type LogFunction, type Logger, createLog } from "./log.js";
-import type { Work } from "./protocol.js";
+import { Counts, httpOutcome, isProbe, type Outcome } from "./requests.js";
 
 /** Describes the value of a config that was opened without a schema. */
 export type Values = Record<string, unknown>;
@@ -54,7 +55,7 @@ export interface Config<T = Values> extends AsyncDisposable {
   recordRequest(durationMs: number, failed?: boolean): void;
   /** Reports whether the process can do its work, until the next call. Do not call it for a shutdown. */
   setHealthy(healthy: boolean): void;
-  /** Returns a middleware that records each request, by the time until its response starts. */
+  /** Returns a middleware that records each request, by the time until its response starts. It skips probes. */
   middleware(): Middleware;
   /**
    * Stops watching for changes, and tells the server that this end is planned. After an uncaught exception, or if
@@ -73,9 +74,11 @@ interface Listener<T> {
 /** What a client and a fake share: decoding, the check, the current snapshot and the listeners. */
 export abstract class BaseConfig<T> implements Config<T> {
   protected readonly log: LogFunction;
-  protected readonly work: Work = {};
+  protected readonly work: { healthy?: boolean; counts?: Counts } = {};
+  protected probePaths: readonly string[] = [];
   /** Differs from `snapshot` while listeners run. */
   protected accepted!: Snapshot<T>;
+  protected acceptedKeys: KeyUsage = { unused: [], fields: new Map() };
   readonly #schema: ConfigOptions<T>["schema"];
   readonly #check: ConfigOptions<T>["check"];
   readonly #listeners = new Set<Listener<T>>();
@@ -116,10 +119,7 @@ export abstract class BaseConfig<T> implements Config<T> {
   }
 
   recordRequest(durationMs: number, failed = false): void {
-    const counts = this.#startCounting();
-    counts.completed++;
-    if (failed) counts.failed++;
-    if (durationMs > 1000) counts.slow++;
+    this.#record(durationMs, failed ? "failed" : "ok");
   }
 
   setHealthy(healthy: boolean): void {
@@ -129,12 +129,15 @@ export abstract class BaseConfig<T> implements Config<T> {
 
   middleware(): Middleware {
     this.#startCounting();
-    return (_, response, next) => {
+    return (request, response, next) => {
+      // Express takes the path at which a router is mounted out of `url`.
+      const { url = "", originalUrl = url } = (request ?? {}) as Partial<IncomingMessage> & { originalUrl?: string };
+      if (isProbe(originalUrl.split("?")[0]!, this.probePaths)) return next?.();
       const startedAt = performance.now();
       const { writeHead } = response;
       let isRecorded = false;
       const record = () => {
-        if (!isRecorded) this.recordRequest(performance.now() - startedAt, response.statusCode >= 500);
+        if (!isRecorded) this.#record(performance.now() - startedAt, httpOutcome(String(response.statusCode)));
         isRecorded = true;
       };
       // A response has no event for its header, but each way of sending one calls this method.
@@ -177,6 +180,7 @@ export abstract class BaseConfig<T> implements Config<T> {
       return refusal;
     }
     this.accepted = this.#snapshot;
+    this.acceptedKeys = decoded.keys;
     return undefined;
   }
 
@@ -199,15 +203,24 @@ export abstract class BaseConfig<T> implements Config<T> {
     }
   }
 
-  #startCounting() {
-    if (!this.work.requests) this.reportNow();
-    return (this.work.requests ??= { completed: 0, failed: 0, slow: 0 });
+  #record(durationMs: number, outcome: Outcome): void {
+    const counts = this.#startCounting();
+    counts.add(outcome);
+    if (durationMs > 1000) counts.slow++;
+    if (Number.isFinite(durationMs) && durationMs > 0) counts.milliseconds += durationMs;
+  }
+
+  #startCounting(): Counts {
+    if (!this.work.counts) this.reportNow();
+    return (this.work.counts ??= new Counts());
   }
 
   async #decodeAndCheck(body: string): Promise<DecodeResult<Frozen<T>>> {
     const decoded = await decode(body, this.#schema);
     if (decoded.refusal !== undefined) return decoded;
-    this.#logUnused(decoded.unused);
+    this.#logUnused(decoded.keys.unused);
+    const refusal = findMisspelling(decoded.keys, this.acceptedKeys);
+    if (refusal !== undefined) return { refusal };
     try {
       // The type forbids a predicate, but in JavaScript one would silently accept everything.
       const result: unknown = await this.#check?.(decoded.value);
@@ -218,7 +231,7 @@ export abstract class BaseConfig<T> implements Config<T> {
   }
 
   #logUnused(unused: string[]): void {
-    const keys = unused.filter((key) => !this.#loggedKeys.has(key)).sort();
+    const keys = unused.filter((key) => !this.#loggedKeys.has(key));
     for (const key of keys) this.#loggedKeys.add(key);
     if (keys.length > 0) this.log("warn", `No field takes these keys, so they have no effect: ${keys.join(", ")}`);
   }

@@ -1,5 +1,6 @@
 // A Standard Schema does not describe its fields. So the schema is run until it has what it needs: its issues tell the
 // types that it wants, and the names that it looks up tell its fields.
+import type { KeyUsage } from "./keys.js";
 import { type Content, joinKey, type Node, parseValues, type Type, TYPES } from "./values.js";
 
 /** Matches any [Standard Schema](https://standardschema.dev) version 1 validator, such as zod or valibot. */
@@ -20,8 +21,8 @@ export type Frozen<T> = T extends readonly unknown[] | Record<string, unknown>
   ? { readonly [K in keyof T]: Frozen<T[K]> }
   : T;
 
-/** A value and the keys that no field takes, or the reason why there is no value. The reason quotes no value. */
-export type DecodeResult<T> = { value: T; unused: string[]; refusal?: undefined } | { refusal: string };
+/** A value and the keys that its fields take, or the reason why there is no value. The reason quotes no value. */
+export type DecodeResult<T> = { value: T; keys: KeyUsage; refusal?: undefined } | { refusal: string };
 
 type Tree = Record<PropertyKey, unknown>;
 
@@ -36,7 +37,7 @@ interface Usage {
 /** Makes a fresh value from the snapshot in the JSON text `body`. Never throws. */
 export async function decode<T>(body: string, schema: Schema<T> | undefined): Promise<DecodeResult<Frozen<T>>> {
   try {
-    if (!schema) return { value: deepFreeze(JSON.parse(body).values as T), unused: [] };
+    if (!schema) return { value: deepFreeze(JSON.parse(body).values as T), keys: keyUsage(new Map()) };
     const root = parseValues(body);
     for (;;) {
       const usages = new Map<Node, Usage>();
@@ -50,7 +51,7 @@ export async function decode<T>(body: string, schema: Schema<T> | undefined): Pr
       if (!result) continue;
       if (!result.issues) {
         if (readConvertedAsText(root, result.value)) continue;
-        return { value: deepFreeze(result.value), unused: unusedKeys(usages) };
+        return { value: deepFreeze(result.value), keys: keyUsage(usages) };
       }
       if (!resolveIssues(root, result.issues)) {
         return { refusal: result.issues.map((issue) => formatIssue(issue, root)).join("; ") };
@@ -109,11 +110,18 @@ function matchNames(usages: Map<Node, Usage>): boolean {
   return hasChanged;
 }
 
-function unusedKeys(usages: Map<Node, Usage>): string[] {
-  return [...usages]
-    .filter(([, { fields, isListed }]) => fields.size > 0 && !isListed)
-    .flatMap(([node, { fields }]) => node.children.filter(([name]) => !fields.has(String(name))))
-    .map(([, member]) => member.key);
+function keyUsage(usages: Map<Node, Usage>): KeyUsage {
+  const keys: KeyUsage = { unused: [], fields: new Map() };
+  for (const [node, { fields, isListed }] of usages) {
+    for (const name of fields) {
+      const member = node.child(name);
+      keys.fields.set(joinKey(node.key, name), member?.content === null ? undefined : member?.key);
+    }
+    if (fields.size === 0 || isListed) continue;
+    for (const [name, member] of node.children) if (!fields.has(String(name))) keys.unused.push(member.key);
+  }
+  keys.unused.sort();
+  return keys;
 }
 
 /** A schema that was written for `process.env` can call a method of strings. Returns whether anything has changed. */

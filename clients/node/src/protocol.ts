@@ -6,24 +6,29 @@ export interface Report {
   applying?: true;
   refusal?: string;
   restart_keys?: string[];
+  unused_keys?: string[];
   process: Work & { id: string; says_goodbye?: true; goodbye?: true };
 }
 
 export interface Work {
   healthy?: boolean;
   requests?: RequestCounts;
+  metrics_problem?: "no_status" | "counters_jump";
 }
 
 export interface RequestCounts {
   completed: number;
   failed: number;
   slow: number;
+  declined?: number;
+  duration_ms?: number;
 }
 
 /** A snapshot that is not decoded yet. `body` is the JSON text of the response. */
 export interface RawSnapshot {
   cursor: string;
   revision: number;
+  inProgress: boolean;
   body: string;
 }
 
@@ -34,10 +39,10 @@ export type PollResult = { stale?: boolean; retryAfterMs?: number } & (
 );
 
 export function parseSnapshot(body: string): RawSnapshot | undefined {
-  const { cursor, revision, values } = parseBody(body);
+  const { cursor, revision, values, in_progress } = parseBody(body);
   if (typeof cursor !== "string" || !cursor) return undefined;
   if (typeof values !== "object" || values === null || Array.isArray(values)) return undefined;
-  return { cursor, revision: typeof revision === "number" ? revision : 0, body };
+  return { cursor, revision: typeof revision === "number" ? revision : 0, inProgress: in_progress === true, body };
 }
 
 export function parseResponse(status: number, headers: Record<string, unknown>, body: string): PollResult {
@@ -60,6 +65,7 @@ function parseBody(body: string): {
   cursor?: unknown;
   revision?: unknown;
   values?: unknown;
+  in_progress?: unknown;
   error?: { message?: unknown };
 } {
   try {

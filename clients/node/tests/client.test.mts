@@ -8,7 +8,7 @@ import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { test, type TestContext } from "node:test";
 import { inspect } from "node:util";
-import { Fake, open, type Options } from "config-center";
+import { type Middleware, open, type Options } from "config-center";
 import { z } from "zod";
 
 const require = createRequire(import.meta.url);
@@ -175,21 +175,27 @@ for (const [name, code, end, count] of [
   });
 }
 
-test("the middleware counts a request once, when its response starts", async (t) => {
-  const config = await Fake.open({});
-  const record = t.mock.method(config, "recordRequest");
-  const middleware = config.middleware();
+test("the middleware counts a request once, when its response starts, and skips probes", async (t) => {
+  const { respond, goodbyes, options } = await serve(t);
   const server = createServer((request, response) =>
     middleware(request, response, () => {
-      response.statusCode = Number(request.url!.slice(1));
-      response.write("the start of a stream");
+      response.statusCode = Number(request.url!.slice(-3));
+      if (response.statusCode === 304) response.end();
+      else response.write("the start of a stream");
     }),
-  ).listen(0, "127.0.0.1");
-  await once(server, "listening");
-  t.after(() => server.close().closeAllConnections());
-  for (const status of [404, 503]) await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/${status}`);
-  assert.deepEqual(
-    record.mock.calls.map((call) => call.arguments[1]),
-    [false, true],
   );
+  let middleware: Middleware = (_, response) => response.end();
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.after(() => server.close().closeAllConnections());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const [config] = await Promise.all([open("prod/shop", { ...options, healthUrl: `${url}/ping?200` }), respond()]);
+  middleware = config.middleware();
+  for (const path of ["200", "304", "404", "503", "ping?500", "q/health/live?500"]) await fetch(`${url}/${path}`);
+  config.recordRequest(NaN);
+  config.recordRequest(500);
+  await config.close();
+  const [{ process, unused_keys }] = goodbyes as [any];
+  const { duration_ms, slow, ...counts } = process.requests;
+  assert.deepEqual([counts, unused_keys], [{ completed: 6, failed: 1, declined: 1 }, undefined]);
+  assert.ok(Number.isInteger(duration_ms) && duration_ms >= 500);
 });

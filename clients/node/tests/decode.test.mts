@@ -134,6 +134,18 @@ test("each unused key is logged once, unless the schema keeps it", async () => {
   }
 });
 
+test("only an item or an entry that remains can lose a key", async () => {
+  const backend = z.object({ host: z.string().default(""), port: z.int().default(80) });
+  const schema = z.object({ backends: z.array(backend), zones: z.record(z.string(), backend) });
+  const a = { host: "a", port: 1 };
+  const b = { host: "b", note: "unused" };
+  const first = { backends: [a, b], zones: { eu: a } };
+  const set = async (change: object) => (await open(schema, first)).fake.set({ ...first, ...change });
+  await assert.rejects(set({ backends: [{ host: "a", prot: 1 }, b] }), /\[0\].port is gone, .* key backends\[0\].prot/);
+  await assert.rejects(set({ zones: { eu: { hots: "a", prot: 1 } } }), /zones.eu.host, zones.eu.port are gone/);
+  for (const change of [{ backends: [b, a] }, { backends: [a], new: 1 }, { zones: { us: b } }]) await set(change);
+});
+
 test("a value is plain data, which can be cloned", async () => {
   const { value } = await open(z.object({ a: z.any(), b: z.any().transform((b) => structuredClone(b)) }), {
     a: {},
