@@ -19,6 +19,8 @@ class Application:
         self.admin, self.environment, self.name = admin, environment, f"shop-{next(_numbers)}"
         self.path = f"{environment}/{self.name}"
         self.config = self.config_address("order.yaml")
+        # In production, the node would undo the changes that the tests make all programs refuse.
+        admin.put(f"/v1/environments/{environment}", {"production": False}, expect=(200, 201))
         self.renew_access_key()
 
     @classmethod
