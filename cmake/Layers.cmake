@@ -15,7 +15,7 @@ set(CC_LIBRARY_DIRS
   monitoring
   store/proto store/state store/consensus store/view store/encryption
   contract
-  server/identity server/ldap server/archive server/redis server/backup server/notifications server/service server/api server/node
+  server/identity server/ldap server/archive server/redis server/backup server/notifications server/service server/rollout server/api server/node
   api_client agent importers
   operations/deploy operations/playground
   cli)
@@ -42,8 +42,9 @@ set(CC_LAYER_redis base model state)
 set(CC_LAYER_backup base model curl proto state encryption)
 set(CC_LAYER_notifications base model documents curl state encryption identity)
 set(CC_LAYER_service base model documents lint schema proto state consensus view encryption identity ldap archive redis notifications contract)
+set(CC_LAYER_rollout base model documents proto state encryption notifications service)
 set(CC_LAYER_api base model documents http curl grpc proto state consensus view encryption identity ldap archive redis notifications service lint contract)
-set(CC_LAYER_node base model documents http curl grpc monitoring proto state consensus view encryption identity ldap archive redis backup notifications service api contract)
+set(CC_LAYER_node base model documents http curl grpc monitoring proto state consensus view encryption identity ldap archive redis backup notifications service rollout api contract)
 set(CC_LAYER_api_client base model http contract)
 set(CC_LAYER_agent base model documents http contract api_client)
 set(CC_LAYER_importers base model documents http curl contract api_client)

@@ -23,16 +23,21 @@ constexpr std::array<std::string_view, 9> kDurationFamilies{"http_server_request
                                                             "flask_http_request_duration_seconds",
                                                             "starlette_request_duration_seconds",
                                                             "django_http_requests_latency_seconds_by_view_method"};
-constexpr std::array<std::string_view, 4> kRequestCounters{"http_requests_total", "http_request_total",
-                                                           "flask_http_request_total",
-                                                           "django_http_responses_total_by_status_view_method_total"};
+constexpr std::array<std::string_view, 5> kRequestCounters{
+    "http_requests_total", "http_request_total", "flask_http_request_total",
+    "django_http_responses_total_by_status_view_method_total", "http_server_requests_total"};
 constexpr std::array<std::string_view, 7> kRouteLabels{"http_route", "http_target", "route", "handler",
                                                        "path",       "uri",         "view"};
 constexpr std::array<std::string_view, 5> kStatusLabels{"http_response_status_code", "http_status_code", "status_code",
                                                         "status", "code"};
 // Requests for these pages go on when the real traffic has ceased.
-constexpr std::array<std::string_view, 7> kMonitoringPages{
-    "metrics", "prometheus", "prometheus-django-metrics", "health", "healthz", "livez", "readyz"};
+constexpr auto kMonitoringPages =
+    std::to_array<std::string_view>({"metrics", "prometheus", "prometheus-django-metrics", "health", "healthz",
+                                     "healthcheck", "livez", "readyz", "liveness", "readiness"});
+constexpr auto kHealthSubpages = std::to_array<std::string_view>({"live", "ready", "started"});
+// The server is at fault for these, as in OpenTelemetry's conventions for gRPC.
+constexpr auto kFailedGrpcCodes = std::to_array<std::string_view>(
+    {"unknown", "deadlineexceeded", "unimplemented", "internal", "unavailable", "dataloss"});
 constexpr double kMaxCount = 1e18;
 
 struct MetricSample {
@@ -43,7 +48,7 @@ struct MetricSample {
 
 // The sums over all series of one metric.
 struct MetricTotals {
-  double all = 0, failed = 0;
+  double all = 0, failed = 0, declined = 0;
   bool has_status = false;
   std::map<double, double> by_upper_bound;
 };
@@ -80,25 +85,51 @@ std::optional<MetricSample> parse_sample(std::string_view line) {
   return sample;
 }
 
-bool is_monitoring(const MetricSample& sample) {
+bool is_probe_route(std::string_view route, std::span<const std::string> probe_paths) {
+  const auto strip = [](std::string_view path) { return path.substr(0, path.find_last_not_of("/*") + 1); };
+  if (std::ranges::count(probe_paths, route) != 0) return true;
+  const auto segments = split(strip(route.substr(route.starts_with('/') ? 1 : 0)), '/');
+  if (segments.empty()) return false;
+  const bool is_below_health =
+      segments.size() > 1 && (segments.end()[-2] == "health" || segments.end()[-2] == "healthz");
+  return segments.front() == "actuator" || std::ranges::count(kMonitoringPages, segments.back()) != 0 ||
+         (is_below_health && std::ranges::count(kHealthSubpages, segments.back()) != 0);
+}
+
+bool is_probe(const MetricSample& sample, std::span<const std::string> probe_paths) {
+  if (const auto service = sample.labels.find("grpc_service"); service != sample.labels.end())
+    return service->second == "grpc.health.v1.Health";
   for (const std::string_view label : kRouteLabels) {
     const auto found = sample.labels.find(label);
-    if (found == sample.labels.end() || found->second.empty()) continue;
-    const std::string_view route = found->second.substr(0, found->second.find_last_not_of('/') + 1);
-    return std::ranges::count(kMonitoringPages, route.substr(route.rfind('/') + 1)) > 0;
+    if (found != sample.labels.end() && !found->second.empty()) return is_probe_route(found->second, probe_paths);
   }
   return false;
 }
 
-void add_sample(MetricTotals& totals, const MetricSample& sample) {
-  const double value = is_monitoring(sample) ? 0 : sample.value;
+void add_grpc_code(MetricTotals& totals, std::string_view written, double value) {
+  std::string code;
+  for (const char c : written) {
+    if (c != '_') code += to_ascii_lower(c);
+  }
+  if (std::ranges::count(kFailedGrpcCodes, code) != 0) {
+    totals.failed += value;
+  } else if (code != "ok" && code != "canceled" && code != "cancelled") {
+    totals.declined += value;
+  }
+}
+
+void add_sample(MetricTotals& totals, const MetricSample& sample, double value) {
   totals.all += value;
   if (const auto bound = sample.labels.find("le"); bound != sample.labels.end())
     if (const auto number = parse_sample_number(bound->second)) totals.by_upper_bound[*number] += value;
-  const auto status = std::ranges::find_if(kStatusLabels, [&](auto label) { return sample.labels.contains(label); });
-  if (status == kStatusLabels.end()) return;
+  if (const auto code = sample.labels.find("grpc_code"); code != sample.labels.end())
+    return add_grpc_code(totals, code->second, value);
+  const auto label = std::ranges::find_if(kStatusLabels, [&](auto name) { return sample.labels.contains(name); });
+  if (label == kStatusLabels.end()) return;
   totals.has_status = true;
-  if (sample.labels.at(*status).starts_with('5')) totals.failed += value;
+  const std::string_view status = sample.labels.at(*label);
+  if (status.starts_with('5')) totals.failed += value;
+  if (status.starts_with('4') || (status.starts_with('3') && status != "304")) totals.declined += value;
 }
 
 std::uint64_t to_count(double number) {
@@ -107,36 +138,46 @@ std::uint64_t to_count(double number) {
 
 }  // namespace
 
-std::optional<RequestCounts> parse_request_counts(std::string_view page) {
+std::optional<PageCounts> parse_request_counts(std::string_view page, std::span<const std::string> probe_paths) {
   std::map<std::string_view, MetricTotals> metrics;
   for (const std::string_view untrimmed : split(page, '\n')) {
     const std::string_view line = trim(untrimmed);
-    if (line.find("http_") == std::string_view::npos && !line.starts_with("starlette_")) continue;
-    if (const auto sample = parse_sample(line)) add_sample(metrics[sample->name], *sample);
+    if (!line.contains("http_") && !line.starts_with("starlette_") && !line.starts_with("grpc_server_")) continue;
+    if (const auto sample = parse_sample(line))
+      add_sample(metrics[sample->name], *sample, is_probe(*sample, probe_paths) ? 0 : sample->value);
   }
   const auto find = [&](std::string_view name, std::string_view suffix = "") -> const MetricTotals* {
     const auto found = metrics.find(std::string(name).append(suffix));
     return found == metrics.end() ? nullptr : &found->second;
   };
-  const MetricTotals* requests = nullptr;
-  double slow = 0;
-  for (const std::string_view family : kDurationFamilies) {
-    requests = find(family, "_count");
-    if (requests == nullptr) continue;
-    if (const MetricTotals* const buckets = find(family, "_bucket")) {
-      const bool is_in_milliseconds = family.starts_with("http_server_duration");
-      const auto above = buckets->by_upper_bound.upper_bound(is_in_milliseconds ? 1000 : 1);
-      if (above != buckets->by_upper_bound.begin()) slow = requests->all - std::prev(above)->second;
-    }
-    break;
+  PageCounts counts;
+  const auto add_durations = [&](std::string_view family) {
+    const MetricTotals *const count = find(family, "_count"), *const sum = find(family, "_sum"),
+                              *const buckets = find(family, "_bucket");
+    const double units_per_second = family.starts_with("http_server_duration") ? 1000 : 1;
+    if (sum != nullptr) counts.requests.duration_ms += to_count(std::round(sum->all * 1000 / units_per_second));
+    if (count == nullptr || buckets == nullptr) return;
+    const auto above = buckets->by_upper_bound.upper_bound(units_per_second);
+    if (above != buckets->by_upper_bound.begin())
+      counts.requests.slow += to_count(count->all - std::prev(above)->second);
+  };
+  const auto family =
+      std::ranges::find_if(kDurationFamilies, [&](auto name) { return find(name, "_count") != nullptr; });
+  const auto counter = std::ranges::find_if(kRequestCounters, [&](auto name) { return find(name) != nullptr; });
+  const MetricTotals* http = family != kDurationFamilies.end() ? find(*family, "_count") : nullptr;
+  if (http != nullptr) add_durations(*family);
+  if ((http == nullptr || !http->has_status) && counter != kRequestCounters.end()) http = find(*counter);
+  const MetricTotals* const grpc = find("grpc_server_handled_total");
+  if (http == nullptr && grpc == nullptr) return std::nullopt;
+  if (grpc != nullptr) add_durations("grpc_server_handling_seconds");
+  counts.has_status = grpc != nullptr || http->has_status;
+  for (const MetricTotals* const totals : {http, grpc}) {
+    if (totals == nullptr) continue;
+    counts.requests.completed += to_count(totals->all);
+    counts.requests.failed += to_count(totals->failed);
+    counts.requests.declined += to_count(totals->declined);
   }
-  if (requests == nullptr || !requests->has_status) {
-    const auto counter = std::ranges::find_if(kRequestCounters, [&](auto name) { return find(name) != nullptr; });
-    if (counter != kRequestCounters.end()) requests = find(*counter);
-  }
-  if (requests == nullptr) return std::nullopt;
-  return RequestCounts{
-      .completed = to_count(requests->all), .failed = to_count(requests->failed), .slow = to_count(slow)};
+  return counts;
 }
 
 }  // namespace cc::agent

@@ -33,11 +33,18 @@ class ProgramMonitor {
 
  private:
   void run(const std::stop_token& stop);
-  std::optional<RequestCounts> read_counts();
+  std::optional<RequestCounts> read_counts(int run_number);
+  void note_problem(std::optional<MetricsProblem> problem);
 
   const ProbeUrls urls_;
   StatusReporter& reporter_;
-  bool has_warned_ = false;  // Only the thread uses it.
+  // Only the thread uses these.
+  bool has_warned_ = false;
+  std::optional<MetricsProblem> problem_;
+  int counted_run_ = 0, read_count_ = 0;
+  std::optional<int> last_fall_;  // The read at which the total of this run last fell.
+  std::uint64_t last_completed_ = 0;
+
   mutable Mutex mutex_;
   int run_number_ GUARDED_BY(mutex_) = 0;  // A probe that overlaps a stop or a start is discarded.
   bool is_stopping_ GUARDED_BY(mutex_) = false;

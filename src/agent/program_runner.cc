@@ -48,9 +48,16 @@ bool is_shutdown_signal(int signal) {
   return signal == SIGTERM || signal == SIGINT || signal == SIGQUIT;
 }
 
-// Returns the variables to add to the inherited environment, and adds their keys to `key_by_name`. Fails with not_found
-// if a config does not exist.
-Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const ConfigSet& configs, EnvMap& key_by_name) {
+// Where the variables of the program come from.
+struct VariableSources {
+  EnvMap key_by_name;  // Of all configs so far.
+  EnvMap hidden;       // The values of the latest configs that an inherited variable with another value hides.
+};
+
+// Returns the variables to add to the inherited environment, and updates `sources`. Fails with not_found if a config
+// does not exist.
+Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const ConfigSet& configs,
+                               VariableSources& sources) {
   for (const std::string& selector : settings.selectors) {
     if (!select_configs(configs, std::vector{selector}).empty()) continue;
     if (is_prefix_selector(selector)) return fail(errors::AgentPrefixEmpty{.prefix = selector});
@@ -72,11 +79,14 @@ Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const Confi
   for (const std::string& warning : variables.warnings)
     log.warn(warning);
   for (const auto& [name, key] : variables.key_by_name)
-    key_by_name[name] = key;
+    sources.key_by_name[name] = key;
+  sources.hidden.clear();
   if (!settings.override_existing_env) {
     std::string preserved;
     std::erase_if(variables.values, [&](const auto& entry) {
-      if (std::getenv(entry.first.c_str()) == nullptr) return false;
+      const char* const inherited = std::getenv(entry.first.c_str());
+      if (inherited == nullptr) return false;
+      if (entry.second != inherited) sources.hidden.insert(entry);
       preserved += (preserved.empty() ? "" : ", ") + entry.first;
       return true;
     });
@@ -124,13 +134,14 @@ class SignalQueue {
 class Supervisor {
  public:
   Supervisor(const ChildProcessSettings& settings, SignalQueue& signals, ProgramTrial& trial, StatusReporter& reporter,
-             EnvMap key_by_name)
+             VariableSources sources)
       : settings_(settings),
         signals_(signals),
         trial_(trial),
         reporter_(reporter),
         monitor_(settings.probe_urls, reporter),
-        key_by_name_(std::move(key_by_name)) {}
+        sources_(std::move(sources)),
+        hidden_at_start_(sources_.hidden) {}
 
   int run(ConfigWatcher& watcher) {
     if (const int failed = start(); failed != 0) return failed;
@@ -179,12 +190,21 @@ class Supervisor {
 
   void report() {
     std::vector<ConfigApplyReport> reports = trial_.apply_reports();
-    // A running process keeps its variables, so its survival of a signal says nothing about them.
-    if (settings_.change_mode == ConfigChangeMode::signal && !trial_.has_pending_change()) {
-      for (ConfigApplyReport& entry : reports)
-        if (entry.state != ApplyState::refused) entry.state = ApplyState::delivered;
+    std::vector<std::string> overridden_keys;
+    for (const auto& [name, value] : sources_.hidden) {
+      const auto before = hidden_at_start_.find(name);
+      if ((before == hidden_at_start_.end() || before->second != value) && overridden_keys.size() < kMaxRestartKeys)
+        overridden_keys.push_back(sources_.key_by_name.at(name));
     }
-    reporter_.report(reports, restart_keys_);
+    // A running process keeps its variables, so its survival of a signal says nothing about them. Nor does it say
+    // anything about a value that it has never got.
+    const bool is_signaled = settings_.change_mode == ConfigChangeMode::signal && !trial_.has_pending_change();
+    for (ConfigApplyReport& entry : reports) {
+      if (is_signaled ? entry.state != ApplyState::refused
+                      : entry.state == ApplyState::applied && !overridden_keys.empty())
+        entry.state = ApplyState::delivered;
+    }
+    reporter_.report(reports, restart_keys_, std::move(overridden_keys));
   }
 
   // Returns the keys of the variables that were added, changed or removed since the program started.
@@ -193,7 +213,7 @@ class Supervisor {
     std::ranges::set_symmetric_difference(started_with_, variables, std::inserter(differences, differences.end()));
     std::vector<std::string> keys;
     for (const auto& [name, value] : differences)
-      if (keys.size() < kMaxRestartKeys) keys.push_back(key_by_name_.at(name));
+      if (keys.size() < kMaxRestartKeys) keys.push_back(sources_.key_by_name.at(name));
     return keys;
   }
 
@@ -258,7 +278,7 @@ class Supervisor {
   }
 
   void handle_configs(ConfigSet configs) {
-    auto variables = build_child_env(settings_, configs, key_by_name_);
+    auto variables = build_child_env(settings_, configs, sources_);
     if (!variables)
       log.error("cannot use the new configs; the program keeps its variables", {{"reason", variables.error()}});
     trial_.submit_candidate(std::move(configs), std::move(variables));
@@ -290,7 +310,8 @@ class Supervisor {
   StatusReporter& reporter_;
   ProgramMonitor monitor_;
   ProcessGroup group_;
-  EnvMap started_with_, key_by_name_;
+  VariableSources sources_;
+  EnvMap hidden_at_start_, started_with_;
   std::vector<std::string> restart_keys_;
   bool is_restarting_ = false, is_shutting_down_ = false, has_sent_stop_signal_ = false, has_handled_exit_ = false;
   std::optional<SteadyTime> change_due_, kill_due_, give_up_due_;
@@ -311,8 +332,8 @@ Error refuse_initial_configs(const ChildProcessSettings& settings, const ServerP
 Result<int> exec_program(const ChildProcessSettings& settings, ServerPool& servers, const DiskCache& cache) {
   TRY(const InitialConfigs initial,
       load_initial_configs(servers, settings.selectors, cache, settings.start_timeout, -1));
-  EnvMap key_by_name;
-  const auto variables = build_child_env(settings, initial.configs, key_by_name);
+  VariableSources sources;
+  const auto variables = build_child_env(settings, initial.configs, sources);
   if (!variables) return fail(refuse_initial_configs(settings, servers, initial, variables.error()));
   LastGood(cache).accept(initial.configs);
   std::vector<std::string> args = settings.command;
@@ -340,13 +361,15 @@ Result<int> supervise_child_process(const ChildProcessSettings& settings, Server
     if (is_shutdown_signal(number) || number == SIGHUP || number == SIGUSR1 || number == SIGUSR2) return 128 + number;
     initial = load_initial();
   }
-  EnvMap key_by_name;
-  auto variables = build_child_env(settings, initial->configs, key_by_name);
+  VariableSources sources;
+  auto variables = build_child_env(settings, initial->configs, sources);
+  EnvMap hidden = sources.hidden;
   LastGood last_good(good_cache);
   const ConfigSet& good = last_good.configs();
   // The same configs are not rendered twice, which would repeat their warnings.
   auto good_variables =
-      good.by_address == initial->configs.by_address ? variables : build_child_env(settings, good, key_by_name);
+      good.by_address == initial->configs.by_address ? variables : build_child_env(settings, good, sources);
+  sources.hidden = std::move(hidden);
   if (!variables) {
     if (!good_variables || variables.error().code == Code::not_found)
       return fail(refuse_initial_configs(settings, servers, *initial, variables.error()));
@@ -356,7 +379,7 @@ Result<int> supervise_child_process(const ChildProcessSettings& settings, Server
   trial.submit_candidate(initial->configs, std::move(variables));
   StatusReporter reporter(servers.options());
   ConfigWatcher watcher(servers, reporter, settings.selectors, *std::move(initial));
-  return Supervisor(settings, signals, trial, reporter, std::move(key_by_name)).run(watcher);
+  return Supervisor(settings, signals, trial, reporter, std::move(sources)).run(watcher);
 }
 
 }  // namespace cc::agent

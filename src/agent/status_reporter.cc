@@ -81,11 +81,13 @@ StatusReporter::~StatusReporter() {
   thread_.join();
 }
 
-void StatusReporter::report(const std::vector<ConfigApplyReport>& reports, std::vector<std::string> restart_keys) {
+void StatusReporter::report(const std::vector<ConfigApplyReport>& reports, std::vector<std::string> restart_keys,
+                            std::vector<std::string> overridden_keys) {
   const SteadyTime now = steady_now();
   const MutexLock lock(mutex_);
-  if (restart_keys != restart_keys_) reports_by_address_.clear();
+  if (restart_keys != restart_keys_ || overridden_keys != overridden_keys_) reports_by_address_.clear();
   restart_keys_ = std::move(restart_keys);
+  overridden_keys_ = std::move(overridden_keys);
   std::map<std::string, QueuedReport> next;
   for (const ConfigApplyReport& item : reports) {
     const auto known = reports_by_address_.find(item.address);
@@ -106,11 +108,13 @@ void StatusReporter::resend_all() {
   state_changed_.notify_all();
 }
 
-void StatusReporter::report_work(std::optional<bool> is_healthy, std::optional<RequestCounts> requests) {
+void StatusReporter::report_work(std::optional<bool> is_healthy, std::optional<RequestCounts> requests,
+                                 std::optional<MetricsProblem> metrics_problem) {
   const MutexLock lock(mutex_);
   if (process_.is_goodbye) return;
   process_.is_healthy = is_healthy;
   process_.requests = requests;
+  process_.metrics_problem = metrics_problem;
   for (auto& [address, entry] : reports_by_address_)
     entry.due_at = {};
   state_changed_.notify_all();
@@ -179,7 +183,8 @@ void StatusReporter::run() {
       state_changed_.wait_until(lock, std::max(next, retry_at_));
       continue;
     }
-    contract::InstanceReport shared{.restart_keys = restart_keys_, .process = process_};
+    contract::InstanceReport shared{
+        .restart_keys = restart_keys_, .overridden_keys = overridden_keys_, .process = process_};
     shared.process->is_goodbye = must_say_goodbye();
     process_.requests.reset();  // Counts that are repeated later would look as if the traffic had ceased.
     lock.unlock();

@@ -25,13 +25,15 @@ class StatusReporter {
   StatusReporter(const StatusReporter&) = delete;
   StatusReporter& operator=(const StatusReporter&) = delete;
 
-  // Replaces the current set of reports, and queues those that changed for sending. Each carries `restart_keys`, the
-  // keys whose new values the program gets only by a restart.
-  void report(const std::vector<ConfigApplyReport>& reports, std::vector<std::string> restart_keys = {});
+  // Replaces the current set of reports, and queues those that changed for sending. Each carries the keys, which
+  // ReportedKeys describes.
+  void report(const std::vector<ConfigApplyReport>& reports, std::vector<std::string> restart_keys = {},
+              std::vector<std::string> overridden_keys = {});
   // Schedules all reports to be resent soon. Call it when a node may have lost them.
   void resend_all();
   // Resends all reports now, with the program's work. Later reports repeat `is_healthy`.
-  void report_work(std::optional<bool> is_healthy, std::optional<RequestCounts> requests);
+  void report_work(std::optional<bool> is_healthy, std::optional<RequestCounts> requests,
+                   std::optional<MetricsProblem> metrics_problem);
   // Makes the destructor say that this process ends as planned, which delays it by at most a second.
   void say_goodbye_at_end(std::optional<bool> is_healthy = std::nullopt);
 
@@ -51,7 +53,7 @@ class StatusReporter {
   ServerPool servers_;
   Mutex mutex_;
   std::map<std::string, QueuedReport> reports_by_address_ GUARDED_BY(mutex_);
-  std::vector<std::string> restart_keys_ GUARDED_BY(mutex_);
+  std::vector<std::string> restart_keys_ GUARDED_BY(mutex_), overridden_keys_ GUARDED_BY(mutex_);
   ProcessReport process_ GUARDED_BY(mutex_);
   SteadyTime retry_at_ GUARDED_BY(mutex_){};
   bool is_server_down_ GUARDED_BY(mutex_) = false;

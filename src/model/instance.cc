@@ -1,5 +1,9 @@
 #include "model/instance.h"
 
+#include <algorithm>
+
+#include "base/crypto/crypto.h"
+
 namespace cc {
 
 std::string_view to_string(InstanceState state) {
@@ -51,6 +55,13 @@ InstanceStateCounts& InstanceStateCounts::operator+=(const InstanceStateCounts& 
   lost += other.lost;
   unknown += other.unknown;
   return *this;
+}
+
+bool covers_key(std::span<const std::uint64_t> hashes, std::string_view key) {
+  for (std::size_t end = key.size(); end != std::string_view::npos && end != 0; end = key.find_last_of(".[", end - 1)) {
+    if (std::ranges::binary_search(hashes, hash64(key.substr(0, end)))) return true;
+  }
+  return false;
 }
 
 }  // namespace cc

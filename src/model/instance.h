@@ -3,6 +3,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,6 +47,17 @@ enum class ReportedApplyState : unsigned char {
   delivered,  // See InstanceState::delivered.
 };
 
+// What a program says about the keys of its content. Each is a hash64(), which cannot quote a secret as a text could.
+struct ReportedKeys {
+  static constexpr std::size_t kMaxUnused = 200;
+
+  std::vector<std::uint64_t> restart{};                // It will only use them after a restart.
+  std::vector<std::uint64_t> overridden{};             // An inherited variable hides them.
+  std::optional<std::vector<std::uint64_t>> unused{};  // No field takes them. Absent if it cannot know.
+};
+// Returns true if `hashes`, which are sorted, have the flat key or one above it.
+bool covers_key(std::span<const std::uint64_t> hashes, std::string_view key);
+
 // One instance of one config, merged from what all nodes know. Times are converted to the clock of the node that
 // queried the others, so the same event can differ by a few milliseconds between responses.
 struct ClientInstance {
@@ -59,8 +72,8 @@ struct ClientInstance {
   // nobody can report on behalf of another principal's instance.
   std::string principal_name{};
   bool is_anonymous = false;
-  // The first application of its access key, if any. Unlike the application in `identity`, the instance cannot choose
-  // it.
+  // The first application of its access key, unless that can write, like the key of a pipeline. Unlike the application
+  // in `identity`, the instance cannot choose it.
   std::string access_key_application{};
 
   // These fields describe the latest content that the instance received.
@@ -95,8 +108,7 @@ struct ClientInstance {
   bool says_goodbye = false;        // All its processes do, so each other end is a crash.
 
   ReportedApplyState reported_state = ReportedApplyState::none;
-  // The hash64() of each key that it will only use after a restart. A hash cannot quote a secret, as a text could.
-  std::vector<std::uint64_t> restart_keys{};
+  ReportedKeys keys{};
   InstanceState state = InstanceState::unknown;
 
   // Returns the name by which an Audience refers to this instance.

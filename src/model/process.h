@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/clock.h"
@@ -13,10 +14,18 @@ namespace cc {
 
 // Counts since the process started. They start again if one of them decreases.
 struct RequestCounts {
-  std::uint64_t completed = 0;  // including the failed and the slow ones
+  std::uint64_t completed = 0;  // including the failed, the slow and the declined ones
   std::uint64_t failed = 0, slow = 0;
+  std::uint64_t declined = 0;     // In HTTP, redirects and the errors of clients.
+  std::uint64_t duration_ms = 0;  // The sum over the completed ones, or 0 if it is not known.
   bool operator==(const RequestCounts&) const = default;
 };
+
+// Why the metrics page of a program says nothing about its requests.
+enum class MetricsProblem : unsigned char { no_status, counters_jump };
+constexpr std::string_view to_string(MetricsProblem problem) {
+  return problem == MetricsProblem::no_status ? "no_status" : "counters_jump";
+}
 
 // What a process says about itself in one request.
 struct ProcessReport {
@@ -27,6 +36,10 @@ struct ProcessReport {
   bool is_goodbye = false;
   std::optional<bool> is_healthy{};
   std::optional<RequestCounts> requests{};
+  std::optional<std::uint64_t> logged_errors{};  // Since the process started.
+  std::optional<MetricsProblem> metrics_problem{};
+
+  bool has_work() const { return is_healthy || requests || logged_errors; }
 };
 
 // The health and the counts of a process at one time.
@@ -34,6 +47,7 @@ struct WorkSample {
   Timestamp time{};
   std::optional<bool> is_healthy{};
   std::optional<RequestCounts> requests{};
+  std::optional<std::uint64_t> logged_errors{};
 };
 
 // What the nodes know about a process. It holds only observations.
@@ -44,6 +58,7 @@ struct ProcessRecord {
   std::uint32_t open_wait_count = 0;
   bool is_watcher = false;  // It polls, so that its silence has a meaning.
   bool says_goodbye = false, has_said_goodbye = false;
+  bool has_unusable_metrics = false;
   std::vector<WorkSample> samples{};  // Oldest first. The older they are, the further apart.
 };
 

@@ -30,10 +30,10 @@
 #include "server/identity/token.h"
 #include "server/node/backup/stored_backup_catalog.h"
 #include "server/node/io_thread.h"
-#include "server/node/leader/changes/stepper.h"
 #include "server/node/leader/history_retention.h"
 #include "server/node/raft_future.h"
 #include "server/notifications/options.h"
+#include "server/rollout/act/stepper.h"
 #include "server/service/cluster/recent_metrics.h"
 #include "server/service/instances/instance_queries.h"
 #include "server/service/test_node.h"
@@ -503,13 +503,14 @@ class CheckedNode::Impl {
   api::nacos::GrpcClientRegistry nacos_clients_{services()};
 
   // A guard reports a problem if its host is named so.
-  const node::StepperDependencies stepper_dependencies_{
-      .log = *log_,
+  const rollout::Dependencies stepper_dependencies_{
       .queries = queries_,
       .clock = clock_,
-      .query_guard = [](const Change& change) -> Result<node::GuardVerdict> {
-        return node::GuardVerdict{.unhealthy = serialize(*change.steps).contains("unhealthy"),
-                                  .reason = {Code::conflict, "a test"}};
+      .make_command = [this] { return node::make_system_command(clock_.wall_time()); },
+      .propose = [this](std::string command) { return node::propose_and_wait(*log_, std::move(command), 10s, {}); },
+      .query_guard = [](const Change& change) -> Result<rollout::GuardVerdict> {
+        return rollout::GuardVerdict{.unhealthy = serialize(*change.steps).contains("unhealthy"),
+                                     .reason = {Code::conflict, "a test"}};
       },
       .check_step =
           [this](ChangeNumber number) {
@@ -517,14 +518,26 @@ class CheckedNode::Impl {
             thread_.check_change_step(number, checked.make_completion_callback());
             return checked.get({});
           },
-      .query_config_instances =
+      .find_risks =
+          [this](ChangeNumber number) {
+            node::RaftFuture<service::RollbackRisks> risks;
+            thread_.find_rollback_risks(number, risks.make_completion_callback());
+            return risks.get({});
+          },
+      .roll_back =
+          [this](const log::StopChange& failure) {
+            node::RaftFuture<void> done;
+            thread_.roll_back_failed_change(failure, done.make_completion_callback());
+            return done.get({});
+          },
+      .query_instances =
           [this](const service::ConfigsToQuery& configs) {
             return service::query_config_instances(fan_out_sources(), configs);
           },
-      .changed_configs = [this] { return service::query_recently_changed_configs(fan_out_sources()); },
+      .query_changed_configs = [this] { return service::query_recently_changed_configs(fan_out_sources()); },
       .shared_application = settings_.security.shared_application};
   const std::stop_token never_stopped_;
-  node::Stepper stepper_{stepper_dependencies_, never_stopped_};
+  rollout::Stepper stepper_{stepper_dependencies_, never_stopped_};
 };
 
 CheckedNode::CheckedNode() : impl_(std::make_unique<Impl>()) {}

@@ -2,14 +2,12 @@
 
 import contextlib
 import datetime
-import secrets
 import subprocess
-import threading
 
 import pytest
 
-from harness.accounts import make_key
 from harness.backups import back_up
+from harness.baking import NEW, OLD, STEPS, Program, Shop
 from harness.changes import CHANGES, read, start_gray
 from harness.client import Client, log_in
 from harness.command import Command
@@ -19,8 +17,6 @@ from harness.receivers import WebhookReceiver
 
 pytestmark = [pytest.mark.ci, pytest.mark.long]
 ENCRYPTION_KEY = "an encryption key that is long enough"
-STEPS = {"percents": [100], "interval": "1s", "bake_time": "1h"}
-OLD, NEW = "pool: 1\nport: 80\npassword: first-one\n", "pool: 2\nport: 80\npassword: first-one\n"
 
 
 @pytest.fixture(scope="module")
@@ -32,85 +28,11 @@ def node(tmp_path_factory):
     node.check_log()
 
 
-class Program(threading.Thread):
-    """Follows the client protocol, serves 20 requests for each poll, and only reads `port` at its start."""
-
-    def __init__(self, shop, name, token):
-        super().__init__(daemon=True)
-        self.shop, self.client, self.name = shop, Client(shop.node, token, validate=False), name
-        self.values, self.poll_count, self.is_stopping = None, 0, False
-        self.start()
-
-    def run(self):
-        counts, report, port = {"completed": 0, "failed": 0, "slow": 0}, {}, None
-        process = {"id": secrets.token_hex(8), "says_goodbye": True, "requests": counts}
-        path, headers = f"/v1/merged/{self.shop.scope}/default", {"X-Config-Instance": self.name}
-        while self.shop.is_reachable.wait() and not self.is_stopping:
-            response = self.client.post(path, {**report, "process": process}, headers=headers, expect=(200, 204))
-            if response.status == 200:
-                snapshot = response.json()
-                report |= {"after": snapshot["cursor"], "wait": "1s", "refusal": "no"}
-                if not self.shop.refuses(self, snapshot["values"]):
-                    self.values, port = snapshot["values"], port or snapshot["values"]["port"]
-                    keys = ["port"] * (self.values["port"] != port)
-                    report |= {"applied": snapshot["cursor"], "refusal": "", "restart_keys": keys}
-            counts["completed"] += 20
-            counts["failed"] += 10 if self.shop.fails(self.values) else 0
-            self.poll_count += 1
-
-
-class Shop:
-    """An application in an environment of its own, with three programs that have a past."""
-
-    def __init__(self, node, admin, name):
-        self.node, self.admin, self.name, self.scope = node, admin, name, f"{name}/{name}"
-        self.address = f"{self.scope}/default/application.yaml"
-        self.fails, self.refuses = lambda values: False, lambda program, values: False
-        self.is_reachable = threading.Event()
-        self.is_reachable.set()
-        admin.put(f"/v1/environments/{name}", {}, expect=201)
-        admin.publish(self.address, OLD)
-        self.token = make_key(admin, name, environment=name)["key"]
-        self.programs = [Program(self, f"shop-{number}", self.token) for number in range(3)]
-        self.wait_for_polls(3)
-        self.set_policy(steps=STEPS)
-
-    def wait_for_polls(self, count):
-        goals = {program: program.poll_count + count for program in self.programs}
-        wait_until(lambda: all(program.poll_count >= goal for program, goal in goals.items()), "the programs poll")
-
-    def set_policy(self, **policy):
-        self.admin.put(f"/v1/environments/{self.name}", policy, expect=200)
-
-    def wait_for(self, number, predicate, description):
-        return wait_until(lambda: predicate(change := read(self.admin, number)) and change, description)
-
-    def publish(self, content=NEW, address=None, **query):
-        """Returns the number of the change, once it is baking."""
-        number = self.admin.publish(address or self.address, content, expect=202, **query)["changes"][0]["number"]
-        self.wait_for(number, lambda change: "baking_until" in change, "the change bakes")
-        return number
-
-    def start_refusing_program(self, token=None):
-        self.refuses = lambda program, values: program.name == "new" and values["pool"] != 1
-        self.programs.append(Program(self, "new", token or self.token))
-
-    def wait_for_stop(self, number):
-        return self.wait_for(number, lambda change: "stop" in change, "the change fails")
-
-    def content(self):
-        return self.admin.read(self.address).body.decode()
-
-
 @pytest.fixture
 def shop(node, admin, app):
     shop = Shop(node, admin, app)
     yield shop
-    shop.is_reachable.set()
-    for program in shop.programs:
-        program.is_stopping = True
-    for program in shop.programs:
-        program.join()
+    shop.close()
 
 
 @pytest.fixture
@@ -121,14 +43,18 @@ def await_message(admin, app, shop):
         yield lambda text: wait_until(lambda: any(text in str(each.json()) for each in list(hook.received)), text)
 
 
-def test_the_outcome_says_what_it_rests_on_and_baking_ends_by_itself(shop, admin, cli):
-    shop.set_policy(steps={**STEPS, "bake_time": "5s"})
+def test_the_outcome_says_what_it_rests_on_and_baking_ends_with_a_start(shop, admin, cli):
+    shop.set_policy(steps={**STEPS, "bake_time": "1s"})
     said = cli("set", shop.address, "port=81", "pool=2", "--yes").stderr
     assert "3 validated and healthy" in said and "only used after a restart: port\n" in said and "bakes until" in said
     number = admin.items(CHANGES, application=shop.name)[0]["number"]
+    shop.wait_for_polls(10)
+    assert "restart needed" in cli("change", "show", number).stdout
+    assert cli("instances", shop.address).stdout.count("restart needed") == 3
+    shop.programs[0].is_restarting = True
     change = shop.wait_for(number, lambda change: "baking_until" not in change, "baking ends")
     assert (change["state"], change["evidence"]["restart_keys"]) == ("published", ["port"])
-    assert admin.items(CHANGES, application=shop.name, state="baking") == []
+    assert change["evidence"]["started"] and admin.items(CHANGES, application=shop.name, state="baking") == []
 
 
 def test_a_restore_ends_baking_because_a_rollback_may_be_its_reason(shop, node, make_node, tmp_path):
@@ -164,6 +90,7 @@ def test_late_harm_is_rolled_back_in_a_freeze_and_the_pipeline_reports_it(
     change = shop.wait_for_stop(number)
     assert (change["state"], change["stop"]["kind"], shop.content()) == ("rolled_back", "failing", OLD)
     assert change["evidence"]["requests"][-1]["canaries"]["failed"] > 0
+    assert change["evidence"]["experiment"]["result"] == "cause"
     wait_until(lambda: all("extra" not in program.values for program in shop.programs), "all of it is undone")
     assert "baking_until" not in read(admin, change["rolled_back_by"])
     await_message(f"config-center change retry {number}")
@@ -177,11 +104,15 @@ def test_late_harm_is_rolled_back_in_a_freeze_and_the_pipeline_reports_it(
     job("apply", tmp_path / shop.name, "--yes")
 
 
-def test_it_says_so_if_going_back_does_not_help(shop, await_message):
+def test_it_stays_and_says_so_if_going_back_does_not_help(shop, cli, await_message):
     number = shop.publish()
     shop.fails = lambda values: True
-    assert shop.wait_for(number, lambda change: change.get("stop", {}).get("persists"), "the harm persists")
-    await_message("the instances have not recovered")
+    assert shop.wait_for_stop(number)["stop"]["rollback_withheld"] == "not_cause"
+    await_message("did not recover")
+    shop.wait_for_experiment(number, "not_cause")
+    shop.wait_until_all_have(2)
+    assert sorted(program.pools for program in shop.programs) == [[1, 2], [1, 2, 1, 2], [1, 2, 1, 2]]
+    assert "the trouble went on" in cli("change", "show", number).stdout and shop.content() == NEW
 
 
 def test_of_two_baking_changes_only_the_harmful_one_is_rolled_back(shop, admin):
@@ -255,7 +186,9 @@ def test_another_credential_can_neither_roll_it_back_nor_end_its_watch(shop, adm
     body = {"state": "refused", "configs": [{"address": shop.address}]}
     other.is_stopping = True
     other.join()
-    other.client.post("/v1/instances/reports", body, headers={"X-Config-Instance": "other"}, expect=204)
+    Client(shop.node, reader["key"]).post(
+        "/v1/instances/reports", body, headers={"X-Config-Instance": "other"}, expect=204
+    )
     assert (shop.wait_for_stop(number)["stop"]["rollback_withheld"], shop.content()) == ("credential", NEW)
     shop.start_refusing_program()
     shop.wait_for(number, lambda change: change["state"] == "rolled_back", "the change is rolled back")

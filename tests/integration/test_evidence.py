@@ -1,6 +1,7 @@
 """Processes report for themselves, and rollouts judge their work."""
 
 import contextlib
+import json
 import threading
 import time
 import uuid
@@ -69,16 +70,16 @@ def states(admin, address):
 
 
 @pytest.mark.long
-def test_failing_requests_stop_a_change_at_one_instance(admin, address, start):
+def test_failing_requests_stop_a_change_at_the_second_instance(admin, address, start):
     with contextlib.ExitStack() as stack:
         fleet = [stack.enter_context(start(f"shop-{number}").running()) for number in range(3)]
         wait_until(lambda: all(process.requests["completed"] >= 100 for process in fleet), "all have a past")
         rollout = SteppedRollout(admin, address, "bad", "12s")
         assert wait_until(rollout.outcome, "the steps end", 60) == "stopped"
-    [canary] = [process.instance for process in fleet if process.has_failed]
+    canaries = [process.instance for process in fleet if process.has_failed]
     stop = rollout.last_status["stop"]
-    assert (stop["kind"], stop["instances"], stop["spared_count"]) == ("failing", [canary], 2)
-    assert stop["observed_share"] > 0.5 and canary in rollout.reason
+    assert (stop["kind"], sorted(stop["instances"]), stop["spared_count"]) == ("failing", canaries, 1)
+    assert stop["observed_share"] > 0.5 and canaries[0] in rollout.reason
 
 
 def test_no_process_erases_the_refusal_of_another(admin, address, start):
@@ -97,3 +98,14 @@ def test_an_instance_leaves_with_the_goodbye_of_its_last_process(admin, address,
     admin.publish(address, content("new"))
     second.poll(goodbye=True)
     assert states(admin, address) == {}
+
+
+def test_a_key_is_unused_only_if_every_program_says_so(admin, cli, address, start):
+    admin.publish(address, "db.pool=1\ndb.size=2\nold.a=1\nold.b=2\n")
+    first, second = start("shop-1"), start("shop-2")
+    first.poll(unused_keys=["db.size", "old"])
+    second.poll()
+    assert "not known for" in cli("instances", address, "--unused-keys").stderr
+    second.poll(unused_keys=["db.pool", "old"])
+    rows = json.loads(cli("instances", address, "--unused-keys", "-o", "json").stdout)
+    assert [(row["key"], row["instances"]) for row in rows] == [("old.a", 2), ("old.b", 2)]

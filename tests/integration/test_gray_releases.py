@@ -3,6 +3,7 @@ addresses, which a trusted proxy forwards."""
 
 import base64
 import hashlib
+import contextlib
 import http.server
 import json
 import threading
@@ -754,6 +755,43 @@ def test_prometheus_can_decide_the_steps(admin, instance, address):
     finally:
         server.shutdown()
         server.server_close()
+
+
+EMPTY = {"status": "success", "data": {"resultType": "vector", "result": []}}
+MANY = [{"metric": {"pod": "x" * 500}, "value": [0, "7"]}] * 3000
+
+
+@pytest.mark.parametrize(
+    ("status", "answer", "expected"),
+    [
+        (200, EMPTY | {"warnings": ["PromQL info: metric might not be a counter"]}, '"percent": 50'),
+        (200, EMPTY | {"isPartial": True}, "data may be missing"),
+        (200, EMPTY | {"data": {"resultType": "vector", "result": MANY}}, "has 3000 results"),
+        (400, {"status": "error", "errorType": "bad_data", "error": "1:26: unclosed parenthesis"}, "1:26: unclosed"),
+    ],
+)
+def test_guard_reads_responses_as_their_servers_define_them(admin, instance, address, status, answer, expected):
+    class Server(Prometheus):
+        def do_GET(self):
+            counted = EMPTY | {"data": {"resultType": "vector", "result": [{"metric": {}, "value": [0, "3000"]}]}}
+            self.send_response(status)
+            self.end_headers()
+            with contextlib.suppress(OSError):
+                self.wfile.write(json.dumps(counted if "count%28" in self.path else answer).encode())
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Server) as server:
+        threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True).start()
+        try:
+            guard = {"prometheus_url": f"http://127.0.0.1:{server.server_port}/", "query": "up == 0"}
+            change = start(admin, address, steps=steps(10, 50, **guard))
+            wait_for(
+                admin,
+                change,
+                lambda now: expected in json.dumps(now.get("stop") or now.get("problem") or now["audience"]),
+                expected,
+            )
+        finally:
+            server.shutdown()
 
 
 def test_guard_logs_in_with_encrypted_credentials(node, cli, admin, instance, address):

@@ -336,6 +336,6 @@ def test_edit_that_only_takes_back_a_merged_one_is_refused(admin, li, address):
     admin.publish(address, THEIRS)
     publish(OURS, 200)
     assert publish(OURS, 200).json()["unchanged"]
-    refused = publish(BASE, 409)
+    refused = publish(BASE, 412)
     assert has_reason(refused, "edit_conflict") and "cannot take that back" in refused.text
     assert admin.read(address).text == MERGED

@@ -41,7 +41,8 @@ def test_change_ends_as_the_table_says(replays, name):
     print(f"{name}: {change['state']}, and reached {reached} instances: {change.get('stop')}")
     assert change["state"] in scenario.outcomes.split(), change
     if change["state"] == "published":
-        assert values == scenario.changed and "stop" not in change
+        assert values == scenario.changed
+        assert "stop" not in change or change["stop"]["rollback_withheld"] == "not_cause"
     else:
         assert values == scenario.good
     if scenario.outcomes == "stopped":

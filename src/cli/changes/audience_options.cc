@@ -92,6 +92,10 @@ void add_step_options(CLI::App& command, StepOptions& options, const std::string
                    "Only raise an alert if a change fails while baking");
   command.add_flag("--auto-rollback", options.auto_rollback, "Roll back a change that fails while baking (default)")
       ->excludes("--no-auto-rollback");
+  command.add_flag("--wait-for-restart", options.wait_for_restart,
+                   "Hold the steps until a process has started with the keys that are only read at a start");
+  command.add_flag("--no-wait-for-restart", options.no_wait_for_restart, "Do not wait for that (default)")
+      ->excludes("--wait-for-restart");
   CLI::Option* prometheus = command
                                 .add_option("--guard-prometheus", options.prometheus_url,
                                             "URL of a Prometheus server that is queried before and during each step")
@@ -125,6 +129,7 @@ Result<std::optional<contract::NullableSteps>> build_steps(const StepOptions& op
   steps.interval = options.interval;
   steps.bake_time = options.bake_time == "default" ? "" : options.bake_time;
   if (options.auto_rollback || options.no_auto_rollback) steps.auto_rollback = options.auto_rollback;
+  if (options.wait_for_restart || options.no_wait_for_restart) steps.waits_for_restart = options.wait_for_restart;
   if (then_publish) steps.then_publish = then_publish;
   TRY(steps.guard, build_guard(options));
   if (contract::to_json(steps).as_object().empty())

@@ -19,6 +19,7 @@ struct StepOptions {
   std::optional<std::string> interval, bake_time, prometheus_url, guard_query, webhook_url, on_failure;
   std::string token_file;
   bool auto_rollback = false, no_auto_rollback = false, no_guard = false, no_guard_token = false;
+  bool wait_for_restart = false, no_wait_for_restart = false;
 };
 // Adds --steps with this help, --every, --bake, --auto-rollback, --guard-…, --on-failure, and their negations.
 void add_step_options(CLI::App& command, StepOptions& options, const std::string& steps_help);

@@ -39,6 +39,8 @@ std::string format_change_status(const contract::ChangeResponse& change) {
     }
     if (!change.problem.empty()) return tr("could not be published");
   }
+  if (change.baking_until && !change.stop && change.evidence && change.evidence->awaits_start())
+    return tr("published, restart needed");
   if (change.baking_until && !change.stop) return tr("baking until {}", format_display_time(*change.baking_until));
   const bool has_selector = change.audience && !(change.audience->labels.empty() && change.audience->ip_ranges.empty());
   const bool is_rollout = change.steps && change.steps->then_publish && !has_selector;
@@ -86,8 +88,13 @@ std::string format_remedy(const contract::ChangeResponse& change) {
 }
 
 std::string format_evidence(const contract::ChangeResponse& change) {
-  if (!change.evidence || change.published_revision == 0) return "";
+  if (!change.evidence) return "";
   const Evidence& evidence = *change.evidence;
+  const std::string experiment =
+      evidence.experiment
+          ? tr("experiment: {}\n", escape_for_terminal(localize_message(describe_experiment(*evidence.experiment))))
+          : "";
+  if (change.published_revision == 0) return experiment;
   std::vector<std::string> parts;
   if (evidence.healthy != 0) parts.push_back(tr("{} validated and healthy", evidence.healthy));
   if (evidence.validated != 0) parts.push_back(tr("{} validated, health not reported", evidence.validated));
@@ -97,7 +104,19 @@ std::string format_evidence(const contract::ChangeResponse& change) {
                                    : tr("instances during its steps: {}\n", fmt::to_string(fmt::join(parts, "; ")));
   if (!evidence.restart_keys.empty())
     text += tr("only used after a restart: {}\n", escape_for_terminal(format_list(evidence.restart_keys)));
-  return text;
+  if (evidence.awaits_start() && change.baking_until)
+    text +=
+        tr("restart needed: these keys are untested until a process starts with them. If that fails, the change is "
+           "undone\n");
+  if (!evidence.overridden_keys.empty()) {
+    text += tr("not checked, because an inherited variable hides them: {}\n",
+               escape_for_terminal(format_list(evidence.overridden_keys)));
+  }
+  if (const std::uint64_t count = evidence.unusable_metrics) {
+    text += tr_plural(count, "the metrics of {} instance are unusable; its log says why\n",
+                      "the metrics of {} instances are unusable; their logs say why\n", count);
+  }
+  return text + experiment;
 }
 
 std::string format_audience(const contract::AudienceResponse& audience) {
@@ -123,6 +142,7 @@ std::string format_steps(const contract::StepsResponse& steps) {
   if (!sizes.empty()) parts.push_back(tr("{} every {}", fmt::format("{}", fmt::join(sizes, ",")), steps.interval));
   if (!steps.bake_time.empty()) parts.push_back(tr("bake time {}", steps.bake_time));
   if (!steps.auto_rollback) parts.push_back(tr("no automatic rollback"));
+  if (steps.waits_for_restart) parts.push_back(tr("waits for a restart"));
   for (const contract::GuardSettings& guard : steps.guards)
     parts.push_back(tr("guard {}", escape_for_terminal(guard.prometheus_url + guard.webhook_url)));
   return format_list(parts);

@@ -22,7 +22,7 @@ namespace {
 struct InstancesOptions {
   std::string scope;
   ChangeNumber change = 0;
-  bool only_behind = false;
+  bool only_behind = false, unused_keys = false;
 };
 
 // Returns an ?address= filter for a full address, and a ?prefix= filter for a partial or empty one.
@@ -31,6 +31,13 @@ Result<contract::ListInstancesRequest> parse_instance_filter(const std::string& 
   if (!parts.name_prefix.empty()) return contract::ListInstancesRequest{.address = scope};
   const std::string prefix = strip_trailing_slashes(scope);
   return prefix.empty() ? contract::ListInstancesRequest() : contract::ListInstancesRequest{.prefix = prefix + "/"};
+}
+
+std::string format_instance_state(const contract::Instance& instance) {
+  std::vector<std::string> parts{translate_term("instance", std::string(to_string(instance.state)))};
+  if (instance.needs_restart) parts.push_back(tr("restart needed"));
+  if (instance.has_unusable_metrics) parts.push_back(tr("unusable metrics"));
+  return format_list(parts);
 }
 
 // "release 2: the pool is empty"
@@ -56,8 +63,30 @@ void report_refusal_reasons(Session& session, const std::vector<contract::Instan
   }
 }
 
+Result<> list_unused_keys(Session& session, const contract::ListInstancesRequest& filter) {
+  TRY(auto response, session.call(contract::kListUnusedKeys, {filter.address.value_or(filter.prefix.value_or(""))}));
+  const auto is_selected = [&](const std::string& address) { return address == filter.address.value_or(address); };
+  api_client::ParsedResponse<std::vector<contract::UnusedKey>> rows{{}, boost::json::array()};
+  for (std::size_t i = 0; i < response.items.size(); ++i) {
+    if (!is_selected(response.items[i].address)) continue;
+    rows.push_back(std::move(response.items[i]));
+    rows.json.as_array().push_back(std::move(response.json.at("items").at(i)));
+  }
+  std::erase_if(response.unknown_configs, [&](const std::string& address) { return !is_selected(address); });
+  if (!response.unknown_configs.empty()) {
+    session.add_notice(tr("not known for {}: only programs with a typed config report their keys",
+                          escape_for_terminal(format_list(response.unknown_configs))));
+  }
+  if (response.is_incomplete) session.add_notice(tr("incomplete: instances or keys may be missing"));
+  return session.print_list(
+      rows, translate_table_headers({"CONFIG", "KEY", "INSTANCES"}),
+      [](const contract::UnusedKey& row) { return make_row(row.address, row.key, row.instances); },
+      tr("no running program reports an unused key"));
+}
+
 Result<> list_instances(Session& session, const InstancesOptions& options) {
   TRY(contract::ListInstancesRequest filter, parse_instance_filter(options.scope));
+  if (options.unused_keys) return list_unused_keys(session, filter);
   if (options.change != 0) filter.change = options.change;
   filter.page.limit = PageRequest::kMaxLimit;
   api_client::ParsedResponse<std::vector<contract::Instance>> rows{{}, boost::json::array()};
@@ -121,8 +150,7 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
         return make_row(
             instance.configs.size() > 1 ? tr("{} and {} more", instance.address, instance.configs.size() - 1)
                                         : instance.address,
-            to_cell_if_nonzero(instance.release_number),
-            translate_term("instance", std::string(to_string(instance.state))), instance.has_outdated_release,
+            to_cell_if_nonzero(instance.release_number), format_instance_state(instance), instance.has_outdated_release,
             to_cell_if_nonzero(change), instance.ip, instance.name, instance.application, instance.user_agent,
             instance.protocol, instance.node.text(), instance.site,
             instance.access_key_name.empty() ? instance.access_key_id
@@ -159,9 +187,13 @@ void add_instances_command(CLI::App& root, Session& session) {
       ->type_name("N")
       ->excludes(scope);
   command->add_flag("--behind", options->only_behind, "Only instances with an outdated release");
+  command->add_flag("--unused-keys", options->unused_keys, "List the keys that no running program takes instead")
+      ->excludes("--change")
+      ->excludes("--behind");
   command->footer(format_examples({
       "config-center instances prod/shop/application.yaml",
       "config-center instances prod/shop --behind",
+      "config-center instances prod/shop --unused-keys",
   }));
   set_handler(*command, session, [&session, options] { return list_instances(session, *options); });
 }

@@ -18,12 +18,43 @@ struct WireStop {
   std::optional<Error> description{};
 };
 
+struct WireExperiment {
+  Experiment experiment;
+  std::optional<Error> description{};
+};
+
+const Codec& get_codec(TypeTag<Symptom>) {
+  return lenient_enum_codec<Symptom::crashing, Symptom::failing>();
+}
+
+const Codec& get_codec(TypeTag<Experiment::Result>) {
+  return lenient_enum_codec<Experiment::Result::inconclusive, Experiment::Result::inconclusive>();
+}
+
+RecordDescriptor describe(TypeTag<WireExperiment> tag) {
+  using T = Experiment;
+  static const RecordDescriptor kExperiment = make_descriptor(
+      TypeTag<T>(), {}, member<&T::suspect>("suspect", "The change that is withheld: this one, or a later one"),
+      member<&T::symptom>("symptom"), member<&T::withheld>("withheld", "The instances that go without it"),
+      member<&T::kept>("kept", "Instances with the same trouble that keep it").omit_empty(),
+      member<&T::started_at>("started_at"), member<&T::ended_at>("ended_at").omit_empty(),
+      member<&T::troubled_share>("troubled_share", "The share of the work that showed the symptom").omit_empty(),
+      member<&T::usual_share>("usual_share", "What that share is without the trouble").omit_empty(),
+      member<&T::result>("result", "recovered: the trouble has ended, which is proof only the second time"),
+      member<&T::recovery_count>("recovery_count", "How often that has happened").omit_empty(),
+      member<&T::count>("count", "How many experiments the change has had"));
+  return make_descriptor(
+      tag, {.name = "Experiment", .description = "Withholds a change from some instances, to see whether they recover"},
+      flattened_member<&WireExperiment::experiment>(kExperiment),
+      member<&WireExperiment::description>("description", "One sentence, encoded like an error"));
+}
+
 const Codec& get_codec(TypeTag<Stop::Kind>) {
-  return lenient_enum_codec<Stop::Kind::restore, Stop::Kind::blocked>();
+  return lenient_enum_codec<Stop::Kind::logging, Stop::Kind::blocked>();
 }
 
 const Codec& get_codec(TypeTag<Stop::Withheld>) {
-  return lenient_enum_codec<Stop::Withheld::refused, Stop::Withheld::refused>();
+  return lenient_enum_codec<Stop::Withheld::unproven, Stop::Withheld::refused>();
 }
 
 RecordDescriptor describe(TypeTag<WireStop> tag) {
@@ -33,7 +64,8 @@ RecordDescriptor describe(TypeTag<WireStop> tag) {
       member<&T::instances>("instances", "The first 10. Their names are untrusted text").omit_empty(),
       member<&T::instance_count>("instance_count", "How many there were in all").omit_empty(),
       member<&T::spared_count>("spared_count", "How many instances never got the change").omit_empty(),
-      member<&T::observed_share>("observed_share", "For `failing` and `slow`: the share of such requests, from 0 to 1")
+      member<&T::observed_share>("observed_share",
+                                 "For `failing`, `slow` and `declining`: the share of such requests, from 0 to 1")
           .omit_empty(),
       member<&T::expected_share>("expected_share", "What that share would be without the change").omit_empty(),
       member<&T::config>("config", "The config that the evidence is about").omit_empty(),
@@ -44,8 +76,9 @@ RecordDescriptor describe(TypeTag<WireStop> tag) {
       member<&T::inconclusive>("inconclusive", "The evidence comes from callers who can only pause a change")
           .omit_empty(),
       member<&T::rollback_withheld>("rollback_withheld",
-                                    "Why a change that has failed while baking was not rolled back"),
-      member<&T::persists>("persists", "The instances have not recovered after the automatic rollback").omit_empty(),
+                                    "Why a change that has failed was not rolled back, or only paused"),
+      member<&T::persists>("persists", "The instances did not recover after an automatic rollback of 2.0.0")
+          .omit_empty(),
       member<&T::superseded_by>("superseded_by", "The change that took its place").omit_empty(),
       member<&T::actor>("actor", "A user, an access key, or system"), member<&T::time>("time"));
   return make_descriptor(
@@ -59,10 +92,17 @@ namespace {
 constexpr std::string_view kTitleLimits = R"({"maxLength": 200})", kEditLimits = R"({"maxItems": 1000})",
                            kReviewerLimits = R"({"maxItems": 20})";
 
+Error encode_sentence(const LocalizedMessage& message) {
+  return error_from_fields(Code::conflict, message.reason, message.values,
+                           format_message(message, MessageLanguage::english));
+}
+
 WireStop stop_to_wire(const Stop& stop) {
-  const LocalizedMessage message = describe_stop(stop);
-  return {stop, error_from_fields(Code::conflict, message.reason, message.values,
-                                  format_message(message, MessageLanguage::english))};
+  return {stop, encode_sentence(describe_stop(stop))};
+}
+
+WireExperiment experiment_to_wire(const Experiment& experiment) {
+  return {experiment, encode_sentence(describe_experiment(experiment))};
 }
 
 template <auto pointer>
@@ -112,6 +152,11 @@ Result<> validate_publish_change(const PublishChangeRequest& request) {
 
 const Codec& get_codec(TypeTag<Stop>) {
   return converting_codec<Stop, WireStop, stop_to_wire, [](WireStop wire) { return std::move(wire.stop); }>();
+}
+
+const Codec& get_codec(TypeTag<Experiment>) {
+  return converting_codec<Experiment, WireExperiment, experiment_to_wire,
+                          [](WireExperiment wire) { return std::move(wire.experiment); }>();
 }
 
 RecordDescriptor describe(TypeTag<ConfigDiffSummary> tag) {
@@ -198,13 +243,19 @@ RecordDescriptor describe(TypeTag<Evidence> tag) {
       {.name = "Evidence",
        .description = "What the outcome of a change rests on. Each program that got it during its steps is in one of "
                       "the counts, unless it refused it"},
-      member<&T::healthy>("healthy", "They applied it, and report their work"),
+      member<&T::healthy>("healthy", "They applied it, and served requests or passed a health check with it"),
       member<&T::validated>("validated", "They applied it"),
       member<&T::running>("running", "They were only seen running"),
       member<&T::unobserved>("unobserved", "They only read it"),
       member<&T::restart_keys>("restart_keys", "The changed keys that a program will only use after a restart")
           .omit_empty(),
-      member<&T::requests>("requests", "Up to 120 periods, oldest first. Not in lists").omit_empty());
+      member<&T::requests>("requests", "Up to 120 periods, oldest first. Not in lists").omit_empty(),
+      member<&T::has_started>("started", "A process has started with it, and has kept running").omit_empty(),
+      member<&T::overridden_keys>("overridden_keys", "The changed keys that an inherited variable hides from a program")
+          .omit_empty(),
+      member<&T::unusable_metrics>("unusable_metrics", "The programs whose metrics say nothing about their requests")
+          .omit_empty(),
+      member<&T::experiment>("experiment", "The latest"));
 }
 
 RecordDescriptor describe(TypeTag<ActionResponse> tag) {
@@ -292,7 +343,9 @@ RecordDescriptor describe(TypeTag<ChangeResponse> tag) {
       member<&T::audience>("audience", "Present once it has started"),
       member<&T::steps>("steps", "Its own or, while it is open, those that it will take"),
       member<&T::step_due_at>("step_due_at", "When the current step ends"),
-      member<&T::baking_until>("baking_until", "It is published, but until then a failure can roll it back"),
+      member<&T::baking_until>("baking_until",
+                               "It is published, but until then a failure can roll it back. While no process has "
+                               "started with its restart_keys, a failed start can do so later too"),
       member<&T::tried_members>("tried_members", "The members from which it was taken back").omit_empty(),
       member<&T::problem>("problem", "Why it cannot be published or take the next step, in English").omit_empty(),
       member<&T::problem_error>("problem_error", "`problem`, encoded like an error"),

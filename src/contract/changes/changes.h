@@ -80,6 +80,7 @@ RecordDescriptor describe(TypeTag<ChangeEvent>);
 RecordDescriptor describe(TypeTag<Evidence>);
 // Adds "description", which encodes describe_stop() like an error, so that clients can show it in their language.
 const Codec& get_codec(TypeTag<Stop>);
+const Codec& get_codec(TypeTag<Experiment>);
 
 // See Change for the members that it shares.
 struct ChangeResponse {

@@ -76,6 +76,9 @@ RecordDescriptor describe(TypeTag<StepsRequest> tag) {
                             R"(How long the change is watched after it is published. "": the default, which is for )"
                             "required steps ten intervals, at most 1h; otherwise not at all"),
       member<&T::auto_rollback>("auto_rollback", "false: a failure while baking only raises an alert. Default: true"),
+      member<&T::waits_for_restart>(
+          "wait_for_restart",
+          "If programs read a changed key only at their start, the steps wait until one has started with it"),
       member<&T::then_publish>("then_publish", "Publish after the last step. Required steps always do"),
       member<&T::guard>("guard"));
 }
@@ -93,6 +96,7 @@ Result<Steps> merge_steps(const StepsRequest& request, const std::optional<Steps
   steps.publish = request.then_publish.value_or(steps.publish);
   if (!before && steps.instance_count == 0 && steps.shares.empty() && !steps.publish) steps = Steps::defaults();
   steps.auto_rollback = request.auto_rollback.value_or(steps.auto_rollback);
+  steps.waits_for_restart = request.waits_for_restart.value_or(steps.waits_for_restart);
   if (request.interval) {
     TRY(steps.interval, parse_duration_or(*request.interval, Steps::kDefaultInterval));
   }
@@ -123,6 +127,10 @@ RecordDescriptor describe(TypeTag<StepsResponse> tag) {
       member<&T::bake_time>("bake_time", "How long the change is watched after it is published; absent: the default")
           .omit_empty(),
       member<&T::auto_rollback>("auto_rollback", "false: a failure while baking only raises an alert"),
+      member<&T::waits_for_restart>(
+          "wait_for_restart",
+          "If programs read a changed key only at their start, the steps wait until one has started with it")
+          .omit_empty(),
       member<&T::then_publish>("then_publish", "false: the change keeps the audience of the last step"),
       member<&T::guards>("guards", "An environment, a team and a person can each add one").omit_empty());
 }
@@ -132,6 +140,7 @@ StepsResponse to_steps_response(const Steps& steps) {
                          .interval = format_duration(steps.interval),
                          .bake_time = steps.bake_time.count() == 0 ? "" : format_duration(steps.bake_time),
                          .auto_rollback = steps.auto_rollback,
+                         .waits_for_restart = steps.waits_for_restart,
                          .then_publish = steps.publish};
   for (const std::uint32_t share : steps.shares)
     response.percents.push_back({share});

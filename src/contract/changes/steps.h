@@ -39,7 +39,7 @@ struct StepsRequest {
   std::optional<std::uint64_t> instances{};
   std::optional<std::vector<Percent>> percents{};
   std::optional<std::string> interval{}, bake_time{};  // Durations such as "30m". Empty means the default.
-  std::optional<bool> auto_rollback{};
+  std::optional<bool> auto_rollback{}, waits_for_restart{};
   std::optional<bool> then_publish{};
   std::optional<Nullable<GuardRequest>> guard{};
 };
@@ -56,7 +56,7 @@ struct StepsResponse {
   std::uint64_t instances = 0;
   std::vector<Percent> percents{};  // All steps, including those already taken.
   std::string interval{}, bake_time{};
-  bool auto_rollback = true;
+  bool auto_rollback = true, waits_for_restart = false;
   bool then_publish = false;
   std::vector<GuardSettings> guards{};
 };

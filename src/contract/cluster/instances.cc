@@ -109,6 +109,9 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
       member<&T::change>("change", "The change in progress that the instance runs; absent: the published content")
           .omit_empty(),
       member<&T::has_outdated_release>("behind", "Whether one of its configs has a newer release"),
+      member<&T::needs_restart>("restart_needed", "It will only use some changed keys after a restart").omit_empty(),
+      member<&T::has_unusable_metrics>("unusable_metrics", "Its metrics have no status, or their counters jump")
+          .omit_empty(),
       member<&T::state>("state", "What is known about the instance and the content that it last received"),
       member<&T::refusal>("refusal", "The last content that it refused, even if it has received other content since"),
       member<&T::received_at>("received", "When it got its last content").omit_empty(),
@@ -168,6 +171,37 @@ RecordDescriptor describe(TypeTag<InstanceCountsResponse> tag) {
       member<&T::warming_up>("filling", kWarmingUpFieldDescription).omit_empty());
 }
 
+RecordDescriptor describe(TypeTag<UnusedKeysRequest> tag) {
+  using T = UnusedKeysRequest;
+  return make_descriptor(
+      tag, {},
+      query_param<&T::prefix>("prefix", "Only configs whose addresses begin with this", R"("prod/order-service/")"));
+}
+
+RecordDescriptor describe(TypeTag<UnusedKey> tag) {
+  using T = UnusedKey;
+  return make_descriptor(tag, {.name = "UnusedKey"}, member<&T::address>("address"), member<&T::key>("key"),
+                         member<&T::instances>("instances", "The number of programs that read the config"));
+}
+
+RecordDescriptor describe(TypeTag<UnusedKeysResponse> tag) {
+  using T = UnusedKeysResponse;
+  return make_descriptor(
+      tag,
+      {.name = "UnusedKeys",
+       .example = R"({"items": [{"address": "prod/order-service/default/application.yaml", "key": "db.pool_size",
+           "instances": 3}]})"},
+      member<&T::items>("items", "Up to 10,000"),
+      member<&T::unknown_configs>("unknown_configs", "Configs with a running program that does not report its keys")
+          .omit_empty(),
+      member<&T::is_incomplete>("incomplete", "A node has not answered or has just started, or there are too many")
+          .omit_empty());
+}
+
+const Codec& get_codec(TypeTag<MetricsProblem>) {
+  return lenient_enum_codec<MetricsProblem::counters_jump, MetricsProblem::no_status>();
+}
+
 RecordDescriptor describe(TypeTag<ReportedConfig> tag) {
   using T = ReportedConfig;
   return make_descriptor(
@@ -179,10 +213,13 @@ RecordDescriptor describe(TypeTag<ReportedConfig> tag) {
 
 RecordDescriptor describe(TypeTag<RequestCounts> tag) {
   using T = RequestCounts;
-  return make_descriptor(tag, {.name = "RequestCounts", .description = "Counts since the process started"},
-                         member<&T::completed>("completed", "Including the failed and the slow ones"),
-                         member<&T::failed>("failed", "In HTTP, those with a status of 500 or more").omit_empty(),
-                         member<&T::slow>("slow", "Those that took more than a second").omit_empty());
+  return make_descriptor(
+      tag, {.name = "RequestCounts", .description = "Counts since the process started"},
+      member<&T::completed>("completed", "Including the failed, the slow and the declined ones"),
+      member<&T::failed>("failed", "In HTTP, those with a status of 500 or more").omit_empty(),
+      member<&T::slow>("slow", "Those that took more than a second").omit_empty(),
+      member<&T::declined>("declined", "In HTTP, those with a status from 300 to 499, except 304").omit_empty(),
+      member<&T::duration_ms>("duration_ms", "The sum of the durations of the completed ones").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ProcessReport> tag) {
@@ -194,7 +231,9 @@ RecordDescriptor describe(TypeTag<ProcessReport> tag) {
           .omit_empty(),
       member<&T::is_goodbye>("goodbye", "It exits as planned. Ignored while it is unhealthy").omit_empty(),
       member<&T::is_healthy>("healthy", "Absent if it does not know").omit_empty(),
-      member<&T::requests>("requests", "Absent if it does not count them").omit_empty()));
+      member<&T::requests>("requests", "Absent if it does not count them").omit_empty(),
+      member<&T::logged_errors>("logged_errors", "Since it started. Absent if it does not count them").omit_empty(),
+      member<&T::metrics_problem>("metrics_problem", "Why its metrics page cannot be used").omit_empty()));
 }
 
 RecordDescriptor describe(TypeTag<InstanceReport> tag) {
@@ -210,6 +249,9 @@ RecordDescriptor describe(TypeTag<InstanceReport> tag) {
       member<&T::restart_keys>("restart_keys",
                                "The keys that the program will only use after a restart. The server keeps 20")
           .omit_empty(),
+      member<&T::overridden_keys>("overridden_keys", "The keys that an inherited variable hides. The server keeps 20")
+          .omit_empty(),
+      member<&T::unused_keys>("unused_keys", "The keys that no field takes, if it can know. The server keeps 200"),
       member<&T::process>("process").omit_empty()));
 }
 

@@ -50,6 +50,7 @@ struct Instance {
   Revision revision = 0;
   ChangeNumber change = 0;  // the change in progress whose edit it runs, or 0
   bool has_outdated_release = false;
+  bool needs_restart = false, has_unusable_metrics = false;
   InstanceState state = InstanceState::unknown;
   std::optional<InstanceConfigRefusal> refusal{};  // kept even after the instance receives other content
   Timestamp received_at{}, last_seen_at{};
@@ -98,6 +99,25 @@ struct InstanceCountsResponse {
 };
 RecordDescriptor describe(TypeTag<InstanceCountsResponse>);
 
+struct UnusedKeysRequest {
+  std::string prefix;
+};
+RecordDescriptor describe(TypeTag<UnusedKeysRequest>);
+
+struct UnusedKey {
+  std::string address, key;
+  std::uint64_t instances = 0;
+};
+RecordDescriptor describe(TypeTag<UnusedKey>);
+
+struct UnusedKeysResponse {
+  std::vector<UnusedKey> items{};
+  std::vector<std::string> unknown_configs{};
+  bool is_incomplete = false;
+};
+RecordDescriptor describe(TypeTag<UnusedKeysResponse>);
+
+const Codec& get_codec(TypeTag<MetricsProblem>);
 RecordDescriptor describe(TypeTag<RequestCounts>);
 RecordDescriptor describe(TypeTag<ProcessReport>);
 
@@ -114,7 +134,8 @@ struct InstanceReport {
   ReportedApplyState state = ReportedApplyState::applied;  // applying, delivered, applied or refused
   std::string reason{};
   std::vector<ReportedConfig> configs{};
-  std::vector<std::string> restart_keys{};  // that the program will only use after a restart
+  std::vector<std::string> restart_keys{}, overridden_keys{};  // as in ReportedKeys
+  std::optional<std::vector<std::string>> unused_keys{};
   std::optional<ProcessReport> process{};
 };
 RecordDescriptor describe(TypeTag<InstanceReport>);
@@ -163,6 +184,14 @@ inline constexpr Operation<InstanceCountsRequest, InstanceCountsResponse> kCount
      .summary = "Count the instances of a config, by release, application and state",
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The numbers for all nodes; none if the caller may not read the config"}}}}};
+
+inline constexpr Operation<UnusedKeysRequest, UnusedKeysResponse> kListUnusedKeys{
+    {.path = "/v1/instances/unused-keys",
+     .id = "listUnusedKeys",
+     .tag = "Configs",
+     .summary = "List the keys that no running program takes",
+     .auth = AuthPolicy::allow_anonymous_read,
+     .responses = {{{200, "The keys of the published configs that the caller may read, except secret configs"}}}}};
 
 inline constexpr Operation<InstanceReport, Empty> kReportInstanceState{
     {.method = Method::post,

@@ -26,6 +26,8 @@ RecordDescriptor describe(TypeTag<ConfigSnapshotRequest> tag) {
       member<&T::restart_keys>(
           "restart_keys", "The keys of `applied` that the program will only use after a restart. The server keeps 20")
           .omit_empty(),
+      member<&T::unused_keys>(
+          "unused_keys", "The keys of `applied` that no field takes, if the program can know. The server keeps 200"),
       member<&T::process>("process").omit_empty());
 }
 
@@ -39,6 +41,8 @@ RecordDescriptor describe(TypeTag<ConfigSnapshotResponse> tag) {
       member<&T::cursor>("cursor", "Identifies the snapshot. Do not parse it"),
       member<&T::revision>("revision", "The revision of the last change of the application's configs"),
       member<&T::secret>("secret", "Whether the values contain secrets"),
+      member<&T::is_in_progress>("in_progress", "Some of it is from a rollout, a gray release or an experiment")
+          .omit_empty(),
       member<&T::sources>("sources", "The configs and their documents, the one with the highest priority first"),
       member<&T::values>("values", "The merged configs, with the types of their values"),
       member<&T::literals>("literals",

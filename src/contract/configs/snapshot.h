@@ -17,6 +17,7 @@ struct ConfigSnapshotRequest {
   std::string after_cursor{}, wait_timeout{}, applied_cursor{}, refusal_reason{};
   bool is_applying = false;
   std::vector<std::string> restart_keys{};
+  std::optional<std::vector<std::string>> unused_keys{};
   std::optional<ProcessReport> process{};
 };
 RecordDescriptor describe(TypeTag<ConfigSnapshotRequest>);
@@ -24,7 +25,7 @@ RecordDescriptor describe(TypeTag<ConfigSnapshotRequest>);
 struct ConfigSnapshotResponse {
   std::string cursor;
   Revision revision = 0;
-  bool secret = false;
+  bool secret = false, is_in_progress = false;
   std::vector<std::string> sources{};
   json::object values{}, literals{}, formats{};  // the last members in JSON
 };

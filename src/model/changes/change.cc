@@ -6,7 +6,6 @@
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "base/error_json.h"
 #include "base/text/text.h"
@@ -20,22 +19,15 @@ constexpr auto kChangeStateNames =
 constexpr auto kChangeKindNames = std::to_array<std::string_view>({"publish", "import", "rollback", "restore"});
 constexpr auto kStopKindNames =
     std::to_array<std::string_view>({"refused", "restarting", "lost", "failing", "slow", "unhealthy", "idle", "guard",
-                                     "blocked", "manual", "superseded", "restore"});
+                                     "blocked", "manual", "superseded", "restore", "declining", "logging"});
 constexpr auto kWithheldNames =
-    std::to_array<std::string_view>({"policy", "later_change", "secret", "credential", "ambiguous", "refused"});
+    std::to_array<std::string_view>({"policy", "later_change", "secret", "credential", "ambiguous", "refused",
+                                     "address", "person", "not_cause", "unproven"});
 
 template <class Enum>
 std::optional<Enum> find_enumerator(const auto& names, std::string_view name) {
   const auto found = std::ranges::find(names, name);
   return found == names.end() ? std::nullopt : std::optional(static_cast<Enum>(found - names.begin()));
-}
-
-MessageArg describe_stop_instances(const Stop& stop) {
-  constexpr std::size_t kMaxNamed = 3;
-  const std::size_t named = std::min(stop.instances.size(), kMaxNamed);
-  const std::string names = fmt::to_string(fmt::join(std::span(stop.instances).first(named), ", "));
-  if (stop.instance_count <= named) return names;
-  return errors::InstancesAndMore{.names = names, .count = stop.instance_count - named};
 }
 
 LocalizedMessage describe_withheld(Stop::Withheld reason) {
@@ -52,6 +44,13 @@ LocalizedMessage describe_withheld(Stop::Withheld reason) {
       return errors::WithheldByAmbiguity{};
     case Stop::Withheld::refused:
       return errors::WithheldByRefusal{};
+    case Stop::Withheld::address:
+      return errors::WithheldByAddress{};
+    case Stop::Withheld::person:
+      return errors::WithheldByPerson{};
+    case Stop::Withheld::not_cause:
+    case Stop::Withheld::unproven:
+      return errors::WithheldByLackOfProof{};
   }
   std::unreachable();
 }
@@ -161,27 +160,33 @@ Result<Stop> parse_stop(std::string_view text) {
 
 LocalizedMessage describe_stop(const Stop& stop) {
   const auto percent = [](double share) { return fmt::format("{:.{}f}", 100 * share, share < 0.1 ? 1 : 0); };
+  const MessageArg instances = describe_instances(stop.instances, stop.instance_count);
+  const std::string observed = percent(stop.observed_share), expected = percent(stop.expected_share);
   const MessageArg cause = error_from_json(stop.cause).value_or(Error(Code::conflict, stop.text));
   switch (stop.kind) {
     case Stop::Kind::refused:
-      if (stop.key.empty()) return errors::StopRefused{.instances = describe_stop_instances(stop)};
-      return errors::StopRefusedKey{.instances = describe_stop_instances(stop), .key = stop.key};
+      if (stop.key.empty()) return errors::StopRefused{.instances = instances};
+      return errors::StopRefusedKey{.instances = instances, .key = stop.key};
     case Stop::Kind::restarting:
-      return errors::StopRestarting{.instances = describe_stop_instances(stop)};
+      return errors::StopRestarting{.instances = instances};
     case Stop::Kind::lost:
-      return errors::StopLost{.instances = describe_stop_instances(stop), .count = stop.instance_count};
+      return errors::StopLost{.instances = instances, .count = stop.instance_count};
     case Stop::Kind::failing:
-      return errors::StopFailing{.observed = percent(stop.observed_share),
-                                 .instances = describe_stop_instances(stop),
-                                 .expected = percent(stop.expected_share)};
+      if (stop.rollback_withheld)
+        return errors::StopFailingSince{.observed = observed, .instances = instances, .expected = expected};
+      return errors::StopFailing{.observed = observed, .instances = instances, .expected = expected};
     case Stop::Kind::slow:
-      return errors::StopSlow{.observed = percent(stop.observed_share),
-                              .instances = describe_stop_instances(stop),
-                              .expected = percent(stop.expected_share)};
+      if (stop.rollback_withheld)
+        return errors::StopSlowSince{.observed = observed, .instances = instances, .expected = expected};
+      return errors::StopSlow{.observed = observed, .instances = instances, .expected = expected};
+    case Stop::Kind::declining:
+      return errors::StopDeclining{.instances = instances, .observed = observed, .expected = expected};
+    case Stop::Kind::logging:
+      return errors::StopLogging{.instances = instances};
     case Stop::Kind::unhealthy:
-      return errors::StopUnhealthy{.instances = describe_stop_instances(stop)};
+      return errors::StopUnhealthy{.instances = instances};
     case Stop::Kind::idle:
-      return errors::StopIdle{.instances = describe_stop_instances(stop)};
+      return errors::StopIdle{.instances = instances};
     case Stop::Kind::guard:
       return errors::StopGuard{.text = cause};
     case Stop::Kind::blocked:
@@ -201,7 +206,16 @@ LocalizedMessage describe_remedy(const Stop& stop, ChangeNumber number, ChangeSt
   if (stop.persists) return errors::RemedyDidNotHelp{.number = number};
   if (state == ChangeState::rolled_back) return errors::RemedyRolledBack{.number = number};
   if (!stop.rollback_withheld) return errors::RemedyRollBack{.number = number};
+  if (stop.rollback_withheld == Stop::Withheld::not_cause) return errors::RemedyNotCause{.number = number};
+  if (state == ChangeState::paused)
+    return errors::RemedyPaused{.reason = describe_withheld(*stop.rollback_withheld), .number = number};
   return errors::RemedyWithheld{.reason = describe_withheld(*stop.rollback_withheld), .number = number};
+}
+
+const Experiment* Change::find_running_experiment() const {
+  const bool is_watched = step_due_at != Timestamp{} && state != ChangeState::paused;
+  if (!is_watched || !evidence || !evidence->experiment) return nullptr;
+  return evidence->experiment->result == Experiment::Result::running ? &*evidence->experiment : nullptr;
 }
 
 const Edit* Change::find_edit(const ConfigAddress& address) const {

@@ -90,8 +90,10 @@ struct Stop {
     manual,      // `actor` did it, with the comment in `text`.
     superseded,  // The change `superseded_by` took its place.
     restore,     // The state was restored from a backup.
+    declining,   // `instances` reject or redirect more requests with it.
+    logging,     // `instances` log more errors with it.
   };
-  // Why a change that has failed while baking was not rolled back.
+  // Why a published change that has failed was not rolled back, or why one in progress was paused and not stopped.
   enum class Withheld : unsigned char {
     policy,        // Its steps say so.
     later_change,  // The rollback would undo or stop another change.
@@ -99,6 +101,10 @@ struct Stop {
     credential,    // The evidence does not come from the application's own access key.
     ambiguous,     // The instances or their traffic have gone, which a network or an operator can cause too.
     refused,       // The rollback is not valid, for example under the current schemas.
+    address,       // Work has gone to a new address, and would go to the old one again.
+    person,        // It is an emergency or a rollback, or its author chose to publish it at once.
+    not_cause,     // An experiment has shown that the trouble goes on without it.
+    unproven,      // No experiment was possible, or it has shown too little.
   };
   static constexpr std::size_t kMaxListedInstances = 10;
 
@@ -108,7 +114,8 @@ struct Stop {
   std::uint64_t spared_count = 0;        // How many instances never got the change.
   std::string config{};                  // The address of the config that the evidence is about, or empty.
   std::string key{};                     // The changed key that was refused, if known. Empty for a secret config.
-  // For `failing` and `slow`: the share of such requests, from 0 to 1, and what it would be without the change.
+  // For `failing`, `slow` and `declining`: the share of such requests, from 0 to 1, and what it would be without the
+  // change.
   double observed_share = 0, expected_share = 0;
   // For `refused`, services fill this in from Change::encrypted_report, or else set `text_hidden`.
   std::string text{};
@@ -117,7 +124,7 @@ struct Stop {
   // The evidence comes from callers who can only pause a change. See node::CanaryFailure.
   bool inconclusive = false;
   std::optional<Withheld> rollback_withheld{};
-  bool persists = false;  // The instances have not recovered after the automatic rollback.
+  bool persists = false;  // The instances did not recover after the automatic rollback. Only 2.0.0 has recorded this.
   ChangeNumber superseded_by = 0;
   std::string actor{};  // A user, an access key, or "system" for the leader.
   Timestamp time{};
@@ -127,7 +134,9 @@ struct Stop {
   void set_cause(const Error& error);
   // Returns true if better evidence may still roll the change back.
   bool is_provisional() const {
-    return inconclusive || rollback_withheld == Withheld::credential || rollback_withheld == Withheld::ambiguous;
+    using enum Withheld;
+    return inconclusive || rollback_withheld == credential || rollback_withheld == ambiguous ||
+           rollback_withheld == not_cause || rollback_withheld == unproven;
   }
 };
 std::string_view to_string(Stop::Kind kind);
@@ -138,7 +147,7 @@ std::string serialize(const Stop& stop);
 Result<Stop> parse_stop(std::string_view text);
 // Returns one sentence for the stop, such as "cart-1 refused pool.size", without the text that a program reported.
 LocalizedMessage describe_stop(const Stop& stop);
-// For a change that has failed after it was published, says whether it was rolled back, and what a person can do.
+// For a change that has failed and was not stopped, says whether it was rolled back, and what a person can do.
 LocalizedMessage describe_remedy(const Stop& stop, ChangeNumber number, ChangeState state);
 
 // An entry in the timeline of a change.
@@ -231,6 +240,8 @@ struct Change {
   bool is_rollout() const { return steps && steps->publish && !audience.has_selector(); }
   // Returns true if it is published, and the leader still watches its instances in order to roll it back.
   bool is_baking() const { return state == ChangeState::published && step_due_at != Timestamp{}; }
+  // Returns the experiment that withholds a change now, or null.
+  const Experiment* find_running_experiment() const;
   bool is_pending() const { return state == ChangeState::open && !publisher.empty(); }
   const Edit* find_edit(const ConfigAddress& address) const;
   bool overlaps(const Change& other) const;

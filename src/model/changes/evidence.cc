@@ -41,12 +41,17 @@ std::string serialize(const Evidence& evidence) {
     windows.push_back({static_cast<std::uint64_t>(end.time_since_epoch().count()), canaries.completed, canaries.failed,
                        canaries.slow, controls.completed, controls.failed, controls.slow});
   }
-  return boost::json::serialize(boost::json::object{{"healthy", evidence.healthy},
-                                                    {"validated", evidence.validated},
-                                                    {"running", evidence.running},
-                                                    {"unobserved", evidence.unobserved},
-                                                    {"restart_keys", boost::json::value_from(evidence.restart_keys)},
-                                                    {"requests", boost::json::value_from(windows)}});
+  boost::json::object stored{{"healthy", evidence.healthy},
+                             {"validated", evidence.validated},
+                             {"running", evidence.running},
+                             {"unobserved", evidence.unobserved},
+                             {"restart_keys", boost::json::value_from(evidence.restart_keys)},
+                             {"requests", boost::json::value_from(windows)}};
+  if (evidence.has_started) stored["has_started"] = true;
+  if (!evidence.overridden_keys.empty()) stored["overridden_keys"] = boost::json::value_from(evidence.overridden_keys);
+  if (evidence.unusable_metrics != 0) stored["unusable_metrics"] = evidence.unusable_metrics;
+  if (evidence.experiment) stored["experiment"] = to_stored_json(*evidence.experiment);
+  return boost::json::serialize(stored);
 }
 
 Result<Evidence> parse_evidence(std::string_view text) {
@@ -62,6 +67,13 @@ Result<Evidence> parse_evidence(std::string_view text) {
       evidence.requests.push_back(
           {Timestamp(std::chrono::milliseconds(row[0])), {row[1], row[2], row[3]}, {row[4], row[5], row[6]}});
     }
+    const boost::json::object& members = stored.as_object();
+    evidence.has_started = members.contains("has_started");
+    if (const auto* const keys = members.if_contains("overridden_keys"))
+      evidence.overridden_keys = boost::json::value_to<std::vector<std::string>>(*keys);
+    if (members.contains("unusable_metrics")) evidence.unusable_metrics = get("unusable_metrics");
+    if (const auto* const experiment = members.if_contains("experiment"))
+      evidence.experiment = parse_stored_experiment(*experiment);
     return evidence;
   } catch (const std::exception&) {
     return fail(errors::StoredChangeCorrupt{});

@@ -156,7 +156,8 @@ ReleasePtr Overlay::find(ChangeNumber change) const {
 std::vector<ChangeNumber> Overlay::changes() const {
   std::vector<ChangeNumber> numbers;
   for (const OverlayHistory::Layer& layer : history_.latest().layers) {
-    if (layer.content_id != 0 && std::ranges::count(numbers, layer.change) == 0) numbers.push_back(layer.change);
+    if (layer.change != 0 && layer.content_id != 0 && std::ranges::count(numbers, layer.change) == 0)
+      numbers.push_back(layer.change);
   }
   return numbers;
 }

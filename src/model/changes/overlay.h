@@ -33,8 +33,8 @@ class OverlayHistory {
 
   // One audience of one change. A change has at most two.
   struct Layer {
-    ChangeNumber change = 0;
-    Revision content_id = 0;     // 0 if the change does not edit this config.
+    ChangeNumber change = 0;     // 0 for the instances from which an experiment withholds a change.
+    Revision content_id = 0;     // 0 if it leaves this config as it is published.
     std::uint64_t overlaps = 0;  // Bit i is set if it overlaps layer i, which precedes it.
     std::uint32_t audience = 0;  // An index into audiences().
     bool operator==(const Layer&) const = default;

@@ -93,6 +93,7 @@ Steps merge_required_steps(const Steps& first, const Steps& second) {
       bake_time > merged.required_bake_time())
     merged.bake_time = bake_time;
   merged.auto_rollback = first.auto_rollback && second.auto_rollback;
+  merged.waits_for_restart = first.waits_for_restart || second.waits_for_restart;
   add_guards(merged, first);
   add_guards(merged, second);
   return merged;
@@ -123,13 +124,12 @@ std::string serialize(const Steps& steps) {
                                          {"sealed_guard", guard.encrypted_credentials},
                                          {"stop", guard.stop_on_failure}});
   }
-  return boost::json::serialize(boost::json::object{{"instances", steps.instance_count},
-                                                    {"shares", boost::json::value_from(steps.shares)},
-                                                    {"every_ms", steps.interval.count()},
-                                                    {"bake_ms", steps.bake_time.count()},
-                                                    {"promote", steps.publish},
-                                                    {"auto_rollback", steps.auto_rollback},
-                                                    {"guards", std::move(guards)}});
+  boost::json::object stored{{"instances", steps.instance_count},  {"shares", boost::json::value_from(steps.shares)},
+                             {"every_ms", steps.interval.count()}, {"bake_ms", steps.bake_time.count()},
+                             {"promote", steps.publish},           {"auto_rollback", steps.auto_rollback},
+                             {"guards", std::move(guards)}};
+  if (steps.waits_for_restart) stored["waits_for_restart"] = true;
+  return boost::json::serialize(stored);
 }
 
 Result<Steps> parse_steps(std::string_view text) {
@@ -143,6 +143,7 @@ Result<Steps> parse_steps(std::string_view text) {
     if (!stored.contains("guards")) return steps;
     steps.bake_time = std::chrono::milliseconds(stored.at("bake_ms").to_number<std::int64_t>());
     steps.auto_rollback = stored.at("auto_rollback").as_bool();
+    steps.waits_for_restart = stored.contains("waits_for_restart");
     for (const boost::json::value& guard : stored.at("guards").as_array()) {
       const auto get = [&](const char* member) { return boost::json::value_to<std::string>(guard.at(member)); };
       steps.guards.push_back({.prometheus_url = get("prometheus"),

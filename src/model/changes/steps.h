@@ -41,6 +41,7 @@ struct Steps {
   std::vector<Guard> guards{};             // An environment, a team and a person can each add one.
   bool publish = true;                     // Otherwise the change keeps the audience of the last step.
   bool auto_rollback = true;               // Otherwise a failure while baking only raises an alert.
+  bool waits_for_restart = false;          // Keys that are only read at a start hold the steps until one has succeeded.
   bool operator==(const Steps&) const = default;
 
   // Returns the first share above `share`, or 0 if there is none.

@@ -300,10 +300,15 @@ void IoThread::check_change_step(ChangeNumber number, std::function<void(Result<
       "step of a change", [this, number] { return service::check_change_step(services_, number); }, std::move(on_done));
 }
 
-void IoThread::roll_back_failed_change(const log::StopChange& failure,
-                                       std::function<void(Result<std::optional<Stop::Withheld>>)> on_done) {
+void IoThread::roll_back_failed_change(const log::StopChange& failure, std::function<void(Result<>)> on_done) {
   post_job(
       "automatic rollback", [this, failure] { return service::roll_back_failed_change(services_, failure); },
+      std::move(on_done));
+}
+
+void IoThread::find_rollback_risks(ChangeNumber number, std::function<void(Result<service::RollbackRisks>)> on_done) {
+  post_job(
+      "risks of a rollback", [this, number] { return service::find_rollback_risks(services_, number); },
       std::move(on_done));
 }
 

@@ -30,6 +30,7 @@
 #include "server/node/thread_preemption_policy.h"
 #include "server/service/access/key_usage.h"
 #include "server/service/context.h"
+#include "server/service/history/automatic_rollback.h"
 #include "store/view/config_view.h"
 
 namespace cc::log {
@@ -83,8 +84,9 @@ class IoThread {
   // Thread-safe. Runs service::check_change_step(); `on_done` is called on this thread, unless it stops.
   void check_change_step(ChangeNumber number, std::function<void(Result<log::Command>)> on_done);
   // Likewise for service::roll_back_failed_change().
-  void roll_back_failed_change(const log::StopChange& failure,
-                               std::function<void(Result<std::optional<Stop::Withheld>>)> on_done);
+  void roll_back_failed_change(const log::StopChange& failure, std::function<void(Result<>)> on_done);
+  // Likewise for service::find_rollback_risks().
+  void find_rollback_risks(ChangeNumber number, std::function<void(Result<service::RollbackRisks>)> on_done);
 
   // Runs the check behind /livez or /readyz. Blocks for up to five seconds, so call it from another thread.
   Result<> check_health(HealthProbe probe);

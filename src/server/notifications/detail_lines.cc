@@ -70,6 +70,7 @@ std::string member_line(const json::object& details, std::string_view member, No
   if (member == "waits_for" && text == "guard")
     text = chinese ? "检查服务的有效响应" : "a valid response from its guard";
   if (member == "waits_for" && text == "change") return {};  // "blocked_by" names it
+  if (member == "waits_for" && text == "experiment") text = chinese ? "试验的结果" : "the result of an experiment";
   if (member == "waits_for" && text == "checks") text = chinese ? "下一步通过检查" : "its next step to be allowed";
   return text.empty() ? text : format_labeled(member, text, language);
 }

@@ -57,6 +57,7 @@ constexpr auto kPublicMembers = std::to_array<PublicMember>({
     {"reason", "原因"},
     {"refuse_warnings", "拒绝的警告"},
     {"removed_grants", "收回的授权"},
+    {"restart_needed", "需要重启"},
     {"reviewers", "评审人"},
     {"revoked_keys", "吊销的访问密钥"},
     {"role", "角色"},

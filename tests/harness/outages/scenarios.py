@@ -67,11 +67,18 @@ def scale_in(shop):
         shop.remove_instance(instance)
 
 
-def interrupt_the_database(shop):
-    shop.wait(0.2)
-    (shop.directory / "outage").touch()
-    shop.wait(0.5)
-    (shop.directory / "outage").unlink()
+def fail_the_database(begin, duration):
+    def meanwhile(shop):
+        shop.wait(begin)
+        (shop.directory / "outage").touch()
+        shop.wait(duration)
+        (shop.directory / "outage").unlink()
+
+    return meanwhile
+
+
+def need_the_database(server, config):
+    return 503 if server.sees("outage") else 200
 
 
 QUOTA, NO_QUOTA = {"policy": {"quota": 100}}, {"policy": {"quota": None}}
@@ -135,9 +142,16 @@ SCENARIOS = {scenario.name: scenario for scenario in [
     Scenario("harmless-in-a-scale-in", "published", meanwhile=scale_in),
     Scenario("harmless-with-usual-errors", "published",
              status=lambda server, config: random.choices([200, 500, 404], [85, 5, 10])[0]),
-    Scenario("harmless-while-a-database-fails", "published", meanwhile=interrupt_the_database,
+    Scenario("harmless-while-a-database-fails", "published", meanwhile=fail_the_database(0.2, 0.5),
              is_healthy=lambda server, config: not server.sees("outage"),
-             status=lambda server, config: 503 if server.sees("outage") else 200),
+             status=need_the_database),
+    Scenario("harmless-in-an-outage-until-the-last-step", "published", meanwhile=fail_the_database(1.3, 3),
+             status=need_the_database),
+    Scenario("harmless-in-an-outage-while-baking", "published", meanwhile=fail_the_database(4.7, 2.5),
+             status=need_the_database),
+    Scenario("harmless-on-a-bad-host", "published",
+             status=lambda server, config:
+                 500 if server.number == 0 and config.greeting != "hello" and random.random() < 0.3 else 200),
     Scenario("harmless-cure", "published", {"hosts": 2}, {"hosts": 6}, status=lack_hosts),
     Scenario("harmless-with-restarts", "published", via="run"),
 ]}

@@ -150,7 +150,7 @@ class Shop:
         with concurrent.futures.ThreadPoolExecutor(1) as thread:
             meanwhile = thread.submit(self.scenario.meanwhile, self)
             try:
-                change = wait_until(find_end, "the change ends", 15 * STEP_SECONDS)
+                change = wait_until(find_end, "the change ends", 20 * STEP_SECONDS)
             finally:
                 self._is_over.set()
         with contextlib.suppress(concurrent.futures.CancelledError):

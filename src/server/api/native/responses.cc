@@ -92,7 +92,7 @@ http::Response config_not_found_response(const http::Request& request, std::stri
       errors::ConfigWasDeleted{.key = address, .revision = tombstone->revision}, request.request_id);
   response.add_header("X-Config-Revision", fmt::format_int(tombstone->revision).c_str())
       .add_header("X-Config-Deleted", "true");
-  if (tombstone->is_candidate)
+  if (tombstone->is_candidate && tombstone->change_number != 0)
     response.add_header("X-Config-Change", fmt::format_int(tombstone->change_number).c_str());
   if (tombstone->is_secret) response.add_header("X-Config-Secret", "true");
   return response;

@@ -7,20 +7,21 @@
 #include "base/system/thread_priority.h"
 #include "server/node/leader/access_key_monitor.h"
 #include "server/node/leader/account_expiry.h"
-#include "server/node/leader/changes/guard_client.h"
-#include "server/node/leader/changes/pending_changes.h"
-#include "server/node/leader/changes/release_health_monitor.h"
-#include "server/node/leader/changes/stepper.h"
 #include "server/node/leader/cluster_version.h"
 #include "server/node/leader/history_retention.h"
 #include "server/node/leader/keyring_job.h"
 #include "server/node/leader/ldap_user_sync.h"
 #include "server/node/leader/notification_job.h"
+#include "server/node/leader/pending_changes.h"
 #include "server/node/leader/timeline_id.h"
 #include "server/node/leader/token_key_sync.h"
 #include "server/node/raft_future.h"
+#include "server/rollout/act/release_health_monitor.h"
+#include "server/rollout/act/stepper.h"
+#include "server/rollout/observe/guard_client.h"
 #include "server/service/access/key_usage.h"
 #include "store/encryption/keyring.h"
+#include "store/state/command_version.h"
 
 namespace cc::node {
 namespace {
@@ -30,51 +31,57 @@ LeaderJobRunner::Job make_job(void (*run)(const LeaderJobContext&, const std::st
   return [run, context](const std::stop_token& stop, consensus::Term) { run(context, stop); };
 }
 
+// Both arguments must outlive the result.
+rollout::Dependencies make_rollout_dependencies(const LeaderJobContext& context, const std::stop_token& stop) {
+  constexpr std::chrono::seconds kProposalTimeout{10};
+  const auto query_guard = [&](const Change& change) {
+    const encryption::KeyringPtr keyring = context.get_keyring();
+    return rollout::GuardClient(make_notification_options(context.settings))
+        .query(change, keyring ? *keyring : encryption::Keyring(), stop);
+  };
+  const auto check_step = [&](ChangeNumber number) {
+    RaftFuture<log::Command> checked;
+    context.io_thread.check_change_step(number, checked.make_completion_callback());
+    return checked.get(stop);
+  };
+  const auto find_risks = [&](ChangeNumber number) {
+    RaftFuture<service::RollbackRisks> risks;
+    context.io_thread.find_rollback_risks(number, risks.make_completion_callback());
+    return risks.get(stop);
+  };
+  const auto roll_back = [&](const log::StopChange& failure) {
+    RaftFuture<void> done;
+    context.io_thread.roll_back_failed_change(failure, done.make_completion_callback());
+    return done.get(stop);
+  };
+  return {.queries = context.queries,
+          .clock = context.clock,
+          .make_command = [&] { return make_system_command(context.clock.wall_time()); },
+          .propose =
+              [&, kProposalTimeout](std::string command) {
+                return propose_and_wait(context.log, std::move(command), kProposalTimeout, stop);
+              },
+          .query_guard = query_guard,
+          .check_step = check_step,
+          .find_risks = find_risks,
+          .roll_back = roll_back,
+          .query_instances =
+              [&](const service::ConfigsToQuery& configs) {
+                return service::query_config_instances(context.fan_out_sources, configs);
+              },
+          .query_changed_configs = [&] { return service::query_recently_changed_configs(context.fan_out_sources); },
+          .shared_application = context.settings.security.shared_application,
+          .get_keyring = context.get_keyring,
+          .is_upgraded = [&] { return context.log.status().command_versions.active >= state::kCommandVersion21; }};
+}
+
 void add_change_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
-  const auto query_instances = [sources = context.fan_out_sources](const service::ConfigsToQuery& configs) {
-    return service::query_config_instances(sources, configs);
-  };
-  const auto query_changed_configs = [sources = context.fan_out_sources] {
-    return service::query_recently_changed_configs(sources);
-  };
   jobs.add("pending changes", make_job(run_pending_changes, context));
-  jobs.add("steps of changes", [=](const std::stop_token& stop, consensus::Term) {
-    const auto query_guard = [&](const Change& change) {
-      const encryption::KeyringPtr keyring = context.get_keyring();
-      return GuardClient(make_notification_options(context.settings))
-          .query(change, keyring ? *keyring : encryption::Keyring(), stop);
-    };
-    const auto check_step = [&](ChangeNumber number) {
-      RaftFuture<log::Command> checked;
-      context.io_thread.check_change_step(number, checked.make_completion_callback());
-      return checked.get(stop);
-    };
-    const auto roll_back = [&](const log::StopChange& failure) {
-      RaftFuture<std::optional<Stop::Withheld>> withheld;
-      context.io_thread.roll_back_failed_change(failure, withheld.make_completion_callback());
-      return withheld.get(stop);
-    };
-    run_stepper({.log = context.log,
-                 .queries = context.queries,
-                 .clock = context.clock,
-                 .query_guard = query_guard,
-                 .check_step = check_step,
-                 .roll_back = roll_back,
-                 .query_config_instances = query_instances,
-                 .changed_configs = query_changed_configs,
-                 .shared_application = context.settings.security.shared_application,
-                 .get_keyring = context.get_keyring},
-                stop);
+  jobs.add("steps of changes", [context](const std::stop_token& stop, consensus::Term) {
+    rollout::run_stepper(make_rollout_dependencies(context, stop), stop);
   });
-  jobs.add("watch published changes", [=](const std::stop_token& stop, consensus::Term) {
-    run_release_health_monitor({.log = context.log,
-                                .queries = context.queries,
-                                .clock = context.clock,
-                                .shared_application = context.settings.security.shared_application,
-                                .query_changed_configs = query_changed_configs,
-                                .query_instances = query_instances,
-                                .get_keyring = context.get_keyring},
-                               stop);
+  jobs.add("watch published changes", [context](const std::stop_token& stop, consensus::Term) {
+    rollout::run_release_health_monitor(make_rollout_dependencies(context, stop), stop);
   });
   jobs.add("count instances", [context](const std::stop_token& stop, consensus::Term) {
     // The scan visits every record of every node, so the more there are, the rarer it is.

@@ -114,7 +114,7 @@ ReadableChange restrict_to_caller(const RequestContext& ctx, state::ChangeDetail
   if (change.shows_problems) return change;
   change.problem.clear();
   change.encrypted_report.clear();
-  if (change.evidence) change.evidence->restart_keys.clear();
+  if (change.evidence) change.evidence->restart_keys = change.evidence->overridden_keys = {};
   if (change.stop) {
     change.stop->config = change.stop->key = "";
     change.stop->cause.clear();

@@ -102,8 +102,10 @@ class SharedKeys {
     entry->second.emplace();
     for (const ChangedKey& changed : *edited) {
       // Spring and the environment of a process have several spellings for one key.
-      std::string key = to_lower_ascii(changed.key);
-      std::erase_if(key, [](char c) { return c == '-' || c == '_' || c == '.'; });
+      std::string key;
+      for (const char c : changed.key) {
+        if (c != '-' && c != '_' && c != '.') key += to_ascii_lower(c);
+      }
       entry->second->insert(std::move(key));
     }
     return entry->second;

@@ -10,7 +10,9 @@
 #include "server/notifications/options.h"
 #include "server/notifications/outbound_client.h"
 #include "server/service/changes/errors.h"
+#include "server/service/propose.h"
 #include "server/service/secrets/errors.h"
+#include "store/state/command_version.h"
 
 namespace cc::service {
 namespace {
@@ -126,6 +128,7 @@ Result<> prepare_steps(const ServiceContext& services, const contract::StepsRequ
   if (steps.shares.empty() && !steps.publish) return fail(errors::StepsMissing{});
   if (!is_valid_duration(steps.interval) || (steps.bake_time.count() != 0 && !is_valid_duration(steps.bake_time)))
     return fail(errors::InvalidStepDuration{});
+  if (steps.waits_for_restart) TRYV(require_command_version(services, state::kCommandVersion21, "wait_for_restart"));
   if (!request.guard) return {};
   if (!request.guard->value) {
     steps.guards.clear();

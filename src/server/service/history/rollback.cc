@@ -18,7 +18,6 @@
 #include "server/service/configs/compare.h"
 #include "server/service/configs/errors.h"
 #include "server/service/history/history.h"
-#include "server/service/history/rollback_passwords.h"
 #include "server/service/history/rollback_plan.h"
 #include "server/service/reads/config_lookup.h"
 #include "server/service/run_on_worker.h"
@@ -26,6 +25,7 @@
 #include "server/service/secrets/secret_visibility.h"
 #include "server/service/writes/submit.h"
 #include "store/state/apply/errors.h"
+#include "store/state/changes/errors.h"
 #include "store/state/errors.h"
 
 namespace cc::service {
@@ -119,6 +119,7 @@ Task<Result<>> check_uncovers_nothing_untested(ServiceContext& services, const R
         !fallback->emergency_reason.empty())
       continue;
     const auto change = co_await load_change(services, ctx, fallback->change_number);
+    if (!change && change.error().code != Code::not_found) co_return fail(change.error());
     if (!change || change->start_revision != 0) continue;
     co_return fail(errors::RollbackUncoversUntested{.environment = address.environment,
                                                     .key = removed->address_text,
@@ -244,32 +245,16 @@ Task<Result<PublishResult>> carry_out_rollback(ServiceContext& services, const R
   co_return to_publish_result(services, ctx, std::move(outcome));
 }
 
-Task<Result<std::optional<Stop::Withheld>>> roll_back_failed_change(ServiceContext& services,
-                                                                    const log::StopChange& failure) {
+Task<Result<>> roll_back_failed_change(ServiceContext& services, const log::StopChange& failure) {
   CO_TRY(const RequestContext ctx, co_await make_system_context(services));
   const UrgentScope urgent(ctx);
   const contract::RollbackRequest request{
       .target = {.change = failure.number()},
-      .comment = fmt::format("Roll back change {}, which failed while baking", failure.number())};
+      .comment = fmt::format("Roll back change {}, which harmed its instances", failure.number())};
   CO_TRY(const RollbackPlan plan, co_await plan_rollback(services, ctx, request.target, std::nullopt));
-  // Unlike a person's rollback, this one does not follow earlier rollbacks, because it would undo them.
-  const auto is_untouched = [&](const RollbackItem& item) {
-    return item.current->revision == plan.change->state_revision;
-  };
-  if (!plan.stops.empty() || plan.configs.size() != plan.change->edits.size() ||
-      !std::ranges::all_of(plan.configs, is_untouched))
-    co_return Stop::Withheld::later_change;
-  const auto restores_secret = [&](const RollbackItem& item) {
-    return item.restored &&
-           (item.is_secret() || !collect_restored_password_warnings(ctx, *item.current, *item.restored).empty());
-  };
-  CO_TRY(const bool has_secret,
-         co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline&) -> Result<bool> {
-           return std::ranges::any_of(plan.configs, restores_secret);
-         }));
-  if (has_secret) co_return Stop::Withheld::secret;
+  if (!undoes_only_its_change(plan)) co_return fail(errors::RollbackMeetsOtherChange{.number = failure.number()});
   CO_TRYV(co_await propose_rollback(services, ctx, request, plan, &failure));
-  co_return std::nullopt;
+  co_return Result<>{};
 }
 
 Task<Result<RollbackResult>> roll_back_configs(ServiceContext& services, const RequestContext& ctx,

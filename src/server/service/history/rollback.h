@@ -37,9 +37,8 @@ struct RollbackResult {
 Task<Result<RollbackResult>> roll_back_configs(ServiceContext& services, const RequestContext& ctx,
                                                contract::RollbackRequest request);
 
-// For the leader: undoes all of a change that has failed while baking, and records `failure` in the same commit.
-// Returns the reason if a person must decide instead. Otherwise it fails like roll_back_configs().
-Task<Result<std::optional<Stop::Withheld>>> roll_back_failed_change(ServiceContext& services,
-                                                                    const log::StopChange& failure);
+// For the leader: undoes all of a change that has failed, and records `failure` in the same commit. Fails like
+// roll_back_configs(), and with conflict if another change has touched its configs.
+Task<Result<>> roll_back_failed_change(ServiceContext& services, const log::StopChange& failure);
 
 }  // namespace cc::service

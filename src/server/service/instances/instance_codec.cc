@@ -40,15 +40,19 @@ void encode_process(const ProcessRecord& in, Timestamp now, bool omit_samples, p
   out.set_is_watcher(in.is_watcher);
   out.set_says_goodbye(in.says_goodbye);
   out.set_has_said_goodbye(in.has_said_goodbye);
+  out.set_has_unusable_metrics(in.has_unusable_metrics);
   if (omit_samples) return;
   for (const WorkSample& sample : in.samples) {
     peer::InstancesResponse::Process::Sample& encoded = *out.add_samples();
     encoded.set_time(encode_relative_timestamp(sample.time, now));
     if (sample.is_healthy) encoded.set_is_healthy(*sample.is_healthy);
+    if (sample.logged_errors) encoded.set_logged_errors(*sample.logged_errors);
     if (!sample.requests) continue;
     encoded.set_completed(sample.requests->completed);
     encoded.set_failed(sample.requests->failed);
     encoded.set_slow(sample.requests->slow);
+    encoded.set_declined(sample.requests->declined);
+    encoded.set_duration_ms(sample.requests->duration_ms);
   }
 }
 
@@ -60,13 +64,23 @@ ProcessRecord decode_process(const peer::InstancesResponse::Process& in, Timesta
                     .open_wait_count = in.open_waits(),
                     .is_watcher = in.is_watcher(),
                     .says_goodbye = in.says_goodbye(),
-                    .has_said_goodbye = in.has_said_goodbye()};
+                    .has_said_goodbye = in.has_said_goodbye(),
+                    .has_unusable_metrics = in.has_unusable_metrics()};
   for (const peer::InstancesResponse::Process::Sample& sample : in.samples()) {
     WorkSample& decoded = out.samples.emplace_back(decode_relative_timestamp(sample.time(), now));
     if (sample.has_is_healthy()) decoded.is_healthy = sample.is_healthy();
-    if (sample.has_completed()) decoded.requests = {sample.completed(), sample.failed(), sample.slow()};
+    if (sample.has_completed())
+      decoded.requests = {sample.completed(), sample.failed(), sample.slow(), sample.declined(), sample.duration_ms()};
+    if (sample.has_logged_errors()) decoded.logged_errors = sample.logged_errors();
   }
   return out;
+}
+
+ReportedKeys decode_reported_keys(const peer::InstancesResponse::Reports& in) {
+  ReportedKeys keys{.restart = {in.restart_keys().begin(), in.restart_keys().end()},
+                    .overridden = {in.overridden_keys().begin(), in.overridden_keys().end()}};
+  if (in.knows_unused_keys()) keys.unused.emplace(in.unused_keys().begin(), in.unused_keys().end());
+  return keys;
 }
 
 class InstanceRecordDecoder {
@@ -171,7 +185,7 @@ class InstanceRecordDecoder {
                            .refusal_reason = in.has_reason() ? decode_reported_text(in.reason()) : nullptr,
                            .refused_at = time(in.refused_at()),
                            .process_id = in.process(),
-                           .restart_keys = {in.restart_keys().begin(), in.restart_keys().end()}});
+                           .keys = decode_reported_keys(in)});
     return true;
   }
   DeliveredContentPtr content(std::uint32_t number) const {
@@ -306,7 +320,13 @@ void InstanceRecordEncoder::add(const InstanceRecord& record) {
       encode_reported_text(*reason, *reports.mutable_reason());
     reports.set_refused_at(age(record.reports->refused_at));
     reports.set_process(record.reports->process_id);
-    reports.mutable_restart_keys()->Assign(record.reports->restart_keys.begin(), record.reports->restart_keys.end());
+    const ReportedKeys& keys = record.reports->keys;
+    reports.mutable_restart_keys()->Assign(keys.restart.begin(), keys.restart.end());
+    reports.mutable_overridden_keys()->Assign(keys.overridden.begin(), keys.overridden.end());
+    if (with_unused_keys_ && keys.unused) {
+      reports.set_knows_unused_keys(true);
+      reports.mutable_unused_keys()->Assign(keys.unused->begin(), keys.unused->end());
+    }
   }
   for (const ProcessRecord& process : record.processes.records)
     encode_process(process, now_, omit_details_, *out.add_processes());

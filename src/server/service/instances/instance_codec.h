@@ -26,8 +26,8 @@ class InstanceRecordEncoder {
  public:
   // Appends to `out`, which must outlive the encoder. `omit_details` drops the fields that affect neither an instance's
   // content nor its state.
-  InstanceRecordEncoder(peer::InstancesResponse& out, Timestamp now, bool omit_details)
-      : out_(out), now_(now), omit_details_(omit_details) {}
+  InstanceRecordEncoder(peer::InstancesResponse& out, Timestamp now, bool omit_details, bool with_unused_keys = false)
+      : out_(out), now_(now), omit_details_(omit_details), with_unused_keys_(with_unused_keys) {}
 
   // Records must be added in ascending order of their keys, which are prefix-compressed.
   void add(const InstanceRecord& record);
@@ -40,7 +40,7 @@ class InstanceRecordEncoder {
 
   peer::InstancesResponse& out_;
   const Timestamp now_;
-  const bool omit_details_;
+  const bool omit_details_, with_unused_keys_;
   std::size_t encoded_bytes_ = 0;
   std::string previous_key_, previous_owner_;                          // the last record key, split before its owner
   std::map<std::shared_ptr<const void>, std::uint32_t> interned_ids_;  // the shared objects that have been added

@@ -33,8 +33,9 @@ class InstanceScanner {
     std::set<std::string> prefixes{};  // of record keys
     std::string after{};
     ScopeSet scopes{{"", ""}};
-    std::size_t batch_size = 0;                                   // records of a node in one round; 0: as many as fit
-    bool is_brief = false;                                        // only contents and states are needed
+    std::size_t batch_size = 0;  // records of a node in one round; 0: as many as fit
+    bool is_brief = false;       // only contents and states are needed
+    bool with_unused_keys = false;
     std::map<std::string, CreatedConfig, std::less<>> created{};  // among the addresses in `prefixes`
     std::set<std::string> with_bulk_readers{};  // addresses for which bulk records count as instances too
     bool keeps_prefix_records = false;
@@ -107,6 +108,7 @@ class InstanceScanner {
     out.set_max_bytes(static_cast<std::uint32_t>(max_bytes));
     out.set_after(after);
     out.set_is_brief(query.is_brief);
+    out.set_with_unused_keys(query.with_unused_keys);
     for (const std::string& start : query.prefixes)
       out.add_prefixes(start);
     for (const auto& [environment, application] : query.scopes) {
@@ -175,7 +177,8 @@ class InstanceScanner {
                .after = query.after,
                .scopes = query.scopes,
                .batch_size = query.batch_size,
-               .is_brief = query.is_brief};
+               .is_brief = query.is_brief,
+               .with_unused_keys = query.with_unused_keys};
     for (auto next = query.prefixes.begin(); next != query.prefixes.end(); part.prefixes.clear()) {
       for (std::size_t bytes = 0; next != query.prefixes.end() && bytes < kMaxRequestBytes; ++next)
         bytes += part.prefixes.emplace(*next).first->size();
@@ -648,6 +651,28 @@ Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, con
   co_return result;
 }
 
+Task<Result<UnusedKeyReports>> collect_unused_key_reports(ServiceContext& services, const RequestContext& ctx,
+                                                          std::string prefix) {
+  const auto query_nodes = [&](const Deadline& deadline) -> Result<UnusedKeyReports> {
+    UnusedKeyReports reports;
+    if (prefix.starts_with(kConsulDirectoryWildcard) || prefix.contains('\n')) return reports;
+    FanOut fan_out(services, deadline);
+    InstanceScanner instances(fan_out, services.clock);
+    instances.run(
+        {.prefixes = {prefix}, .scopes = readable_scopes(*ctx.caller), .is_brief = true, .with_unused_keys = true},
+        [&](MergedInstance& instance) {
+          if (!instance.was_replaced && instance.state != InstanceState::lost)
+            ++reports.by_address[instance.config_address][std::move(instance.keys.unused)];
+          return true;
+        });
+    static_cast<InstanceQueryCoverage&>(reports) = instances.coverage();
+    return reports;
+  };
+  CO_TRY(UnusedKeyReports reports, co_await run_on_worker(services, ctx, WorkKind::fan_out, query_nodes));
+  std::erase_if(reports.by_address, [&](const auto& entry) { return is_unlisted(services, *ctx.caller, entry.first); });
+  co_return reports;
+}
+
 Task<std::set<std::string>> find_configs_without_instances(ServiceContext& services, const RequestContext& ctx,
                                                            EditedConfigs configs) {
   constexpr std::size_t kAddressesPerRequest = 200;
@@ -839,7 +864,7 @@ std::string handle_instances_request(const FanOutDependencies& dependencies, con
   const std::size_t reserved_bytes =
       kReserveBytes +
       (scopes.contains({"", ""}) ? add_forgotten_scopes(*dependencies.instances, request, now, out) : 0);
-  InstanceRecordEncoder encoder(out, now, request.is_brief());
+  InstanceRecordEncoder encoder(out, now, request.is_brief(), request.with_unused_keys());
   const auto add = [&](const InstanceRecord& record) {
     encoder.add(record);
     // The querying node decides what its caller sees, but an observer is not trusted with that.

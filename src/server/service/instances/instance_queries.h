@@ -100,6 +100,14 @@ struct CountInstancesResult : InstanceQueryCoverage {
 Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, const RequestContext& ctx,
                                                    std::vector<std::string> addresses);
 
+struct UnusedKeyReports : InstanceQueryCoverage {
+  // For each config, how many running instances have reported each value of ReportedKeys::unused.
+  std::map<std::string, std::map<std::optional<std::vector<std::uint64_t>>, std::uint64_t>> by_address{};
+};
+// Skips the configs that the caller may not read.
+Task<Result<UnusedKeyReports>> collect_unused_key_reports(ServiceContext& services, const RequestContext& ctx,
+                                                          std::string prefix);
+
 // Addresses, each with the format that a change gives to its config, if any.
 using EditedConfigs = std::map<std::string, std::optional<ConfigFormat>>;
 // Returns the addresses, of configs that may or may not exist, that are known to have no instances, as in

@@ -143,7 +143,7 @@ void merge_reports(RecordSpan records, const LastContent& delivery, MergedInstan
   out.reported_state = reports_on_delivery(last, delivery) ? last.last_state
                        : only_refuses || has_stopped       ? ReportedApplyState::none
                                                            : ReportedApplyState::pending;
-  if (reports_on_delivery(last, delivery)) out.restart_keys = last.restart_keys;
+  if (reports_on_delivery(last, delivery)) out.keys = last.keys;
   if (out.reported_state == ReportedApplyState::refused) {
     out.refusal = {.content = *delivery.content, .reason = last.refusal_reason, .refused_at = last.refused_at};
     out.running_content = find_retained_content(records, *delivery.content);

@@ -105,8 +105,8 @@ struct ApplyReportSummary {
   DeliveredContentPtr refused_content{};   // the last one refused; may be null
   ReportedTextPtr refusal_reason{};        // may be null
   Timestamp refused_at{};
-  std::uint64_t process_id = 0;               // of the last report; 0 if it names no process
-  std::vector<std::uint64_t> restart_keys{};  // as in ClientInstance
+  std::uint64_t process_id = 0;  // of the last report; 0 if it names no process
+  ReportedKeys keys{};
 };
 
 // Returns a key such as "prod/shop/default/a.yaml\nshop-1\nkey:7\n". It includes the credential, so that no caller can

@@ -40,7 +40,7 @@ bool is_partial(const InstanceIdentity& instance) {
 }
 
 bool reports_work(const InstanceDescriptor& descriptor) {
-  return descriptor.process != nullptr && (descriptor.process->is_healthy || descriptor.process->requests);
+  return descriptor.process != nullptr && descriptor.process->has_work();
 }
 
 // Waits that follow each other closely are one period, so that the few periods of a record reach far back.
@@ -493,7 +493,7 @@ InstanceRegistry::RecordHandle InstanceRegistry::record_poll(const InstanceDescr
 
 void InstanceRegistry::record_apply_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
                                            ReportedApplyState apply_state, Revision revision,
-                                           const ReportedTextPtr& reason, std::span<const std::uint64_t> restart_keys,
+                                           const ReportedTextPtr& reason, const ReportedKeys& keys,
                                            TimeAndRevision observed_at) {
   std::string record_key = descriptor_record_key(release.address(), descriptor);
   const MutexLock lock(table_->mutex);
@@ -528,7 +528,7 @@ void InstanceRegistry::record_apply_report(const InstanceDescriptor& descriptor,
                                  .reported_content = std::move(content),
                                  .refusal_reason = reason,
                                  .process_id = descriptor.process_id,
-                                 .restart_keys = {restart_keys.begin(), restart_keys.end()}});
+                                 .keys = keys});
 }
 
 void InstanceRegistry::record_future_reader(const InstanceDescriptor& descriptor, std::string_view address,

@@ -105,7 +105,7 @@ class InstanceRegistry {
   // See contract::ReportedConfig for `revision`. `reason` may be null.
   void record_apply_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release,
                            ReportedApplyState apply_state, Revision revision, const ReportedTextPtr& reason,
-                           std::span<const std::uint64_t> restart_keys, TimeAndRevision observed_at);
+                           const ReportedKeys& keys, TimeAndRevision observed_at);
   // Records that an instance, which does not wait, would read the missing config or the prefix at `address`.
   void record_future_reader(const InstanceDescriptor& descriptor, std::string_view address,
                             TimeAndRevision observed_at);

@@ -27,6 +27,8 @@ constexpr std::chrono::seconds kIdleReportInterval{10}, kWorkReportInterval{2};
 
 std::string credential_application(const identity::Caller& caller) {
   if (caller.kind != identity::Caller::Kind::access_key || caller.grants.empty()) return {};
+  // A job that tests a branch must not speak for the programs in production.
+  if (caller.has_permission_anywhere(Permission::edit_draft)) return {};
   // The grants for its own applications come first.
   const std::string& application = caller.grants.front().scope.application;
   const auto matches = [&](const identity::CallerPtr& key_caller) {
@@ -130,10 +132,12 @@ InstanceDescriptor make_reporter_descriptor(const ServiceContext& services, cons
   return descriptor;
 }
 
-std::vector<std::uint64_t> hash_restart_keys(const std::vector<std::string>& keys) {
+std::vector<std::uint64_t> hash_keys(const std::vector<std::string>& keys,
+                                     std::size_t limit = Evidence::kMaxRestartKeys) {
   std::vector<std::uint64_t> hashes;
-  for (const std::string& key : keys | std::views::take(Evidence::kMaxRestartKeys))
+  for (const std::string& key : keys | std::views::take(limit))
     hashes.push_back(hash64(key));
+  std::ranges::sort(hashes);
   return hashes;
 }
 
@@ -456,12 +460,13 @@ Result<> record_instance_report(ServiceContext& services, const RequestContext& 
   }
   if (services.instances == nullptr) return {};
   const InstanceDescriptor descriptor = make_reporter_descriptor(services, requester, report.process);
-  const std::vector<std::uint64_t> restart_keys = hash_restart_keys(report.restart_keys);
+  ReportedKeys keys{.restart = hash_keys(report.restart_keys), .overridden = hash_keys(report.overridden_keys)};
+  if (report.unused_keys) keys.unused = hash_keys(*report.unused_keys, ReportedKeys::kMaxUnused);
   const ReportedTextPtr reason = make_reported_text(*ctx.caller, report.reason);
   for (const contract::ReportedConfig& config : report.configs) {
     const view::PackedRelease* const release = services.view.find_packed(config.address);
     if (release == nullptr || !can_read_content(*ctx.caller, *release)) continue;
-    services.instances->record_apply_report(descriptor, *release, report.state, config.revision, reason, restart_keys,
+    services.instances->record_apply_report(descriptor, *release, report.state, config.revision, reason, keys,
                                             request_stamp(services));
   }
   return {};
@@ -501,12 +506,12 @@ std::chrono::seconds record_client_report(ServiceContext& services, const Reques
     }
   }
   const InstanceDescriptor descriptor = make_reporter_descriptor(services, requester, report.process);
-  const std::vector<std::uint64_t> restart_keys = hash_restart_keys(report.restart_keys);
+  const ReportedKeys keys{.restart = hash_keys(report.restart_keys)};
   const ReportedTextPtr reason = make_reported_text(requester.caller, report.refusal);
   bool is_judged = false;
   for (const auto& [release, revision, state, is_shared] : configs) {
     if (state != none && !(state == refused && is_shared && revision > stuck_since)) {
-      services.instances->record_apply_report(descriptor, *release, state, revision, reason, restart_keys,
+      services.instances->record_apply_report(descriptor, *release, state, revision, reason, keys,
                                               request_stamp(services));
     }
     if (services.instances->record_process(descriptor, *release, request_stamp(services))) is_judged = true;

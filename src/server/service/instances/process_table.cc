@@ -72,7 +72,8 @@ void ProcessTable::record(const ProcessReport& report, bool is_watcher, bool may
   process->is_watcher = process->is_watcher || is_watcher;
   process->says_goodbye = report.says_goodbye;
   process->has_said_goodbye = process->has_said_goodbye || (report.is_goodbye && report.is_healthy != false);
-  if (report.is_healthy || report.requests) add_sample(process->samples, {now, report.is_healthy, report.requests});
+  process->has_unusable_metrics = report.metrics_problem.has_value();
+  if (report.has_work()) add_sample(process->samples, {now, report.is_healthy, report.requests, report.logged_errors});
 }
 
 void ProcessTable::begin_wait(std::uint64_t id) {
@@ -98,6 +99,7 @@ void ProcessTable::merge(const ProcessTable& other) {
     if (alive_at(added, Timestamp::max()) > alive_at(*process, Timestamp::max())) {
       process->in_contact_since = added.in_contact_since;
       process->says_goodbye = added.says_goodbye;
+      process->has_unusable_metrics = added.has_unusable_metrics;
     }
     process->started_at = std::min(process->started_at, added.started_at);
     process->last_alive_at = std::max(process->last_alive_at, added.last_alive_at);

@@ -177,7 +177,11 @@ Result<std::string> render_snapshot_json(const RequestContext& ctx, const Config
   }
   TRY(const SnapshotValues merged, render_snapshot_values(to_merge_inputs(ctx, sources), written, resolved));
   contract::ConfigSnapshotResponse body{
-      .cursor = snapshot.cursor.to_string(), .revision = snapshot.cursor.revision, .secret = has_secrets(sources)};
+      .cursor = snapshot.cursor.to_string(),
+      .revision = snapshot.cursor.revision,
+      .secret = has_secrets(sources),
+      .is_in_progress =
+          std::ranges::any_of(snapshot.releases, [](const ReleasePtr& release) { return release->is_candidate; })};
   for (const PropertySource& source : sources)
     body.sources.push_back(source.name);
   // The values are inserted as text: parsing would round large numbers.
@@ -259,7 +263,8 @@ Result<> record_snapshot_apply_report(ServiceContext& services, const RequestCon
     if (!in_use.empty() && is_own(release) && received.contains(hash) && !in_use.contains(hash))
       stuck_since = std::min(stuck_since, release->revision);
   }
-  contract::InstanceReport applied{.state = ReportedApplyState::applied, .restart_keys = request.restart_keys},
+  contract::InstanceReport applied{
+      .state = ReportedApplyState::applied, .restart_keys = request.restart_keys, .unused_keys = request.unused_keys},
       pending{.state = request.refusal_reason.empty() ? ReportedApplyState::applying : ReportedApplyState::refused,
               .reason = request.refusal_reason,
               .configs = std::move(deletions)};

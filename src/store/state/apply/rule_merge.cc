@@ -35,7 +35,7 @@ bool merge_rule_steps(const std::optional<Steps>& base, std::optional<Steps>& up
                       const std::optional<Steps>& stored) {
   if (!base || !updated || !stored) return merge_rule_value(base, updated, stored);
   // A new member does not compile until it is named here.
-  auto& [instance_count, shares, interval, bake_time, guards, publish, auto_rollback] = *updated;
+  auto& [instance_count, shares, interval, bake_time, guards, publish, auto_rollback, waits_for_restart] = *updated;
   return merge_rule_value(base->instance_count, instance_count, stored->instance_count) &&
          merge_rule_value(base->shares, shares, stored->shares) &&
          merge_rule_value(base->interval, interval, stored->interval) &&
@@ -43,6 +43,7 @@ bool merge_rule_steps(const std::optional<Steps>& base, std::optional<Steps>& up
          merge_rule_value(base->guards, guards, stored->guards) &&
          merge_rule_value(base->publish, publish, stored->publish) &&
          merge_rule_value(base->auto_rollback, auto_rollback, stored->auto_rollback) &&
+         merge_rule_value(base->waits_for_restart, waits_for_restart, stored->waits_for_restart) &&
          (instance_count != 0 || !shares.empty());
 }
 

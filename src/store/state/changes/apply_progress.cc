@@ -14,6 +14,7 @@
 #include "store/state/changes/publish.h"
 #include "store/state/changes/targeting.h"
 #include "store/state/changes/transitions.h"
+#include "store/state/changes/withholding.h"
 #include "store/state/command_version.h"
 
 namespace cc::state {
@@ -148,7 +149,7 @@ void store_problem(ApplyContext& context, Change& change, const log::AdvanceChan
 }
 
 Result<> advance(ApplyContext& context, Change& change, const log::AdvanceChange& op) {
-  update_evidence(change, op.evidence());
+  update_evidence(context, change, op.evidence());
   if (op.has_wait()) {
     store_problem(context, change, op.wait());
     return {};
@@ -156,6 +157,7 @@ Result<> advance(ApplyContext& context, Change& change, const log::AdvanceChange
   if (op.has_members() && !change.is_baking()) return set_members(context, change, op);
   if (change.is_baking() || !change.has_steps_ahead()) {
     // Baking has ended. Or the guards have watched the last step, and the change keeps its audience.
+    interrupt_experiment(context, change);
     change.step_due_at = {};
     store_problem(context, change, {});
     return {};
@@ -269,7 +271,9 @@ Result<> apply(ApplyContext& context, const log::StopChange& op) {
   }
   TRY(Stop stop, parse_stop(op.stop()));
   const bool is_evidence = stop.kind != Stop::Kind::manual;
-  update_evidence(change, op.evidence());
+  // A stop that is not recorded must not end an experiment in the overlays alone.
+  if (pauses || !is_evidence || change.first_release_id == 0 || outweighs(stop, change))
+    update_evidence(context, change, op.evidence());
   if (!pauses && is_evidence && change.first_release_id != 0) {
     if (outweighs(stop, change)) record_failure(context, change, std::move(stop), op.encrypted_report());
   } else if (pauses ? change.state == ChangeState::paused

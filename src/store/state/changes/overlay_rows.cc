@@ -12,6 +12,7 @@
 #include "base/crypto/crypto.h"
 #include "model/changes/overlay.h"
 #include "store/state/changes/change_rows.h"
+#include "store/state/changes/withholding.h"
 #include "store/state/tables/release_rows.h"
 
 namespace cc::state {
@@ -54,6 +55,17 @@ ReleasePtr load_candidate(Database& db, ChangeNumber number, const Release& publ
   return release;
 }
 
+// Like the edit of a change, it is a content that only some instances get. If the history has lost it since the
+// experiment began, they keep the published one.
+ReleasePtr load_withheld_content(Database& db, const Release& published) {
+  std::shared_ptr<Release> release = read_replaced_release(db, published);
+  if (!release || release->load_error) release = read_latest_release(db, published.address_text);
+  release->is_candidate = true;
+  release->create_revision = published.deleted ? release->revision : published.create_revision;
+  release->consul_flags = published.consul_flags;
+  return release;
+}
+
 // The layers that all configs of a group of overlapping changes have in common. `changes` is parallel to `audiences`.
 struct LayerOrder {
   std::vector<const Change*> changes;
@@ -66,7 +78,8 @@ LayerOrder order_by_precedence(const std::vector<const Change*>& group) {
   for (const Change* const change : group) {
     const auto add = [&](const Audience& audience, bool is_rollout) {
       const bool names_instances = audience.has_selector() || audience.slots.empty();
-      sorted[{is_rollout ? 2 : names_instances ? 0 : 1, change->precedence, change->number}] = {change, &audience};
+      const int rank = change->number == 0 ? -1 : is_rollout ? 2 : names_instances ? 0 : 1;
+      sorted[{rank, change->precedence, change->number}] = {change, &audience};
     };
     if (change->pinned_audience) add(*change->pinned_audience, false);
     add(change->audience, change->is_rollout() || change->pinned_audience);
@@ -137,7 +150,18 @@ void for_each_affected_config(ApplyContext& context, const auto& update) {
     scopes.emplace(parts.environment, parts.application);
   }
   for (const auto& [environment, application] : scopes) {
-    const std::vector<Change> changes = load_changes_in_progress(context.db, environment, application);
+    std::vector<Change> changes = load_changes_in_progress(context.db, environment, application);
+    for (Change& withholding : load_withholdings(context.db, environment, application)) {
+      if (!withholding.audience.members.empty()) {
+        changes.push_back(std::move(withholding));
+        continue;
+      }
+      // Instances get a change as a whole, so a publish of one config ends the withholding of all.
+      for (const Edit& edit : withholding.edits) {
+        std::string address = edit.address.to_string();
+        if (context.apply_state.addresses_with_overlay.contains(address)) remaining.try_emplace(std::move(address));
+      }
+    }
     for (const std::vector<const Change*>& group : group_overlapping(changes)) {
       std::set<std::string> addresses;
       for (const Change* const change : group) {
@@ -174,8 +198,10 @@ void load_overlay(Database& db, Release& published) {
   std::vector<ReleasePtr> contents;
   for (const OverlayHistory::Layer& layer : history->latest().layers) {
     const ReleasePtr& candidate =
-        contents.emplace_back(layer.content_id == 0 ? nullptr : load_candidate(db, layer.change, published));
-    if (!candidate || candidate->deleted) continue;
+        contents.emplace_back(layer.content_id == 0 ? nullptr
+                              : layer.change == 0   ? load_withheld_content(db, published)
+                                                    : load_candidate(db, layer.change, published));
+    if (!candidate || candidate->deleted || layer.change == 0) continue;
     if (published.deleted && candidate->is_secret) published.is_secret = true;
     // A wrong checksum may be a fault of this node alone, so it must not change the outcome of a command.
     if (sha256_hex(candidate->content.unchecked_bytes()) != candidate->sha256)

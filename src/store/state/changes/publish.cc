@@ -25,6 +25,7 @@
 #include "store/state/changes/overlay_rows.h"
 #include "store/state/changes/targeting.h"
 #include "store/state/changes/transitions.h"
+#include "store/state/changes/withholding.h"
 #include "store/state/command_version.h"
 #include "store/state/tables/draft_rows.h"
 
@@ -345,7 +346,9 @@ Result<> plan_automatic_rollback(ApplyContext& context, PlannedChange& planned, 
                                  std::vector<Change>& in_progress) {
   TRYV(plan_immediate_publish(context, planned, in_progress));
   const std::optional<Change> change = find_change(context.db, failed);
-  if (change && change->is_baking() && planned.superseded.empty()) return plan_followers(context, planned, in_progress);
+  const bool is_undoable = change && (change->is_baking() || (change->state == ChangeState::published &&
+                                                              context.supports_command_version(kCommandVersion21)));
+  if (is_undoable && planned.superseded.empty()) return plan_followers(context, planned, in_progress);
   return fail(errors::RollbackMeetsOtherChange{.number = failed});
 }
 
@@ -689,7 +692,7 @@ void mark_rolled_back(ApplyContext& context, const UndoneChange& undone, const l
   set_state(context, *change, ChangeState::rolled_back);
   change->rolled_back_by = undone.rollback;
   if (failure != nullptr && failure->number() == undone.number) {
-    update_evidence(*change, failure->evidence());
+    update_evidence(context, *change, failure->evidence());
     record_failure(context, *change, parse_stop(failure->stop()).value_or(Stop()), failure->encrypted_report());
   }
   record_rollback(context, *change);
@@ -772,9 +775,14 @@ Result<> commit_changes(ApplyContext& context, std::span<PlannedRelease> plans, 
   return {};
 }
 
-void update_evidence(Change& change, std::string_view serialized) {
+void update_evidence(ApplyContext& context, Change& change, std::string_view serialized) {
   if (serialized.empty()) return;
-  if (auto evidence = parse_evidence(serialized)) change.evidence = *std::move(evidence);
+  auto evidence = parse_evidence(serialized);
+  if (!evidence) return;
+  const bool alters_experiment = evidence->experiment != (change.evidence ? change.evidence->experiment : std::nullopt);
+  if (alters_experiment) touch_withheld_configs(context, change);
+  change.evidence = *std::move(evidence);
+  if (alters_experiment) touch_withheld_configs(context, change);
 }
 
 Result<> check_open_quota(Database& db, const Change& change) {

@@ -57,8 +57,9 @@ struct Commit {
 // Publishes the plans, starts their changes or makes those wait. If the policy refuses one, nothing is written.
 Result<> commit_changes(ApplyContext& context, std::span<PlannedRelease> plans, const Commit& commit);
 
-// Replaces Change::evidence, unless `serialized` is empty or corrupt. Writes nothing.
-void update_evidence(Change& change, std::string_view serialized);
+// Replaces Change::evidence, unless `serialized` is empty or corrupt. That can start or end an experiment. Does not
+// write the change.
+void update_evidence(ApplyContext& context, Change& change, std::string_view serialized);
 
 // Fails with exhausted if the change's owner would have too many open changes, or too much content in them.
 Result<> check_open_quota(Database& db, const Change& change);

@@ -9,6 +9,8 @@
 #include "store/state/apply/json_text.h"
 #include "store/state/changes/change_facts.h"
 #include "store/state/changes/change_rows.h"
+#include "store/state/changes/withholding.h"
+#include "store/state/command_version.h"
 
 namespace cc::state {
 namespace {
@@ -80,6 +82,7 @@ void set_state(ApplyContext& context, Change& change, ChangeState state) {
     throw InvariantViolation(
         fmt::format("change {} cannot go from {} to {}", change.number, to_string(change.state), to_string(state)));
   }
+  if (state != change.state) interrupt_experiment(context, change);
   if (is_in_progress(change.state) || is_in_progress(state)) {
     for (const Edit& edit : change.edits)
       context.touched_configs.try_emplace(edit.address.to_string());
@@ -115,6 +118,10 @@ void audit_change_event(ApplyContext& context, const Change& change, AuditAction
     configs.emplace_back(edit.address.to_string());
   if (change.state == ChangeState::open) add_review_details(context, change, details);
   if (is_in_progress(change.state)) add_audience_details(change, details);
+  // Release 2.0.0 would not write this member.
+  if (action == AuditAction::change_publish && change.evidence && change.evidence->awaits_start() &&
+      context.supports_command_version(kCommandVersion21))
+    details["restart_needed"] = true;
   context.audit_change(action, change.audit_target(), "", to_json_string(details));
 }
 
@@ -125,6 +132,7 @@ void record_event(ApplyContext& context, Change& change, AuditAction action, con
 }
 
 void record_rollback(ApplyContext& context, const Change& change) {
+  if (change.evidence && change.evidence->experiment) write_change(context.db, change);
   // Unlike write_change(), this leaves the indexes alone.
   context.db.execute("UPDATE OR FAIL change SET state = ?, step_due = 0, rolled_back_by = ? WHERE number = ?",
                      std::string(to_string(change.state)), change.rolled_back_by, change.number);

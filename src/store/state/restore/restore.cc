@@ -14,6 +14,7 @@
 #include "store/state/changes/overlay_rows.h"
 #include "store/state/changes/publish.h"
 #include "store/state/changes/transitions.h"
+#include "store/state/changes/withholding.h"
 #include "store/state/restore/timeline.h"
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"
@@ -226,6 +227,7 @@ void suspend_changes(ApplyContext& context, const std::string& backup) {
       pause_change(context, change, {.kind = Stop::Kind::restore});
   }
   for (Change& change : load_baking_changes(context.db)) {
+    interrupt_experiment(context, change);
     change.step_due_at = {};
     write_change(context.db, change);
   }

@@ -11,6 +11,7 @@
 #include "server/api/native/routes.h"
 #include "server/service/authorization.h"
 #include "server/service/instances/instance_queries.h"
+#include "server/service/instances/unused_keys.h"
 #include "server/service/run_on_worker.h"
 
 namespace cc::api::native {
@@ -38,23 +39,28 @@ contract::Instance to_instance_record(const service::ServiceContext& services, c
   const AccessKeyActor credential = can_see_access_key(services, caller, instance)
                                         ? parse_access_key_actor(instance.principal_name)
                                         : AccessKeyActor{};
-  contract::Instance record{.address = instance.config_address,
-                            .ip = instance.ip,
-                            .user_agent = escape_unprintable(instance.user_agent),
-                            .name = escape_unprintable(instance.name),
-                            .protocol = instance.protocol,
-                            .application = escape_unprintable(instance.identity.application),
-                            .release_number = instance.running_content.release_number,
-                            .revision = instance.running_content.revision,
-                            .change = instance.running_content.change,
-                            .has_outdated_release = is_behind(services, instance),
-                            .state = instance.state,
-                            .received_at = instance.received_at,
-                            .last_seen_at = instance.last_seen_at,
-                            .node = instance.node,
-                            .site = instance.site,
-                            .access_key_id = std::string(credential.id),
-                            .access_key_name = escape_unprintable(credential.name)};
+  contract::Instance record{
+      .address = instance.config_address,
+      .ip = instance.ip,
+      .user_agent = escape_unprintable(instance.user_agent),
+      .name = escape_unprintable(instance.name),
+      .protocol = instance.protocol,
+      .application = escape_unprintable(instance.identity.application),
+      .release_number = instance.running_content.release_number,
+      .revision = instance.running_content.revision,
+      .change = instance.running_content.change,
+      .has_outdated_release = is_behind(services, instance),
+      .needs_restart = !instance.keys.restart.empty(),
+      .has_unusable_metrics = std::ranges::any_of(
+          instance.processes,
+          [](const ProcessRecord& process) { return process.has_unusable_metrics && !process.has_said_goodbye; }),
+      .state = instance.state,
+      .received_at = instance.received_at,
+      .last_seen_at = instance.last_seen_at,
+      .node = instance.node,
+      .site = instance.site,
+      .access_key_id = std::string(credential.id),
+      .access_key_name = escape_unprintable(credential.name)};
   if (const auto& refusal = instance.refusal) {
     record.refusal = contract::InstanceConfigRefusal{.release_number = refusal->content.release_number,
                                                      .change = refusal->content.change,
@@ -74,6 +80,7 @@ contract::Instance to_program_record(const service::ServiceContext& services, co
                               .has_outdated_release = is_behind(services, config),
                               .state = config.state});
     record.has_outdated_release = record.has_outdated_release || record.configs.back().has_outdated_release;
+    record.needs_restart = record.needs_restart || !config.keys.restart.empty();
     record.last_seen_at = std::max(record.last_seen_at, config.last_seen_at);
   }
   return record;
@@ -149,6 +156,13 @@ Task<Result<contract::InstanceCountsResponse>> handle_count_instances(service::S
   co_return counts;
 }
 
+Task<Result<contract::UnusedKeysResponse>> handle_list_unused_keys(service::ServiceContext& services,
+                                                                   const service::RequestContext& ctx,
+                                                                   contract::UnusedKeysRequest request) {
+  CO_TRYV(service::authorize_in_any_scope(services, ctx, Permission::read, AuditAction::instances_list));
+  co_return co_await service::list_unused_keys(services, ctx, std::move(request.prefix));
+}
+
 Result<contract::Empty> handle_instance_report(service::ServiceContext& services, const service::RequestContext& ctx,
                                                const contract::InstanceReport& report, const http::Request& request) {
   // Also for a user: clients of Nacos log in as users.
@@ -163,6 +177,7 @@ Result<contract::Empty> handle_instance_report(service::ServiceContext& services
 void add_instance_routes(RouteRegistry& routes) {
   routes.add_route(contract::kListInstances, handle_list_instances);
   routes.add_route(contract::kCountInstances, handle_count_instances);
+  routes.add_route(contract::kListUnusedKeys, handle_list_unused_keys);
   routes.add_route(contract::kReportInstanceState, handle_instance_report,
                    {.json_limits = {.max_bytes = 1U << 20, .max_values = 4 * contract::InstanceReport::kMaxConfigs}});
 }
