@@ -30,7 +30,9 @@ export const isRollout = ({ steps, audience }: Change) =>
 
 // Returns whether instances or a guard gave evidence against the change.
 export const hasFailed = ({ stop }: Change) =>
-  ["refused", "restarting", "lost", "failing", "slow", "unhealthy", "idle", "guard"].includes(stop?.kind ?? "");
+  ["refused", "restarting", "lost", "failing", "slow", "declining", "logging", "unhealthy", "idle", "guard"].includes(
+    stop?.kind ?? "",
+  );
 
 // Returns whether all its configs have been published again since.
 export const isReplaced = ({ state, edits, edit_count }: Change) =>

@@ -48,6 +48,8 @@ const messages = defineMessages("instances-table", {
     version: "Release",
     seen: "Last seen",
     outdated: "outdated",
+    restart_needed: "Restart needed",
+    unusable_metrics: "Unusable metrics",
     none: "No instances are reading this",
     none_help: "Instances appear here as soon as they read or watch a config.",
     connect: "Connect an application",
@@ -70,6 +72,8 @@ const messages = defineMessages("instances-table", {
     version: "版本",
     seen: "最近活跃",
     outdated: "旧版本",
+    restart_needed: "需要重启",
+    unusable_metrics: "指标不可用",
     none: "没有实例在读取",
     none_help: "实例读取或监听配置后会立即出现在这里。",
     connect: "接入应用",
@@ -137,6 +141,16 @@ function useColumns(isSingleConfig: boolean, isShared: boolean): Column<Instance
           {instance.behind && (
             <Badge size="sm" color="caution">
               {t("outdated")}
+            </Badge>
+          )}
+          {instance.restart_needed && (
+            <Badge size="sm" color="caution">
+              {t("restart_needed")}
+            </Badge>
+          )}
+          {instance.unusable_metrics && (
+            <Badge size="sm" color="caution">
+              {t("unusable_metrics")}
             </Badge>
           )}
         </Group>

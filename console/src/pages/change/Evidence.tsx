@@ -3,6 +3,7 @@ import { Anchor, Skeleton, Text } from "@mantine/core";
 
 import { basePath } from "../../api/basePath";
 import { hasFailed, type Change } from "../../api/changes";
+import { formatError } from "../../api/errors";
 import { getLanguage, useMessages } from "../../i18n";
 import { messages } from "./messages";
 
@@ -15,7 +16,7 @@ export function Evidence({ change }: { change: Change }) {
   const t = useMessages(messages);
   const { evidence } = change;
   if (!evidence) return null;
-  const { restart_keys: restartKeys = [], requests = [] } = evidence;
+  const { restart_keys: restartKeys = [], overridden_keys: overriddenKeys = [], requests = [], experiment } = evidence;
   const docs = `${basePath}/docs${getLanguage() === "zh" ? "/zh" : ""}`;
   // The count `healthy` includes the instances whose reports have stopped the change.
   const counts = kinds
@@ -39,6 +40,20 @@ export function Evidence({ change }: { change: Change }) {
       {restartKeys.length > 0 && (
         <Text size="sm" style={{ overflowWrap: "anywhere" }}>
           <b>{t("restart_keys")}</b> <bdi className="mono">{restartKeys.join(", ")}</bdi>
+        </Text>
+      )}
+      {restartKeys.length > 0 && !evidence.started && change.baking_until && <Text size="sm">{t("awaits_start")}</Text>}
+      {overriddenKeys.length > 0 && (
+        <Text size="sm" style={{ overflowWrap: "anywhere" }}>
+          <b>{t("overridden_keys")}</b> <bdi className="mono">{overriddenKeys.join(", ")}</bdi>
+        </Text>
+      )}
+      {evidence.unusable_metrics ? (
+        <Text size="sm">{t("unusable_metrics", { count: evidence.unusable_metrics })}</Text>
+      ) : null}
+      {experiment?.description && (
+        <Text size="sm" style={{ overflowWrap: "anywhere" }}>
+          <b>{t("experiment")}</b> {formatError(experiment.description)}
         </Text>
       )}
       {requests.length > 0 && (

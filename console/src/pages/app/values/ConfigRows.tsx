@@ -17,6 +17,7 @@ import { configHref } from "./plainLinks";
 import { messages } from "./messages";
 import type { KeyRowsResult } from "./useKeyRows";
 import type { PendingChanges } from "./usePendingChanges";
+import { useUnusedKeys } from "./useUnusedKeys";
 import { ValueCell } from "./ValueCell";
 import classes from "./Values.module.css";
 
@@ -57,6 +58,7 @@ export function ConfigRows(props: Props) {
   const t = useMessages(messages);
   const can = useCan();
   const user = useUser().name;
+  const listUnused = useUnusedKeys(app, cluster, environments);
   const [limit, setLimit] = useState(initialKeyLimit);
   const { name, slots } = group;
   const contents = getContents(group);
@@ -114,6 +116,11 @@ export function ConfigRows(props: Props) {
         <tr key={row.id}>
           <th scope="row" className={classes.key}>
             <code>{withWordBreaks(row.key)}</code> {row.section && <code className={classes.tag}>{row.section}</code>}
+            {listUnused(name, row.key).map((env) => (
+              <span key={env} className={classes.tag} title={t("about_unused")}>
+                {t("unused", { env })}
+              </span>
+            ))}
           </th>
           {columns.map(
             ({ slot, address, format, canEdit }, index) =>
