@@ -236,6 +236,7 @@ func (c *Client[T]) decodeAndCheck(snapshot *rawSnapshot) (value *T, err error) 
 	c.logUnusedKeys(snapshot.keys.unused)
 	if applied := c.current.Load(); applied != nil && err == nil {
 		err = snapshot.keys.checkSpelling(applied.keys)
+		snapshot.keys.inherit(applied.keys)
 	}
 	if v, ok := any(value).(interface{ Validate() error }); ok && err == nil {
 		err = v.Validate()

@@ -32,6 +32,18 @@ func TestOnlyAnItemOrEntryThatRemainsCanLoseAKey(t *testing.T) {
 	}
 }
 
+func TestOnlyTheLatestFormerKeysAreRemembered(t *testing.T) {
+	var applied keyUsage
+	for i := 0; i <= maxFormerKeys+1; i++ {
+		next := keyUsage{unused: []string{"always", fmt.Sprint("key", i)}}
+		next.inherit(applied)
+		applied = next
+	}
+	if got := applied.former; len(got) != maxFormerKeys || got[len(got)-1] != "key1" {
+		t.Error(got)
+	}
+}
+
 func TestAMapReportsNoUnusedKeys(t *testing.T) {
 	if got := must(decode(snapshotOf("yaml", `{"a":1}`), new(map[string]any))).report(); got != nil {
 		t.Error(*got)

@@ -49,6 +49,16 @@ def test_keys_are_compared_with_the_applied_content_and_not_with_a_refused_one(s
     shop.wait_state(programs, "refused", "pool is gone")
 
 
+def test_going_back_to_an_unused_key_of_any_applied_content_is_not_a_misspelling(start, shop):
+    publish(shop, before := {"greeting": "hello", "pool": {"capacity": 8}})
+    programs = start(shop).get("hello")
+    for greeting in ("renamed", "later"):
+        publish(shop, {"greeting": greeting, "pool": {"size": 8}})
+        programs.get(greeting, size=8)
+    publish(shop, before)
+    shop.wait_state(programs.get("hello"), "applied")
+
+
 def test_start_is_never_refused_for_a_misspelled_key(start, shop):
     publish(shop, FIRST)
     start(shop).get("hello", size=8).close()

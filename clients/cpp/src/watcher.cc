@@ -184,8 +184,7 @@ class WatchLoop {
       }
     }
     // A program that is about to exit with an error says so by its health, because the client cannot see the status.
-    if (on_trial_ && !on_trial_->in_progress && is_planned_end() && work_->health != Work::Health::unhealthy)
-      save_copy();
+    if (on_trial_ && !on_trial_->in_progress && is_clean_end() && work_->health != Work::Health::unhealthy) save_copy();
   }
 
   void withdraw(const std::string& cursor, const std::string& reason) {
@@ -195,9 +194,12 @@ class WatchLoop {
     transport_.interrupt();
   }
 
-  void stop(bool is_planned) {
+  void stop(bool is_planned, bool is_explicit) {
     const MutexLock lock(mutex_);
-    if (!std::exchange(is_stopped_, true)) is_planned_end_ = is_planned;
+    if (!std::exchange(is_stopped_, true)) {
+      is_planned_end_ = is_planned;
+      is_clean_end_ = is_planned && is_explicit;
+    }
     changed_.notify_all();
     transport_.stop();
   }
@@ -352,6 +354,11 @@ class WatchLoop {
     return is_planned_end_;
   }
 
+  bool is_clean_end() {
+    const MutexLock lock(mutex_);
+    return is_clean_end_;
+  }
+
   void set_after(const std::string& cursor) {
     const MutexLock lock(mutex_);
     report_.after = cursor;
@@ -481,6 +488,7 @@ class WatchLoop {
   std::optional<RawSnapshot> pending_ CONFIG_CENTER_GUARDED_BY(mutex_);
   bool is_stopped_ CONFIG_CENTER_GUARDED_BY(mutex_) = false;
   bool is_planned_end_ CONFIG_CENTER_GUARDED_BY(mutex_) = false;
+  bool is_clean_end_ CONFIG_CENTER_GUARDED_BY(mutex_) = false;
 };
 
 Watcher::Watcher(const std::string& application, const Settings& settings, ApplyCallback apply,
@@ -492,7 +500,7 @@ Watcher::Watcher(const std::string& application, const Settings& settings, Apply
   try {
     poller_ = std::thread([loop = loop_] { loop->run_polls(); });
   } catch (...) {
-    stop();
+    stop(false);
     applier_.join();  // Destroying a running thread would end the program.
     throw;
   }
@@ -502,12 +510,12 @@ void Watcher::withdraw(const std::string& cursor, const std::string& reason) {
   loop_->withdraw(cursor, reason);
 }
 
-void Watcher::stop() {
-  loop_->stop(std::uncaught_exceptions() == 0);
+void Watcher::stop(bool is_explicit) {
+  loop_->stop(std::uncaught_exceptions() == 0, is_explicit);
 }
 
 Watcher::~Watcher() {
-  stop();
+  stop(false);
   for (std::thread* thread : {&poller_, &applier_}) {
     if (thread->get_id() == std::this_thread::get_id()) {
       thread->detach();

@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { decode, type DecodeResult, type Frozen, type Schema } from "./decode.js";
 import { ConfigError, errorMessage } from "./error.js";
-import { findMisspelling, type KeyUsage } from "./keys.js";
+import { findMisspelling, type KeyUsage, withFormerKeys } from "./keys.js";
 import { type LogFunction, type Logger, createLog } from "./log.js";
 import { Counts, httpOutcome, isProbe, type Outcome } from "./requests.js";
 
@@ -180,7 +180,7 @@ export abstract class BaseConfig<T> implements Config<T> {
       return refusal;
     }
     this.accepted = this.#snapshot;
-    this.acceptedKeys = decoded.keys;
+    this.acceptedKeys = withFormerKeys(decoded.keys, this.acceptedKeys);
     return undefined;
   }
 

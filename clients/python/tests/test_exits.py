@@ -55,6 +55,29 @@ def test_only_a_planned_end_says_goodbye(server, program, status, count):
 
 
 @pytest.mark.parametrize(
+    "end, status, saved",
+    [
+        ("config.close()", 0, True),
+        ("with config: sys.exit(0)", 0, True),
+        ("os._exit(0)", 0, True),
+        (TERMINATE, -signal.SIGTERM, True),
+        ("sys.exit(1)", 1, False),
+        ("pass", 0, False),  # It looks the same as sys.exit(1).
+        ("with config: sys.exit(1)", 1, False),
+        ("import atexit; atexit.register(config.close); sys.exit(1)", 1, False),
+    ],
+)
+def test_only_an_end_that_is_known_to_be_clean_saves_the_copy(server, tmp_path, end, status, saved):
+    process = start(server, "config_center._snapshot.PUBLISHED_TRIAL = 600\n" + OPEN + "os.read(0, 1)\n" + end)
+    server.wait_for(applied="1")
+    server.publish(n="on trial")
+    server.wait_for(applied="2")
+    process.communicate(timeout=TIMEOUT)
+    [copy] = (tmp_path / "copies").iterdir()
+    assert (process.returncode, "on trial" in copy.read_text()) == (status, saved)
+
+
+@pytest.mark.parametrize(
     "program",
     [
         "threading.Thread(target=config_center.open, args=['prod/shop', dict]).start()",

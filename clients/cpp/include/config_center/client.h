@@ -80,12 +80,12 @@ class Client {
   Client(Client&&) noexcept = default;
   // Closes this client, and takes over the other. No other thread may use either of them meanwhile.
   Client& operator=(Client other) noexcept CONFIG_CENTER_NO_THREAD_SAFETY_ANALYSIS {
-    close();
+    end(false);
     state_.swap(other.state_);
     watcher_.swap(other.watcher_);
     return *this;
   }
-  ~Client() { close(); }
+  ~Client() { end(false); }
 
   // Returns the current value, which is never null. The value is immutable, and stays valid for as long as the caller
   // keeps the pointer. This never waits for the network, the check or a listener.
@@ -139,26 +139,27 @@ class Client {
 
   // Stops watching for changes, and tells the server that this is a planned end, unless an exception is unwinding the
   // stack. That takes at most a second. It also waits for a check or listener that is running on the client's thread.
-  // get() keeps returning the last value. It is idempotent.
-  void close() {
-    if (!state_) return;
-    state_->closed = true;
-    // This is destroyed after the lock is released, because its destructor waits for listeners, which can call get().
-    std::unique_ptr<detail::Watcher> watcher;
-    const detail::MutexLock lock(state_->mutex);
-    if (state_->subscribing_thread == std::this_thread::get_id()) {
-      // The client's thread can be waiting for this listener, so only the destructor waits for that thread.
-      if (watcher_) watcher_->stop();
-      return;
-    }
-    watcher = std::move(watcher_);
-  }
+  // get() keeps returning the last value. It is idempotent. Unlike the destructor, which also runs when main returns
+  // an error, it saves published content that is not yet in the copy on disk.
+  void close() { end(true); }
 
  private:
   template <class>
   friend class Fake;
   friend Client open<T>(const std::string&, const Options<T>&);
   using Listener = std::function<void(const T&)>;
+
+  void end(bool is_explicit) {
+    if (!state_) return;
+    state_->closed = true;
+    // This is destroyed after the lock is released, because its destructor waits for listeners, which can call get().
+    std::unique_ptr<detail::Watcher> watcher;
+    const detail::MutexLock lock(state_->mutex);
+    if (watcher_) watcher_->stop(is_explicit);
+    // The client's thread can be waiting for this listener, so only the destructor waits for that thread.
+    if (state_->subscribing_thread == std::this_thread::get_id()) return;
+    watcher = std::move(watcher_);
+  }
 
   // Shared with the client's thread, because a listener can destroy the client.
   struct State {
@@ -199,6 +200,7 @@ class Client {
         return reason;
       }
       const detail::MutexLock keys_lock(mutex);
+      keys.former = detail::former_keys(applied_keys, keys);
       applied_keys = std::move(keys);
       return "";
     }

@@ -230,6 +230,7 @@ class Client(Generic[T]):
             self._log_unused(keys.unused)
             if reason := keys.find_misspelling(self._accepted_keys):
                 raise ValueError(reason)
+            keys.inherit(self._accepted_keys)
             if self._check and self._check(value) is False:
                 raise ValueError("the check returned False")
         except CALLBACK_ERRORS as error:

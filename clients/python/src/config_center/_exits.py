@@ -16,19 +16,19 @@ from . import _uwsgi
 
 GOODBYE_TIMEOUT = 1.0
 
-_goodbyes: set[Callable[[float], None]] = set()
+_goodbyes: set[Callable[[float, bool], None]] = set()
 _forking = threading.local()
 
 
-def add(goodbye: Callable[[float], None]) -> None:
-    """Calls it at a planned end, with a time.monotonic() deadline."""
+def add(goodbye: Callable[[float, bool], None]) -> None:
+    """Calls it at a planned end, with a time.monotonic() deadline and whether the end is known to be clean."""
     _goodbyes.add(goodbye)
     # Process 1 ignores a signal without a handler, and uWSGI has handlers that Python does not see.
     if _in_main_thread() and _sigterm_handler() == signal.SIG_DFL and os.getpid() != 1 and not _uwsgi.is_host():
         signal.signal(signal.SIGTERM, _on_sigterm)
 
 
-def remove(goodbye: Callable[[float], None]) -> None:
+def remove(goodbye: Callable[[float, bool], None]) -> None:
     _goodbyes.discard(goodbye)
     if not _goodbyes and _in_main_thread() and _sigterm_handler() is _on_sigterm:
         signal.signal(signal.SIGTERM, signal.SIG_DFL)
@@ -51,7 +51,12 @@ def is_failing(error: BaseException | None = None) -> bool:
         return not _is_success(error.code)
     if error is not None and not isinstance(error, asyncio.CancelledError | GeneratorExit):
         return True
-    return not threading.main_thread().is_alive() and _has_failed()
+    return is_exiting() and _has_failed()
+
+
+def is_exiting() -> bool:
+    """Whether the main thread has ended, as it has during atexit. That may have been by sys.exit(1)."""
+    return not threading.main_thread().is_alive()
 
 
 def _has_failed() -> bool:
@@ -71,7 +76,7 @@ def _sigterm_handler() -> object:
     return signal.getsignal(signal.SIGTERM)
 
 
-def _say_goodbyes() -> None:
+def _say_goodbyes(*, is_clean: bool = True) -> None:
     """Uses a native thread: this one can hold any lock, and gevent would run other greenlets while it waits for I/O."""
     if not _goodbyes:
         return
@@ -79,7 +84,7 @@ def _say_goodbyes() -> None:
 
     def run() -> None:
         for goodbye in _goodbyes.copy():
-            goodbye(deadline)
+            goodbye(deadline, is_clean)
         done.release()
 
     original = getattr(sys.modules.get("gevent.monkey"), "get_original", lambda _, name: getattr(_thread, name))
@@ -136,6 +141,6 @@ def _after_fork() -> None:
 # The children of multiprocessing and uvicorn skip atexit.
 _call_before(os, "_exit", lambda status: _say_goodbyes() if _is_success(status) else None)
 _call_before(signal, "raise_signal", _on_raise_signal)
-atexit.register(lambda: None if _has_failed() else _say_goodbyes())
+atexit.register(lambda: None if _has_failed() else _say_goodbyes(is_clean=False))
 if hasattr(os, "register_at_fork"):  # not on Windows
     os.register_at_fork(before=_before_fork, after_in_parent=_after_fork, after_in_child=_after_fork)

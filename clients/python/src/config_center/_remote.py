@@ -149,17 +149,18 @@ class RemoteClient(Client[T]):
             return
         self._wait_for_outcome(self._process, APPLYING_DELAY)
         if not _exits.is_failing(error):
-            self._say_goodbye(deadline)
+            self._say_goodbye(deadline, is_clean=not _exits.is_exiting())
             _exits.remove(self._say_goodbye)
         elif isinstance(error, SystemExit):  # The program may catch any other error, and then end as planned.
             _exits.remove(self._say_goodbye)
         self._wait_for_outcome(self._process, deadline - time.monotonic())
 
-    def _say_goodbye(self, deadline: float) -> None:
+    def _say_goodbye(self, deadline: float, is_clean: bool) -> None:
         process = self._process
         if self._pid == os.getpid() and process.owes_goodbye and not process.has_ended:
             process.has_ended = True
-            self._copy.save_if_proven(at_planned_end=True)
+            if is_clean:  # Otherwise the content may be what has ended the program.
+                self._copy.save_if_proven(at_planned_end=True)
             # The probes are not read again: the program may have closed its port already.
             process.pool.send_last(self._build_report(goodbye=True), deadline)
 

@@ -61,7 +61,8 @@ class Watcher {
   // snapshot. An earlier one only ceases to count as applied, so that a later refusal also counts against it.
   void withdraw(const std::string& cursor, const std::string& reason);
   // Stops the threads, and does not wait for them. They say goodbye, unless the first call is during stack unwinding.
-  void stop();
+  // They save the content on trial only if that call also stands for an explicit close().
+  void stop(bool is_explicit);
 
  private:
   std::shared_ptr<WatchLoop> loop_;

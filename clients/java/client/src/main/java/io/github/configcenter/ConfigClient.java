@@ -263,6 +263,7 @@ public abstract class ConfigClient<T> implements AutoCloseable {
       T value = type.cast(decoder.decode(raw.values, keys));
       if (accepted != null) {
         keys.refuseMisspelling(accepted.keys);
+        keys.inherit(accepted.keys);
       }
       Set<String> unused = new TreeSet<>(keys.unused);
       unused.removeAll(loggedKeys);

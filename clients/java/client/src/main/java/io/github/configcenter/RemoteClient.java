@@ -118,7 +118,10 @@ final class RemoteClient<T> extends ConfigClient<T> {
       report.getAsJsonObject("process").addProperty("goodbye", true);
       pool.sendLast(report, deadline);
       awaitOutcome(deadline);
-      copy.saveAtPlannedEnd();
+      // A shutdown hook also runs after System.exit(1), which the content may have caused.
+      if (!Threads.isJvmExiting()) {
+        copy.saveAtPlannedEnd();
+      }
       if (wasInterrupted) {
         Thread.currentThread().interrupt();
       }

@@ -18,6 +18,16 @@ final class Threads {
     return (System.nanoTime() - ORIGIN) / 1_000_000;
   }
 
+  /** The JVM reveals that it is shutting down only by refusing changes to its hooks. */
+  static boolean isJvmExiting() {
+    try {
+      Runtime.getRuntime().removeShutdownHook(new Thread());
+      return false;
+    } catch (IllegalStateException | SecurityException exitingOrUnknown) {
+      return true;
+    }
+  }
+
   /** Runs the task in a new thread that does not keep the JVM alive. */
   static void start(String name, Runnable task) {
     Thread thread = new Thread(task, "config-center-" + name);
