@@ -234,9 +234,9 @@ func (c *Client[T]) decodeAndCheck(snapshot *rawSnapshot) (value *T, err error) 
 	}
 	snapshot.keys, err = decode(snapshot, value)
 	c.logUnusedKeys(snapshot.keys.unused)
-	if applied := c.current.Load(); applied != nil && err == nil {
+	// A rollback may bring back a misspelled key, and must get through all the same.
+	if applied := c.current.Load(); applied != nil && err == nil && !snapshot.Rollback {
 		err = snapshot.keys.checkSpelling(applied.keys)
-		snapshot.keys.inherit(applied.keys)
 	}
 	if v, ok := any(value).(interface{ Validate() error }); ok && err == nil {
 		err = v.Validate()

@@ -10,7 +10,6 @@ import (
 
 const (
 	maxUnusedKeys = 200
-	maxFormerKeys = 1000
 	maxNamedKeys  = 3 // The reason of a refusal is short, and must have room for both kinds of keys.
 )
 
@@ -25,7 +24,6 @@ type fieldID struct {
 type keyUsage struct {
 	unused []string           // sorted
 	fields map[fieldID]string // the key that has filled each field, or ""
-	former []string           // the other unused keys of earlier applied snapshots, without indexes, latest first
 }
 
 func newKeyUsage(root *value) keyUsage {
@@ -69,8 +67,8 @@ func (u keyUsage) checkSpelling(applied keyUsage) error {
 		}
 	}
 	known := map[string]bool{}
-	for _, key := range applied.known() {
-		known[key] = true
+	for _, key := range applied.unused {
+		known[withoutIndexes(key)] = true // An unused key that moves with its item is not new.
 	}
 	for _, key := range u.unused {
 		if !known[withoutIndexes(key)] {
@@ -90,29 +88,6 @@ func (u keyUsage) checkSpelling(applied keyUsage) error {
 		noun = "keys"
 	}
 	return fmt.Errorf("%s %s gone, and no field takes the new %s %s", nameKeys(lost), verb, noun, nameKeys(added))
-}
-
-// inherit remembers the unused keys that have left, so that a stop or a rollback can bring them back.
-func (u *keyUsage) inherit(applied keyUsage) {
-	seen := map[string]bool{}
-	for _, key := range u.unused {
-		seen[withoutIndexes(key)] = true
-	}
-	for _, key := range applied.known() {
-		if !seen[key] && len(u.former) < maxFormerKeys {
-			seen[key] = true
-			u.former = append(u.former, key)
-		}
-	}
-}
-
-// known returns the unused keys that are not new after this snapshot, latest first.
-func (u keyUsage) known() []string {
-	var keys []string
-	for _, key := range u.unused {
-		keys = append(keys, withoutIndexes(key)) // An unused key that moves with its item is not new.
-	}
-	return append(keys, u.former...)
 }
 
 func nameKeys(keys []string) string { return strings.Join(keys[:min(len(keys), maxNamedKeys)], ", ") }

@@ -32,15 +32,24 @@ func TestOnlyAnItemOrEntryThatRemainsCanLoseAKey(t *testing.T) {
 	}
 }
 
-func TestOnlyTheLatestFormerKeysAreRemembered(t *testing.T) {
-	var applied keyUsage
-	for i := 0; i <= maxFormerKeys+1; i++ {
-		next := keyUsage{unused: []string{"always", fmt.Sprint("key", i)}}
-		next.inherit(applied)
-		applied = next
+func TestOnlyARollbackCanBringBackAMisspelledKey(t *testing.T) {
+	type pool struct {
+		Size int `json:"size"`
 	}
-	if got := applied.former; len(got) != maxFormerKeys || got[len(got)-1] != "key1" {
-		t.Error(got)
+	client := newClient(&Options[pool]{})
+	for _, step := range []struct {
+		members   string
+		isApplied bool
+	}{
+		{`"values":{"size":8}`, true},
+		{`"values":{"size":"many"},"rollback":true`, false},
+		{`"values":{"szie":8},"rollback":true`, true},
+		{`"values":{"size":8}`, true},
+		{`"values":{"szie":8}`, false},
+	} {
+		if err := client.apply(parseSnapshot([]byte(`{"cursor":"c",` + step.members + `}`))); (err == nil) != step.isApplied {
+			t.Errorf("%s: %v", step.members, err)
+		}
 	}
 }
 

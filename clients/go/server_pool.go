@@ -47,6 +47,7 @@ type rawSnapshot struct {
 	Cursor     string          `json:"cursor"`
 	Revision   int64           `json:"revision"`
 	InProgress bool            `json:"in_progress"`
+	Rollback   bool            `json:"rollback"`
 	Sources    []string        `json:"sources"`
 	Values     json.RawMessage `json:"values"`
 	// Literals and Formats are keyed by JSON Pointers into Values.

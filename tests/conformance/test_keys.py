@@ -4,6 +4,8 @@ import json
 
 import pytest
 
+from harness.changes import start_gray, stop
+
 FIRST = {"greeting": "hello", "pool": {"size": 8}, "note": "unused from the start"}
 
 
@@ -49,14 +51,34 @@ def test_keys_are_compared_with_the_applied_content_and_not_with_a_refused_one(s
     shop.wait_state(programs, "refused", "pool is gone")
 
 
-def test_going_back_to_an_unused_key_of_any_applied_content_is_not_a_misspelling(start, shop):
-    publish(shop, before := {"greeting": "hello", "pool": {"capacity": 8}})
-    programs = start(shop).get("hello")
-    for greeting in ("renamed", "later"):
-        publish(shop, {"greeting": greeting, "pool": {"size": 8}})
-        programs.get(greeting, size=8)
-    publish(shop, before)
-    shop.wait_state(programs.get("hello"), "applied")
+def test_process_that_starts_after_a_correction_takes_its_rollback_but_not_the_same_typo_again(start, shop):
+    publish(shop, typo := {"greeting": "typo", "pool": {"szie": 8}})
+    publish(shop, corrected := {"greeting": "corrected", "pool": {"size": 8}})
+    programs = start(shop).get("corrected", size=8)
+    shop.admin.post(f"/v1/releases/{shop.config}", query={"rollback": 1}, expect=(200, 201))
+    shop.wait_state(programs.get("typo"), "applied")
+    publish(shop, corrected)
+    shop.wait_state(programs.get("corrected", size=8), "applied")
+    publish(shop, typo)
+    shop.wait_state(programs, "refused", "pool.size is gone, and no field takes the new key pool.szie")
+    programs.assert_values_unchanged()
+
+
+def test_process_that_starts_on_a_gray_correction_takes_its_stop(start, shop):
+    publish(shop, {"greeting": "typo", "pool": {"szie": 8}})
+    change = start_gray(shop.admin, shop.config, "greeting: corrected\npool: {size: 8}\n", labels=["blue"])
+    programs = start(shop, labels="blue").get("corrected", size=8)
+    stop(shop.admin, change)
+    shop.wait_state(programs.get("typo"), "applied")
+
+
+def test_rollback_must_pass_the_other_checks(start, shop):
+    publish(shop, {"greting": "typo", "pool": {"size": 0}})
+    publish(shop, FIRST)
+    programs = start(shop).get("hello", size=8)
+    shop.admin.post(f"/v1/releases/{shop.config}", query={"rollback": 1}, expect=(200, 201))
+    shop.wait_state(programs, "refused", "pool.size must be positive")
+    programs.assert_values_unchanged()
 
 
 def test_start_is_never_refused_for_a_misspelled_key(start, shop):

@@ -1,21 +1,6 @@
 #include "config_center/detail/key_usage.h"
 
 namespace config_center::detail {
-namespace {
-
-constexpr std::size_t kMaxFormerKeys = 1000;
-
-// Returns the unused keys that are not new after this snapshot, the latest first.
-std::vector<std::string> known_keys(const KeyUsage& usage) {
-  std::vector<std::string> keys;
-  for (const std::string& key : usage.unused) {
-    keys.push_back(without_indexes(key));
-  }
-  keys.insert(keys.end(), usage.former.begin(), usage.former.end());
-  return keys;
-}
-
-}  // namespace
 
 std::string find_misspelling(const KeyUsage& applied, const KeyUsage& next) {
   std::set<std::string> lost, known;
@@ -23,25 +8,13 @@ std::string find_misspelling(const KeyUsage& applied, const KeyUsage& next) {
     if (next.missing.count(member)) lost.insert(key);
   }
   if (lost.empty()) return "";
-  for (const std::string& key : known_keys(applied)) {
-    known.insert(key);
+  for (const std::string& key : applied.unused) {
+    known.insert(without_indexes(key));
   }
   for (const std::string& key : next.unused) {
     if (!known.count(without_indexes(key))) return *lost.begin() + " is gone, and no field takes the new key " + key;
   }
   return "";
-}
-
-std::vector<std::string> former_keys(const KeyUsage& applied, const KeyUsage& next) {
-  std::set<std::string> seen;
-  for (const std::string& key : next.unused) {
-    seen.insert(without_indexes(key));
-  }
-  std::vector<std::string> former;
-  for (const std::string& key : known_keys(applied)) {
-    if (former.size() < kMaxFormerKeys && seen.insert(key).second) former.push_back(key);
-  }
-  return former;
 }
 
 std::string without_indexes(const std::string& key) {

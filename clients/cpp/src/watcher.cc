@@ -61,7 +61,8 @@ std::optional<RawSnapshot> parse_snapshot(const std::string& body) {
                        json.value("revision", std::uint64_t{0}),
                        json.value("secret", false),
                        json.value("sources", std::vector<std::string>()),
-                       json.value("in_progress", false)};
+                       json.value("in_progress", false),
+                       json.value("rollback", false)};
   } catch (const Json::exception&) {
     return std::nullopt;  // The message is not used, because it quotes the body.
   }

@@ -4,6 +4,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <filesystem>
+#include <fstream>
 #include <future>
 #include <map>
 #include <optional>
@@ -297,7 +299,7 @@ class Threads : public testing::Test {
     ASSERT_EQ(getsockname(listener_, reinterpret_cast<sockaddr*>(&address), &size), 0);
     Options<Shop> options;
     options.servers = {"127.0.0.1:" + std::to_string(ntohs(address.sin_port))};
-    options.copies = "none";
+    options.copies = copies_;
     options.start_timeout = std::chrono::milliseconds::max();
     options.check = [this](const Shop& shop) {
       if (shop.greeting == "second") checked_second_.set_value();
@@ -325,13 +327,23 @@ class Threads : public testing::Test {
     return nlohmann::json::parse(body);
   }
 
-  void respond(const std::string& greeting) {
-    const nlohmann::json body{{"cursor", greeting}, {"values", {{"greeting", greeting}}}};
+  void respond(const std::string& greeting) { send({{"cursor", greeting}, {"values", {{"greeting", greeting}}}}); }
+
+  void send(const nlohmann::json& body) {
     const std::string response = "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n" + body.dump();
     EXPECT_GT(write(connection_, response.data(), response.size()), 0);
     ::close(std::exchange(connection_, -1));
   }
 
+  // Sends a snapshot, and returns the first request that tells what has become of it.
+  nlohmann::json outcome_of(const std::string& snapshot) {
+    while (true) {
+      send(nlohmann::json::parse(snapshot));
+      if (auto request = receive(); !request.contains("applying")) return request;
+    }
+  }
+
+  std::string copies_ = "none";
   int listener_ = socket(AF_INET, SOCK_STREAM, 0), connection_ = -1;
   std::promise<void> checked_second_;
   std::optional<Client<Shop>> client_;
@@ -424,6 +436,37 @@ TEST_F(Threads, StackUnwindingSaysNoGoodbye) {
   });
   pollfd waiting{listener_, POLLIN, 0};
   EXPECT_EQ(poll(&waiting, 1, 0), 0);
+}
+
+TEST_F(Threads, OnlyARollbackCanBringBackAMisspelledKey) {
+  EXPECT_EQ(outcome_of(R"({"cursor":"back","rollback":true,"values":{"greting":"a"}})")["applied"], "back");
+  EXPECT_EQ(outcome_of(R"({"cursor":"fixed","values":{"greeting":"a"}})")["applied"], "fixed");
+  EXPECT_EQ(outcome_of(R"({"cursor":"again","values":{"greting":"a"}})")["refusal"],
+            "greeting is gone, and no field takes the new key greting");
+  shutdown(listener_, SHUT_RDWR);
+}
+
+class Copy : public Threads {
+ protected:
+  Copy() { copies_ = testing::TempDir() + "config-center-copies-" + std::to_string(getpid()); }
+  ~Copy() override { std::filesystem::remove_all(copies_); }
+
+  // Returns the cursor of the copy after the client has applied a change and is destroyed.
+  std::string saved_at_the_end(bool closes) {
+    outcome_of(R"({"cursor":"on trial","values":{}})");
+    shutdown(listener_, SHUT_RDWR);
+    if (closes) client_->close();
+    client_.reset();
+    return nlohmann::json::parse(std::ifstream(std::filesystem::directory_iterator(copies_)->path())).at("cursor");
+  }
+};
+
+TEST_F(Copy, IsSavedByCloseAtOnce) {
+  EXPECT_EQ(saved_at_the_end(true), "on trial");
+}
+
+TEST_F(Copy, IsNotSavedByTheDestructor) {
+  EXPECT_EQ(saved_at_the_end(false), "first");
 }
 
 TEST(Settings, InvalidSettingsFailImmediately) {

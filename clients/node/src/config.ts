@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { decode, type DecodeResult, type Frozen, type Schema } from "./decode.js";
 import { ConfigError, errorMessage } from "./error.js";
-import { findMisspelling, type KeyUsage, withFormerKeys } from "./keys.js";
+import { findMisspelling, type KeyUsage } from "./keys.js";
 import { type LogFunction, type Logger, createLog } from "./log.js";
 import { Counts, httpOutcome, isProbe, type Outcome } from "./requests.js";
 
@@ -167,8 +167,9 @@ export abstract class BaseConfig<T> implements Config<T> {
   protected refuseCurrent(_snapshot: Snapshot<T>, _reason: string): void {}
 
   /** Gives the values in `body` to the program, or returns the reason for refusing them. Calls must not overlap. */
-  protected async apply({ body, revision }: { body: string; revision: number }): Promise<string | undefined> {
-    const decoded = await this.#decodeAndCheck(body);
+  protected async apply(raw: { body: string; revision: number; rollback?: boolean }): Promise<string | undefined> {
+    const { body, revision, rollback = false } = raw;
+    const decoded = await this.#decodeAndCheck(body, rollback);
     if (decoded.refusal !== undefined) return truncateUtf8(decoded.refusal, 300);
     if (this.#closed) return undefined;
     this.#snapshot = Object.freeze({ value: decoded.value, revision });
@@ -180,7 +181,7 @@ export abstract class BaseConfig<T> implements Config<T> {
       return refusal;
     }
     this.accepted = this.#snapshot;
-    this.acceptedKeys = withFormerKeys(decoded.keys, this.acceptedKeys);
+    this.acceptedKeys = decoded.keys;
     return undefined;
   }
 
@@ -215,11 +216,12 @@ export abstract class BaseConfig<T> implements Config<T> {
     return (this.work.counts ??= new Counts());
   }
 
-  async #decodeAndCheck(body: string): Promise<DecodeResult<Frozen<T>>> {
+  async #decodeAndCheck(body: string, rollback: boolean): Promise<DecodeResult<Frozen<T>>> {
     const decoded = await decode(body, this.#schema);
     if (decoded.refusal !== undefined) return decoded;
     this.#logUnused(decoded.keys.unused);
-    const refusal = findMisspelling(decoded.keys, this.acceptedKeys);
+    // A rollback may bring back a misspelled key, and must get through all the same.
+    const refusal = rollback ? undefined : findMisspelling(decoded.keys, this.acceptedKeys);
     if (refusal !== undefined) return { refusal };
     try {
       // The type forbids a predicate, but in JavaScript one would silently accept everything.

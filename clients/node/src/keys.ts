@@ -1,7 +1,6 @@
 // Which keys the fields of a schema have taken, and what that says about a misspelled key.
 
 const MAX_REPORTED = 200;
-const MAX_FORMER = 1000;
 // The reason of a refusal is short, and must have room for both kinds of keys.
 const MAX_NAMED = 3;
 
@@ -10,8 +9,6 @@ export interface KeyUsage {
   unused: string[];
   /** Has the key that has filled each field, if there is one. */
   fields: Map<string, string | undefined>;
-  /** Lists the other unused keys of the snapshots applied before this one, without indexes and the latest first. */
-  former?: string[];
 }
 
 /** Returns nothing for a schema without fields, which takes every key. */
@@ -22,23 +19,12 @@ export function reportUnused({ unused, fields }: KeyUsage): string[] | undefined
 /** Returns the reason for a refusal if a field has lost its key, and a new key is unused. */
 export function findMisspelling(next: KeyUsage, applied: KeyUsage): string | undefined {
   const lost = [...next.fields].flatMap(([field, key]) => (key ? [] : (applied.fields.get(field) ?? []))).sort();
-  const known = knownKeys(applied);
+  const known = new Set(applied.unused.map(withoutIndexes));
   const added = next.unused.filter((key) => !known.has(withoutIndexes(key)));
   if (lost.length === 0 || added.length === 0) return undefined;
   const name = (keys: string[]) => keys.slice(0, MAX_NAMED).join(", ");
   const gone = `${name(lost)} ${lost.length > 1 ? "are" : "is"} gone`;
   return `${gone}, and no field takes the new ${added.length > 1 ? "keys" : "key"} ${name(added)}`;
-}
-
-/** Adds the unused keys that have left to `next`, so that a stop or a rollback can bring them back. */
-export function withFormerKeys(next: KeyUsage, applied: KeyUsage): KeyUsage {
-  const former = knownKeys(applied);
-  for (const key of next.unused) former.delete(withoutIndexes(key));
-  return { ...next, former: [...former].slice(0, MAX_FORMER) };
-}
-
-function knownKeys({ unused, former = [] }: KeyUsage): Set<string> {
-  return new Set([...unused.map(withoutIndexes), ...former]);
 }
 
 // An unused key that moves with its item is not new.

@@ -29,6 +29,7 @@ export interface RawSnapshot {
   cursor: string;
   revision: number;
   inProgress: boolean;
+  rollback: boolean;
   body: string;
 }
 
@@ -39,10 +40,16 @@ export type PollResult = { stale?: boolean; retryAfterMs?: number } & (
 );
 
 export function parseSnapshot(body: string): RawSnapshot | undefined {
-  const { cursor, revision, values, in_progress } = parseBody(body);
+  const { cursor, revision, values, in_progress, rollback } = parseBody(body);
   if (typeof cursor !== "string" || !cursor) return undefined;
   if (typeof values !== "object" || values === null || Array.isArray(values)) return undefined;
-  return { cursor, revision: typeof revision === "number" ? revision : 0, inProgress: in_progress === true, body };
+  return {
+    cursor,
+    revision: typeof revision === "number" ? revision : 0,
+    inProgress: in_progress === true,
+    rollback: rollback === true,
+    body,
+  };
 }
 
 export function parseResponse(status: number, headers: Record<string, unknown>, body: string): PollResult {
@@ -66,6 +73,7 @@ function parseBody(body: string): {
   revision?: unknown;
   values?: unknown;
   in_progress?: unknown;
+  rollback?: unknown;
   error?: { message?: unknown };
 } {
   try {

@@ -55,6 +55,19 @@ test("a string gets the text as written, and each value has the format of its co
   assert.deepEqual(config.value, { "a/~": ["1.10", "false", "2"], port: 80, id: 12345678901234567891n, tag: "1.10" });
 });
 
+test("only a rollback can bring back a misspelled key", async (t) => {
+  const { respond, options } = await serve(t);
+  void respond('{"port": 1}');
+  await using config = await open("prod/shop", { ...options, schema: z.object({ port: z.int().default(80) }) });
+  // Each request shows that the client is done with the response before it.
+  await respond('{"prot": 2}', { rollback: true });
+  await respond('{"port": 3}');
+  assert.equal(config.value.port, 80);
+  await respond('{"prot": 4}');
+  await respond();
+  assert.equal(config.value.port, 3);
+});
+
 test("headers have the version of the package and UTF-8, and a logged client shows no token", async (t) => {
   const { respond, options } = await serve(t);
   const request = respond();

@@ -19,6 +19,8 @@ class Handler(BaseHTTPRequestHandler):
             server.changed.notify_all()
             server.changed.wait_for(lambda: server.stopped or server.has_update(body))
             document = {"cursor": str(server.revision), "revision": server.revision, "values": server.values}
+            if server.is_rollback:
+                document["rollback"] = True
         content = json.dumps(document).encode()
         self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(content), content))
         self.close_connection = server.stopped
@@ -31,14 +33,20 @@ class FakeServer(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.changed = threading.Condition()
         self.requests, self.revision, self.values, self.stopped = [], 0, None, False
+        self.is_rollback = False
 
     def has_update(self, body):
         return self.revision and ("wait" not in body or body["after"] != str(self.revision))
 
     def publish(self, **values):
         with self.changed:
-            self.revision, self.values = self.revision + 1, values
+            self.revision, self.values, self.is_rollback = self.revision + 1, values, False
             self.changed.notify_all()
+
+    def roll_back(self, **values):
+        with self.changed:
+            self.publish(**values)
+            self.is_rollback = True
 
     def wait_for(self, count=1, **fields):
         """Returns the requests with these members, as soon as there are `count` of them."""

@@ -56,6 +56,17 @@ def test_only_an_item_or_entry_that_remains_can_lose_a_key(kind, change, reason)
         fake.set(first | change)
 
 
+def test_only_a_rollback_can_bring_back_a_misspelled_key(server):
+    server.publish(port=1)
+    with config_center.open("prod/shop", Backend):
+        server.roll_back(prot=1)
+        server.wait_for(applied="2")
+        server.publish(port=1)
+        server.wait_for(applied="3")
+        server.publish(prot=1)
+        server.wait_for(applied="3", refusal="port is gone, and no field takes the new key prot")
+
+
 class Settings(BaseSettings):
     timeout: int = Field(0, validation_alias=AliasChoices("timeout", "wait"))
 

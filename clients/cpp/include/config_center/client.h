@@ -173,7 +173,9 @@ class Client {
         detail::Decoder<T> decoder(raw.body);
         next = std::make_shared<Snapshot<T>>(Snapshot<T>{decoder.decode(), raw.revision, raw.secret, raw.sources});
         keys = decoder.key_usage();
-        if (const auto reason = find_misspelling(keys); !reason.empty()) return detail::truncate_reason(reason);
+        // A rollback may bring back a misspelled key, and must get through all the same.
+        if (const auto reason = raw.rollback ? "" : find_misspelling(keys); !reason.empty())
+          return detail::truncate_reason(reason);
         log_unused_keys(keys.unused);
         if (const auto reason = check ? check(next->value) : ""; !reason.empty())
           return detail::truncate_reason(reason);
@@ -200,7 +202,6 @@ class Client {
         return reason;
       }
       const detail::MutexLock keys_lock(mutex);
-      keys.former = detail::former_keys(applied_keys, keys);
       applied_keys = std::move(keys);
       return "";
     }

@@ -228,9 +228,9 @@ class Client(Generic[T]):
         try:
             value: T = self._decode(raw.values, keys)
             self._log_unused(keys.unused)
-            if reason := keys.find_misspelling(self._accepted_keys):
+            # A rollback may bring back a misspelled key, and must get through all the same.
+            if not raw.rollback and (reason := keys.find_misspelling(self._accepted_keys)):
                 raise ValueError(reason)
-            keys.inherit(self._accepted_keys)
             if self._check and self._check(value) is False:
                 raise ValueError("the check returned False")
         except CALLBACK_ERRORS as error:

@@ -6,7 +6,6 @@ import re
 from dataclasses import dataclass, field
 
 MAX_REPORTED = 200
-MAX_FORMER = 1000
 MAX_NAMED = 3  # The reason of a refusal is short, and must have room for both kinds of keys.
 
 
@@ -17,8 +16,6 @@ class KeyUsage:
     unused: list[str] = field(default_factory=list)
     fields: dict[tuple[str, str], str | None] = field(default_factory=dict)
     """Has the key that has filled each field, or None, by the key of the field's map and the field's name."""
-    former: list[str] = field(default_factory=list)
-    """Has the other unused keys of the snapshots applied before this one, without indexes and the latest first."""
 
     def note_field(self, parent: str, name: str, key: str | None) -> None:
         """A field can have several sources, and has a key if any of them has one."""
@@ -36,20 +33,12 @@ class KeyUsage:
     def find_misspelling(self, applied: KeyUsage) -> str | None:
         """Returns the reason for a refusal if a field has lost its key, and a new key is unused."""
         lost = sorted({old for name, key in self.fields.items() if not key and (old := applied.fields.get(name))})
-        known = set(applied._known())
+        known = set(map(_without_indexes, applied.unused))
         new = sorted({key for key in self.unused if _without_indexes(key) not in known})
         if not lost or not new:
             return None
         gone = f"{', '.join(lost[:MAX_NAMED])} {'are' if lost[1:] else 'is'} gone"
         return f"{gone}, and no field takes the new {'keys' if new[1:] else 'key'} {', '.join(new[:MAX_NAMED])}"
-
-    def inherit(self, applied: KeyUsage) -> None:
-        """Remembers the unused keys that have left, so that a stop or a rollback can bring them back."""
-        present = set(map(_without_indexes, self.unused))
-        self.former = [key for key in dict.fromkeys(applied._known()) if key not in present][:MAX_FORMER]
-
-    def _known(self) -> list[str]:
-        return [*map(_without_indexes, self.unused), *self.former]
 
 
 def _without_indexes(key: str) -> str:

@@ -26,6 +26,7 @@ class RawSnapshot:
     secret: bool
     values: Node
     in_progress: bool = False
+    rollback: bool = False
 
 
 def parse_snapshot(body: bytes) -> RawSnapshot | None:
@@ -37,7 +38,8 @@ def parse_snapshot(body: bytes) -> RawSnapshot | None:
             revision, sources = int(payload.get("revision", 0)), tuple(payload.get("sources", ()))
             root = build_node(values, payload.get("literals") or {}, payload.get("formats") or {}, "json")
             secret, in_progress = bool(payload.get("secret")), bool(payload.get("in_progress"))
-            return RawSnapshot(body, cursor, revision, sources, secret, root, in_progress)
+            rollback = bool(payload.get("rollback"))
+            return RawSnapshot(body, cursor, revision, sources, secret, root, in_progress, rollback)
     return None
 
 

@@ -4,7 +4,6 @@
 #include <map>
 #include <set>
 #include <string>
-#include <vector>
 
 namespace config_center::detail {
 
@@ -13,15 +12,10 @@ struct KeyUsage {
   std::set<std::string> unused;              // The keys that no member takes, such as "replicas[0].port".
   std::map<std::string, std::string> taken;  // The key of each member that has one, by the member's JSON Pointer.
   std::set<std::string> missing;             // The JSON Pointers of the members without a key.
-  // The other unused keys of the snapshots applied before this one, without indexes and the latest first.
-  std::vector<std::string> former;
 };
 
 // Returns the reason of a refusal if a member has lost its key while a new unused key has appeared, or else "".
 std::string find_misspelling(const KeyUsage& applied, const KeyUsage& next);
-
-// Returns the `former` keys of `next`. They are remembered so that a stop or a rollback can bring them back.
-std::vector<std::string> former_keys(const KeyUsage& applied, const KeyUsage& next);
 
 // Turns "replicas[0].port" into "replicas[].port", which stands for this key in any item of the list.
 std::string without_indexes(const std::string& key);

@@ -24,6 +24,7 @@ struct RawSnapshot {
   bool secret = false;
   std::vector<std::string> sources;
   bool in_progress = false;  // Some of its content comes from a rollout or a gray release.
+  bool rollback = false;     // Its latest change takes something back, as a rollback or a stop does.
 };
 
 struct ApplyResult {

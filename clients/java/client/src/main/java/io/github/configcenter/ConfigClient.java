@@ -261,9 +261,9 @@ public abstract class ConfigClient<T> implements AutoCloseable {
     try {
       KeyUsage keys = new KeyUsage();
       T value = type.cast(decoder.decode(raw.values, keys));
-      if (accepted != null) {
+      // A rollback may bring back a misspelled key, and must get through all the same.
+      if (accepted != null && !raw.rollback) {
         keys.refuseMisspelling(accepted.keys);
-        keys.inherit(accepted.keys);
       }
       Set<String> unused = new TreeSet<>(keys.unused);
       unused.removeAll(loggedKeys);

@@ -38,6 +38,7 @@ public final class FakeConfigClient<T> extends ConfigClient<T> {
             Collections.emptyList(),
             false,
             false,
+            false,
             new Node(values, "", "json")));
   }
 }

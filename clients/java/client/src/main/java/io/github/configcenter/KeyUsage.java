@@ -3,7 +3,6 @@ package io.github.configcenter;
 import com.google.gson.JsonObject;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -13,7 +12,6 @@ import java.util.stream.Collectors;
 /** What a decoder has found out about the keys of one snapshot and the fields of the type. */
 final class KeyUsage {
   private static final int MAX_REPORTED = 200;
-  private static final int MAX_FORMER = 1000;
 
   /** The keys that no field takes. */
   final SortedSet<String> unused = new TreeSet<>();
@@ -24,12 +22,10 @@ final class KeyUsage {
   /** The dotted names of the fields without a key, in the objects that exist. */
   final Set<String> missing = new HashSet<>();
 
-  /** The other unused keys of earlier applied snapshots, without indexes and the latest first. */
-  private final Set<String> former = new LinkedHashSet<>();
-
   /** Throws RefusedException if a field has lost its key while a new unused key has appeared. */
   void refuseMisspelling(KeyUsage applied) {
-    Set<String> known = applied.known();
+    Set<String> known =
+        applied.unused.stream().map(KeyUsage::withoutIndexes).collect(Collectors.toSet());
     String lost =
         missing.stream()
             .filter(applied.taken::containsKey)
@@ -44,24 +40,10 @@ final class KeyUsage {
     }
   }
 
-  /** Remembers the unused keys that have left, so that a stop or a rollback can bring them back. */
-  void inherit(KeyUsage applied) {
-    Set<String> left = applied.known();
-    unused.forEach(key -> left.remove(withoutIndexes(key)));
-    left.stream().limit(MAX_FORMER).forEachOrdered(former::add);
-  }
-
   void addTo(JsonObject report) {
     report.add(
         "unused_keys",
         Json.array(unused.stream().limit(MAX_REPORTED).collect(Collectors.toList())));
-  }
-
-  private Set<String> known() {
-    Set<String> known = new LinkedHashSet<>();
-    unused.forEach(key -> known.add(withoutIndexes(key)));
-    known.addAll(former);
-    return known;
   }
 
   /** An unused key is not new just because its item has moved within a list. */

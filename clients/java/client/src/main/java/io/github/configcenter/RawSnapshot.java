@@ -18,6 +18,9 @@ final class RawSnapshot {
   /** Tells whether some of its content comes from a rollout or a gray release. */
   final boolean inProgress;
 
+  /** Tells whether its latest change takes something back, as a rollback or a stop does. */
+  final boolean rollback;
+
   final Node values;
 
   RawSnapshot(
@@ -27,6 +30,7 @@ final class RawSnapshot {
       List<String> sources,
       boolean secret,
       boolean inProgress,
+      boolean rollback,
       Node values) {
     this.body = body;
     this.cursor = cursor;
@@ -34,6 +38,7 @@ final class RawSnapshot {
     this.sources = Collections.unmodifiableList(sources);
     this.secret = secret;
     this.inProgress = inProgress;
+    this.rollback = rollback;
     this.values = values;
   }
 
@@ -53,10 +58,11 @@ final class RawSnapshot {
       long revision = json.has("revision") ? json.get("revision").getAsLong() : 0;
       boolean secret = json.has("secret") && json.get("secret").getAsBoolean();
       boolean inProgress = json.has("in_progress") && json.get("in_progress").getAsBoolean();
+      boolean rollback = json.has("rollback") && json.get("rollback").getAsBoolean();
       Node root =
           new Node(
               values, "", "json", "", Json.object(json, "literals"), Json.object(json, "formats"));
-      return new RawSnapshot(body, cursor, revision, sources, secret, inProgress, root);
+      return new RawSnapshot(body, cursor, revision, sources, secret, inProgress, rollback, root);
     } catch (RuntimeException wrongType) {
       return null;
     }

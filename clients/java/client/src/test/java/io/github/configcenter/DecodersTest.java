@@ -1,6 +1,8 @@
 package io.github.configcenter;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.gson.JsonParser;
@@ -87,6 +89,16 @@ class DecodersTest {
             .reason());
     change(first, "{branches: [{note: 1}], pages: {}}");
     change(first, "{branches: [], pages: {}, other: 1}");
+  }
+
+  @Test
+  void onlyARollbackCanBringBackAMisspelledKey() {
+    FakeConfigClient<Shop> client = new FakeConfigClient<>(Shop.class, "{\"price\": 1}", null);
+    String rollback = "{'cursor': 'c', 'rollback': true, 'values': {'prise': 1}}";
+    client.apply(RawSnapshot.parse(rollback.replace('\'', '"').getBytes(UTF_8)));
+    assertNull(client.value().price);
+    client.set("{\"price\": 1}");
+    assertThrows(RefusedException.class, () -> client.set("{\"prise\": 1}"));
   }
 
   private static void change(String from, String to) {

@@ -9,6 +9,7 @@ import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.BlockingQueue;
@@ -167,6 +168,33 @@ class RemoteClientTest {
     client.close();
     assertTrue(Thread.interrupted());
     awaitRequest("'goodbye':true");
+  }
+
+  /** Closes its client in a shutdown hook. It runs in a JVM of its own. */
+  static class FailingProgram {
+    public static void main(String[] args) {
+      ConfigClient<Values> config =
+          ConfigClient.builder("prod/shop", Values.class).servers(args[0]).copies(args[1]).open();
+      Runtime.getRuntime().addShutdownHook(new Thread(config::close));
+      System.exit(1);
+    }
+  }
+
+  @Test
+  void closeInAShutdownHookSaysGoodbyeButSavesNoCopy() throws Exception {
+    client = options().open();
+    client.abort();
+    Path copy = copies.toFile().listFiles()[0].toPath();
+    published = "second";
+    String java = System.getProperty("java.home") + "/bin/java";
+    String classes = System.getProperty("java.class.path");
+    String address = "127.0.0.1:" + server.getAddress().getPort();
+    String main = FailingProgram.class.getName();
+    new ProcessBuilder(java, "-cp", classes, main, address, copies.toString()).start().waitFor();
+    assertEquals("second", Json.string(awaitRequest("'goodbye':true"), "applied"));
+    assertTrue(new String(Files.readAllBytes(copy), UTF_8).contains("first"));
+    options().open().close();
+    assertTrue(new String(Files.readAllBytes(copy), UTF_8).contains("second"));
   }
 
   @Test

@@ -83,7 +83,7 @@ final class Guard {
     return refresher != null ? refresher : context.getEnvironment();
   }
 
-  /** Returns the refusal. It never throws, and never refuses a stop or a rollback. */
+  /** Returns the refusal. It never throws, and never refuses content that has run before. */
   String check(SourceChange change) {
     if (ranBefore(change)) {
       return null;
