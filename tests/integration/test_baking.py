@@ -172,10 +172,11 @@ def test_it_only_alerts_and_offers_the_command(shop, cli, await_message, reason,
 
 def test_it_does_not_undo_a_later_emergency(shop, admin):
     number = shop.publish()
-    admin.publish(shop.address, NEW + "urgent: 1\n", headers={"X-Config-Emergency": "test"})
+    urgent = NEW.replace("pool: 2", "pool: 3")
+    admin.publish(shop.address, urgent, headers={"X-Config-Emergency": "test"})
     shop.fails = lambda values: True
     assert shop.wait_for_stop(number)["stop"]["rollback_withheld"] == "later_change"
-    assert "urgent" in shop.content()
+    assert shop.content() == urgent
 
 
 def test_another_credential_can_neither_roll_it_back_nor_end_its_watch(shop, admin):

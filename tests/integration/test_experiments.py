@@ -67,9 +67,52 @@ def test_a_publish_of_one_config_ends_the_withholding_of_the_whole_change(make_s
     instance, headers = Client(shop.node, shop.token, validate=False), {"X-Config-Instance": name}
     assert instance.get(config_path(shop.address), headers=headers, expect=200).text == OLD
     snapshot = instance.post(f"/v1/merged/{shop.scope}/default", {}, headers=headers, expect=200).json()
-    assert snapshot["in_progress"] and "extra" not in snapshot["values"]
+    assert snapshot["in_progress"] and snapshot["rollback"] and "extra" not in snapshot["values"]
     admin.publish(extra, "extra: 2\n", headers=EMERGENCY)
     assert instance.get(config_path(shop.address), headers=headers, expect=200).text == NEW
+
+
+def test_a_later_rollout_of_another_key_follows_the_rollback(make_shop, admin):
+    shop = make_shop(4)
+    number = shop.publish()
+    shop.fails = lambda values: values["pool"] == 2
+    shop.wait_for_experiment(number, "running")
+    later = start_rollout(shop, NEW + "note: later\n")
+    assert shop.wait_for_stop(number)["state"] == "rolled_back"
+    assert wait_for_end(shop, later)["state"] == "published" and shop.content() == OLD + "note: later\n"
+
+
+def test_the_first_of_two_changes_to_one_config_is_found_and_undone_alone(make_shop, admin, cli):
+    shop = make_shop()
+    number = shop.publish()
+    later = admin.publish(shop.address, NEW + "note: later # stays\n", headers=EMERGENCY)["change"]
+    shop.fails = lambda values: values["pool"] == 2
+    wait_until(lambda: "change withheld" in cli("instances", shop.scope).stdout, "an experiment shows", 120)
+    assert shop.wait_for_stop(number)["state"] == "rolled_back"
+    assert shop.content() == OLD + "note: later # stays\n"
+    assert read(admin, later)["state"] == "published" and "stop" not in read(admin, later)
+    shop.wait_until_all_have(1)
+    assert all(program.values["note"] == "later" for program in shop.programs)
+
+
+def test_a_snapshot_says_when_it_takes_something_back(make_shop, admin, cli):
+    shop = make_shop(1)
+    instance = Client(shop.node, shop.token, validate=False)
+
+    def is_rollback():
+        path, headers = f"/v1/merged/{shop.scope}/default", {"X-Config-Instance": "shop-0"}
+        return instance.post(path, {}, headers=headers, expect=200).json().get("rollback", False)
+
+    number = start_rollout(shop, interval="1h")
+    shop.wait_until_all_have(2)
+    assert not is_rollback()
+    cli("change", "stop", number)
+    assert is_rollback()
+    shop.set_policy(steps=STEPS)
+    number = shop.publish()
+    assert not is_rollback()
+    cli("rollback", "--change", number, "--yes")
+    assert is_rollback()
 
 
 def test_no_instance_returns_to_an_address_after_the_new_one_has_worked(make_shop):
@@ -115,14 +158,18 @@ def test_steps_wait_for_the_end_of_an_outage_unless_the_change_ends_it(make_shop
     assert wait_for_end(shop, number)["state"] == "published"
 
 
-def test_failed_starts_undo_a_change_long_after_its_baking(make_shop):
+@pytest.mark.parametrize("later_edit", ["", "note: later\n"])
+def test_failed_starts_undo_a_change_long_after_its_baking(make_shop, admin, later_edit):
     shop = make_shop()
     shop.set_policy(steps=STEPS | {"bake_time": "1s"})
     shop.starts = lambda values: values["port"] == 80
     number = shop.publish(OLD.replace("80", "81"))
+    if later_edit:
+        later = admin.publish(shop.address, shop.content() + later_edit, expect=202)["changes"][0]["number"]
+        assert wait_for_end(shop, later)["state"] == "published"
     shop.wait_for_polls(10)
     shop.programs[0].is_restarting = True
-    assert (shop.wait_for_stop(number)["state"], shop.content()) == ("rolled_back", OLD)
+    assert (shop.wait_for_stop(number)["state"], shop.content()) == ("rolled_back", OLD + later_edit)
     wait_until(lambda: all(program.has_started for program in shop.programs), "all run")
 
 

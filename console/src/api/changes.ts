@@ -30,6 +30,7 @@ export const isRollout = ({ steps, audience }: Change) =>
 
 // Returns whether instances or a guard gave evidence against the change.
 export const hasFailed = ({ stop }: Change) =>
+  stop?.rollback_withheld !== "not_cause" &&
   ["refused", "restarting", "lost", "failing", "slow", "declining", "logging", "unhealthy", "idle", "guard"].includes(
     stop?.kind ?? "",
   );

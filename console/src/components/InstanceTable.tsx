@@ -48,6 +48,7 @@ const messages = defineMessages("instances-table", {
     version: "Release",
     seen: "Last seen",
     outdated: "outdated",
+    in_experiment: "Change withheld",
     restart_needed: "Restart needed",
     unusable_metrics: "Unusable metrics",
     none: "No instances are reading this",
@@ -72,6 +73,7 @@ const messages = defineMessages("instances-table", {
     version: "版本",
     seen: "最近活跃",
     outdated: "旧版本",
+    in_experiment: "暂不下发变更",
     restart_needed: "需要重启",
     unusable_metrics: "指标不可用",
     none: "没有实例在读取",
@@ -141,6 +143,11 @@ function useColumns(isSingleConfig: boolean, isShared: boolean): Column<Instance
           {instance.behind && (
             <Badge size="sm" color="caution">
               {t("outdated")}
+            </Badge>
+          )}
+          {instance.in_experiment && (
+            <Badge size="sm" color="caution">
+              {t("in_experiment")}
             </Badge>
           )}
           {instance.restart_needed && (

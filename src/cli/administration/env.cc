@@ -148,7 +148,8 @@ void add_environment_options(CLI::App& command, EnvOptions& options) {
   command.add_option("--color", options.change.color, fmt::format("In the console: {}", fmt::join(colors, ", ")))
       ->type_name("NAME")
       ->check(one_of(colors));
-  command.add_flag("--production", options.production, "Highlight as a production environment in the console");
+  command.add_flag("--production", options.production,
+                   "Mark as production: highlighted, and a change that all instances refuse is undone");
   command
       .add_option("--refuse-warnings", options.refuse_warnings,
                   "Reject content that parsers read differently: all, none, or rule codes from lint")

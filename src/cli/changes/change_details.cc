@@ -131,9 +131,10 @@ std::string format_progress_and_outcome(const contract::ChangeResponse& change) 
   std::string text;
   if (change.stop) {
     const std::string stop = format_stop(*change.stop);
-    text += change.state == ChangeState::paused    ? tr("paused: {}\n", stop)
-            : change.state == ChangeState::stopped ? tr("stopped: {}\n", stop)
-                                                   : tr("failed: {}\n", stop);
+    text += change.state == ChangeState::paused                           ? tr("paused: {}\n", stop)
+            : change.state == ChangeState::stopped                        ? tr("stopped: {}\n", stop)
+            : change.stop->rollback_withheld == Stop::Withheld::not_cause ? tr("trouble with another cause: {}\n", stop)
+                                                                          : tr("failed: {}\n", stop);
     if (change.published_revision != 0 || change.stop->rollback_withheld) text += format_remedy(change) + "\n";
     if (const std::uint64_t spared = change.stop->spared_count; spared != 0)
       text += tr_plural(spared, "{} instance never got it\n", "{} instances never got it\n", spared);

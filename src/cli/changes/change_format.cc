@@ -109,7 +109,7 @@ std::string format_evidence(const contract::ChangeResponse& change) {
         tr("restart needed: these keys are untested until a process starts with them. If that fails, the change is "
            "undone\n");
   if (!evidence.overridden_keys.empty()) {
-    text += tr("not checked, because an inherited variable hides them: {}\n",
+    text += tr("not checked, because an inherited variable hides them unless run has --override: {}\n",
                escape_for_terminal(format_list(evidence.overridden_keys)));
   }
   if (const std::uint64_t count = evidence.unusable_metrics) {
@@ -151,6 +151,9 @@ std::string format_steps(const contract::StepsResponse& steps) {
 std::string format_next_step(const contract::ChangeResponse& change) {
   if (change.state == ChangeState::paused || !is_in_progress(change.state)) return "";
   if (!change.steps || !change.step_due_at || !change.audience) return "";
+  if (change.evidence && change.evidence->experiment &&
+      change.evidence->experiment->result == Experiment::Result::running)
+    return tr("the result of the experiment");
   const std::string due = format_display_time(*change.step_due_at);
   const auto next =
       std::ranges::upper_bound(change.steps->percents, change.audience->percent.share, {}, &contract::Percent::share);

@@ -35,6 +35,7 @@ Result<contract::ListInstancesRequest> parse_instance_filter(const std::string& 
 
 std::string format_instance_state(const contract::Instance& instance) {
   std::vector<std::string> parts{translate_term("instance", std::string(to_string(instance.state)))};
+  if (instance.is_in_experiment) parts.push_back(tr("change withheld"));
   if (instance.needs_restart) parts.push_back(tr("restart needed"));
   if (instance.has_unusable_metrics) parts.push_back(tr("unusable metrics"));
   return format_list(parts);

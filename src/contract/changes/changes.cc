@@ -38,6 +38,7 @@ RecordDescriptor describe(TypeTag<WireExperiment> tag) {
       member<&T::symptom>("symptom"), member<&T::withheld>("withheld", "The instances that go without it"),
       member<&T::kept>("kept", "Instances with the same trouble that keep it").omit_empty(),
       member<&T::started_at>("started_at"), member<&T::ended_at>("ended_at").omit_empty(),
+      member<&T::start_revision>("start_revision").omit_empty(),
       member<&T::troubled_share>("troubled_share", "The share of the work that showed the symptom").omit_empty(),
       member<&T::usual_share>("usual_share", "What that share is without the trouble").omit_empty(),
       member<&T::result>("result", "recovered: the trouble has ended, which is proof only the second time"),

@@ -110,6 +110,7 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
           .omit_empty(),
       member<&T::has_outdated_release>("behind", "Whether one of its configs has a newer release"),
       member<&T::needs_restart>("restart_needed", "It will only use some changed keys after a restart").omit_empty(),
+      member<&T::is_in_experiment>("in_experiment", "An experiment withholds a change from it").omit_empty(),
       member<&T::has_unusable_metrics>("unusable_metrics", "Its metrics have no status, or their counters jump")
           .omit_empty(),
       member<&T::state>("state", "What is known about the instance and the content that it last received"),

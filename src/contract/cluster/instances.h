@@ -50,7 +50,7 @@ struct Instance {
   Revision revision = 0;
   ChangeNumber change = 0;  // the change in progress whose edit it runs, or 0
   bool has_outdated_release = false;
-  bool needs_restart = false, has_unusable_metrics = false;
+  bool needs_restart = false, has_unusable_metrics = false, is_in_experiment = false;
   InstanceState state = InstanceState::unknown;
   std::optional<InstanceConfigRefusal> refusal{};  // kept even after the instance receives other content
   Timestamp received_at{}, last_seen_at{};

@@ -25,7 +25,7 @@ RecordDescriptor describe(TypeTag<ConfigSnapshotRequest>);
 struct ConfigSnapshotResponse {
   std::string cursor;
   Revision revision = 0;
-  bool secret = false, is_in_progress = false;
+  bool secret = false, is_in_progress = false, is_rollback = false;
   std::vector<std::string> sources{};
   json::object values{}, literals{}, formats{};  // the last members in JSON
 };

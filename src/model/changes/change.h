@@ -96,7 +96,7 @@ struct Stop {
   // Why a published change that has failed was not rolled back, or why one in progress was paused and not stopped.
   enum class Withheld : unsigned char {
     policy,        // Its steps say so.
-    later_change,  // The rollback would undo or stop another change.
+    later_change,  // Another change has edited the same keys since.
     secret,        // The rollback could bring back a password that no longer works.
     credential,    // The evidence does not come from the application's own access key.
     ambiguous,     // The instances or their traffic have gone, which a network or an operator can cause too.

@@ -32,9 +32,11 @@ struct Experiment {
 
   ChangeNumber suspect = 0;  // The change that has the experiment, or a later one that was published at once.
   Symptom symptom = Symptom::failing;
-  std::vector<std::string> withheld{};  // The instances that get what was published before the suspect.
+  std::vector<std::string> withheld{};  // The instances that get the configs without the edits of the suspect.
   std::vector<std::string> kept{};      // Instances with the same trouble, which keep the suspect.
   Timestamp started_at{}, ended_at{};
+  // The state sets it at the start. It is the content ID of configs that are merged for the withheld instances.
+  Revision start_revision = 0;
   double troubled_share = 0, usual_share = 0;  // Of the work that shows the symptom, from 0 to 1.
   Result result = Result::running;
   std::uint32_t recovery_count = 0;  // How many experiments with this suspect have ended as `recovered`.

@@ -218,6 +218,13 @@ bool Overlay::is_initial_canary(const InstanceIdentity& identity) const {
   return layer != contents_.size() && !matchers_[history_.latest().layers[layer].audience].has_slots();
 }
 
+bool Overlay::withholds_from(const InstanceIdentity& identity) const {
+  if (identity.visibility != InstanceIdentity::Visibility::matching) return false;
+  return std::ranges::any_of(history_.latest().layers, [&](const OverlayHistory::Layer& layer) {
+    return layer.change == 0 && matchers_[layer.audience].matches(identity);
+  });
+}
+
 Revision content_id(const Release& release) {
   if (!has_overlay_etag(release)) return release.overlay ? release.overlay->published_content_id() : release.revision;
   const std::string_view rest =

@@ -99,6 +99,8 @@ class Overlay {
   bool is_deleted_for(bool is_tombstone, const InstanceIdentity& identity) const;
   // Returns true if the instance gets a change that only its members get, as in a first step.
   bool is_initial_canary(const InstanceIdentity& identity) const;
+  // Returns true if an experiment withholds a change of this config from the instance.
+  bool withholds_from(const InstanceIdentity& identity) const;
 
  private:
   struct Choice {

@@ -52,7 +52,7 @@ constexpr auto kActionTemplates = std::to_array<ActionTemplate>({
     {AuditAction::change_resume, "resumed the change {}", "恢复了变更 {}"},
     {AuditAction::change_stop, "stopped the change {}", "停止了变更 {}"},
     {AuditAction::change_publish, "published the change {}", "发布了变更 {}"},
-    {AuditAction::change_fail, "found that instances are failing with the change {}", "发现变更 {} 导致实例故障"},
+    {AuditAction::change_fail, "found that instances are failing with the change {}", "发现收到变更 {} 的实例发生故障"},
     {AuditAction::change_roll_back, "rolled back the change {}", "回滚了变更 {}"},
     {AuditAction::schema_put, "saved the schema {}", "保存了 Schema {}"},
     {AuditAction::schema_delete, "deleted the schema {}", "删除了 Schema {}"},
@@ -94,6 +94,9 @@ constexpr auto kActionTemplates = std::to_array<ActionTemplate>({
     {AuditAction::subscription_test, "tested the subscription {}", "测试了订阅 {}"},
 });
 constexpr ActionTemplate kPublishFailed{AuditAction::change_fail, "could not publish the change {}", "未能发布变更 {}"};
+constexpr ActionTemplate kExperimentBegun{AuditAction::change_wait,
+                                          "found trouble, and is testing whether the change {} is its cause",
+                                          "发现实例故障，正在试验变更 {} 是否为其原因"};
 constexpr ActionTemplate kRulesWeakened{AuditAction::environment_update, "weakened the rules of the environment {}",
                                         "放宽了环境 {} 的规则"};
 
@@ -141,6 +144,8 @@ std::string format_release_suffix(const AuditEvent& change, NotificationLanguage
 
 // Some actions have several wordings. Null if it has none.
 const ActionTemplate* find_template(const AuditRecord& record) {
+  if (record.action == AuditAction::change_wait && record.after_json.contains(R"("waits_for":"experiment")"))
+    return &kExperimentBegun;
   if (weakens_protection_rules(record) && record.action == kRulesWeakened.action) return &kRulesWeakened;
   if (weakens_protection_rules(record) && record.action == kRulesLeft.action) return &kRulesLeft;
   if (record.action == kPublishFailed.action &&

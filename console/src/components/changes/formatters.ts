@@ -55,6 +55,7 @@ export function useChangeFormatters() {
     // "Stopped: cart-1 refused pool.size", in the user's language
     formatStop: (change: Change) => {
       const reason = formatError(change.stop?.description ?? "").replace(/key:([^\s:]+):ck_\w+/, "$1");
+      if (change.stop?.rollback_withheld === "not_cause") return reason;
       return t("with_reason", { status: t(change.state === "published" ? "failed" : change.state), reason });
     },
     // A change that was published without a comment has no title.

@@ -20,8 +20,10 @@ export function Outcome({ change }: { change: Change }) {
     stop?.text_hidden && t("text_hidden"),
     stop?.inconclusive && t("inconclusive"),
     stop?.spared_count && state !== "published" && t("spared", { count: stop.spared_count }),
-    (isFailing(change) || state === "paused") && stop?.rollback_withheld && t(`withheld_${stop.rollback_withheld}`),
-    isFailing(change) && stop?.rollback_withheld !== "not_cause" && t("still_live"),
+    (isFailing(change) || state === "paused" || stop?.rollback_withheld === "not_cause") &&
+      stop?.rollback_withheld &&
+      t(`withheld_${stop.rollback_withheld}`),
+    isFailing(change) && t("still_live"),
     stop?.persists && t("persists"),
     !successor && (state === "stopped" || state === "rolled_back") && t("nothing_published"),
   ].filter(Boolean);

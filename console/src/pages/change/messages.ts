@@ -142,7 +142,7 @@ export const messages = defineMessages("change", {
     spared_other: "{{count}} instances never got it.",
     still_live: "It stays live until you roll it back or publish a fix.",
     withheld_policy: "It was not rolled back, because automatic rollback is turned off.",
-    withheld_later_change: "It was not rolled back, because a later change has edited its configs.",
+    withheld_later_change: "It was not rolled back, because a later change conflicts with that.",
     withheld_secret: "It was not rolled back, because it replaced a secret, and the old one may no longer work.",
     withheld_credential:
       "It was not rolled back, because the evidence did not come from the application’s own access key.",
@@ -350,7 +350,7 @@ export const messages = defineMessages("change", {
     spared_other: "{{count}} 个实例未受影响。",
     still_live: "回滚或重新发布之前，此变更仍然生效。",
     withheld_policy: "未自动回滚：自动回滚已关闭。",
-    withheld_later_change: "未自动回滚：之后的变更又修改了这些配置。",
+    withheld_later_change: "未自动回滚：之后的变更与回滚冲突。",
     withheld_secret: "未自动回滚：此变更替换了机密，旧的机密可能已经失效。",
     withheld_credential: "未自动回滚：判断依据并非来自应用自己的访问密钥。",
     withheld_ambiguous: "未自动回滚：网络中断、主动下线或流量切换也会有同样的表现。",

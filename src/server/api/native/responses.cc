@@ -74,7 +74,8 @@ http::Response content_response(const http::Request& request, ReleasePtr release
   if (not_modified) return response;
   response.add_header_lines(format_header_lines(release->format));
   if (release->is_secret || release->is_revealed) response.add_header("X-Config-Secret", "true");
-  if (release->is_candidate) response.add_header("X-Config-Change", fmt::format_int(release->change_number).c_str());
+  if (release->is_candidate && release->change_number != 0)
+    response.add_header("X-Config-Change", fmt::format_int(release->change_number).c_str());
   if (service::is_content_masked(*release)) {
     response.add_header("X-Config-Masked", "true");
   } else {

@@ -72,7 +72,7 @@ class ReleaseHealthMonitorTest : public testing::Test {
           [this](std::string command) {
             return propose_and_wait(*log_, std::move(command), std::chrono::seconds(30), stop_);
           },
-      .find_risks = [](ChangeNumber) { return service::RollbackRisks{.has_later_change = true}; },
+      .find_risks = [](ChangeNumber) { return service::RollbackRisks{.has_conflict = true}; },
       .query_instances =
           [this](const service::ConfigsToQuery& configs) {
             service::InstancesByConfig fleets;

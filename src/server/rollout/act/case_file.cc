@@ -41,7 +41,13 @@ Result<> CaseFile::refresh_risks(const Dependencies& dependencies, const Change&
   constexpr std::chrono::seconds kMaxAge{2};
   constexpr std::size_t kMaxListed = 20, kMaxSuspects = 5;
   if (risks_read_at_ && dependencies.clock.now() - *risks_read_at_ < kMaxAge) return {};
-  TRY(risks_, dependencies.find_risks(change.number));
+  // A rollback that cannot even be planned, as when the history has been purged, must not keep the judge waiting.
+  const auto find_risks = [&](ChangeNumber number) -> Result<service::RollbackRisks> {
+    auto risks = dependencies.find_risks(number);
+    if (risks || !is_rejection(risks.error()) || risks.error().code == Code::exhausted) return risks;
+    return service::RollbackRisks{.has_conflict = true};
+  };
+  TRY(risks_, find_risks(change.number));
   suspects_.clear();
   if (change.is_baking()) {
     const Timestamp now = dependencies.clock.wall_time();
@@ -56,9 +62,8 @@ Result<> CaseFile::refresh_risks(const Dependencies& dependencies, const Change&
       if (other.state_revision < change.start_revision || other.start_revision != 0 || other.author == "system" ||
           suspects_.size() == kMaxSuspects)
         continue;
-      TRY(const service::RollbackRisks risks, dependencies.find_risks(other.number));
-      suspects_.push_back(
-          {other.number, risks, other.stop && !other.stop->is_provisional() && !risks.has_later_change});
+      TRY(const service::RollbackRisks risks, find_risks(other.number));
+      suspects_.push_back({other.number, risks, other.stop && !other.stop->is_provisional() && !risks.has_conflict});
     }
     std::ranges::sort(suspects_, std::greater(), &Suspect::number);
   }

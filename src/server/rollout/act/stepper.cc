@@ -200,14 +200,13 @@ void Stepper::add_canary(const Change& change) {
 void Stepper::store_experiment(const Change& change, Evidence evidence) {
   const Experiment& experiment = *evidence.experiment;
   const bool starts = experiment.result == Experiment::Result::running;
-  const LocalizedMessage sentence = describe_experiment(experiment);
   log::Command command = dependencies_.make_command();
   log::AdvanceChange& operation = *command.mutable_advance_change();
   operation.set_number(change.number);
   operation.set_state_revision(change.state_revision);
   operation.set_evidence(serialize(evidence));
   log::AdvanceChange::Wait& wait = *operation.mutable_wait();
-  if (starts) wait.set_cause("experiment: " + format_message(sentence, MessageLanguage::english));
+  if (starts && experiment.count == 1) wait.set_cause("experiment");
   if (!check_and_propose(dependencies_, command)) return;
   experimenting_.insert(change.scope());
   kLog.info(starts ? "an experiment begins" : "an experiment has ended",

@@ -58,7 +58,7 @@ bool has_done_work(const Case& facts) {
 
 // Returns why only a person may bring back the earlier content.
 std::optional<Withheld> find_obstacle(const service::RollbackRisks& risks, bool has_worked) {
-  if (risks.has_later_change) return Withheld::later_change;
+  if (risks.has_conflict) return Withheld::later_change;
   if (!has_worked || risks.has_only_restart_keys) return std::nullopt;
   if (risks.is_secret) return Withheld::secret;
   return risks.has_address ? std::optional(Withheld::address) : std::nullopt;
@@ -71,7 +71,9 @@ bool may_experiment(const Case& facts) {
   if (facts.has_other_experiment) return false;
   const std::optional<Experiment>& last = facts.evidence.experiment;
   if (!last || last->result == Experiment::Result::recovered) return true;
-  return facts.now >= last->ended_at + std::min<std::uint32_t>(last->count, 4) * pace_of(facts.change);
+  // A change in progress cannot go on without another one.
+  const std::uint32_t doublings = std::min<std::uint32_t>(last->count, facts.change.is_baking() ? 5 : 2);
+  return facts.now >= last->ended_at + (1U << doublings) * pace_of(facts.change);
 }
 
 Verdict start(const Case& facts, Experiment experiment, ChangeNumber suspect) {
@@ -182,7 +184,7 @@ Verdict judge_baking(const Case& facts, const Failure& failure) {
   if (!change.steps->auto_rollback) return alert(facts, failure, Withheld::policy);
   const bool is_overdue = facts.now >= change.step_due_at + pace_of(change);
   if (!is_overdue && (is_refusal || (failure.symptom == Symptom::crashing && failure.proof == Proof::comparison &&
-                                     facts.suspects.empty()))) {
+                                     facts.suspects.empty() && facts.risks.later_revision == 0))) {
     const auto obstacle = find_obstacle(facts.risks, has_done_work(facts));
     return obstacle ? alert(facts, failure, *obstacle) : act(Action::roll_back, facts, failure);
   }
@@ -226,7 +228,10 @@ Verdict judge_experiment(const Case& facts, const Experiment& running) {
       conclude(running, facts.trial, facts.now, pace_of(change), is_own && facts.evidence.awaits_start());
   // The state withholds nothing once a config of the suspect has been published again.
   const auto suspect = std::ranges::find(facts.suspects, running.suspect, &Suspect::number);
-  if (is_own ? facts.risks.has_later_change : suspect == facts.suspects.end() || suspect->risks.has_later_change) {
+  const auto is_overtaken = [&](const service::RollbackRisks& risks) {
+    return risks.has_conflict || risks.later_revision > running.start_revision;
+  };
+  if (is_own ? is_overtaken(facts.risks) : suspect == facts.suspects.end() || is_overtaken(suspect->risks)) {
     experiment.result = Experiment::Result::inconclusive;
     experiment.ended_at = facts.now;
     return {.action = Action::hold, .experiment = std::move(experiment)};
@@ -293,7 +298,7 @@ Verdict judge(const Case& facts) {
   const Experiment* const running = facts.change.find_running_experiment();
   const bool is_refused = failure && failure->proof == Proof::refusal &&
                           (failure->has_own_key || !facts.change.is_baking()) && !failure->stop.inconclusive;
-  if (running != nullptr && !is_refused) return judge_experiment(facts, *running);
+  if (running != nullptr && !(is_refused && counts(facts, *failure))) return judge_experiment(facts, *running);
   if (!failure || !counts(facts, *failure)) return judge_quiet_change(facts);
   Verdict verdict = facts.change.is_baking() ? judge_baking(facts, *failure) : judge_in_progress(facts, *failure);
   if (verdict.action != Action::proceed || !facts.change.is_baking()) return verdict;
@@ -304,7 +309,9 @@ Verdict judge_without_steps(const Change& change, Failure failure, const service
                             bool has_worked) {
   Verdict verdict{.action = Action::alert, .failure = std::move(failure), .blamed = change.number};
   if (!verdict.failure.is_universal || change.kind == ChangeKind::rollback) return verdict;
-  verdict.failure.stop.rollback_withheld = find_obstacle(risks, has_worked);
+  // Only an experiment could tell which of the changes is the cause.
+  verdict.failure.stop.rollback_withheld =
+      risks.later_revision != 0 ? std::optional(Withheld::later_change) : find_obstacle(risks, has_worked);
   if (!verdict.failure.stop.rollback_withheld) verdict.action = Action::roll_back;
   return verdict;
 }

@@ -364,6 +364,8 @@ void CanaryAnalysis::dismiss_evidence() {
 // --- what a track means ---
 
 bool CanaryAnalysis::has_content(const ClientInstance& instance) const {
+  if (round_.is_published && round_.withholds_content && instance.content_id == round_.experiment->start_revision)
+    return false;
   return instance.content_id == subject_.content_id || (round_.is_deleted && instance.content_id == 0) ||
          (round_.is_published && instance.content_id > subject_.content_id && !is_unpublished(instance.content_id));
 }

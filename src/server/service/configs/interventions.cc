@@ -10,6 +10,7 @@
 #include "model/changes/change.h"
 #include "model/migration.h"
 #include "server/service/configs/errors.h"
+#include "server/service/history/automatic_rollback.h"
 
 namespace cc::service {
 namespace {
@@ -24,8 +25,7 @@ Error intervention_error(const ReleaseInfo& release) {
   Error description = errors::PipelineChangedByHand{.author = release.author, .time = time, .version = release.number};
   if (release.deleted) description = errors::ImportConfigDeleted{.author = release.author, .time = time};
   if (release.rolled_back_from) description = errors::PipelineRolledBack{.author = release.author, .time = time};
-  if (release.rolled_back_from && release.author == "system")
-    description = errors::PipelineRolledBackAutomatically{.time = time};
+  if (release.author == "system") description = errors::PipelineRolledBackAutomatically{.time = time};
   const std::string& reason = release.emergency_reason.empty() ? release.comment : release.emergency_reason;
   if (reason.empty()) return description;
   return std::move(description)
@@ -87,7 +87,7 @@ class InterventionFinder {
       TRY(const ReleasePtr old, load_content(releases[i]));
       TRY(const bool is_repeated, repeats(newer, old));
       if (!is_repeated) {
-        found.replaced.push_back({old, intervention_error(newer), !newer.rolled_back_from});
+        found.replaced.push_back({old, intervention_error(newer), !is_rollback(newer)});
       } else if (is_lift(newer, releases[i])) {
         stops_after = std::max(stops_after, newer.revision);
         break;
@@ -117,7 +117,7 @@ class InterventionFinder {
     const bool is_user_draft = is_access_key_actor(release.author) && !is_access_key_actor(content_author(release));
     const bool is_from_files = !release.provenance_json.empty() && !is_user_draft;
     return release.revision <= mark_ ||
-           (!release.rolled_back_from && (writer_.kind == ContentWriter::Kind::person || is_from_files));
+           (!is_rollback(release) && (writer_.kind == ContentWriter::Kind::person || is_from_files));
   }
 
   // A script that cannot force may repeat what an access key has rolled back, as in the product that it was made for.
@@ -147,7 +147,7 @@ class InterventionFinder {
     if (is_script() && !(is_base(releases.back()) && is_access_key_actor(content_author(releases.back())))) {
       // No script has had the config, so none can be repeating what people replaced long ago.
       const auto old = std::ranges::find_if(releases, [&](const ReleaseInfo& release) {
-        return !writer_.is_recent(release.published_at) && !release.rolled_back_from;
+        return !writer_.is_recent(release.published_at) && !is_rollback(release);
       });
       if (old != releases.end()) releases.erase(old + 1, releases.end());
     }

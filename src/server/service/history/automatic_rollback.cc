@@ -5,15 +5,19 @@
 #include <cctype>
 #include <utility>
 
+#include "base/check.h"
 #include "base/system/ip_address.h"
 #include "base/text/text.h"
 #include "documents/diff/key_diff.h"
 #include "model/changes/overlay.h"
 #include "server/service/admin_helpers.h"
+#include "server/service/history/history_source.h"
 #include "server/service/history/rollback_passwords.h"
 #include "server/service/history/rollback_plan.h"
 #include "server/service/reads/config_lookup.h"
 #include "server/service/run_on_worker.h"
+#include "store/state/changes/revert_edit.h"
+#include "store/state/command_version.h"
 
 namespace cc::service {
 namespace {
@@ -92,6 +96,24 @@ void add_risks(const RequestContext& ctx, const UndoneContent& config, const std
   }
 }
 
+Result<> keep_later_changes(const HistorySource& history, AutomaticRollbackPlan& plan) {
+  for (RollbackItem& item : plan.configs) {
+    if (item.current->revision == plan.change->state_revision) continue;
+    const Edit& edit = *plan.change->find_edit(item.current->address);
+    std::shared_ptr<Release> merged;
+    if (item.restored && !edit.remove) {
+      TRY(const auto after, history.load_release(edit.address, edit.release_number));
+      merged = state::revert_edit(*item.restored, *after.value, *item.current, history.deadline());
+    }
+    plan.has_conflict = !merged;
+    if (!merged) break;
+    merged->number = 0;
+    item.restored = std::move(merged);
+    item.expected = item.current->revision;
+  }
+  return {};
+}
+
 }  // namespace
 
 bool changes_address(std::string_view key, std::string_view before, std::string_view after) {
@@ -101,11 +123,32 @@ bool changes_address(std::string_view key, std::string_view before, std::string_
   return before != after && (names_place(key) || looks_like_place(before) || looks_like_place(after));
 }
 
+Task<Result<AutomaticRollbackPlan>> plan_automatic_rollback(ServiceContext& services, const RequestContext& ctx,
+                                                            ChangeNumber number) {
+  CO_TRY(RollbackPlan whole, co_await plan_rollback(services, ctx, {.change = number}, std::nullopt));
+  AutomaticRollbackPlan plan{std::move(whole)};
+  CHECK(plan.change.has_value());
+  const Change& change = *plan.change;
+  plan.stops.clear();
+  if (is_in_progress(change.state)) co_return plan;
+  std::erase_if(plan.configs,
+                [&](const RollbackItem& item) { return change.find_edit(item.current->address) == nullptr; });
+  for (const RollbackItem& item : plan.configs) {
+    if (item.current->revision != change.state_revision)
+      plan.later_revision = std::max(plan.later_revision, item.current->revision);
+  }
+  plan.has_conflict = plan.configs.size() != change.edits.size() ||
+                      (plan.later_revision != 0 && services.command_version < state::kCommandVersion21);
+  if (plan.has_conflict || plan.later_revision == 0) co_return plan;
+  CO_TRYV(co_await query_history(services, ctx, WorkKind::sql_query,
+                                 [&](const HistorySource& history) { return keep_later_changes(history, plan); }));
+  co_return plan;
+}
+
 Task<Result<RollbackRisks>> find_rollback_risks(ServiceContext& services, ChangeNumber number) {
   CO_TRY(const RequestContext ctx, co_await make_system_context(services));
   const UrgentScope urgent(ctx);
-  CO_TRY(const RollbackPlan plan, co_await plan_rollback(services, ctx, {.change = number}, std::nullopt));
-  if (!plan.change) co_return RollbackRisks{.has_later_change = true};
+  CO_TRY(const AutomaticRollbackPlan plan, co_await plan_automatic_rollback(services, ctx, number));
   const Change& change = *plan.change;
   const std::vector<std::string> restart_keys =
       change.evidence && change.evidence->awaits_start() ? change.evidence->restart_keys : std::vector<std::string>();
@@ -117,7 +160,8 @@ Task<Result<RollbackRisks>> find_rollback_risks(ServiceContext& services, Change
       configs.push_back({published->overlay ? published->overlay->find(number) : nullptr, published});
     }
   } else {
-    risks.has_later_change = !undoes_only_its_change(plan);
+    risks.has_conflict = plan.has_conflict;
+    risks.later_revision = plan.later_revision;
     for (const RollbackItem& item : plan.configs)
       configs.push_back({item.current, item.restored});
   }

@@ -14,7 +14,8 @@
 namespace cc::service {
 
 struct RollbackRisks {
-  bool has_later_change = false;       // The rollback would undo or stop another change.
+  bool has_conflict = false;           // A later change has edited the same keys, or cannot be merged with it.
+  Revision later_revision = 0;         // The latest publish of its configs after its own, or 0. A rollback keeps those.
   bool is_secret = false;              // It edits a secret config, or may have replaced a password.
   bool has_address = false;            // It changes where work goes.
   bool has_only_restart_keys = false;  // No program uses any of it before a restart.
@@ -22,6 +23,11 @@ struct RollbackRisks {
 
 // For a change that is published or in progress.
 Task<Result<RollbackRisks>> find_rollback_risks(ServiceContext& services, ChangeNumber number);
+
+// The leader's rollback restores no earlier release if it keeps later changes. The leader publishes nothing else.
+inline bool is_rollback(const ReleaseInfo& release) {
+  return release.rolled_back_from || release.author == "system";
+}
 
 // Returns true if the edit of a key may send work to another place. It errs on the side of true.
 bool changes_address(std::string_view key, std::string_view before, std::string_view after);

@@ -251,8 +251,8 @@ Task<Result<>> roll_back_failed_change(ServiceContext& services, const log::Stop
   const contract::RollbackRequest request{
       .target = {.change = failure.number()},
       .comment = fmt::format("Roll back change {}, which harmed its instances", failure.number())};
-  CO_TRY(const RollbackPlan plan, co_await plan_rollback(services, ctx, request.target, std::nullopt));
-  if (!undoes_only_its_change(plan)) co_return fail(errors::RollbackMeetsOtherChange{.number = failure.number()});
+  CO_TRY(const AutomaticRollbackPlan plan, co_await plan_automatic_rollback(services, ctx, failure.number()));
+  if (plan.has_conflict) co_return fail(errors::RollbackMeetsOtherChange{.number = failure.number()});
   CO_TRYV(co_await propose_rollback(services, ctx, request, plan, &failure));
   co_return Result<>{};
 }

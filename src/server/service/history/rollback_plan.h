@@ -1,7 +1,6 @@
 // Finds out what a rollback restores, and which changes it stops. Internal to this directory.
 #pragma once
 
-#include <algorithm>
 #include <optional>
 #include <set>
 #include <string_view>
@@ -54,14 +53,14 @@ bool is_in_rollback_scope(const contract::RollbackTarget& target, std::string_vi
 Task<Result<RollbackPlan>> plan_rollback(ServiceContext& services, const RequestContext& ctx,
                                          const contract::RollbackTarget& target, std::optional<Revision> previewed);
 
-// Returns true if nothing has touched the configs of the plan's change since. Unlike a person's rollback, that of the
-// leader does not follow earlier rollbacks, because it would undo them.
-inline bool undoes_only_its_change(const RollbackPlan& plan) {
-  return plan.change && plan.stops.empty() && plan.configs.size() == plan.change->edits.size() &&
-         std::ranges::all_of(plan.configs, [&](const RollbackItem& item) {
-           return item.current->revision == plan.change->state_revision;
-         });
-}
+// Plans the leader's rollback of a change. It keeps what has been published since, and changes in progress are left to
+// follow it. A RollbackItem::restored that is merged for that has the number 0.
+struct AutomaticRollbackPlan : RollbackPlan {
+  bool has_conflict = false;  // These two are as in RollbackRisks.
+  Revision later_revision = 0;
+};
+Task<Result<AutomaticRollbackPlan>> plan_automatic_rollback(ServiceContext& services, const RequestContext& ctx,
+                                                            ChangeNumber number);
 
 // Publishes the plan, opens changes for it, or stops the change that it is about. A preview calls it as a dry run.
 Task<Result<PublishResult>> carry_out_rollback(ServiceContext& services, const RequestContext& ctx,

@@ -12,6 +12,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "server/service/configs/errors.h"
+#include "server/service/history/automatic_rollback.h"
 
 namespace cc::service {
 namespace {
@@ -123,6 +124,19 @@ SnapshotCursor make_snapshot_cursor(const InstanceIdentity& instance, const Reso
   return cursor;
 }
 
+// Returns true if the reader's latest change takes something back. After a stop, the reader gets the published release
+// at a later revision than its own.
+bool ends_with_rollback(const ConfigSnapshot& snapshot) {
+  const auto& searched = snapshot.property_sources->searched_releases;
+  return std::ranges::any_of(snapshot.releases, [&](const ReleasePtr& release) {
+    if (release->revision != snapshot.cursor.revision) return false;
+    if (release->is_candidate) return release->change_number == 0;
+    return is_rollback(*release) || std::ranges::any_of(searched, [&](const view::PackedReleasePtr& published) {
+             return published->address() == release->address_text && published->revision() < release->revision;
+           });
+  });
+}
+
 }  // namespace
 
 std::string SnapshotCursor::to_string() const {
@@ -181,7 +195,8 @@ Result<std::string> render_snapshot_json(const RequestContext& ctx, const Config
       .revision = snapshot.cursor.revision,
       .secret = has_secrets(sources),
       .is_in_progress =
-          std::ranges::any_of(snapshot.releases, [](const ReleasePtr& release) { return release->is_candidate; })};
+          std::ranges::any_of(snapshot.releases, [](const ReleasePtr& release) { return release->is_candidate; }),
+      .is_rollback = ends_with_rollback(snapshot)};
   for (const PropertySource& source : sources)
     body.sources.push_back(source.name);
   // The values are inserted as text: parsing would round large numbers.

@@ -29,7 +29,7 @@ struct FromChange {
   const Edit* edit = nullptr;
 };
 // An earlier release of the same config, for a rollback. Only the schemas apply to it, and it may be hidden from the
-// caller. Set ProposedEdit::rolled_back_from too.
+// caller. Set ProposedEdit::rolled_back_from too, unless it has been merged with later releases.
 struct RestoredRelease {
   ReleasePtr release{};
 };

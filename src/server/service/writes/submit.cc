@@ -34,7 +34,7 @@ Task<Result<Submission>> submit_edits(ServiceContext& services, const RequestCon
     CO_TRYV(authorize_edit(services, ctx, *edit, options));
   for (ProposedEdit& edit : proposed) {
     // The revision that a rollback expects is the node's own, and not one that an instance has seen.
-    if (edit.rolled_back_from == 0)
+    if (edit.rolled_back_from == 0 && !edit.is<RestoredRelease>())
       CO_TRYV(resolve_expected_revision(services, ctx, edit.address, edit.expected_revision));
   }
   Result<log::Outcome> outcome;

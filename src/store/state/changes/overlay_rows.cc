@@ -58,9 +58,10 @@ ReleasePtr load_candidate(Database& db, ChangeNumber number, const Release& publ
 // Like the edit of a change, it is a content that only some instances get. If the history has lost it since the
 // experiment began, they keep the published one.
 ReleasePtr load_withheld_content(Database& db, const Release& published) {
-  std::shared_ptr<Release> release = read_replaced_release(db, published);
+  std::shared_ptr<Release> release = read_withheld_release(db, published);
   if (!release || release->load_error) release = read_latest_release(db, published.address_text);
   release->is_candidate = true;
+  release->change_number = 0;  // Its change is not in progress.
   release->create_revision = published.deleted ? release->revision : published.create_revision;
   release->consul_flags = published.consul_flags;
   return release;

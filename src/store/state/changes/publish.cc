@@ -206,6 +206,8 @@ bool is_always_superseded(const ApplyContext& context, const Change& other, cons
                           const Commit& commit) {
   const Change& change = *planned.change;
   if (!edits_any(other, planned, [](const PlannedRelease&) { return true; })) return false;
+  // The leader's rollback ends no change of a person. Those in progress follow it.
+  if (commit.failure != nullptr && context.supports_command_version(kCommandVersion21)) return false;
   const bool is_replaced_run = commit.targeting == nullptr && is_earlier_run(other, change);
   const bool is_urgent = commit.targeting == nullptr && never_waits(context, change.kind == ChangeKind::rollback);
   // A change that waits was written before the incident, and would otherwise start in the middle of it.
@@ -348,7 +350,10 @@ Result<> plan_automatic_rollback(ApplyContext& context, PlannedChange& planned, 
   const std::optional<Change> change = find_change(context.db, failed);
   const bool is_undoable = change && (change->is_baking() || (change->state == ChangeState::published &&
                                                               context.supports_command_version(kCommandVersion21)));
-  if (is_undoable && planned.superseded.empty()) return plan_followers(context, planned, in_progress);
+  if (is_undoable && planned.superseded.empty()) {
+    TRYV(plan_followers(context, planned, in_progress));
+    if (planned.superseded.empty()) return {};
+  }
   return fail(errors::RollbackMeetsOtherChange{.number = failed});
 }
 
@@ -472,12 +477,17 @@ Result<> plan_change(ApplyContext& context, PlannedChange& planned, const Commit
 }
 
 // Fills in PlannedChange::undone. The releases are read in the order in which they are stored.
-void find_undone_changes(ApplyContext& context, std::span<PlannedChange> changes) {
+void find_undone_changes(ApplyContext& context, std::span<PlannedChange> changes, const Commit& commit) {
   std::vector<std::pair<std::uint64_t, PlannedChange*>> releases;
   for (PlannedChange& planned : changes) {
     if (planned.effect != Effect::publish || !is_rollback(context, planned)) continue;
     for (const PlannedRelease* const plan : planned.plans) {
       if (plan->unchanged || !plan->before) continue;
+      // The leader's rollback restores no release if it keeps later changes.
+      if (commit.failure != nullptr && !plan->release.rolled_back_from) {
+        ++planned.undone[commit.failure->number()];
+        continue;
+      }
       const ReleaseNumber target = plan->release.rolled_back_from.value_or(plan->before->number);
       RowCursor rows =
           context.db.query("SELECT id FROM release WHERE config = ?1 AND version >= ?2 AND (version > ?2 OR id = ?3)",
@@ -747,7 +757,7 @@ Result<> commit_changes(ApplyContext& context, std::span<PlannedRelease> plans, 
     TRYV(plan_change(context, planned, commit));
     report_plan(context, planned);
   }
-  find_undone_changes(context, changes);
+  find_undone_changes(context, changes, commit);
 
   // Imported history goes first, because the releases of a change need consecutive IDs.
   for (PlannedChange& planned : changes) {
@@ -779,7 +789,10 @@ void update_evidence(ApplyContext& context, Change& change, std::string_view ser
   if (serialized.empty()) return;
   auto evidence = parse_evidence(serialized);
   if (!evidence) return;
-  const bool alters_experiment = evidence->experiment != (change.evidence ? change.evidence->experiment : std::nullopt);
+  const std::optional<Experiment> last = change.evidence ? change.evidence->experiment : std::nullopt;
+  if (std::optional<Experiment>& next = evidence->experiment; next && (!last || next->count != last->count))
+    next->start_revision = context.get_or_assign_revision();
+  const bool alters_experiment = evidence->experiment != last;
   if (alters_experiment) touch_withheld_configs(context, change);
   change.evidence = *std::move(evidence);
   if (alters_experiment) touch_withheld_configs(context, change);

@@ -34,6 +34,11 @@ bool is_behind(const service::ServiceContext& services, const service::MergedIns
   return view::effective_revision(*latest, instance.identity) > instance.running_content.revision;
 }
 
+bool is_in_experiment(const service::ServiceContext& services, const service::MergedInstance& instance) {
+  const view::PackedRelease* const latest = services.view.find_packed(instance.config_address);
+  return latest != nullptr && latest->overlay() != nullptr && latest->overlay()->withholds_from(instance.identity);
+}
+
 contract::Instance to_instance_record(const service::ServiceContext& services, const identity::Caller& caller,
                                       const service::MergedInstance& instance) {
   const AccessKeyActor credential = can_see_access_key(services, caller, instance)
@@ -54,6 +59,7 @@ contract::Instance to_instance_record(const service::ServiceContext& services, c
       .has_unusable_metrics = std::ranges::any_of(
           instance.processes,
           [](const ProcessRecord& process) { return process.has_unusable_metrics && !process.has_said_goodbye; }),
+      .is_in_experiment = is_in_experiment(services, instance),
       .state = instance.state,
       .received_at = instance.received_at,
       .last_seen_at = instance.last_seen_at,
@@ -81,6 +87,7 @@ contract::Instance to_program_record(const service::ServiceContext& services, co
                               .state = config.state});
     record.has_outdated_release = record.has_outdated_release || record.configs.back().has_outdated_release;
     record.needs_restart = record.needs_restart || !config.keys.restart.empty();
+    record.is_in_experiment = record.is_in_experiment || is_in_experiment(services, config);
     record.last_seen_at = std::max(record.last_seen_at, config.last_seen_at);
   }
   return record;
