@@ -283,6 +283,7 @@ SAMPLE_REQUESTS = {
     ("POST", "/v1/rollback"): Operation("/v1/rollback", b"", **FULL_ROLLBACK),
     ("GET", "/v1/instances"): Operation("/v1/instances"),
     ("GET", "/v1/instances/counts"): Operation("/v1/instances/counts", query={"address": "dev/shop/default/a.yaml"}),
+    ("GET", "/v1/instances/unused-keys"): Operation("/v1/instances/unused-keys", query={"prefix": "dev/shop/"}),
     ("POST", "/v1/instances/reports"): Operation(
         "/v1/instances/reports", {"state": "applied", "configs": [{"address": CONFIG}]}
     ),

@@ -32,7 +32,9 @@ class Reader:
         self.client, self.application, self.key = Client(node, validate=False), application, key
 
     def get(self, path):
-        return self.client.get(path, headers=self.headers(path), expect=(200, 404))
+        response = self.client.get(path, headers=self.headers(path), expect=(200, 404))
+        self.has_config = response.status == 200 and ("retries" in response.text or NAME in response.text)
+        return response
 
     def report(self, expect=200, members=None, **versions):
         path, config = self.target()
@@ -161,19 +163,19 @@ def test_failing_requests_stop_a_change_that_creates_or_deletes_a_config(node, a
     reader = protocol(node, app, make_key(admin, app, environment="dev")["key"])
     requests = {"completed": 0, "failed": 0}
 
-    def work(failures):
+    def work():
         time.sleep(0.3)
-        requests["completed"] += 30
-        requests["failed"] += failures
         version = reader.read()
+        requests["completed"] += 30
+        requests["failed"] += 30 if reader.has_config == (action == "create") else 0
         reader.report(received=version, applied=version, members={"process": {"id": "1", "requests": requests}})
 
     for _ in range(5):
-        work(failures=0)
+        work()
     edit = {"address": address} | ({"remove": True} if action == "delete" else {"content": "retries=0\n"})
     targeting = {"steps": {"percents": [100], "interval": "6s", "then_publish": True}}
     change = admin.post("/v1/changes", {"edits": [edit], "targeting": targeting}, expect=201).json()
-    stop = wait_until(lambda: work(failures=30) or read(admin, change).get("stop"), "the change is stopped", 20)
+    stop = wait_until(lambda: work() or read(admin, change).get("stop"), "the change is stopped", 20)
     assert stop["kind"] == "failing"
 
 

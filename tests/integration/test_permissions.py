@@ -85,6 +85,7 @@ PERMISSIONS = {
     ("POST", "/v1/rollback"): PUBLISHERS,
     ("GET", "/v1/instances"): READERS_SOMEWHERE,
     ("GET", "/v1/instances/counts"): READERS_SOMEWHERE,
+    ("GET", "/v1/instances/unused-keys"): READERS_SOMEWHERE,
     ("POST", "/v1/instances/reports"): READERS,
     ("POST", "/v1/watch"): READING_USERS,
     ("GET", "/v1/export/{env}"): READERS,
