@@ -285,13 +285,13 @@ def test_harmless_deletion_takes_its_steps_and_loses_nobody(shop):
     assert [(row["state"], row["behind"], len(row["configs"])) for row in rows] == [("applied", False, 1)] * 3
 
 
-def test_refusal_marks_a_deletion_that_was_published_at_once(shop):
+def test_refusal_undoes_a_deletion_that_was_published_at_once(shop):
     shop.start()
     shop.delete("db.yaml", expect=(200, 204))
-    wait_until(lambda: "stop" in shop.admin.items("/v1/changes", application=shop.app)[0], "it has failed")
-    latest, *earlier = shop.admin.items("/v1/changes", application=shop.app)
-    assert latest["stop"]["config"] == shop.address("db.yaml") and not any("stop" in item for item in earlier)
-    assert [row["state"] for row in shop.programs()] == ["refused"] * 3
+    wait_until(lambda: shop.admin.items("/v1/changes", application=shop.app)[0]["kind"] == "rollback", "it is undone")
+    _, deletion, *earlier = shop.admin.items("/v1/changes", application=shop.app)
+    assert deletion["stop"]["config"] == shop.address("db.yaml") and not any("stop" in item for item in earlier)
+    wait_until(lambda: [row["state"] for row in shop.programs()] == ["applied"] * 3, "all have it again")
 
 
 def test_text_of_a_stop_is_hidden_only_if_it_can_quote_a_secret(shop, make_user):

@@ -1,6 +1,7 @@
 """A program that reads with another product's client reports in that client's terms, as our Spring Boot starter does:
 docs/reference/client-protocol.md."""
 
+import base64
 import hashlib
 import http.server
 import threading
@@ -33,7 +34,7 @@ class Reader:
 
     def get(self, path):
         response = self.client.get(path, headers=self.headers(path), expect=(200, 404))
-        self.has_config = response.status == 200 and ("retries" in response.text or NAME in response.text)
+        self.has_config = "retries" in response.text or base64.b64encode(b"retrie") in response.body
         return response
 
     def report(self, expect=200, members=None, **versions):
@@ -176,7 +177,7 @@ def test_failing_requests_stop_a_change_that_creates_or_deletes_a_config(node, a
     targeting = {"steps": {"percents": [100], "interval": "6s", "then_publish": True}}
     change = admin.post("/v1/changes", {"edits": [edit], "targeting": targeting}, expect=201).json()
     stop = wait_until(lambda: work() or read(admin, change).get("stop"), "the change is stopped", 20)
-    assert stop["kind"] == "failing"
+    assert (stop["kind"], read(admin, change)["evidence"]["experiment"]["result"]) == ("failing", "cause")
 
 
 @pytest.mark.parametrize("protocol", [Apollo, Nacos, Consul, Spring])

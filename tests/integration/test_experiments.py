@@ -45,6 +45,15 @@ def test_one_instance_goes_without_the_change_twice_before_a_rollback(make_shop)
     assert shop.programs[0].pools[:5] == [1, 2, 1, 2, 1]
 
 
+def test_a_new_config_that_does_late_harm_is_taken_away_again(make_shop, admin):
+    shop = make_shop()
+    extra = f"{shop.scope}/default/extra.yaml"
+    number = shop.publish("extra: 1\n", extra)
+    shop.fails = lambda values: "extra" in values
+    assert shop.wait_for_stop(number)["state"] == "rolled_back"
+    admin.get(config_path(extra), expect=404)
+
+
 def test_a_bad_emergency_is_named_and_nothing_is_undone(make_shop, admin):
     shop = make_shop()
     number = shop.publish()

@@ -22,6 +22,7 @@ def node(tmp_path_factory):
 
 @pytest.fixture
 def address(admin, app):
+    admin.put("/v1/environments/prod", {"production": False}, expect=200)  # Otherwise a refused change is undone.
     address = f"prod/{app}/default/application.properties"
     admin.publish(address, content("old"))
     return address

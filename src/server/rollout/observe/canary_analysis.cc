@@ -364,8 +364,14 @@ void CanaryAnalysis::dismiss_evidence() {
 // --- what a track means ---
 
 bool CanaryAnalysis::has_content(const ClientInstance& instance) const {
-  if (round_.is_published && round_.withholds_content && instance.content_id == round_.experiment->start_revision)
-    return false;
+  if (round_.withholds_content) {
+    const Experiment& experiment = *round_.experiment;
+    if (round_.is_published && instance.content_id == experiment.start_revision) return false;
+    // Nobody reads a config that is missing, so the nodes still know the instance by the content that it had.
+    if (round_.is_created && experiment.result == Experiment::Result::running &&
+        has_name(experiment.withheld, instance.name_or_ip()))
+      return false;
+  }
   return instance.content_id == subject_.content_id || (round_.is_deleted && instance.content_id == 0) ||
          (round_.is_published && instance.content_id > subject_.content_id && !is_unpublished(instance.content_id));
 }

@@ -75,6 +75,7 @@ class CanaryAnalysis {
     std::vector<Revision> unpublished_contents{};  // of all changes in progress that edit the config
     std::optional<Experiment> experiment{};        // The change's latest.
     bool withholds_content = false;                // Its suspect is this change.
+    bool is_created = false;                       // The change creates the config.
     bool awaits_start = false;                     // Then the failed starts of new instances count too.
   };
 

@@ -61,6 +61,7 @@ void Fleet::observe(const Change& change, const Survey& survey) {
       round.awaits_start = change.evidence->awaits_start();
     }
     config.is_deleted = round.is_deleted = round.is_published && edit.remove;
+    round.is_created = edit.base_release == 0 && !edit.remove;
     round.stored_past = count_requests_before_publish(change);
     if (has_steps) round.step_duration = change.steps->interval;
     if (has_steps && !is_paused_) round.observation_window = CanaryAnalysis::Duration::max();
