@@ -8,6 +8,6 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const cc::fuzz::CostLimit cost_limit;
   const auto counts = cc::agent::parse_request_counts({reinterpret_cast<const char*>(data), size});
-  if (counts && counts->failed > counts->completed) std::abort();
+  if (counts && counts->requests.failed > counts->requests.completed) std::abort();
   return 0;
 }

@@ -160,7 +160,7 @@ def test_a_refused_deletion_is_stopped(admin, reader, address):
 @pytest.mark.parametrize("protocol", [Apollo, Nacos, Consul, Spring])
 def test_failing_requests_stop_a_change_that_creates_or_deletes_a_config(node, admin, app, protocol, action):
     address = f"dev/{app}/default/{NAME}"
-    admin.publish(address if action == "delete" else f"dev/{app}/other/notes.txt", "retries=1\n")
+    admin.publish(*((address, "retries=1\n") if action == "delete" else (f"dev/{app}/other/notes.txt", "notes\n")))
     reader = protocol(node, app, make_key(admin, app, environment="dev")["key"])
     requests = {"completed": 0, "failed": 0}
 

@@ -54,6 +54,17 @@ def test_a_new_config_that_does_late_harm_is_taken_away_again(make_shop, admin):
     admin.get(config_path(extra), expect=404)
 
 
+def test_a_declaration_takes_the_steps_and_is_stopped_like_any_change_of_values(make_shop, admin):
+    shop = make_shop()
+    admin.publish(f"{shop.scope}/default/application-small.yaml", "pool: 2\n")
+    shop.refuses = lambda program, values: values["pool"] == 2
+    shop.set_policy(steps=CANARY_STEPS)
+    declaration = f"profiles:\n  {shop.name}: [small]\n"
+    number = admin.publish(f"{shop.scope}/default/merge-order.yaml", declaration, expect=202)["changes"][0]["number"]
+    stop = wait_for_end(shop, number)["stop"]
+    assert (stop["kind"], stop["spared_count"]) == ("refused", 2)
+
+
 def test_a_bad_emergency_is_named_and_nothing_is_undone(make_shop, admin):
     shop = make_shop()
     number = shop.publish()

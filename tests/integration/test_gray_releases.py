@@ -2,8 +2,8 @@
 addresses, which a trusted proxy forwards."""
 
 import base64
-import hashlib
 import contextlib
+import hashlib
 import http.server
 import json
 import threading

@@ -101,6 +101,7 @@ TEST_F(ReleaseHealthMonitorTest, MarksARefusedReleaseOnceAlsoAfterAChangeOfTheLe
   const std::uint64_t entries = log_entries();
   run();
   watcher_.emplace(watching_, stop_);
+  run();  // The new leader looks once whether the change must be undone.
   run();
   EXPECT_EQ(log_entries(), entries);
   EXPECT_THAT(surveyed_, testing::IsEmpty());

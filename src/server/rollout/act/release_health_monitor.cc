@@ -147,7 +147,7 @@ void ReleaseHealthMonitor::act_on(WatchedConfig& config, Failure failure) {
   const auto is_recorded = [&](const std::optional<Stop>& stop) {
     return stop && (failure.stop.inconclusive || !stop->inconclusive);
   };
-  if (is_recorded(published.stop) && !(config.may_be_undone && failure.is_universal)) return;
+  if (is_recorded(published.stop) && !config.may_be_undone) return;
   const auto change = dependencies_.queries.get_change(published.change, dependencies_.clock.wall_time());
   if (!change || change->state != ChangeState::published) return;
   // The stepper judges the former. After the latter, instances may still suffer from the change that it has undone.

@@ -387,7 +387,7 @@ bool CanaryAnalysis::is_unpublished(Revision content_id) const {
 }
 
 bool CanaryAnalysis::has_other_change(const Track& track) const {
-  return !has_content(track) && is_unpublished(track.last.content_id);
+  return track.last.content_id != subject_.content_id && !has_content(track) && is_unpublished(track.last.content_id);
 }
 
 bool CanaryAnalysis::has_own_key(const ClientInstance& instance) const {

@@ -20,7 +20,7 @@ std::shared_ptr<Release> revert_edit(const Release& before, const Release& after
                                before.content.unchecked_bytes(), ContestedKeys::conflict, deadline);
   if (!merged || *merged == published.content.unchecked_bytes()) return nullptr;
   auto release = std::make_shared<Release>(make_empty_release(published.address));
-  static_cast<ReleaseInfo&>(*release) = published;
+  static_cast<ReleaseInfo&>(*release) = static_cast<const ReleaseInfo&>(published);
   release->size_bytes = merged->size();
   release->md5 = md5_hex(*merged);
   release->sha256 = sha256_hex(*merged);
