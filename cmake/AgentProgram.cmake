@@ -4,11 +4,12 @@
 # with the libraries that it would need. fmt and spdlog are header-only here, since Debian has them as shared libraries only.
 set(names_base asio_impl async/deadline check clock compression crypto/certificate crypto/crypto error log system/file
   system/host_port system/local_addresses system/thread_name text/table text/text)
-set(names_model encrypted_content noun quote types)
+set(names_model encrypted_content name_mappings noun quote types)
 set(names_documents formats/document formats/format formats/format_check formats/format_env formats/format_json
-  formats/format_properties formats/format_toml formats/format_yaml formats/scalars keys/env_keys keys/flat_keys
-  keys/key_patterns keys/key_positions keys/nested_keys keys/properties_text merge/merge_order merge/merged_document
-  merge/source_selection settings/yaml_field_reader)
+  formats/format_properties formats/format_toml formats/format_yaml formats/scalars keys/flat_keys
+  keys/key_patterns keys/key_positions keys/nested_keys keys/properties_text keys/stages keys/value_kind
+  merge/declaration merge/declared_order merge/merge_order merge/merged_document merge/source_selection
+  settings/yaml_field_reader)
 set(names_contract cluster/instances codec common configs/configs configs/publish_response configs/watch operation
   record)
 set(names_api_client call delta_read failover token_source watch)

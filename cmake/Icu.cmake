@@ -1,7 +1,9 @@
-# The target cc_icu: ICU, linked statically, with the 100 KB of its 31 MB of data that src/base/text/unicode.cc needs.
+# The target cc_icu: ICU, linked statically, with the 500 KB of its 31 MB of data that src/base/text needs.
 # The tables for NFC and for case are part of its code.
 block()
-  set(items nfkc_cf.nrm confusables.cfu)
+  # The converters are those of Windows-1250, 1251 and 1252, of GBK with its base, and of Shift JIS.
+  set(items nfkc_cf.nrm confusables.cfu cnvalias.icu ibm-5346_P100-1998.cnv ibm-5347_P100-1998.cnv ibm-5348_P100-1997.cnv
+    windows-936-2000.cnv ibm-1386_P100-2001.cnv ibm-943_P15A-2003.cnv)
 
   find_package(ICU REQUIRED COMPONENTS uc)
   foreach(name icui18n icuuc icudata)

@@ -356,3 +356,13 @@ test("an application is opened for reading without a credential", async () => {
   await page.getByText("The application or its environment allows anonymous reads").waitFor();
   assert.equal((await fetch(`${node.url}/v1/configs/dev/opened/default/a.yaml`)).status, 200);
 });
+
+test("the declaration of what is merged starts with a proposal", async () => {
+  await node.request("PUT", "configs/dev/layered/default/config.yaml", "a: 1\n");
+  await node.request("PUT", "configs/dev/layered/default/config.docker.yaml", "a: 2\n");
+  const page = await console.open("/apps/layered");
+  await page.getByRole("button", { name: "New config" }).click();
+  await page.getByRole("button", { name: "Declare which configs are merged" }).click();
+  await page.getByRole("button", { name: "Create and edit" }).click();
+  await page.locator(".cm-content").getByText("config.{profile}.yaml").waitFor();
+});

@@ -34,7 +34,7 @@ Result<std::string> render_content(const ContentSettings& settings, const Config
   for (const std::string& warning : merged.warnings)
     options.on_warning(warning);
   TRY(const FlatKeyValues keys, settings.key_options.keep_placeholders
-                                    ? merged.key_values
+                                    ? merged.keys
                                     : resolve_merged_placeholders(merged, options.resolve_placeholders));
   if (settings.render_mode == RenderMode::from_template) {
     TRY(const std::string text, read_file(settings.template_file));
@@ -46,12 +46,12 @@ Result<std::string> render_content(const ContentSettings& settings, const Config
     return rendered;
   }
   if (settings.render_mode == RenderMode::json)
-    return render_merged_document(merged.documents, ConfigFormat::json, merged.key_values, keys);
+    return render_merged_document(merged.documents, ConfigFormat::json, merged.keys, keys);
   if (settings.render_mode == RenderMode::yaml)
-    return render_merged_document(merged.documents, ConfigFormat::yaml, merged.key_values, keys);
+    return render_merged_document(merged.documents, ConfigFormat::yaml, merged.keys, keys);
   if (settings.render_mode == RenderMode::properties) return format_properties(keys);
   const RenderedEnvVariables variables = to_env_file_variables(
-      keys, {.style = settings.key_options.variable_style, .verbatim_keys = merged.env_format_keys});
+      keys, {.style = settings.key_options.variable_style, .verbatim_keys = merged.variable_names});
   for (const std::string& warning : variables.warnings)
     options.on_warning(warning);
   return render_env_file(variables);

@@ -131,7 +131,7 @@ RenderedEnvVariables to_env_variables(const FlatKeyValues& key_values, const Env
       continue;
     }
     const auto [it, is_new] = variables.key_by_name.emplace(name, key);
-    if (!is_new) {
+    if (!is_new && variables.values.at(name) != value) {
       variables.warnings.push_back(fmt::format(
           "{} is set from \"{}\" and not from \"{}\", because both keys result in this name", name, key, it->second));
       it->second = key;

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "documents/keys/env_keys.h"
 #include "documents/keys/flat_keys.h"
+#include "documents/merge/merged_document.h"
 
 namespace cc::agent {
 

@@ -84,12 +84,18 @@ class DocumentSelector {
     if (error_) return fail(*error_);
     profiles_ = std::move(selection.profiles);
     for (const LeftOutConfig& config : selection.left_out) {
-      if (config.reason == LeftOutConfig::Reason::sample ||
-          (config.reason == LeftOutConfig::Reason::spring_profile && has_profiles_))
+      if (config.reason != LeftOutConfig::Reason::other_profile || selection.declaration ||
+          (is_spring_application_config(config.name) && has_profiles_))
         continue;
       warnings.push_back(fmt::format(
           "{} is left out, because it is for another profile; to use it, give that profile or its full address",
           config.name));
+    }
+    // The documents of an earlier call are no peers of these.
+    const std::size_t first_group = last_peer_group_;
+    for (SelectedDocument& entry : selection.documents) {
+      if (entry.peer_group != 0) entry.peer_group += first_group;
+      last_peer_group_ = std::max(last_peer_group_, entry.peer_group);
     }
     return std::move(selection.documents);
   }
@@ -99,6 +105,7 @@ class DocumentSelector {
   std::vector<std::string> profiles_ = PropertySourceQuery().profiles;
   std::map<std::string, FlatDocuments> flattened_;
   std::optional<Error> error_;
+  std::size_t last_peer_group_ = 0;
 };
 
 }  // namespace
@@ -115,23 +122,17 @@ Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const st
     selected.insert(selected.begin(), found.begin(), found.end());
     selectors = selectors.subspan(std::max<std::size_t>(prefixes, 1));
   }
-  MergedConfigs merged{.key_values = {}, .documents = {}, .warnings = std::move(selector.warnings)};
-  std::vector<const FlatDocument*> documents;
-  std::vector<FlatDocumentRef> with_formats;
+  std::vector<MergeInput> documents;
   for (const SelectedDocument& entry : selected) {
     const FetchedConfig& config = configs.by_address.at(entry.address);
-    merged.documents.push_back(
-        {.format = config.format, .content = config.content, .document_index = entry.document_index});
-    documents.push_back(entry.document);
-    with_formats.push_back({config.format, entry.document});
+    documents.push_back({config.format, config.content, entry.document_index, entry.peer_group});
   }
-  merged.key_values = merge_documents(documents, KeyReader(Spelling::written, std::move(environment)));
-  merged.env_format_keys = collect_env_file_keys(with_formats);
-  return merged;
+  TRY(MergedKeys keys, merge_keys(documents, std::move(environment)));
+  return MergedConfigs{std::move(keys), std::move(documents), std::move(selector.warnings)};
 }
 
 Result<FlatKeyValues> resolve_merged_placeholders(const MergedConfigs& merged, const PlaceholderResolver& resolve) {
-  return resolve(escape_placeholders(merged.key_values, merged.env_format_keys));
+  return resolve(merged.with_literals_escaped());
 }
 
 }  // namespace cc::agent

@@ -8,18 +8,15 @@
 
 #include "agent/config_set.h"
 #include "base/result.h"
-#include "documents/keys/env_keys.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/merge/merged_document.h"
 
 namespace cc::agent {
 
 // Refers to the ConfigSet that it was merged from, which must outlive it.
-struct MergedConfigs {
-  FlatKeyValues key_values;           // placeholders are not replaced
-  std::vector<MergeInput> documents;  // the first wins
-  std::vector<std::string> warnings;  // Messages about skipped configs.
-  KeyNames env_format_keys{};         // the keys whose values come from the format env
+struct MergedConfigs : MergedKeys {
+  std::vector<MergeInput> documents{};  // the first wins
+  std::vector<std::string> warnings{};  // Messages about skipped configs.
 };
 
 using PlaceholderResolver = std::function<Result<FlatKeyValues>(const FlatKeyValues&)>;

@@ -22,7 +22,7 @@ class MergedConfigsTest : public ::testing::Test {
     const MergedConfigs merged = merge_configs(configs_, names, profiles).value();
     warnings_ = merged.warnings;
     Values found;
-    for (const FlatKeyValue& entry : merged.key_values)
+    for (const FlatKeyValue& entry : merged.keys)
       if (!entry.key.starts_with("spring.")) found[entry.key] = entry.value;
     return found;
   }
@@ -37,7 +37,7 @@ TEST_F(MergedConfigsTest, UsesOnlyTheConfigsOfActiveProfiles) {
   put("shop/default/application-prod.yml", "db: prod");
   put("shop/default/application-mq.yml", "mq: m");
   EXPECT_EQ(values({"shop/default/"}, {"prod"}), (Values{{"db", "prod"}, {"mq", "m"}}));
-  EXPECT_EQ(values({"shop/"}), (Values{{"db", "local"}}));
+  EXPECT_EQ(values({"shop/"}), (Values{{"db", "dev"}, {"debug", "true"}})) << "the environment is dev";
   EXPECT_EQ(values({"shop/default/", "shop/default/application-dev.yml"}), (Values{{"db", "dev"}, {"debug", "true"}}));
 }
 

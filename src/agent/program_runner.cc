@@ -70,11 +70,11 @@ Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const Confi
   PlaceholderOptions options{.use_relaxed_binding = true};
   const EnvNamingRules naming{.prefix = settings.variable_prefix,
                               .style = settings.key_options.variable_style,
-                              .verbatim_keys = merged.env_format_keys};
+                              .verbatim_keys = merged.variable_names};
   if (!settings.override_existing_env) options.env_override_naming = naming;
   const auto resolve = [&](const FlatKeyValues& written) { return resolve_placeholders_with_env(written, options); };
   TRY(const FlatKeyValues keys,
-      settings.key_options.keep_placeholders ? merged.key_values : resolve_merged_placeholders(merged, resolve));
+      settings.key_options.keep_placeholders ? merged.keys : resolve_merged_placeholders(merged, resolve));
   RenderedEnvVariables variables = to_env_variables(keys, naming);
   for (const std::string& warning : variables.warnings)
     log.warn(warning);

@@ -77,6 +77,7 @@ def test_program_is_one_row_on_any_page(shop, cli):
 
 
 def test_refusal_stops_a_new_config(shop):
+    shop.put("merge-order.yaml", b"merge: [db.yaml, old.yaml, limits.yaml]\n", expect=201)
     libraries = shop.start()
     shop.require_steps()
     change = shop.wait_for(shop.put("limits.yaml", b"pool: 0\nburst: 1\n"), "stopped")
@@ -150,7 +151,7 @@ def test_libraries_are_the_instances_of_a_new_shared_config_with_the_name_of_the
 @pytest.mark.parametrize(
     ("existing", "selection", "new"),
     [
-        ({"north/APP.yaml": "a: 1"}, {"cluster": "north"}, "default/APP.yaml"),
+        ({"north/db.prod.yaml": "a: 1"}, {"cluster": "north"}, "default/db.prod.yaml"),
         (GROUP, {}, "default/application-eu.yaml"),
         ({}, {}, "shared/APP.yaml"),
         ({}, {"configs": ["db.yaml"]}, "default/APP.yaml"),
@@ -186,7 +187,7 @@ def test_change_does_not_wait_for_a_new_config_that_its_other_edit_hides(shop, c
 
 def test_refusal_stops_a_config_that_gains_keys_by_its_format(shop):
     shop.put("tuning.yaml", b"pool: 0\n", format="text", expect=201)
-    start_with(shop, {})
+    start_with(shop, {"default/merge-order.yaml": "merge: [db.yaml, old.yaml, tuning.yaml]"})
     assert shop.wait_for(shop.put("tuning.yaml", b"pool: 0\n", format="yaml"), "stopped")["stop"]["spared_count"] == 2
 
 

@@ -10,7 +10,7 @@ from harness.client import config_path
 def edit_warnings(response):
     """As (code, line, key or name of the config)."""
     values = [(item, item["localized_message"]["values"]) for item in response.get("warnings", [])]
-    return [(w["code"], w["line"], v.get("key") or v["name"]) for w, v in values if w["code"].startswith("edit-")]
+    return [(w["code"], w["line"], v.get("key") or v.get("name")) for w, v in values if w["code"].startswith("edit-")]
 
 
 @pytest.fixture
@@ -66,7 +66,8 @@ def test_hidden_key_is_reported_only_when_it_changes(publish):
     assert publish("config.yaml", "a: 2\ndb: local\n") == []
     assert publish("config.yaml", "a: 2\ndb: other\n") == [("edit-hidden-key", 2, "db")]
     assert publish("config.yaml", "a: 2\ndb: other\nhosts: [a, b]\n") == [("edit-hidden-key", 3, "hosts")]
-    assert publish("zone.yaml", "a: 3\n") == [("edit-hidden-key", 1, "a")], "it hides the key of config.yaml"
+    warnings = publish("zone.yaml", "a: 3\n")  # It hides the key of config.yaml.
+    assert warnings[0] == ("edit-hidden-key", 1, "a") and [code for code, *_ in warnings[1:]] == ["edit-ambiguous"]
 
 
 def test_base_and_overlay_can_be_published_together(admin, app):

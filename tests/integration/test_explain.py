@@ -148,7 +148,7 @@ def test_item_of_a_replaced_list_has_no_value(admin, scope, address):
     admin.publish(f"{scope}/application-eu.yaml", b"hosts: [c]\npool-size: 2\n")
     found = explain(admin, scope, "hosts[1]", profiles="eu")
     assert "source" not in found and overridden_values(found) == [(address, 3, "b", "list")]
-    assert explain(admin, scope, "poolSize", profiles="eu")["similar"] == ["pool-size"]
+    assert explain(admin, scope, "poolSize", profiles="eu")["source"]["value"] == "2"
 
 
 def test_gray_release_while_it_runs_and_after_it_is_published(admin, make_user, scope, address):

@@ -64,7 +64,7 @@ def restore_with_key(node, recorded, backup=BACKUP):
     node.settings["security_encryption_key"] = recorded["encryption_key"]
     command = Command(node.directory, CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=recorded["encryption_key"])
     verified = command("backup", "verify", backup).stdout
-    assert "2.0 reads" in verified or backup != BACKUP
+    assert "programs get the same values" in verified or backup != BACKUP
     command("backup", "restore", backup, "--data-dir", node.data, "--nothing-newer", "--yes")
 
 

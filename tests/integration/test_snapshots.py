@@ -9,6 +9,9 @@ from harness.changes import start_gray, stop
 from harness.client import Client, config_path, log_in
 from harness.node import wait_until
 
+# An ambiguous publish is refused otherwise, but stored configs can be ambiguous.
+EMERGENCY = {"X-Config-Emergency": "a test"}
+
 
 class Program:
     def __init__(self, node, admin, app, name="shop-1"):
@@ -47,14 +50,14 @@ def test_all_configs_with_keys_are_merged_whatever_their_names_are(program, publ
     publish("nginx.conf", "worker_processes 1;")
     expected = {"size": 2, "large": 123456789012345678901234567890, "hosts": ["a"], "pool": {"max": 2.5}, "DEBUG": True}
     assert program.fetch()["values"] == expected | {"home": "${size}"}
-    publish("application.properties", "size=3\n")
+    publish("application.properties", "size=3\n", headers=EMERGENCY)
     assert program.fetch(resolve=True)["values"] == expected | {"size": 3, "home": 3}
     assert program.fetch(configs=["order-db.toml", "ORDER.YAML"])["values"]["size"] == 1
 
 
 def test_profiles_and_clusters_select_variants(admin, app, program, publish):
     publish("order.yaml", "a: base\nb: base\n")
-    publish("order-eu.json", '{"a": "eu"}')
+    publish("order-eu.json", '{"a": "eu"}', headers=EMERGENCY)
     publish("order-us.yaml", "c: us\n")
     assert program.fetch(profiles=["eu"])["values"] == {"a": "eu", "b": "base"}
     admin.publish(f"dev/{app}/north/order.yaml", "a: north\n")

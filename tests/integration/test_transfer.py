@@ -323,8 +323,8 @@ def test_detects_files_with_a_wrong_extension(cli, app, tmp_path):
     (tmp_path / "chart.yaml").write_text("{{ template }}: {\n")
     assert "chart.yaml" in cli("apply", tmp_path, "--to", f"dev/{app}/default", expect=1).stderr
     result = cli("apply", tmp_path, "--to", f"dev/{app}/default", "--format", "chart.*=text")
-    assert "JSON with comments" in result.stderr and "appsettings.json" in result.stderr
-    assert {form for form, _ in list_configs(cli, f"dev/{app}").values()} == {"text"}
+    assert "[json-comment]" in result.stderr and "appsettings.json" in result.stderr
+    assert {form for form, _ in list_configs(cli, f"dev/{app}").values()} == {"json", "text"}
 
 
 def test_dry_run_shows_the_changes_of_an_import(cli, app, tmp_path):

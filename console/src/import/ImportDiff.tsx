@@ -15,6 +15,8 @@ interface Props {
   baseRelease: number | undefined; // set if the node merges the file with later releases
 }
 
+const encodingsByMark: Record<string, string> = { "255,254": "utf-16le", "254,255": "utf-16be" };
+
 // What the import changes. A file that is merged changes only what differs from the release that was exported.
 export function ImportDiff({ name, content, baseRelease }: Props) {
   const t = useMessages(messages);
@@ -29,7 +31,7 @@ export function ImportDiff({ name, content, baseRelease }: Props) {
   return (
     <Diff
       before={published.data.content}
-      after={new TextDecoder().decode(content)}
+      after={new TextDecoder(encodingsByMark[`${content[0]},${content[1]}`]).decode(content)}
       format={published.data.format}
       beforeLabel={{ name: t("published", { version: published.data.release }) }}
       afterLabel={{ name: t("imported") }}

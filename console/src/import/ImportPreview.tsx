@@ -23,13 +23,13 @@ const colors: Record<Kind, string> = { new: "teal", changed: "blue", deleted: "c
 const kinds = Object.keys(colors) as Kind[];
 const maxRows = 500;
 
-const toRows = ({ published, deleted, as_text }: ImportResult, asText: string, merged: string): Line[] =>
+const toRows = ({ published, deleted }: ImportResult, merged: string): Line[] =>
   [
     ...deleted.map((address): Line => ({ key: address, kind: "deleted", note: "" })),
     ...published.map(({ address, release, unchanged, format, base_release: baseRelease }): Line => ({
       key: address,
       kind: unchanged ? "equal" : release === 1 ? "new" : "changed",
-      note: as_text.includes(address) ? asText : baseRelease ? merged : format,
+      note: baseRelease ? merged : format,
       baseRelease,
     })),
   ].sort((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind) || a.key.localeCompare(b.key));
@@ -44,7 +44,7 @@ export function ImportPreview({ result, files, application }: Props) {
   const t = useMessages(messages);
   const [showEqual, setShowEqual] = useState(false);
   const [open, setOpen] = useState<string>();
-  const lines = toRows(result, t("as_text"), t("merged"));
+  const lines = toRows(result, t("merged"));
   const filtered = lines.filter(({ kind }) => showEqual || kind !== "equal");
   const visible = filtered.slice(0, maxRows);
   const count = (kind: Kind) => lines.filter((line) => line.kind === kind).length;

@@ -26,11 +26,11 @@ Result<> add_variables(KubeObjectData& data, const KubeObjectSettings& object, c
   TRYV(check_configs_exist(object.variable_selectors, configs));
   TRY(const MergedConfigs merged, merge_configs(configs, object.variable_selectors, options.profiles));
   TRY(const FlatKeyValues keys, object.key_options.keep_placeholders
-                                    ? merged.key_values
+                                    ? merged.keys
                                     : resolve_merged_placeholders(merged, options.resolve_placeholders));
   const RenderedEnvVariables variables = to_env_variables(keys, {.prefix = object.variable_prefix,
                                                                  .style = object.key_options.variable_style,
-                                                                 .verbatim_keys = merged.env_format_keys});
+                                                                 .verbatim_keys = merged.variable_names});
   for (const auto* warnings : {&merged.warnings, &variables.warnings})
     for (const std::string& warning : *warnings)
       options.on_warning(warning);

@@ -51,6 +51,17 @@ icu::UnicodeString confusable_skeleton(const icu::UnicodeString& text) {
 
 }  // namespace
 
+std::optional<std::uint32_t> find_invisible_character(std::string_view text) {
+  if (is_ascii(text)) return std::nullopt;
+  const icu::UnicodeString characters = icu::UnicodeString::fromUTF8(to_icu_view(text));
+  for (int32_t at = 0; at < characters.length(); at = characters.moveIndex32(at, 1)) {
+    const UChar32 c = characters.char32At(at);
+    if (c >= 0x80 && (u_isUWhiteSpace(c) != 0 || u_hasBinaryProperty(c, UCHAR_DEFAULT_IGNORABLE_CODE_POINT) != 0))
+      return static_cast<std::uint32_t>(c);
+  }
+  return std::nullopt;
+}
+
 std::string to_nfc(std::string_view text) {
   const icu::Normalizer2* const normalizer = is_ascii(text) ? nullptr : nfc_normalizer();
   if (normalizer == nullptr) return std::string(text);

@@ -1,6 +1,8 @@
 // Unicode normalization, lowercasing and detection of look-alike names, on top of ICU.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -19,5 +21,8 @@ std::string to_unicode_lower(std::string_view text);
 // confusable characters (UTS #39) such as the Latin and Cyrillic "a". Two ASCII names are just compared
 // case-insensitively, since "wang1" and "wangl" are usually different people. The result depends on the ICU version.
 bool are_confusable(std::string_view a, std::string_view b);
+
+// Returns the first character outside ASCII that looks like a space or like nothing, such as a no-break space.
+std::optional<std::uint32_t> find_invisible_character(std::string_view text);
 
 }  // namespace cc

@@ -39,7 +39,7 @@ struct ChangeOptions {
   std::vector<std::string> addresses, deleted, without, reviewers, without_reviewers, states;
   ChangeNumber number = 0, from = 0;
   std::uint32_t thread = 0;
-  std::string title, file, format, text, comment_location, scope, author, at;
+  std::string title, file, encoding, format, text, comment_location, scope, author, at;
   std::optional<std::string> description;
   AudienceOptions audience;
   std::optional<std::uint64_t> if_match, base_release;
@@ -63,7 +63,7 @@ Result<std::vector<contract::EditRequest>> collect_edits(Session& session, const
     TRY(const ConfigAddress address, parse_config_address(options.addresses.front()));
     contract::EditRequest config{
         .address = address, .base_release = options.base_release, .allow_empty = options.allow_empty};
-    TRY(config.content, read_content(options.file, options.allow_empty));
+    TRY(config.content, read_content(options.file, options.allow_empty, options.encoding));
     TRY(config.format, parse_format_option(options.format));
     if (options.secret) config.secret = true;
     if (!options.force && options.base_release) {
@@ -531,6 +531,7 @@ void add_content_options(CLI::App& command, ChangeOptions& options) {
   command.add_flag("--secret", options.secret, "With --file: make the config secret");
   add_base_release_option(command, options.base_release);
   add_allow_empty_flag(command, options.allow_empty);
+  add_encoding_option(command, options.encoding);
   command.add_flag("--force", options.force,
                    "Allow previously encrypted values in plain text, and let a file or a pipeline undo the changes of "
                    "others");

@@ -13,7 +13,7 @@ namespace cc::cli {
 
 struct DiffOptions {
   std::string left, right;  // `right` is a scope, or a release range of the config `left`
-  std::string left_as_of, right_as_of, file;
+  std::string left_as_of, right_as_of, file, encoding;
   bool include_environment_specific = false, show_text_diff = false, fail_on_diff = false;
   ReadConsistency read_consistency;
 };

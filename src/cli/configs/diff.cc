@@ -10,12 +10,14 @@
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/compare.h"
+#include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
 #include "cli/i18n.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "contract/configs/drafts.h"
 #include "contract/configs/releases.h"
+#include "documents/formats/format.h"
 #include "model/errors.h"
 
 namespace cc::cli {
@@ -32,7 +34,9 @@ Result<bool> print_unified_diff(Session& session, const std::string& unified, co
 }
 
 Result<bool> diff_with_file(Session& session, const DiffOptions& options, const ConfigAddress& address) {
-  TRY(const std::string content, read_file_or_stdin(options.file));
+  TRY(const std::string content, read_text(options.file, options.encoding));
+  if (auto is_text = validate_syntax(ConfigFormat::text, content); !is_text)
+    return fail(std::move(is_text).error().with_context(options.file));
   TRY(const auto before, fetch_published_config(session, address, options.read_consistency));
   if (!before) return fail(Code::not_found, tr("{} is not published", options.left));
   if (before->is_masked) return fail(reveal_required_error(options.left));
@@ -160,6 +164,7 @@ void add_diff_command(CLI::App& root, Session& session) {
   command->add_option("-f,--file", options->file, "Compare the published content with this file; - for standard input")
       ->excludes("--left-at", "--right-at")
       ->type_name("FILE");
+  add_encoding_option(*command, options->encoding);
   command->add_flag("--all", options->include_environment_specific,
                     "Count environment-specific values as differences, and show passwords");
   command->add_flag("--text", options->show_text_diff, "Also show a text diff");

@@ -87,7 +87,7 @@ Result<> get_merged(Session& session, const GetOptions& options) {
     keys.push_back({key, value});
   TRYV(validate_merged_config_scope(session, options.address, merged.sources));
   if (!merged.omitted_configs.empty())
-    session.add_notice(tr("left out: {} (for other profiles, samples, or stored as text)",
+    session.add_notice(tr("left out: {} (for other profiles, not declared, samples, or stored as text)",
                           escape_for_terminal(format_list(merged.omitted_configs))));
   if (!options.key.empty()) return print_value(session, options, keys);
   const std::string text = merged.document ? *merged.document : format_properties(keys);

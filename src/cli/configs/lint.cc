@@ -7,6 +7,7 @@
 #include "base/system/file.h"
 #include "base/text/text.h"
 #include "cli/commands.h"
+#include "cli/configs/content_option.h"
 #include "cli/configs/release_output.h"
 #include "cli/i18n.h"
 #include "cli/option_validators.h"
@@ -24,7 +25,7 @@ namespace json = boost::json;
 
 struct LintOptions {
   std::vector<std::string> files, parsers;
-  std::string format, schema;
+  std::string format, encoding, schema;
   bool sarif = false, strict = false, fix = false, allow_passwords = false;
 };
 
@@ -70,7 +71,7 @@ void check_schema(const schema::Schema& schema, ConfigFormat format, std::string
 
 Result<FileLintResult> lint_file(const LintOptions& options, const std::string& name, const lint::ParserSpecs& parsers,
                                  const schema::Schema* schema) {
-  TRY(std::string content, read_file_or_stdin(name));
+  TRY(std::string content, read_text(name, options.encoding));
   ConfigFormat format = format_from_extension(name);
   if (!options.format.empty()) {
     TRY(format, parse_format(options.format));
@@ -90,6 +91,7 @@ Result<FileLintResult> lint_file(const LintOptions& options, const std::string& 
   } else {
     file.problems = lint::lint_content(format, content, parsers);
   }
+  lint::lint_merge_declaration(Path(name).filename().string(), format, content, file.problems);
   if (schema != nullptr)
     check_schema(*schema, format, content, options.parsers.empty() ? lint::ParserSpecs() : parsers, file.problems);
   if (!options.allow_passwords) {
@@ -103,6 +105,8 @@ Result<FileLintResult> lint_file(const LintOptions& options, const std::string& 
 Result<int> run_lint(const Session& session, const LintOptions& options) {
   if (options.fix && std::ranges::find(options.files, "-") != options.files.end())
     return usage_error(tr("--fix needs a file, not standard input"));
+  if (options.fix && !options.encoding.empty())
+    return usage_error(tr("--fix writes UTF-8; convert the file first, and omit --encoding"));
   lint::ParserSpecs parsers;
   for (const std::string& name : options.parsers) {
     TRY(auto parser, or_usage_error(lint::resolve_parser(name)));
@@ -115,7 +119,7 @@ Result<int> run_lint(const Session& session, const LintOptions& options) {
   if (parsers.empty()) parsers = lint::default_parsers();
   std::optional<schema::Schema> schema;
   if (!options.schema.empty()) {
-    TRY(const std::string text, read_file_or_stdin(options.schema));
+    TRY(const std::string text, read_text(options.schema));
     auto parsed = schema::Schema::parse(text);
     if (!parsed) return usage_error(std::move(parsed).error().with_context(options.schema));
     schema = *std::move(parsed);
@@ -164,6 +168,7 @@ void add_lint_command(CLI::App& root, Session& session) {
   command->add_option("--format", options->format, "Format; default: inferred from the file name")
       ->type_name("FORMAT")
       ->check(one_of(supported_format_names()));
+  add_encoding_option(*command, options->encoding);
   command->add_option("--schema", options->schema, "JSON Schema to validate the files against")->type_name("FILE");
   command->add_flag("--sarif", options->sarif, "Print a SARIF report, for GitHub and editors");
   command->add_flag("--strict", options->strict, "Exit with status 1 on warnings too");

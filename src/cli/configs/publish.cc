@@ -27,7 +27,7 @@ namespace cc::cli {
 namespace {
 
 struct PublishOptions {
-  std::string address, file, message, format;
+  std::string address, file, encoding, message, format;
   std::optional<std::uint64_t> if_match, base_release;
   ReviewOptions review;
   bool only_new = false, from_draft = false, secret = false, not_secret = false, force = false, allow_empty = false;
@@ -154,7 +154,7 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
   if (options.from_draft) {
     config.content_source = contract::kContentSourceDraft;
   } else {
-    TRY(config.content, read_content(options.file, options.allow_empty));
+    TRY(config.content, read_content(options.file, options.allow_empty, options.encoding));
   }
   session.pipeline_header = make_ci_pipeline_header(options.file, options.force);
   TRYV(confirm_new_application(session, address));
@@ -208,6 +208,7 @@ void add_publish_command(CLI::App& root, Session& session) {
   add_base_release_option(*command, options->base_release);
   command->add_flag("--new", options->only_new, "Only if the config does not exist yet");
   add_allow_empty_flag(*command, options->allow_empty);
+  add_encoding_option(*command, options->encoding);
   command->add_flag("--from-draft", options->from_draft, "Publish the draft");
   command->add_flag("--force", options->force,
                     "Publish even if the content is unchanged, the file would undo the changes of others, the draft is "

@@ -201,7 +201,10 @@ Result<> set_values(Session& session, const SetOptions& options) {
     if (equals == std::string::npos) {
       addresses.push_back(arg);
     } else {
-      assignments.push_back({arg.substr(0, equals), arg.substr(equals + 1)});
+      // "pool = 20" is typed as in a file. In "greeting= hello", the space is a part of the value.
+      const std::string_view key = std::string_view(arg).substr(0, equals),
+                             value = std::string_view(arg).substr(equals + 1);
+      assignments.push_back({std::string(trim(key)), std::string(key.ends_with(' ') ? trim(value) : value)});
     }
   }
   for (const std::string& key : options.unset)

@@ -33,7 +33,7 @@ namespace {
 
 struct DraftOptions {
   std::vector<std::string> addresses;
-  std::string address, file, format, message, scope;
+  std::string address, file, encoding, format, message, scope;
   std::optional<std::uint64_t> if_match, draft_revision, base_release;
   ReviewOptions review;
   bool force = false, allow_empty = false;
@@ -61,7 +61,7 @@ Result<Outcome> add_force_advice(Result<Outcome> outcome) {
 
 Result<> run_draft_save(Session& session, const DraftOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.address));
-  TRY(std::string content, read_content(options.file, options.allow_empty));
+  TRY(std::string content, read_content(options.file, options.allow_empty, options.encoding));
   TRYV(confirm_new_application(session, address));
   std::optional<ReleaseNumber> base_release = options.base_release;
   if (!base_release) {
@@ -245,6 +245,7 @@ void add_draft_command(CLI::App& root, Session& session) {
       ->type_name("RELEASE");
   command->add_flag("--force", options->force, "Overwrite the draft even if it belongs to another user");
   add_allow_empty_flag(*command, options->allow_empty);
+  add_encoding_option(*command, options->encoding);
   add_yes_flag(*command, session);
   add_dry_run_flag(*command, session);
   command->footer(format_examples({

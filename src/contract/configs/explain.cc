@@ -126,6 +126,9 @@ RecordDescriptor describe(TypeTag<ExplainKeyResponse> tag) {
       member<&T::overridden>("overridden", "The values of the key that the instance does not get"),
       member<&T::configs>("configs", "The configs that were merged, in order of priority"),
       member<&T::omitted_configs>("skipped", "As for /v1/merged").omit_empty(),
+      member<&T::proposed_declaration>("proposed_declaration",
+                                       "A content for merge-order.yaml, if several configs have none")
+          .omit_empty(),
       member<&T::unreadable_sources>("unread",
                                      "What could not be read. Unless it is empty, the instance may get another value"),
       member<&T::similar_keys>(

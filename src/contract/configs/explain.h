@@ -93,6 +93,7 @@ struct ExplainKeyResponse {
   std::optional<std::string> previous_value{};
   std::vector<KeySource> overridden{};
   std::vector<std::string> configs{}, omitted_configs{};
+  std::string proposed_declaration{};
   std::vector<UnreadableKeySource> unreadable_sources{};
   std::vector<std::string> similar_keys{};
   std::optional<InstanceSummary> instance{};

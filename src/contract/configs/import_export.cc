@@ -88,8 +88,7 @@ RecordDescriptor describe(TypeTag<ImportResponse> tag) {
       member<&T::published>("published"),
       member<&T::deleted>("deleted", "The deleted configs, which .config-center.json marks as removed"),
       member<&T::skipped_files>("skipped", "Skipped files of operating systems, such as .DS_Store"),
-      member<&T::imported_as_text>("as_text",
-                                   "The configs that contain JSON with comments, and were published as text"),
+      member<&T::imported_as_text>("as_text", "Always empty"),
       member<&T::was_conflict_checked>(
           "compared",
           "Whether the revisions in the zip were compared: it was exported from the same scope in the "

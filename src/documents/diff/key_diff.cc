@@ -491,7 +491,7 @@ std::optional<std::vector<ChangedKey>> diff_keys(ConfigFormat old_format, std::s
 bool is_same_value(ConfigFormat old_format, const FlatKeyValue& before, ConfigFormat new_format,
                    const FlatKeyValue& after) {
   return before.value == after.value &&
-         (before.type == after.type || is_key_value_format(old_format) || is_key_value_format(new_format));
+         (before.type == after.type || is_key_value_format(old_format) != is_key_value_format(new_format));
 }
 
 std::string format_display_value(ConfigFormat format, const FlatKeyValue& value) {
@@ -499,6 +499,7 @@ std::string format_display_value(ConfigFormat format, const FlatKeyValue& value)
   if (value.type == FlatValueType::empty_list) return "[]";
   if (value.type == FlatValueType::empty_map) return "{}";
   const std::string& text = value.value;
+  if (format == ConfigFormat::env && value.type != FlatValueType::text) return '\'' + text + '\'';
   if (value.type != FlatValueType::text || is_key_value_format(format)) return text;
   const bool needs_quotes = !is_safe_unquoted_string(text) || text.starts_with('"') || is_in_word_list(text, "[] {}");
   return needs_quotes ? '"' + text + '"' : text;

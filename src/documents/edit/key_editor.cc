@@ -76,10 +76,11 @@ std::optional<std::string> inline_text(const Document& target, const Literal& li
 }
 
 // The rest of the line from `pos`, if it has at most a comma and a comment.
-std::optional<std::string_view> find_line_tail(std::string_view content, std::size_t pos) {
-  const std::string_view tail = content.substr(pos, line_end(content, pos) - pos);
+std::optional<std::string_view> find_line_tail(const Document& document, std::size_t pos) {
+  const std::string_view tail = document.slice({pos, line_end(document.content, pos)});
+  const std::string_view mark = document.format == ConfigFormat::json ? "//" : "#";
   const std::size_t other = tail.find_first_not_of(", \t");
-  return other == std::string_view::npos || tail[other] == '#' ? std::optional(tail) : std::nullopt;
+  return other == std::string_view::npos || tail.substr(other).starts_with(mark) ? std::optional(tail) : std::nullopt;
 }
 
 // The new key gets the layout of its neighbor.
@@ -119,8 +120,8 @@ std::optional<TextEdit> insert_flow_entry(const Document& target, const Insertio
   if (point.previous != nullptr) {
     // A comment stays with the entry that it follows.
     const std::size_t end = point.previous->value->range.end;
-    const auto tail = has_lines ? find_line_tail(content, end) : std::nullopt;
-    if (!tail || !tail->contains('#')) return TextEdit{{end, end}, "," + text};
+    const auto tail = has_lines ? find_line_tail(target, end) : std::nullopt;
+    if (!tail || tail->find_first_of("#/") == std::string_view::npos) return TextEdit{{end, end}, "," + text};
     return TextEdit{{end, end + tail->size()},
                     trim(*tail).starts_with(',') ? std::string(*tail) + text + "," : "," + std::string(*tail) + text};
   }
@@ -340,10 +341,15 @@ std::optional<TextEdit> erase_key(const Document& target, const KeyLocation& key
     const std::size_t last = target.format == ConfigFormat::yaml ? last_line_of(content, *outer) : end;
     return TextEdit{{line, next_line_start(content, last)}, ""};
   }
-  // An entry with lines of its own takes only its own comment along. JSON allows no comma after the last entry.
-  if (outer->is_in_flow && target.format != ConfigFormat::json && find_line_tail(content, end) &&
-      line_indentation(content, begin).size() == begin - line)
-    return TextEdit{{line, next_line_start(content, end)}, ""};
+  // An entry with lines of its own takes only its own comment along. Strict JSON has no comma after the last entry.
+  const auto tail = outer->is_in_flow ? find_line_tail(target, end) : std::nullopt;
+  if (tail && line_indentation(content, begin).size() == begin - line) {
+    if (target.format != ConfigFormat::json || trim(*tail).starts_with(','))
+      return TextEdit{{line, next_line_start(content, end)}, ""};
+    const std::size_t comma = self == siblings.begin() ? line : self[-1]->value->range.end;
+    if (self + 1 == siblings.end() && comma < line && content[comma] == ',')
+      return TextEdit{{comma, next_line_start(content, end)}, std::string(target.slice({comma + 1, line}))};
+  }
   if (self + 1 != siblings.end()) return TextEdit{{begin, self[1]->begin()}, ""};
   return TextEdit{{self == siblings.begin() ? begin : self[-1]->value->range.end, end}, ""};
 }

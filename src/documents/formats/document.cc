@@ -230,6 +230,7 @@ Result<Document> parse_document(ConfigFormat format, std::string_view content, c
   Document document{.format = format, .content = content};
   DocumentBuilder builder(document);
   if (const std::size_t pos = find_invalid_utf8(content); pos != std::string_view::npos) {
+    if (content.contains('\0')) return fail(make_syntax_error(content, {0, errors::SyntaxBinary{}}));
     const std::string byte = fmt::format("{:02X}", static_cast<unsigned char>(content[pos]));
     return fail(make_syntax_error(content, {pos, errors::SyntaxNotUtf8{.byte = byte, .offset = pos}}));
   }

@@ -30,9 +30,9 @@ std::vector<EnvValuePart> split_env_value(std::string_view literal);
 
 // Replaces references, for the variables of one or more files in the order in which they are defined.
 //
-// `${NAME}` is the latest value of NAME, or else empty. `${NAME:-default}`, `${NAME-default}`, `${NAME:+other}` and
-// `${NAME+other}` work as in a shell. The libraries disagree about `$NAME`, so it stays text if NAME is not defined:
-// `pa$word` is a password.
+// `${NAME}` and `$NAME` are the latest value of NAME. If there is none, they stay as they are written: `pa$word` is a
+// password, and an address without its host would look valid. `${NAME:-default}`, `${NAME-default}`, `${NAME:+other}`
+// and `${NAME+other}` work as in a shell.
 class EnvExpander {
  public:
   // Returns the value of a name that no file has defined.
@@ -42,7 +42,7 @@ class EnvExpander {
   // Defines a variable, and returns its value. `literal`: see split_env_value().
   const std::string& define(std::string_view name, std::string_view literal);
 
-  // Returns the names that were replaced by nothing since the last call, because they are not defined.
+  // Returns the names in braces that have stayed since the last call, because they are not defined.
   std::vector<std::string> take_undefined_names() { return std::exchange(undefined_, {}); }
   // Returns true once references have produced more than kMaxExpandedBytes. Later ones stay as they are written.
   bool is_exhausted() const { return expanded_bytes_ > kMaxExpandedBytes; }

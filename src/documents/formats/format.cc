@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include <boost/json/parse.hpp>
-
 #include "base/text/text.h"
 #include "documents/formats/format_check.h"
 
@@ -54,19 +52,6 @@ bool is_cheap_to_validate(ConfigFormat format, std::string_view content) noexcep
   const bool is_fast = format == ConfigFormat::json ||
                        (format == ConfigFormat::properties && std::ranges::count(content, ',') <= kMaxListItems);
   return is_fast || is_cheap_to_parse(content);
-}
-
-bool is_json_with_comments(std::string_view content) {
-  // A trailing comma without a comment is probably a mistake, so the content is not treated as JSON with comments.
-  if (!content.contains("//") && !content.contains("/*")) return false;
-  const auto is_valid = [&](bool is_lenient) {
-    boost::system::error_code error;
-    boost::json::parse(
-        strip_byte_order_mark(content), error, {},
-        {.max_depth = kMaxNestingDepth, .allow_comments = is_lenient, .allow_trailing_commas = is_lenient});
-    return !error;
-  };
-  return is_valid(true) && !is_valid(false);
 }
 
 }  // namespace cc

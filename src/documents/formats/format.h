@@ -6,7 +6,7 @@
 //               in json and xml; the flat size (document.h) is at most 16 MiB, or 16 times the size of the text
 //   yaml        several documents, anchors, aliases and merge keys are valid. Rejected: a duplicate key in one
 //               mapping, tabs as indentation, an alias inside its own node
-//   json        RFC 8259; a duplicate key in one object, a trailing comma and a comment are rejected
+//   json        RFC 8259, with comments and trailing commas; a duplicate key in one object is rejected
 //   toml        1.0; the format itself forbids duplicates; at most 20,000 tables and dotted keys
 //   xml         well-formed; a DOCTYPE is valid without declarations of its own; only the five entities of XML
 //   properties  java.util.Properties; a malformed \uXXXX is rejected; of duplicate keys the last wins, as in Java
@@ -45,10 +45,6 @@ constexpr bool might_have_yaml_aliases(std::string_view content) noexcept {
 bool is_cheap_to_parse(std::string_view content) noexcept;
 // Likewise for validating and linting it in one format. Properties and JSON can then be longer.
 bool is_cheap_to_validate(ConfigFormat format, std::string_view content) noexcept;
-
-// Returns true if `content` is valid JSON except for comments and possibly trailing commas. .NET, TypeScript and VS
-// Code accept such files.
-bool is_json_with_comments(std::string_view content);
 
 // Returns true if `content` has nothing but whitespace and an optional byte order mark.
 bool is_blank_text(std::string_view content) noexcept;

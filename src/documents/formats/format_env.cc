@@ -196,8 +196,9 @@ std::string EnvExpander::expand_reference(std::string_view reference, std::size_
   const bool is_set = value && !(rest.starts_with(':') && value->empty());
   if (rest.starts_with(':')) rest.remove_prefix(1);
   if (rest.starts_with(is_set ? '+' : '-')) return expand(split_unquoted(rest.substr(1), '\0'), depth + 1);
-  if (!value && !rest.starts_with('+')) undefined_.push_back(name);
-  return value.value_or("");
+  if (value || rest.starts_with('+')) return value.value_or("");
+  undefined_.push_back(name);
+  return std::string(reference);
 }
 
 bool is_valid_env_name(std::string_view name) {

@@ -1,4 +1,4 @@
-// RFC 8259, by Boost.JSON.
+// RFC 8259 with comments and trailing commas, as .NET and TypeScript read it, by Boost.JSON.
 #include <algorithm>
 #include <cstdint>
 #include <string>
@@ -55,14 +55,16 @@ class JsonHandler {
   // The parser reports valid tokens in the order of the text, but without positions.
   TextRange next_token() {
     const std::string_view content = builder_.content();
-    const std::size_t begin = content.find_first_not_of(" \t\r\n,:", pos_);
+    std::size_t begin = 0;
+    while (content[begin = content.find_first_not_of(" \t\r\n,:", pos_)] == '/')
+      pos_ = content[begin + 1] == '*' ? content.find("*/", begin + 2) + 2 : content.find('\n', begin);
     pos_ = begin + 1;
     if (content[begin] == '"') {
       while (content[pos_] != '"')
         pos_ += content[pos_] == '\\' ? 2 : 1;
       ++pos_;
     } else if (!std::string_view("{}[]").contains(content[begin])) {
-      pos_ = std::min(content.find_first_of(" \t\r\n,]}", pos_), content.size());
+      pos_ = std::min(content.find_first_of(" \t\r\n,]}/", pos_), content.size());
     }
     return {begin, pos_};
   }
@@ -97,15 +99,11 @@ class JsonHandler {
 
 LocalizedMessage describe_json_error(std::string_view content, std::size_t pos, const json::error_code& error) {
   const char found = pos < content.size() ? content[pos] : '\0';
-  const std::size_t before = content.substr(0, pos).find_last_not_of(" \t\r\n");
   if (error == json::error::too_deep) return nesting_too_deep_error();
   if (error == json::error::incomplete) return errors::JsonIncomplete{};
   if (error == json::error::extra_data) return errors::JsonTextAfterEnd{};
   if (error == json::error::syntax) {
-    if ((found == '}' || found == ']') && before != std::string_view::npos && content[before] == ',') {
-      return errors::JsonTrailingComma{};
-    }
-    if (found == '/' || found == '#') return errors::JsonComment{};
+    if (found == '#') return errors::JsonComment{};
     if (found == '\'') return errors::JsonSingleQuotes{};
   }
   if (error == json::error::syntax) return errors::JsonUnexpectedCharacter{.found = character_at(content, pos)};
@@ -120,6 +118,7 @@ void parse_json(DocumentBuilder& builder) {
     return builder.fail(content.size(), errors::JsonEmpty{});
   json::parse_options options;
   options.max_depth = kMaxNestingDepth;
+  options.allow_comments = options.allow_trailing_commas = true;
   json::basic_parser<JsonHandler> parser(options, builder);
   json::error_code error;
   std::size_t pos = builder.start() + parser.write_some(false, body.data(), body.size(), error);

@@ -37,14 +37,14 @@ TEST(CheckJson, AcceptsTheSameKeyInDifferentObjects) {
   EXPECT_EQ(json("{\"a\": 1, \"A\": 2, \"\": 3}"), "accepted");
 }
 
-TEST(CheckJson, RejectsATrailingComma) {
-  EXPECT_EQ(json("{\"a\": 1,\n}"), "line 2, column 1: trailing comma");
-  EXPECT_EQ(json("[1, ]"), "line 1, column 5: trailing comma");
-}
-
-TEST(CheckJson, RejectsComments) {
-  EXPECT_EQ(json("// why\n{}"), syntax_error_message(1, 1, errors::JsonComment{}));
-  EXPECT_EQ(json("{\n  /* why */ \"a\": 1}"), syntax_error_message(2, 3, errors::JsonComment{}));
+TEST(CheckJson, AcceptsCommentsAndTrailingCommas) {
+  const std::string_view content = "// \"x\"\n{/*/ ] */\"a\"/**/: [1/* 2 */, true// 3\n,], \"b\": \"//\",} // end";
+  const Document document = parse_document(ConfigFormat::json, content).value();
+  EXPECT_EQ(document.slice(document.root()["a"].children[0].value->range), "1");
+  EXPECT_EQ(document.slice(document.root()["a"].children[1].value->range), "true");
+  EXPECT_EQ(document.root()["b"].text, "//");
+  for (const char* const invalid : {"// alone", "{ // open\n", "{} /* open", "[1,,]"})
+    EXPECT_FALSE(validate_syntax(ConfigFormat::json, invalid)) << invalid;
   EXPECT_EQ(json("# why\n{}"), syntax_error_message(1, 1, errors::JsonComment{}));
 }
 
@@ -77,14 +77,6 @@ TEST(CheckJson, AcceptsUpTo100Levels) {
             syntax_error_message(1, 101, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(json(repeat("{\"a\":", 100) + "1" + repeat("}", 100)), "accepted");
   EXPECT_EQ(json(repeat("{\"a\":", 101)), syntax_error_message(1, 501, errors::SyntaxTooDeep{.limit = 100}));
-}
-
-TEST(JsonWithComments, IsDistinguishedFromJsonAndInvalidText) {
-  for (const char* with :
-       {"{\n  // why\n  \"a\": 1\n}\n", "/* c */ {}", "{\"a\": [1, 2,],} // end", "\xEF\xBB\xBF{} // end\n"})
-    EXPECT_TRUE(is_json_with_comments(with)) << with;
-  for (const char* not_so : {"{}", "{\"a\": [1, 2,],}", "", "// alone", "{ // open\n", "# yaml\na: 1\n"})
-    EXPECT_FALSE(is_json_with_comments(not_so)) << not_so;
 }
 
 TEST(BlankText, HasNoContentForAnApplication) {

@@ -234,10 +234,8 @@ Result<std::string> convert_third_party_export(std::vector<ZipEntry>& files, Exp
   TRY(const bool is_apollo, convert_apollo_files(files, target));
   if (!is_apollo) return "";
   for (const ZipEntry& file : files) {
-    const ConfigFormat format = format_from_extension(file.name);
-    manifest.configs[file.name] = {
-        .format = format == ConfigFormat::json && is_json_with_comments(file.content) ? ConfigFormat::text : format,
-        .declared_type = std::string(kApolloNamespaceConfigType)};
+    manifest.configs[file.name] = {.format = format_from_extension(file.name),
+                                   .declared_type = std::string(kApolloNamespaceConfigType)};
   }
   return "Apollo";
 }

@@ -43,7 +43,7 @@ class Flattener {
 
  private:
   Flattener(const Document& document, FlatForm form, const LineIndex* lines)
-      : format_(document.format), form_(form), lines_(lines) {}
+      : document_(document), format_(document.format), form_(form), lines_(lines) {}
 
   void add(const KeyPosition& position) {
     const DocumentNode& node = *position.value;
@@ -98,6 +98,11 @@ class Flattener {
       flat.type = is_text ? FlatValueType::text : to_flat_type(spring.kind);
       flat.value = std::move(spring.value);
     }
+    if (form_ == FlatForm::verbatim && format_ == ConfigFormat::env && flat.value.contains('$')) {
+      const std::string unquoted = "=" + flat.value;
+      if (split_env_value(document_.slice(node.range)).size() < split_env_value(unquoted).size())
+        flat.type = FlatValueType::number;
+    }
     if (form_ != FlatForm::verbatim || is_key_value_format(format_)) return flat;
     size_ += quoted_path_.size();
     if (quoted_path_ != flat.key) documents_.back().quoted_paths.insert_or_assign(flat.key, quoted_path_);
@@ -128,6 +133,7 @@ class Flattener {
     quoted_lengths_.push_back(quoted_path_.size());
   }
 
+  const Document& document_;
   const ConfigFormat format_;
   const FlatForm form_;
   const LineIndex* const lines_;

@@ -18,8 +18,9 @@ using QuotedPathsByKey = std::map<std::string, std::string, std::less<>>;  // by
 
 struct VerbatimFlatConfig {
   // The keys and lines are those of flatten_config_with_lines(), but values keep their tag: "!Ref
-  // x". Values that some parser does not read as a string have the type `number`, unless they are booleans. A duplicate
-  // key lists all its values: "1, then 2". Tags of lists and maps are stored in FlatDocument::empty_maps.
+  // x". Values that some parser does not read as a string have the type `number`, unless they are booleans. So does
+  // a value of env whose quotes turn a reference into text. A duplicate key lists all its values: "1, then 2". Tags of
+  // lists and maps are stored in FlatDocument::empty_maps.
   FlatDocuments documents;
   // For each document, the exact paths of keys whose flat form is ambiguous: `labels."app.name"` for labels.app.name.
   std::vector<QuotedPathsByKey> quoted_paths{};

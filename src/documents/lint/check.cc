@@ -4,12 +4,16 @@
 #include <set>
 
 #include <boost/json.hpp>
+#include <fmt/format.h>
 
+#include "base/text/lower_case.h"
 #include "base/text/text.h"
+#include "base/text/unicode.h"
 #include "documents/formats/errors.h"
 #include "documents/formats/format.h"
 #include "documents/lint/errors.h"
 #include "documents/lint/format_rules.h"
+#include "documents/merge/declaration.h"
 #include "documents/search/plaintext_secrets.h"
 
 namespace cc::lint {
@@ -51,9 +55,23 @@ Problem error_to_problem(const Error& error) {
   return problem;
 }
 
-// What Git leaves in place of a content. Properties and text would accept it, and other formats give no useful error.
-// This is no part of validate_syntax(), which contents that were published must pass.
-std::optional<Problem> find_git_artifact(std::string_view content) {
+// Names a likely cause that nobody can see, if the line of the error or the one before it has one.
+Problem name_invisible_character(std::string_view content, Problem problem) {
+  if (find_invalid_utf8(content) != std::string_view::npos) return problem;
+  const std::vector<std::string_view> lines = split(content, '\n');
+  for (std::size_t line = std::min(problem.line, lines.size()); line > 0 && line + 2 > problem.line; --line) {
+    if (const auto code_point = find_invisible_character(lines[line - 1])) {
+      append_to_message(
+          problem, errors::LineHasInvisibleCharacter{.line = line, .code_point = fmt::format("{:04X}", *code_point)});
+      break;
+    }
+  }
+  return problem;
+}
+
+// What Git or a shell leaves in place of a content. Properties and text would accept it, and other formats give no
+// useful error. This is no part of validate_syntax(), which contents that were published must pass.
+std::optional<Problem> find_tool_artifact(ConfigFormat format, std::string_view content) {
   const auto problem = [](std::size_t offset, const LocalizedMessage& reason) {
     return Problem{.severity = Severity::error,
                    .code = kSyntaxErrorCode,
@@ -62,6 +80,9 @@ std::optional<Problem> find_git_artifact(std::string_view content) {
                    .localized_message = reason};
   };
   if (content.starts_with("version https://git-lfs.github.com/spec/")) return problem(0, errors::GitLfsPointer{});
+  if (const std::size_t zero = content.find('\0'); zero != std::string_view::npos && format != ConfigFormat::text &&
+                                                   find_invalid_utf8(content) == std::string_view::npos)
+    return problem(zero, errors::NullCharacter{});
   if (!content.contains("<<<<<<<") && !content.contains(">>>>>>>")) return std::nullopt;
   std::set<std::size_t> separators;  // the lengths of the lines that have only "="
   for (const std::string_view line : split(content, '\n')) {
@@ -84,6 +105,7 @@ std::optional<Problem> find_git_artifact(std::string_view content) {
 Result<> lint_format(ConfigFormat format, ProblemCollector& problems) {
   if (format == ConfigFormat::xml) TRYV(validate_syntax(format, problems.content()));
   TRY(const Document document, parse_document(format, problems.content()));
+  lint_slips(document, problems);
   switch (format) {
     case ConfigFormat::yaml:
       lint_yaml(document, problems);
@@ -193,13 +215,14 @@ void fill_line_info(std::string_view content, std::vector<Problem>& problems) {
 
 std::vector<Problem> lint_content(ConfigFormat format, std::string_view content, const ParserSpecs& parsers) {
   const std::size_t bom_size = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
-  if (auto leftover = find_git_artifact(content.substr(bom_size))) {
+  if (auto leftover = find_tool_artifact(format, content.substr(bom_size))) {
     std::vector<Problem> only{*std::move(leftover)};
     fill_line_info(content.substr(bom_size), only);
     return only;
   }
   ProblemCollector problems(content.substr(bom_size), filter_parsers(format, parsers));
-  if (auto checked = lint_format(format, problems); !checked) return {error_to_problem(checked.error())};
+  if (auto checked = lint_format(format, problems); !checked)
+    return {name_invisible_character(problems.content(), error_to_problem(checked.error()))};
   std::vector<Problem> found = problems.take_problems();
   std::ranges::sort(found, {}, [](const Problem& problem) { return std::pair(problem.offset, problem.code); });
   fill_line_info(problems.content(), found);
@@ -230,6 +253,23 @@ std::vector<Problem> lint_plaintext_passwords(ConfigFormat format, std::string_v
                      .localized_message = reason});
   }
   return found;
+}
+
+void lint_merge_declaration(std::string_view name, ConfigFormat format, std::string_view content,
+                            std::vector<Problem>& problems) {
+  constexpr std::string_view kName = MergeDeclaration::kConfigName;
+  if (!equals_ignore_case(name.substr(0, name.rfind('.')), kName.substr(0, kName.rfind('.')))) return;
+  if (const auto error = std::ranges::find(problems, kSyntaxErrorCode, &Problem::code); error != problems.end()) {
+    if (content.contains('{')) append_to_message(*error, errors::QuotePattern{});
+    return;
+  }
+  const auto parsed = parse_merge_declaration(flatten_config(format, content).value_or(FlatDocuments()));
+  if (parsed.has_value() == (name == kName)) return;
+  const LocalizedMessage reason = parsed ? errors::DeclarationMisnamed{.name = kName} : parsed.error();
+  problems.push_back({.severity = Severity::error,
+                      .code = "merge-declaration",
+                      .message = format_message(reason, MessageLanguage::english),
+                      .localized_message = reason});
 }
 
 FixResult apply_fixes(ConfigFormat format, std::string_view content, const ParserSpecs& parsers) {

@@ -37,4 +37,8 @@ struct FixResult {
 // Applies automatic fixes until none is left. Returns the original content if fixing would worsen the verdict.
 FixResult apply_fixes(ConfigFormat format, std::string_view content, const ParserSpecs& parsers = default_parsers());
 
+// Adds to the `problems` that lint_content() has found, if `name` is that of a MergeDeclaration or nearly so.
+void lint_merge_declaration(std::string_view name, ConfigFormat format, std::string_view content,
+                            std::vector<Problem>& problems);
+
 }  // namespace cc::lint

@@ -13,6 +13,9 @@ void lint_json(const Document& document, ProblemCollector& problems);
 void lint_toml(ProblemCollector& problems);
 void lint_xml(ProblemCollector& problems);
 
+// What no author means, in any format with keys.
+void lint_slips(const Document& document, ProblemCollector& problems);
+
 // Keys that differ only in case. In YAML and TOML, only for Go parsers that are set for the application, because others
 // distinguish them.
 void lint_key_case(const Document& document, ProblemCollector& problems);

@@ -15,7 +15,6 @@ const Rule kNoKey{"properties-no-key", errors::LintNoKey{}, errors::FixAddKey{},
 const Rule kTrailingWhitespace{"properties-trailing-blank", errors::LintTrailingBlank{},
                                errors::FixRemoveOrEscapeSpace{}};
 const Rule kUrlKey{"properties-url-key", errors::LintUrlKey{}, errors::FixEscapeColon{}};
-const Rule kPath{"properties-path", errors::LintPath{}, errors::FixEscapeBackslash{}};
 const Rule kPathEnd{"properties-path-end", errors::LintPathEnd{}, errors::FixEscapeBackslash{}};
 const Rule kCommentInside{"properties-comment-inside", errors::LintCommentInside{}, errors::FixMoveComment{}};
 const Rule kDocuments{"properties-documents",
@@ -36,8 +35,6 @@ const Rule kNotAscii{"properties-not-ascii",
                      {{"spring-boot", errors::AsGarbled{}},
                       {"java-properties", errors::AsGarbledInStream{}},
                       {"jackson-properties", errors::AsGarbledInBytes{}}}};
-
-const Rule kRepeated{"properties-duplicate-key", errors::LintRepeatedKey{}, errors::FixKeepOne{}, {}, Severity::note};
 
 const Rule kParentKey{"properties-parent-key",
                       errors::LintParentKey{},
@@ -73,7 +70,6 @@ class PropertiesLinter {
         is_ascii_(is_ascii_text(content_)) {
     for (const DocumentNode* root : document.roots)
       entries_.insert(entries_.end(), root->children.begin(), root->children.end());
-    keys_.reserve(entries_.size());
   }
 
   void run() {
@@ -92,20 +88,11 @@ class PropertiesLinter {
       }
       pos_ = after_line(end);
     }
-    check_duplicates();
+    check_index_gaps();
     check_parent_keys();
   }
 
  private:
-  void check_duplicates() {
-    std::ranges::sort(keys_);
-    for (std::size_t i = 1; i < keys_.size(); ++i) {
-      if (keys_[i].first == keys_[i - 1].first) problems_.add(kRepeated, keys_[i].second);
-    }
-    keys_.clear();
-    check_index_gaps();
-  }
-
   // Values of keys that are also the beginning of others: log and log.level. #--- is a comment for these parsers.
   void check_parent_keys() {
     std::ranges::sort(parents_);
@@ -145,7 +132,7 @@ class PropertiesLinter {
       problems_.add(kNoSeparator, first);
     } else {
       problems_.add(kDocuments, first);
-      check_duplicates();
+      check_index_gaps();
     }
   }
 
@@ -169,7 +156,6 @@ class PropertiesLinter {
   }
 
   void record_key(std::string_view key, std::size_t start) {
-    keys_.emplace_back(std::hash<std::string_view>()(key), start);
     if (!reads_tree_ && !key.contains('[')) return;
     std::uint64_t hash = kFnvOffsetBasis;  // of the key up to `pos`, so that a key with many parts takes one pass
     for (std::size_t pos = 0; pos < key.size(); ++pos) {
@@ -216,13 +202,6 @@ class PropertiesLinter {
         const std::size_t whitespace_start = line + text.find_last_not_of(" \t\f") + 1;
         problems_.add(kTrailingWhitespace, whitespace_start);
       }
-      if (is_path && is_first) {
-        const std::string_view path = content_.substr(value, end - value);
-        for (std::size_t i = path.find('\\'); i != std::string_view::npos && i + 1 < path.size();
-             i = path.find('\\', i + 2)) {
-          if (std::string_view("tnrf").contains(path[i + 1])) return problems_.add(kPath, value + i);
-        }
-      }
       return;
     }
   }
@@ -239,7 +218,6 @@ class PropertiesLinter {
   std::size_t pos_ = 0, next_entry_ = 0;
   bool after_comment_ = false;
   using Key = std::pair<std::uint64_t, std::size_t>;  // hash, offset
-  std::vector<Key> keys_;                             // of this document
   std::vector<Key> values_;                           // of all documents, if `reads_tree_`
   std::vector<std::uint64_t> parents_;                // hashes of what stands before a dot, if `reads_tree_`
   std::vector<std::uint64_t> lists_;                  // and before [0]

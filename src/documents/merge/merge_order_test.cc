@@ -42,13 +42,74 @@ TEST(MergeOrder, OverlayOfAnotherStageIsLeftOutEvenIfTheEnvironmentHasNone) {
 }
 
 TEST(MergeOrder, NameWithoutABaseIsNoOverlay) {
-  const Names names{"load-test.yaml", "mail.template.json", "test.yaml"};
+  const Names names{"load-test.yaml", "local-cache.yaml", "mail.template.json"};
   EXPECT_EQ(merged_in("prod", names, {"eu"}), names);
+}
+
+TEST(MergeOrder, VariantIsLeftOutWhetherOrNotItsWordIsKnown) {
+  for (const auto& [merged, others] : std::vector<std::pair<Names, Names>>{
+           {{"appsettings.json"}, {"appsettings.Docker.json", "appsettings.Staging.eu.json"}},
+           {{".env"}, {".env.local.demo", ".env.review"}},
+           {{"default.json"}, {"custom-environment-variables.json", "ctf.yml"}},
+           {{"settings.yml", "settings/production.yml"}, {"settings/review.yml", "settings.local.yml"}},
+           {{"config.yaml", "config-prod.yaml"}, {"config-loadtest.yaml", "config.pre-prod.yaml"}},
+           {{"prod.yml"}, {"local.yml", "staging.yml"}},
+           {{"common/app.yml", "prod/app.yml"}, {"dev/app.yml", "dev/db.yml", "review/app.yml"}},
+           {{}, {"config.dev.yaml", "dev.yml", "application-docker.yml"}}}) {
+    Names all = others;
+    all.insert(all.end(), merged.begin(), merged.end());
+    EXPECT_EQ(merged_in("prod", all), merged);
+  }
+  EXPECT_EQ(merged_in("dev", {"local.yml", "prod.yml"}, {"local"}), Names{"local.yml"});
+  EXPECT_EQ(merged_in("pre-prod-eu", {"a.yml", "a.prod.yml", "a.preprod.yml"}), (Names{"a.yml", "a.preprod.yml"}));
+}
+
+TEST(MergeOrder, NameThatMayBeAPartOrAVariantStaysMergedAndIsUnclear) {
+  const Names names{"order.yaml", "order-db.yaml", "db/docker.yml", "db/prod.yml", "common.yaml"};
+  Names unclear;
+  for (const MergeOrder order = order_configs({.names = names, .environment = "prod"});
+       const OrderedConfig& config : order.configs)
+    if (config.is_unclear) unclear.emplace_back(config.name);
+  EXPECT_EQ(unclear, (Names{"db/docker.yml", "order-db.yaml"}));
+}
+
+TEST(MergeOrder, DeclarationSelectsByItsPatternsAndTheProfilesOfTheEnvironment) {
+  const MergeDeclaration declaration{.patterns = {"z.json", "parts/*.yml", "z.{profile}.json", "secrets.json"},
+                                     .profiles = {{"live", {"Production", "EU"}}}};
+  const Names names{"secrets.json", "z.eu.json", "z.Production.JSON", "z.live.json",     "parts/b.yml",
+                    "parts/a.yml",  "z.json",    "other.json",        "merge-order.yaml"};
+  const Names shared{"application.yml", "parts/c.yml"};
+  const MergeOrder order =
+      order_configs({.names = names, .optional_names = shared, .environment = "live", .declaration = &declaration});
+  EXPECT_EQ(names_in(order), (Names{"application.yml", "z.json", "parts/a.yml", "parts/b.yml", "z.Production.JSON",
+                                    "z.eu.json", "secrets.json"}));
+  ASSERT_EQ(order.left_out.size(), 2U);
+  EXPECT_EQ(order.left_out[0].reason, LeftOutConfig::Reason::undeclared);
+  EXPECT_EQ(order.left_out[1].profile, "live");
+}
+
+TEST(MergeOrder, ProposalMergesWhatTheNamesDoInEachEnvironment) {
+  for (const Names& names : std::vector<Names>{
+           {"appsettings.json", "appsettings.Production.json", "appsettings.Development.json", "log.json"},
+           {".env", ".env.defaults", ".env.local", ".env.production", ".env.production.local", ".env.example"},
+           {"default.json", "production.json", "test.json", "local.json", "local-production.json"},
+           {"settings.yml", "settings/production.yml", "settings/development.yml"},
+           {"config.yaml", "production.yaml", "dev/db.yaml", "prod/db.yaml"},
+           {"application.yml", "application-prod.yml", "application-dev.yml", "bootstrap.yml", "bootstrap-prod.yml"}}) {
+    const std::string text = format_merge_declaration(propose_merge_declaration(names, "prod"));
+    const auto declaration = parse_merge_declaration(flatten_config(ConfigFormat::yaml, text).value());
+    ASSERT_TRUE(declaration) << text;
+    for (const char* const environment : {"prod", "dev"}) {
+      EXPECT_EQ(names_in(order_configs({.names = names, .environment = environment, .declaration = &*declaration})),
+                merged_in(environment, names))
+          << text;
+    }
+  }
 }
 
 TEST(MergeOrder, OverlayOfAnotherStagesConfigIsLeftOutWithOrWithoutIt) {
   Names names{"default.json", "staging-eu.json"};
-  EXPECT_EQ(merged_in("staging", names, {"staging"}), names);
+  EXPECT_EQ(merged_in("staging", names, {"eu"}), names);
   EXPECT_EQ(merged_in("prod", names, {"prod"}), Names{"default.json"});
   names.emplace_back("staging.json");
   EXPECT_EQ(merged_in("prod", names, {"prod"}), Names{"default.json"});
@@ -68,7 +129,6 @@ TEST(MergeOrder, ProfileSelectsOnlyTheOverlayOfTheCurrentStage) {
 TEST(MergeOrder, NameThatSelectsThisStageOrAProfileIsNoConfigOfAnotherStage) {
   EXPECT_EQ(merged_in("live", {"default.json", "prod-eu.json"}, {"prod-eu", "eu"}),
             (Names{"default.json", "prod-eu.json"}));
-  EXPECT_EQ(merged_in("prod", {"default.json", "qa-prod.json"}), (Names{"default.json", "qa-prod.json"}));
   EXPECT_EQ(merged_in("prod", {"load-test-eu.yaml", "load-test-a.yaml"}, {"eu"}), Names{"load-test-eu.yaml"});
 }
 
@@ -79,17 +139,17 @@ TEST(MergeOrder, SampleOrStageOfAnotherStagesOverlayIsLeftOutWithOrWithoutIt) {
   EXPECT_EQ(merged_in("prod", names), Names{"config.yaml"});
 }
 
-TEST(MergeOrder, OtherOverlaysWinOverTheirBaseUnlessAnotherProfileIsGiven) {
+TEST(MergeOrder, OverlaysWinInTheOrderOfTheirProfiles) {
   const Names names{"order.yaml", "order-eu.yaml", "order.us.yaml"};
-  EXPECT_EQ(merged_in("prod", names), names);
+  EXPECT_EQ(merged_in("prod", names), (Names{"order.yaml", "order-eu.yaml"}));
   EXPECT_EQ(merged_in("prod", names, {"eu"}), (Names{"order.yaml", "order-eu.yaml"}));
   EXPECT_EQ(merged_in("prod", names, {"us", "eu"}), (Names{"order.yaml", "order.us.yaml", "order-eu.yaml"}));
 }
 
-TEST(MergeOrder, SpringsConfigsWinInTheirLayerAndNeedTheirProfile) {
+TEST(MergeOrder, SpringsConfigsWinInTheirLayer) {
   const Names names{"z.yaml", "application.yaml", "z-prod.yaml", "application-prod.yaml"};
   EXPECT_EQ(merged_in("dev", names, {"Prod"}), names);
-  EXPECT_EQ(merged_in("prod", names), Names(names.begin(), names.end() - 1));
+  EXPECT_EQ(merged_in("prod", names), names);
 }
 
 TEST(MergeOrder, LocalFilesOfDotenvAndNodeConfigWin) {
@@ -98,7 +158,6 @@ TEST(MergeOrder, LocalFilesOfDotenvAndNodeConfigWin) {
   EXPECT_EQ(merged_in("dev", dotenv), (Names{".env.defaults", ".env", ".env.local"}));
   const Names node_config{"default.json", "production.json", "local.json", "local-production.json"};
   EXPECT_EQ(merged_in("prod", node_config), node_config);
-  EXPECT_EQ(merged_in("prod", {"prod.yaml", "local.yaml"}), (Names{"local.yaml", "prod.yaml"}));
 }
 
 TEST(MergeOrder, SamplesAreLeftOut) {

@@ -1,15 +1,19 @@
 #include "documents/merge/merged_document.h"
 
 #include <algorithm>
+#include <cctype>
 #include <deque>
 #include <list>
 #include <map>
 #include <ranges>
+#include <unordered_map>
 #include <utility>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/text/lower_case.h"
+#include "base/text/replace_all.h"
 #include "documents/formats/document.h"
 #include "documents/keys/errors.h"
 #include "documents/keys/nested_keys.h"
@@ -19,13 +23,26 @@ namespace {
 
 struct DataNode {
   DocumentNode name{};
-  std::string flat_key{};  // empty in lists
+  std::string flat_key{};  // The names of it and its parents, with dots. Empty in lists.
   DataNode* parent = nullptr;
   std::size_t document = 0;  // the last one that has set it
   ConfigFormat format = ConfigFormat::json;
   DocumentNode value{.kind = NodeKind::map};  // its children are not used
   std::list<DataNode> items{};
+  // The rest is set only for merge_keys().
+  std::string key{}, written_key{};  // As flatten_config() names it, and the value that it has got last.
+  std::size_t position = 0;          // Among the values of its document.
+  FlatValueType type = FlatValueType::text;
+  bool is_variable = false;
 };
+
+// Returns the flat key of a member or an item, as for_each_key() does.
+std::string append_key_segment(std::string_view path, const DocumentNode* name, std::size_t index) {
+  if (name == nullptr) return fmt::format("{}[{}]", path, index);
+  if (name->kind != NodeKind::string)
+    return fmt::format("{}[{}]", path, name->kind == NodeKind::null ? "null" : name->text);
+  return fmt::format("{}{}{}", path, path.empty() || name->text.starts_with('[') ? "" : ".", name->text);
+}
 
 class DataMerger {
  public:
@@ -33,19 +50,26 @@ class DataMerger {
     for (std::size_t i = 0; i < keys.size(); ++i)
       if (keys[i].value != resolved_keys[i].value) replacements_.emplace(keys[i].value, resolved_keys[i].value);
   }
+  // For merge_keys().
+  explicit DataMerger(EnvExpander::Lookup lookup) : expander_(std::move(lookup)), names_keys_(true) {}
 
   // `as_map`: even a single document that is not a map becomes a member.
   Result<> merge(std::span<const MergeInput> inputs, bool as_map) {
+    inputs_ = inputs;
+    matches_spellings_ = inputs.size() > 1 && std::ranges::any_of(inputs, [&](const MergeInput& input) {
+                           return input.peer_group == 0 || input.peer_group != inputs.front().peer_group;
+                         });
     for (const MergeInput& input : std::views::reverse(inputs)) {
       // The documents of a config usually follow each other.
       if (documents_.empty() || input.content.data() != documents_.back().content.data()) TRYV(parse(input));
       ++document_;
       const DocumentNode& root = *documents_.back().roots.at(input.document_index);
       if (root.kind == NodeKind::map || (inputs.size() == 1 && !as_map)) {
-        set(root_, root, false);
+        set(root_, root, false, "");
       } else if (root.kind != NodeKind::null) {
-        set_member(root_, {.kind = NodeKind::string, .text = "document"}, root, false);
+        set_member(root_, {.kind = NodeKind::string, .text = "document"}, root, {.siblings = &root});
       }
+      set_other_spellings();
     }
     // Values that others replace count, too.
     if (is_too_large() || expander_.is_exhausted()) return fail(errors::MergedValuesTooLarge{});
@@ -55,6 +79,17 @@ class DataMerger {
   const DataNode& root() const { return root_; }
 
  private:
+  // Where the current document has a member.
+  struct Place {
+    const DocumentNode* siblings = nullptr;  // The map that it is in.
+    std::string_view path{};                 // The flat key of that map, if `names_keys_`.
+    bool in_list = false;
+  };
+  struct SetScalar {
+    std::string spelling, written_key;
+    const DocumentNode* value = nullptr;
+  };
+
   Result<> parse(const MergeInput& input) {
     TRY(Document parsed, parse_document(input.format, input.content));
     Document& document = documents_.emplace_back(std::move(parsed));
@@ -70,26 +105,52 @@ class DataMerger {
       root.children = arena_.copy(variables);
       document.roots = {arena_.make(root)};
     }
+    written_keys_.clear();
+    for (const DocumentNode* const root : document.roots) {
+      if (!names_keys_ || !is_key_value_format(format_)) break;
+      for (const auto& [name, value] : root->children)
+        written_keys_[value] = name->text;
+    }
     nest_keys(document);
     return {};
   }
 
   bool is_too_large() const { return replaced_bytes_ > 2 * kMaxFlattenedBytes; }
 
-  void set(DataNode& node, const DocumentNode& from, bool in_list) {
+  // Returns "" unless `names_keys_`. The key of a property is taken whole, because nesting loses its exact spelling.
+  std::string name_key(std::string_view path, const DocumentNode* name, std::size_t index,
+                       const DocumentNode& value) const {
+    if (!names_keys_) return {};
+    const auto written = written_keys_.find(&value);
+    return written != written_keys_.end() ? std::string(written->second) : append_key_segment(path, name, index);
+  }
+
+  bool can_respell(const DataNode& node) const {
+    const auto group_of = [&](std::size_t document) { return inputs_[inputs_.size() - document].peer_group; };
+    return node.document != document_ && (group_of(document_) == 0 || group_of(document_) != group_of(node.document));
+  }
+
+  void set(DataNode& node, const DocumentNode& from, bool in_list, const std::string& written_key) {
     const bool was_string = node.value.kind == NodeKind::string;
-    const bool is_merged = node.value.kind == NodeKind::map && from.kind == NodeKind::map && node.document != 0;
+    const bool was_map = node.value.kind == NodeKind::map && node.document != 0;
+    if (was_map && from.kind == NodeKind::null && from.text.empty() && from.tag().empty()) return;
+    const bool is_merged = was_map && from.kind == NodeKind::map;
     if (!is_merged) clear(node);
     // A few variables do not make a YAML file an env file.
     if (!is_merged || is_key_value_format(node.format)) node.format = format_;
     node.document = document_;
     node.value = from;
+    node.written_key = written_key;
+    node.position = is_key_value_format(format_) ? from.offset : ++value_count_;
+    node.type = is_key_value_format(format_) && !from.is_collection() ? FlatValueType::text : to_flat_type(from.kind);
     for (const auto& [name, item] : from.children) {
       if (name != nullptr) {
-        set_member(node, *name, *item, in_list);
-      } else {
-        set(node.items.emplace_back(), *item, true);
+        set_member(node, *name, *item, {&from, written_key, in_list});
+        continue;
       }
+      const std::size_t index = node.items.size();
+      set(node.items.emplace_back(DataNode{.key = name_key(node.key, nullptr, index, *item)}), *item, true,
+          name_key(written_key, nullptr, index, *item));
     }
     if (from.kind != NodeKind::string) return;
     DocumentNode& value = node.value;
@@ -107,26 +168,77 @@ class DataMerger {
     if (value.kind == NodeKind::string) value.style = NodeStyle::quoted;
   }
 
-  void set_member(DataNode& map, DocumentNode name, const DocumentNode& from, bool in_list) {
+  // In one document, "a.b" and "a": {"b"} are different members. A later one replaces the one that is written alike.
+  DataNode* find_member(const DataNode& map, const std::string& key) const {
+    DataNode* found = nullptr;
+    for (auto [at, end] = by_key_.equal_range(key); at != end; ++at) {
+      if (at->second->parent == &map) return at->second;
+      if (found == nullptr && at->second->document != document_) found = at->second;
+    }
+    return found;
+  }
+
+  // Returns the one member of an earlier document that `key` is another spelling of, or null.
+  DataNode* find_other_spelling(const std::string& key, const Place& place) const {
+    if (!matches_spellings_ || is_key_value_format(format_)) return nullptr;
+    DataNode* found = nullptr;
+    for (auto [at, end] = by_spelling_.equal_range(normalize_key_spelling(key, "-_.")); at != end; ++at) {
+      DataNode& node = *at->second;
+      if (is_key_value_format(node.format) || !can_respell(node) ||
+          normalize_key_spelling(node.flat_key, "-_") != normalize_key_spelling(key, "-_"))
+        continue;
+      // A map that has both spellings tells them apart.
+      const auto is_same = [&](const ChildNode& other) {
+        return other.key != nullptr && other.key->text == node.name.text;
+      };
+      if (found != nullptr || std::ranges::any_of(place.siblings->children, is_same)) return nullptr;
+      found = &node;
+    }
+    return found;
+  }
+
+  // Gives the scalars of the current document to the variables and properties with other spellings, and the reverse.
+  void set_other_spellings() {
+    for (const SetScalar& scalar : std::exchange(set_scalars_, {})) {
+      for (auto [at, end] = by_spelling_.equal_range(scalar.spelling); at != end; ++at) {
+        DataNode& node = *at->second;
+        if (node.value.kind != NodeKind::map && can_respell(node) &&
+            (is_key_value_format(format_) || is_key_value_format(node.format)))
+          set(node, *scalar.value, false, scalar.written_key);
+      }
+    }
+  }
+
+  void set_member(DataNode& map, DocumentNode name, const DocumentNode& from, const Place& place) {
     if (name.is_collection()) name.text = documents_.back().slice(name.range);
     if (format_ != ConfigFormat::yaml) name.style = NodeStyle::quoted;
-    if (in_list) return set(map.items.emplace_back(DataNode{.name = name}), from, true);
+    const std::string written_key = name_key(place.path, &name, 0, from);
+    DataNode member{
+        .name = name, .key = name_key(map.key, &name, 0, from), .is_variable = format_ == ConfigFormat::env};
+    if (place.in_list) return set(map.items.emplace_back(std::move(member)), from, true, written_key);
     std::string key = &map == &root_ ? std::string(name.text) : fmt::format("{}.{}", map.flat_key, name.text);
     if (from.kind != NodeKind::map && is_legacy_spring_profile_key(key)) return;
-    // In one document, "a.b" and "a": {"b"} are different members.
-    if (const auto known = by_key_.find(key); known != by_key_.end() && known->second->document != document_) {
-      DataNode& node = *known->second;
+    std::string spelling = matches_spellings_ ? normalize_key_spelling(key, "-_.") : "";
+    if (matches_spellings_ && from.has_scalar_value() && by_spelling_.contains(spelling))
+      set_scalars_.push_back({spelling, written_key, &from});
+    DataNode* const known = by_key_.contains(key) ? find_member(map, key) : find_other_spelling(key, place);
+    if (known != nullptr) {
       // In flat files, `cache` and `cache.ttl` are two keys, and neither replaces the other.
-      if (is_key_value_format(format_) && is_key_value_format(node.format)) {
-        if (from.kind == NodeKind::map && !node.value.is_collection()) return set_flat_members(map, name, from);
-        if (node.value.kind == NodeKind::map && !from.is_collection()) move_members_up(node);
+      if (is_key_value_format(format_) && is_key_value_format(known->format)) {
+        if (from.kind == NodeKind::map && !known->value.is_collection())
+          return set_flat_members(map, name, from, place);
+        if (known->value.kind == NodeKind::map && !from.is_collection()) move_members_up(*known);
       }
-      return set(node, from, false);
+      known->is_variable = known->is_variable || member.is_variable;
+      return set(*known, from, false, written_key);
     }
-    DataNode& added = map.items.emplace_back(DataNode{.name = name, .flat_key = std::move(key), .parent = &map});
+    member.flat_key = std::move(key);
+    member.parent = &map;
+    DataNode& added = map.items.emplace_back(std::move(member));
     by_key_.emplace(added.flat_key, &added);
+    if (matches_spellings_) by_spelling_.emplace(std::move(spelling), &added);
     const auto position = std::prev(map.items.end());
-    set(added, from, false);
+    set(added, from, false, written_key);
     // All its members have replaced values that are written in another way.
     if (added.items.empty() && !from.children.empty()) {
       unindex(added);
@@ -139,12 +251,12 @@ class DataMerger {
     return second;
   }
 
-  void set_flat_members(DataNode& map, const DocumentNode& prefix, const DocumentNode& from) {
+  void set_flat_members(DataNode& map, const DocumentNode& prefix, const DocumentNode& from, const Place& place) {
     for (const auto& [name, item] : from.children) {
       if (item->kind == NodeKind::map) {
-        set_flat_members(map, join_names(prefix, *name), *item);
+        set_flat_members(map, join_names(prefix, *name), *item, place);
       } else {
-        set_member(map, join_names(prefix, *name), *item, false);
+        set_member(map, join_names(prefix, *name), *item, place);
       }
     }
   }
@@ -158,7 +270,13 @@ class DataMerger {
   }
 
   void unindex(const DataNode& node) {
-    if (const auto at = by_key_.find(node.flat_key); at != by_key_.end() && at->second == &node) by_key_.erase(at);
+    if (node.parent == nullptr) return;
+    const auto erase = [&](auto& index, const auto& key) {
+      const auto [begin, end] = index.equal_range(key);
+      index.erase(std::find_if(begin, end, [&](const auto& entry) { return entry.second == &node; }));
+    };
+    erase(by_key_, node.flat_key);
+    if (matches_spellings_) erase(by_spelling_, normalize_key_spelling(node.flat_key, "-_."));
   }
 
   void clear(DataNode& node) {
@@ -175,8 +293,14 @@ class DataMerger {
   NodeArena arena_;
   EnvExpander expander_;
   DataNode root_;
-  std::map<std::string_view, DataNode*> by_key_;
-  std::size_t document_ = 0;
+  std::multimap<std::string_view, DataNode*> by_key_;
+  std::multimap<std::string, DataNode*> by_spelling_;  // The members that are in no list, if `matches_spellings_`.
+  std::vector<SetScalar> set_scalars_;                 // Those of the current document that have other spellings.
+  std::unordered_map<const DocumentNode*, std::string_view> written_keys_;  // By value, of the current flat file.
+  std::span<const MergeInput> inputs_;
+  const bool names_keys_ = false;
+  bool matches_spellings_ = false;
+  std::size_t document_ = 0, value_count_ = 0;
   ConfigFormat format_ = ConfigFormat::json;  // of the current document
 };
 
@@ -270,7 +394,54 @@ void append_data_yaml(std::string& out, const DataNode& node, std::size_t depth)
   }
 }
 
+// An empty map has a flat key only in a list.
+void collect_leaves(const DataNode& node, std::vector<const DataNode*>& leaves) {
+  for (const DataNode& item : node.items) {
+    if (item.items.empty() && (item.value.kind != NodeKind::map || node.value.kind == NodeKind::list))
+      leaves.push_back(&item);
+    collect_leaves(item, leaves);
+  }
+}
+
 }  // namespace
+
+std::string normalize_key_spelling(std::string_view key, std::string_view separators) {
+  const auto is_digit = [&](std::size_t at) {
+    return at < key.size() && std::isdigit(static_cast<unsigned char>(key[at])) != 0;
+  };
+  std::string spelling;
+  for (std::size_t i = 0; i < key.size(); ++i)
+    if (!separators.contains(key[i]) || (is_digit(i - 1) && is_digit(i + 1))) spelling += to_ascii_lower(key[i]);
+  return spelling;
+}
+
+Result<MergedKeys> merge_keys(std::span<const MergeInput> documents, EnvExpander::Lookup lookup) {
+  DataMerger merger(std::move(lookup));
+  TRYV(merger.merge(documents, true));
+  std::vector<const DataNode*> leaves;
+  collect_leaves(merger.root(), leaves);
+  std::ranges::stable_sort(leaves, {}, [](const DataNode* leaf) { return std::pair(leaf->document, leaf->position); });
+  // "a.b" and "a": {"b"} have one flat key.
+  std::unordered_map<std::string_view, const DataNode*> last;
+  for (const DataNode* const leaf : leaves)
+    last[leaf->key] = leaf;
+  MergedKeys merged;
+  for (const DataNode* const leaf : leaves) {
+    if (last.at(leaf->key) != leaf) continue;
+    merged.keys.push_back({leaf->key, std::string(leaf->value.has_scalar_value() ? leaf->value.text : ""), leaf->type});
+    merged.origins.push_back({documents.size() - leaf->document, leaf->written_key});
+    if (leaf->is_variable) merged.variable_names.insert(leaf->key);
+    if (leaf->format == ConfigFormat::env) merged.literal_keys.insert(leaf->key);
+  }
+  return merged;
+}
+
+FlatKeyValues MergedKeys::with_literals_escaped() const {
+  FlatKeyValues escaped = keys;
+  for (FlatKeyValue& entry : escaped)
+    if (literal_keys.contains(entry.key)) entry.value = replace_all(entry.value, "${", "\\${");
+  return escaped;
+}
 
 Result<std::string> render_merged_document(std::span<const MergeInput> documents, ConfigFormat output_format,
                                            const FlatKeyValues& unresolved_values,

@@ -1,11 +1,17 @@
-// Merges documents into one JSON or YAML document, for programs that read data and not flat keys. It keeps what flat
-// keys lose: types, empty lists and maps, and names with dots.
+// The one merge of documents, and its views: flat keys, a JSON or YAML document, and the snapshot of a library.
+//
+// The first document wins. Maps are merged, and an empty heading leaves one alone. Any other value, including a list,
+// replaces the one with the same key. Unless two documents are peers, keys are the same if they differ only in case,
+// "-" and "_". The key then keeps its first spelling. A variable or a property keeps its own name too, with the same
+// value, because programs ask for it by that name.
 #pragma once
 
 #include <cstddef>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "documents/keys/flat_keys.h"
 #include "model/types.h"
@@ -16,10 +22,31 @@ struct MergeInput {
   ConfigFormat format = ConfigFormat::yaml;
   std::string_view content;        // the whole config
   std::size_t document_index = 0;  // the index in the result of flatten_config()
+  std::size_t peer_group = 0;      // See SelectedDocument.
 };
 
-// The first of `documents` wins. Maps are merged; any other value, including a list, replaces the one with the same
-// flat key. `output_format` is json or yaml. `unresolved_values` and `resolved_values` are the merged keys before and
+using KeyNames = std::set<std::string, std::less<>>;
+
+struct MergedKeys {
+  struct Origin {
+    std::size_t input = 0;  // The index of the document that has the value.
+    std::string key{};      // As that document spells it.
+  };
+  FlatKeyValues keys{};           // In the order of their documents, the one with the lowest priority first.
+  std::vector<Origin> origins{};  // One for each key. Empty if the merge is that of another product.
+  KeyNames variable_names{};      // The keys whose names come from an env file.
+  KeyNames literal_keys{};        // The keys whose values do. Their references have been replaced.
+
+  // Returns the keys in a form in which resolve_placeholders() leaves the values of `literal_keys` as they are.
+  FlatKeyValues with_literals_escaped() const;
+};
+// `lookup` has the names that env files refer to and do not define. Fails like render_merged_document().
+Result<MergedKeys> merge_keys(std::span<const MergeInput> documents, EnvExpander::Lookup lookup = {});
+
+// Returns `key` in lower case and without `separators`. One between two digits stays: v1_1 is not v11.
+std::string normalize_key_spelling(std::string_view key, std::string_view separators);
+
+// `output_format` is json or yaml. `unresolved_values` and `resolved_values` are the result of merge_keys() before and
 // after resolve_placeholders(), or both empty.
 //
 // A value of properties or env has no type: see resolve_untyped_scalar(). It stays a string if it has quotes or

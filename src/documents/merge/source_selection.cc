@@ -21,7 +21,7 @@ namespace {
 
 // Limits on the work of one selection.
 constexpr std::size_t kMaxActiveProfiles = 200;
-constexpr std::size_t kMaxSearchedConfigs = 10'000;
+constexpr std::size_t kMaxSearchedConfigs = 40'000;
 constexpr std::size_t kMaxSelectedDocuments = 10'000;
 constexpr std::size_t kMaxImportDepth = 10;
 constexpr std::size_t kMaxDirectiveBytes = 16u << 10;  // in bytes, with its placeholders replaced
@@ -98,11 +98,17 @@ class SourceSelector {
  public:
   SourceSelector(const PropertySourceQuery& query, const DocumentLookup& lookup,
                  const ContinuePredicate& should_continue)
-      : query_(query), lookup_(lookup), should_continue_(should_continue) {}
+      : query_(query), lookup_(lookup), should_continue_(should_continue), requested_profiles_(query.profiles) {
+    add_extensions(query.other_names);
+    if (!query.named_configs) return;
+    add_extensions(query.named_configs->names);
+    add_extensions(query.named_configs->optional_names);
+  }
 
   bool is_aborted() const { return aborted_; }  // the result of select() then has no meaning
 
   Result<PropertySourceSelection> select() {
+    read_declaration();
     TRYV(read_main_configs());
     TRYV(run_phases());
     // Profiles that other configs add may have deactivated an import. Its name then decides about that config.
@@ -110,7 +116,8 @@ class SourceSelector {
       reset_phases();
       TRYV(run_phases());
     }
-    PropertySourceSelection selection{.documents = {}, .searched_configs = {}, .profiles = profiles_};
+    PropertySourceSelection selection{.documents = {}, .searched_configs = declaration_places_, .profiles = profiles_};
+    selection.declaration = declaration_;
     selection.main_profiles = main_profiles_;
     selection.left_out = std::move(left_out_);
     for (const std::string& address : searched_earlier_ | std::views::keys)
@@ -130,6 +137,39 @@ class SourceSelector {
 
  private:
   using Names = std::vector<std::string>;
+
+  void add_extensions(const Names& names) {
+    for (const std::string_view name : names) {
+      const std::string_view extension = name.substr(config_name_stem(name).value_or(name).size());
+      if (!extension.empty() && std::ranges::count(extensions_, extension) == 0) extensions_.push_back(extension);
+    }
+  }
+
+  // The first of the agent's directories stands in the place of the shared application, but its names are listed.
+  void read_declaration() {
+    if (!lists_all_configs()) return;
+    const NamedConfigs& named = *query_.named_configs;
+    ConfigAddressPrefixes prefixes;
+    for (const ConfigAddressPrefixes& application : std::views::reverse(query_.application_prefixes))
+      prefixes.insert(prefixes.end(), application.begin(), application.end());
+    const bool is_listed = std::ranges::count(named.names, MergeDeclaration::kConfigName) != 0;
+    const std::size_t own_count = prefixes.size();
+    prefixes.insert(prefixes.end(), query_.shared_prefixes.begin(), query_.shared_prefixes.end());
+    const FlatDocuments* documents = nullptr;
+    for (std::size_t i = 0; i < prefixes.size(); ++i) {
+      if (i != 0 && i == own_count && (documents != nullptr || !is_listed)) break;
+      std::string address = prefixes[i] + std::string(MergeDeclaration::kConfigName);
+      declaration_places_.push_back({.address = address, .is_hidden = documents != nullptr});
+      if (documents == nullptr) documents = lookup_(address);
+    }
+    if (documents != nullptr) {
+      if (auto parsed = parse_merge_declaration(*documents)) declaration_ = *std::move(parsed);
+    }
+    requested_profiles_ =
+        add_environment_profiles(query_.profiles, named.environment, declaration_ ? &*declaration_ : nullptr);
+  }
+
+  bool has_declared_order() const { return declaration_ && !declaration_->patterns.empty(); }
 
   Result<> run_phases() {
     TRYV(import_all(root_, 0));
@@ -266,7 +306,7 @@ class SourceSelector {
     visit_sources(root_, [&](const SourceNode& node) {
       if (node.selected.document != nullptr) nodes.push_back(&node);
     });
-    Names pending = query_.profiles;
+    Names pending = requested_profiles_;
     Groups groups;
     for (const SourceNode* node : nodes) {
       TRY(const Names included, read_names(*node, kIncludeKey));
@@ -347,7 +387,7 @@ class SourceSelector {
     if (is_import && location.prefixes != &query_.shared_prefixes) applications.push_back(&query_.shared_prefixes);
     for (const ConfigAddressPrefixes* prefixes : applications) {
       for (const std::string& prefix : *prefixes) {
-        for (const std::string_view extension : kSpringExtensions) {
+        for (const std::string_view extension : extensions_) {
           if (!location.extension.empty() && extension != location.extension) continue;
           // The shared application may import its hidden config itself.
           if (prefixes != location.prefixes && found.contains(extension)) continue;
@@ -379,13 +419,14 @@ class SourceSelector {
   Result<> load_named_config(std::vector<SourceNode>& out, const ConfigAddressPrefixes& prefixes,
                              const OrderedConfig& config) {
     // Among the formats and clusters of its own configs, Spring Boot's order applies.
-    if (lists_all_configs() && is_spring_application_config(config.name)) {
+    const bool is_main = is_spring_application_config(config.name);
+    if (lists_all_configs() && is_main && !has_declared_order()) {
       const std::string_view stem = *config_name_stem(config.name);
       const std::size_t dash = std::min(stem.find('-'), stem.size());
       return load_location(out, {.prefixes = &prefixes, .stem = std::string(stem.substr(0, dash))},
                            stem.substr(std::min(dash + 1, stem.size())), false);
     }
-    if (only_main_configs_) return {};
+    if (only_main_configs_ && !is_main) return {};
     bool is_hidden = false;
     for (const std::string& prefix : prefixes) {
       SourceNode marker{.selected = {.address = prefix + std::string(config.name)},
@@ -401,6 +442,21 @@ class SourceSelector {
     return {};
   }
 
+  Result<> load_layer(std::vector<SourceNode>& out, const ConfigAddressPrefixes& prefixes,
+                      std::span<const OrderedConfig> configs) {
+    const std::size_t peer_group = lists_all_configs() && !has_declared_order() ? ++last_peer_group_ : 0;
+    for (const OrderedConfig& config : configs) {
+      const std::size_t first = out.size();
+      TRYV(load_named_config(out, prefixes, config));
+      for (SourceNode& node : std::span(out).subspan(first)) {
+        const FlatDocument* const document = node.selected.document;
+        if (document != nullptr && document->profile_expressions.empty()) node.selected.peer_group = peer_group;
+        node.selected.is_unclear = config.is_unclear;
+      }
+    }
+    return {};
+  }
+
   Result<> load_named_configs(std::vector<SourceNode>& out, const NamedConfigs& named) {
     TRYV(charge(kStepsPerNode * (named.names.size() + named.optional_names.size())));
     MergeOrder order = order_configs({.names = named.names,
@@ -408,18 +464,16 @@ class SourceSelector {
                                       .optional_names = named.optional_names,
                                       .environment = named.environment,
                                       .profiles = query_.profiles,
-                                      .active_profiles = profiles_known_ ? profiles_ : main_profiles_});
+                                      .active_profiles = profiles_known_ ? profiles_ : main_profiles_,
+                                      .declaration = declaration_ ? &*declaration_ : nullptr});
     left_out_ = std::move(order.left_out);
     std::ranges::reverse(order.configs);
     for (auto begin = order.configs.begin(), end = begin; begin != order.configs.end(); begin = end) {
       end = std::find_if(begin, order.configs.end(), [&](const auto& config) { return config.layer != begin->layer; });
       if (begin->layer != 0 && !profiles_known_) continue;
-      for (const ConfigAddressPrefixes& prefixes : std::views::reverse(query_.application_prefixes)) {
-        for (const OrderedConfig& config : std::span(begin, end))
-          TRYV(load_named_config(out, prefixes, config));
-      }
-      for (const OrderedConfig& config : std::span(begin, end))
-        TRYV(load_named_config(out, query_.shared_prefixes, config));
+      for (const ConfigAddressPrefixes& prefixes : std::views::reverse(query_.application_prefixes))
+        TRYV(load_layer(out, prefixes, {begin, end}));
+      TRYV(load_layer(out, query_.shared_prefixes, {begin, end}));
     }
     return {};
   }
@@ -487,6 +541,11 @@ class SourceSelector {
   const PropertySourceQuery& query_;
   const DocumentLookup& lookup_;
   const ContinuePredicate& should_continue_;
+  Names requested_profiles_;  // With those of the environment.
+  std::vector<std::string_view> extensions_{kSpringExtensions.begin(), kSpringExtensions.end()};
+  std::optional<MergeDeclaration> declaration_;
+  std::vector<SearchedConfig> declaration_places_;
+  std::size_t last_peer_group_ = 0;
   SourceNode root_;
   Names profiles_;       // empty until they are known
   Names main_profiles_;  // see read_main_configs()
@@ -530,7 +589,8 @@ std::optional<Result<PropertySourceSelection>> select_property_sources_interrupt
   return selection;
 }
 
-FlatKeyValues merge_documents(std::span<const FlatDocument* const> documents, KeyReader reader) {
+FlatKeyValues merge_documents(std::span<const FlatDocument* const> documents, Spelling spelling) {
+  KeyReader reader(spelling);
   std::vector<const FlatKeyValues*> lowest_first;
   for (const FlatDocument* document : std::views::reverse(documents))
     lowest_first.push_back(&reader.read(*document));

@@ -42,6 +42,8 @@ struct PropertySourceQuery {
   std::vector<std::string> config_base_names{"application"};  // without profile and extension; the last one wins
   // If set, order_configs() selects the configs, and `config_base_names` is ignored.
   std::optional<NamedConfigs> named_configs{};
+  // The names of any configs that exist, if their extensions may be in capitals. Those of `named_configs` are known.
+  std::vector<std::string> other_names{};
 };
 
 // Returns the documents of the config at `address`, or null if there is no such config, or if its format has no keys.
@@ -52,6 +54,9 @@ struct SelectedDocument {
   std::string address;
   const FlatDocument* document = nullptr;
   std::size_t document_index = 0, document_count = 1;  // its index among the documents of the config, and their count
+  // Documents with the same number, other than 0, are in an order that only the alphabet has decided.
+  std::size_t peer_group = 0;
+  bool is_unclear = false;  // See OrderedConfig.
 };
 // "prod/shop/default/application.yml", with " (document #1)" if the config has several.
 std::string format_property_source_name(const SelectedDocument& selected);
@@ -73,6 +78,7 @@ struct PropertySourceSelection {
   // Searched for only until more profiles were known. A config there is not merged, but can make the selection fail.
   std::vector<std::string> probed_addresses{};
   std::vector<LeftOutConfig> left_out{};  // by order_configs(), unless they were read anyway, such as for an import
+  std::optional<MergeDeclaration> declaration{};
 };
 
 // An import names a config of the same application, or else of the shared one. Imports of missing configs and of other
@@ -89,8 +95,9 @@ std::optional<Result<PropertySourceSelection>> select_property_sources_interrupt
 std::string_view enclosing_list_key(std::string_view key);
 // The same, because a list is merged as a whole. Any other key is returned as it is.
 std::string_view merged_unit(std::string_view key);
+// Merges as Spring Cloud Config Server does; merged_document.h is for all other readers.
 // Returns each key once, with the value of the first document that has it. A list is taken completely from the first
 // document that has items of it. Leaves out `spring.profiles`, with which Spring Boot 3 does not start.
-FlatKeyValues merge_documents(std::span<const FlatDocument* const> documents, KeyReader reader = KeyReader());
+FlatKeyValues merge_documents(std::span<const FlatDocument* const> documents, Spelling spelling);
 
 }  // namespace cc

@@ -75,7 +75,7 @@ TEST_F(SourceSelectionTest, ReadsTheOldProfileKeyAsAConditionAndLeavesItOut) {
   put("shop/application.yml", "db: local\n---\nspring.profiles: dev\ndb: d\n---\nspring.profiles: [prod]\ndb: p\n");
   EXPECT_THAT(names({"dev"}), ElementsAre("shop/application.yml (document #1)", "shop/application.yml (document #0)"));
   const std::vector<const FlatDocument*> prod{select({"prod"})->documents.at(0).document};
-  EXPECT_THAT(merge_documents(prod), ElementsAre(FlatKeyValue{"db", "p"}));
+  EXPECT_THAT(merge_documents(prod, Spelling::spring), ElementsAre(FlatKeyValue{"db", "p"}));
 }
 
 TEST_F(SourceSelectionTest, AddsIncludedProfilesAndTheMembersOfGroups) {

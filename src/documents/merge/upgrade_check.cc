@@ -8,6 +8,8 @@
 
 #include "documents/formats/format.h"
 #include "documents/keys/compatibility.h"
+#include "documents/merge/ambiguity.h"
+#include "documents/merge/merged_document.h"
 #include "documents/merge/source_selection.h"
 
 namespace cc {
@@ -24,7 +26,8 @@ auto rank_in_1_1(std::string_view name) {
 
 class ApplicationCheck {
  public:
-  explicit ApplicationCheck(std::span<const StoredConfig> configs) : configs_(configs) {}
+  ApplicationCheck(std::span<const StoredConfig> configs, bool is_from_1_1)
+      : configs_(configs), is_from_1_1_(is_from_1_1) {}
 
   void add_findings(std::vector<UpgradeFinding>& out) {
     std::set<std::string_view> clusters;
@@ -49,18 +52,21 @@ class ApplicationCheck {
 
   void check_content(const StoredConfig& config) {
     if (config.format == ConfigFormat::text) {
-      if (format_from_extension(config.address) == ConfigFormat::env) add(config.address, FindingKind::stored_as_text);
+      if (is_stored_as_text(config.address, config.format)) add(config.address, FindingKind::stored_as_text);
       return;
     }
     if (can_flatten(config.format)) documents_.try_emplace(std::string(config.address));
+    stored_.emplace(config.address, &config);
     if (!config.content) {
       add(config.address, FindingKind::not_checked);
     } else if (auto valid = validate_syntax(config.format, *config.content); !valid) {
       add(config.address, FindingKind::rejected).error = std::move(valid).error();
     } else if (can_flatten(config.format)) {
-      if (auto keys = keys_read_differently_since_1_1(config.format, *config.content); !keys.empty())
+      if (auto keys = is_from_1_1_ ? keys_read_differently_since_1_1(config.format, *config.content)
+                                   : std::vector<std::string>();
+          !keys.empty())
         add(config.address, FindingKind::values).keys = std::move(keys);
-      if (configs_.size() > 1)
+      if (configs_.size() > 1 || config.format == ConfigFormat::env)
         documents_[std::string(config.address)] =
             flatten_config(config.format, *config.content).value_or(FlatDocuments());
     }
@@ -83,15 +89,50 @@ class ApplicationCheck {
         [&](const std::string& address) { return documents_.contains(address) ? &documents_.at(address) : nullptr; });
     if (!selection) return;
     for (const LeftOutConfig& config : selection->left_out)
-      if (config.reason != LeftOutConfig::Reason::spring_profile) add(addresses.at(config.name), FindingKind::left_out);
-    // 1.1.0 took only the part after a dash for a profile.
-    const std::vector<std::string> some_profile{"/"};
-    for (const LeftOutConfig& config :
-         order_configs({.names = named.names, .environment = named.environment, .profiles = some_profile}).left_out) {
-      if (config.reason == LeftOutConfig::Reason::other_profile && !config.name.contains('-' + config.profile))
-        add(addresses.at(config.name), FindingKind::needs_profile);
+      if (!is_spring_application_config(config.name)) add(addresses.at(config.name), FindingKind::left_out);
+    if (!selection->declaration && addresses.contains(MergeDeclaration::kConfigName))
+      add(addresses.at(MergeDeclaration::kConfigName), FindingKind::left_out);
+    for (const SelectedDocument& selected : selection->documents) {
+      const std::string_view name = split_config_address(selected.address).name;
+      const bool is_for_profile = (is_spring_application_config(name) && name.contains('-')) ||
+                                  !matches_profiles(*selected.document, PropertySourceQuery().profiles);
+      if (is_for_profile && !name.starts_with("application-default.")) add(selected.address, FindingKind::newly_merged);
     }
-    compare_orders(selection->documents);
+    for (const MergeAmbiguity& found : find_merge_ambiguities(selection->documents)) {
+      UpgradeFinding& finding = add(found.address, FindingKind::ambiguous);
+      if (!found.key.empty()) finding.keys.push_back(found.key);
+    }
+    compare_values(selection->documents);
+    if (is_from_1_1_) compare_orders(selection->documents);
+  }
+
+  // Earlier releases told all spellings of a key apart, replaced an undefined reference by nothing, and let an empty
+  // heading erase its section.
+  void compare_values(const std::vector<SelectedDocument>& selected) {
+    std::vector<MergeInput> inputs;
+    inputs.reserve(selected.size());
+    for (const SelectedDocument& each : selected)
+      inputs.push_back(
+          {stored_.at(each.address)->format, *stored_.at(each.address)->content, each.document_index, each.peer_group});
+    const MergedKeys now = merge_keys(inputs).value_or(MergedKeys());
+    const MergedKeys with_all_defined = merge_keys(inputs, [](const std::string& name) {
+                                          return name.contains('.') ? std::nullopt : std::optional<std::string>("");
+                                        }).value_or(now);
+    std::map<std::string_view, std::size_t> headings;  // With the first document that leaves each one empty.
+    for (std::size_t input = 0; input < selected.size(); ++input) {
+      for (const FlatKeyValue& entry : selected[input].document->keys)
+        if (entry.type == FlatValueType::null) headings.emplace(entry.key, input);
+    }
+    for (std::size_t i = 0; i < now.keys.size(); ++i) {
+      const auto& [key, value, type] = now.keys[i];
+      for (std::size_t dot = key.find('.'); dot != std::string::npos; dot = key.find('.', dot + 1)) {
+        const auto heading = headings.find(std::string_view(key).substr(0, dot));
+        if (heading != headings.end() && heading->second < now.origins[i].input)
+          add(selected[heading->second].address, FindingKind::values).keys.emplace_back(heading->first);
+      }
+      if (now.origins[i].key != key || (value.contains("${") && value != with_all_defined.keys.at(i).value))
+        add(selected[now.origins[i].input].address, FindingKind::values).keys.push_back(now.origins[i].key);
+    }
   }
 
   void compare_orders(const std::vector<SelectedDocument>& now) {
@@ -109,7 +150,7 @@ class ApplicationCheck {
       for (const SelectedDocument& selected : order)
         documents.push_back(selected.document);
       std::map<std::string, std::string> values;
-      for (FlatKeyValue& entry : merge_documents(documents))
+      for (FlatKeyValue& entry : merge_documents(documents, Spelling::written))
         values.emplace(std::move(entry.key), std::move(entry.value));
       return values;
     };
@@ -128,6 +169,8 @@ class ApplicationCheck {
   }
 
   const std::span<const StoredConfig> configs_;
+  const bool is_from_1_1_;
+  std::map<std::string_view, const StoredConfig*> stored_;
   std::map<std::string, FlatDocuments> documents_;  // of all configs with keys; empty if they are unknown or not needed
   std::map<std::pair<std::string, FindingKind>, UpgradeFinding> findings_;
 };
@@ -144,8 +187,10 @@ std::string_view to_string(UpgradeFinding::Kind kind) {
       return "stored_as_text";
     case FindingKind::left_out:
       return "left_out";
-    case FindingKind::needs_profile:
-      return "needs_profile";
+    case FindingKind::newly_merged:
+      return "newly_merged";
+    case FindingKind::ambiguous:
+      return "ambiguous";
     case FindingKind::overrides:
       return "overrides";
     case FindingKind::not_checked:
@@ -154,7 +199,7 @@ std::string_view to_string(UpgradeFinding::Kind kind) {
   return "not_checked";
 }
 
-std::vector<UpgradeFinding> find_configs_read_differently(std::span<const StoredConfig> configs) {
+std::vector<UpgradeFinding> find_configs_read_differently(std::span<const StoredConfig> configs, bool is_from_1_1) {
   std::vector<UpgradeFinding> findings;
   while (!configs.empty()) {
     const ConfigAddressParts first = split_config_address(configs.front().address);
@@ -162,7 +207,7 @@ std::vector<UpgradeFinding> find_configs_read_differently(std::span<const Stored
       const ConfigAddressParts parts = split_config_address(config.address);
       return parts.environment != first.environment || parts.application != first.application;
     });
-    ApplicationCheck({configs.begin(), end}).add_findings(findings);
+    ApplicationCheck({configs.begin(), end}, is_from_1_1).add_findings(findings);
     configs = {end, configs.end()};
   }
   return findings;

@@ -1,18 +1,15 @@
 #include "documents/promote/environment_names.h"
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <vector>
 
+#include "documents/keys/stages.h"
 #include "documents/keys/value_kind.h"
 
 namespace cc {
 namespace {
 
-constexpr std::array<std::string_view, 6> kEnvironmentSynonyms{"prod production prd",     "staging stage stg stag",
-                                                               "dev development develop", "test testing tst",
-                                                               "preprod preproduction",   "sandbox sbx"};
 // As switches, these select the real or the test system of another service.
 constexpr std::string_view kStageWords = "production prod sandbox staging testmode livemode";
 
@@ -21,9 +18,7 @@ bool is_expression(std::string_view value) {
 }
 
 bool is_same_environment_word(const std::string& word, const std::string& other) {
-  return word == other || std::ranges::any_of(kEnvironmentSynonyms, [&](std::string_view forms) {
-           return is_in_word_list(word, forms) && is_in_word_list(other, forms);
-         });
+  return word == other || (!find_stage(word).empty() && find_stage(word) == find_stage(other));
 }
 
 // The last part of the name that is the environment; empty if there is none.

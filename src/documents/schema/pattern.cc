@@ -1,6 +1,6 @@
 #include "documents/schema/pattern.h"
 
-#include <utility>
+#include <algorithm>
 
 #include <re2/re2.h>
 
@@ -9,7 +9,7 @@
 namespace cc::schema {
 namespace {
 
-constexpr std::int64_t kMaxMemory = 1 << 20;  // memory for one expression
+constexpr std::int64_t kMaxMemory = 8 << 20;  // memory for one expression
 
 // The size of "(?<name>" at the start of the text; 0 if it is not there.
 std::size_t group_name_length(std::string_view text) {
@@ -43,6 +43,26 @@ std::string to_re2_syntax(std::string_view text) {
   return out;
 }
 
+// RE2 copies what is repeated, which is too much for "^\p{L}{1,255}$". If all other parts of an anchored pattern match
+// one character each, the repetition only limits the length. Returns the pattern with "*" in its place, or "".
+std::string replace_bounded_repetition(const std::string& text, std::size_t& min_length, std::size_t& max_length) {
+  static const std::string kCharacter = R"((?:\[\^?(?:\\.|[^\]\[\\])+\]|\\[pPx]\{\w+\}|\\[dDwWsS.\-/]|[\w.@ -]))";
+  static const re2::RE2 kOne(kCharacter);
+  static const re2::RE2 kWhole("\\^(" + kCharacter + R"(+)\{(\d{1,9}),?(\d{0,9})\}()" + kCharacter + "*)\\$");
+  std::string before, most_text, after;
+  std::size_t least = 0;
+  if (text.contains(",}") || !re2::RE2::FullMatch(text, kWhole, &before, &least, &most_text, &after)) return {};
+  const std::size_t most = most_text.empty() ? least : std::stoul(most_text);
+  if (most < least) return {};
+  const std::string characters = before + after;
+  std::size_t count = 0;
+  for (re2::StringPiece rest(characters); re2::RE2::Consume(&rest, kOne);)
+    ++count;
+  min_length = least + count - 1;
+  max_length = most + count - 1;
+  return "^" + before + "*" + after + "$";
+}
+
 }  // namespace
 
 Result<Pattern> Pattern::parse(std::string_view text) {
@@ -50,9 +70,15 @@ Result<Pattern> Pattern::parse(std::string_view text) {
   options.set_log_errors(false);
   options.set_never_capture(true);
   options.set_max_mem(kMaxMemory);
-  auto expression = std::make_shared<const re2::RE2>(to_re2_syntax(text), options);
-  if (expression->ok()) return Pattern(text, std::move(expression));
-  return fail(errors::SchemaPatternInvalid{.pattern = text, .text = expression->error()});
+  Pattern pattern(text);
+  const std::string whole = to_re2_syntax(text);
+  const std::string unbounded = replace_bounded_repetition(whole, pattern.min_length_, pattern.max_length_);
+  pattern.regex_ = std::make_shared<const re2::RE2>(unbounded.empty() ? whole : unbounded, options);
+  if (pattern.regex_->ok()) return pattern;
+  const re2::RE2::ErrorCode code = pattern.regex_->error_code();
+  if (code == re2::RE2::ErrorPatternTooLarge || code == re2::RE2::ErrorRepeatSize)
+    return fail(errors::SchemaPatternTooLarge{.pattern = text});
+  return fail(errors::SchemaPatternInvalid{.pattern = text, .text = pattern.regex_->error()});
 }
 
 std::size_t Pattern::program_size() const {
@@ -60,7 +86,10 @@ std::size_t Pattern::program_size() const {
 }
 
 bool Pattern::matches(std::string_view text) const {
-  return re2::RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), *regex_);
+  const auto length =
+      static_cast<std::size_t>(std::ranges::count_if(text, [](unsigned char c) { return (c & 0xC0) != 0x80; }));
+  return length >= min_length_ && length <= max_length_ &&
+         re2::RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), *regex_);
 }
 
 }  // namespace cc::schema

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -25,10 +26,11 @@ class Pattern {
   const std::string& text() const { return text_; }  // as written in the schema
 
  private:
-  Pattern(std::string_view text, std::shared_ptr<const re2::RE2> regex) : text_(text), regex_(std::move(regex)) {}
+  explicit Pattern(std::string_view text) : text_(text) {}
 
   std::string text_;
   std::shared_ptr<const re2::RE2> regex_;
+  std::size_t min_length_ = 0, max_length_ = SIZE_MAX;  // In code points, if `regex_` leaves that to them.
 };
 
 }  // namespace cc::schema

@@ -234,7 +234,7 @@ TEST(Schema, ResolvesOnlyReferencesWithinTheDocument) {
 }
 
 TEST(Schema, RejectsInvalidSchemas) {
-  EXPECT_THAT(error("{\"type\": \"object\",}"), HasReason("syntax_error", {{"line", 1}, {"column", 19}}));
+  EXPECT_THAT(error("{\"type\": \"object\",}"), HasReason("schema_not_json"));
   EXPECT_THAT(error(R"({"properties": {"a": {"type": "int"}}})"),
               HasReason("schema_keyword_invalid", {{"context", errors::AtSchemaPointer{.pointer = "/properties/a"}},
                                                    {"keyword", "type"},
@@ -265,7 +265,7 @@ TEST(Schema, RejectsInfiniteRecursion) {
 TEST(Schema, MatchesPatternsInLinearTime) {
   const std::string schema = R"({"properties": {"a": {"pattern": "^(a+)+$"}}})";
   EXPECT_EQ(problem_messages(schema, "a: " + std::string(500'000, 'a') + "!\n").size(), 1);
-  EXPECT_THAT(error(R"({"pattern": "((a{1,100}){1,100}){1,100}"})"), HasReason("schema_pattern_invalid"));
+  EXPECT_THAT(error(R"({"pattern": "((a{1,100}){1,100}){1,100}"})"), HasReason("schema_pattern_too_large"));
 }
 
 // Each schema refers twice to the next one, so the number of steps grows exponentially.

@@ -230,6 +230,12 @@ void record_instance_read(service::ServiceContext& services, const http::Request
                           std::string_view protocol, const service::RequestedScopeNames& names) {
   for (const ReleasePtr& release : sources.releases)
     record_instance_read(services, request, ctx, *release, protocol, names);
+  record_future_reads(services, request, ctx, sources, protocol);
+}
+
+void record_future_reads(service::ServiceContext& services, const http::Request& request,
+                         const service::RequestContext& ctx, const service::ResolvedPropertySources& sources,
+                         std::string_view protocol) {
   const std::uint64_t request_hash = sources.selection ? sources.selection->request_hash : 0;
   if (request.method == http::Method::head ||
       !service::should_record_instance_read(services, service::get_requester_id(ctx),

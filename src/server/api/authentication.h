@@ -76,7 +76,11 @@ service::Requester make_requester(const http::Request& request, const identity::
 void record_instance_read(service::ServiceContext& services, const http::Request& request,
                           const service::RequestContext& ctx, const Release& release, std::string_view protocol,
                           const service::RequestedScopeNames& names = {});
-// Records a read of every config in a merged response, and which new configs the instance would read.
+// Records which new configs the reader of a merged response would read.
+void record_future_reads(service::ServiceContext& services, const http::Request& request,
+                         const service::RequestContext& ctx, const service::ResolvedPropertySources& sources,
+                         std::string_view protocol);
+// Does both for every config in a merged response.
 void record_instance_read(service::ServiceContext& services, const http::Request& request,
                           const service::RequestContext& ctx, const service::ResolvedPropertySources& sources,
                           std::string_view protocol, const service::RequestedScopeNames& names = {});

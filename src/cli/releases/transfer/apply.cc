@@ -1,10 +1,12 @@
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <set>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "base/text/decode_text.h"
 #include "base/text/table.h"
 #include "base/zip.h"
 #include "cli/address.h"
@@ -30,6 +32,27 @@ bool is_zip(const std::string& from) {
   return from == "-" || from.ends_with(".zip");
 }
 
+Result<> decode_files(const ImportOptions& options, ConfigTree& tree) {
+  std::map<std::string_view, std::string_view> encodings;  // By the name of the file.
+  for (const std::string_view spec : options.encodings) {
+    const std::size_t equals = spec.rfind('=');
+    const std::vector<std::string> pattern{std::string(spec.substr(0, equals))};
+    bool matches = false;
+    for (const ZipEntry& entry : tree.entries) {
+      if (equals != std::string_view::npos && !importers::matches_any_pattern(entry.name, pattern)) continue;
+      encodings[entry.name] = spec.substr(equals + 1);  // npos + 1 is 0.
+      matches = true;
+    }
+    if (!matches) return usage_error(tr("--encoding {}: no file matches", spec));
+  }
+  for (ZipEntry& entry : tree.entries) {
+    Result<std::string> text = decode_text(std::move(entry.content), encodings[entry.name]);
+    if (!text) return fail(std::move(text).error().with_context(entry.name));
+    entry.content = *std::move(text);
+  }
+  return {};
+}
+
 Result<ConfigTree> read_tree(const ImportOptions& options, const ImportTarget& target) {
   ConfigTree tree;
   if (is_zip(options.source_path)) {
@@ -41,6 +64,7 @@ Result<ConfigTree> read_tree(const ImportOptions& options, const ImportTarget& t
   std::erase_if(tree.entries, [&](const ZipEntry& entry) {
     return importers::matches_any_pattern(entry.name, options.exclude_patterns);
   });
+  TRYV(decode_files(options, tree));
   TRYV(apply_format_overrides(options, tree));
   return tree;
 }
@@ -179,6 +203,8 @@ void add_apply_command(CLI::App& root, Session& session) {
   command->add_flag("--prune", options->prune, "Delete configs that it lacks; a pipeline deletes only its own");
   command->add_flag("--hidden", options->read_options.include_hidden,
                     "Include hidden files; exported ones are always included");
+  command->add_option("--encoding", options->encodings, "Encoding of files without a byte order mark; may be repeated")
+      ->type_name("'*.properties=ISO-8859-1'");
   add_import_options(*command, session, *options);
   command->footer(format_examples({
       "config-center apply ./prod --dry-run                     shows the differences",

@@ -21,6 +21,7 @@
 #include "cli/releases/transfer/base_revisions.h"
 #include "cli/releases/transfer/import_target.h"
 #include "cli/terminal.h"
+#include "documents/merge/merge_order.h"
 #include "importers/source.h"
 
 namespace cc::cli {
@@ -83,8 +84,6 @@ void warn_about_plaintext_secrets(const contract::ImportResponse& outcome, const
 
 // Names the configs that were not imported as they are.
 void report_import_caveats(const contract::ImportResponse& outcome) {
-  for (const std::string& address : outcome.imported_as_text)
-    fmt::print(stderr, "{}", tr("JSON with comments is treated as text: {}\n", escape_for_terminal(address)));
   for (const contract::ImportedConfig& config : outcome.published) {
     if (config.base_release == 0) continue;
     fmt::print(stderr, "{}",
@@ -111,12 +110,36 @@ void report_import_caveats(const contract::ImportResponse& outcome) {
         tr("not imported because it was changed here since the last import: {}\n", escape_for_terminal(address)));
 }
 
+// Does so once for a directory: when it gets a config that is left out, and has no declaration.
+void propose_declarations(Session& session, const contract::ImportResponse& outcome) {
+  std::map<std::string, std::vector<std::string>> names_by_directory;
+  std::set<std::string> directories;
+  for (const contract::ImportedConfig& config : outcome.published) {
+    const std::string_view name = split_config_address(config.address).name;
+    const std::string directory = config.address.substr(0, config.address.size() - name.size());
+    if (!can_flatten(parse_format(config.format).value_or(ConfigFormat::text))) continue;
+    names_by_directory[directory].emplace_back(name);
+    if (config.release_number <= 1 &&
+        std::ranges::count(config.warnings, "edit-not-merged", &contract::LintWarning::code) != 0)
+      directories.insert(directory);
+  }
+  for (const std::string& directory : directories) {
+    const std::vector<std::string>& names = names_by_directory.at(directory);
+    if (std::ranges::count(names, MergeDeclaration::kConfigName) != 0) continue;
+    const MergeDeclaration proposal = propose_merge_declaration(names, split_config_address(directory).environment);
+    session.add_notice(tr("the names decide which configs of {} are merged. To declare it, add {} with: {}", directory,
+                          MergeDeclaration::kConfigName,
+                          escape_for_terminal(format_merge_declaration_inline(proposal))));
+  }
+}
+
 void report_import_warnings(Session& session, const contract::ImportResponse& outcome) {
   std::vector<contract::PublishResponse> configs;
   configs.reserve(outcome.published.size());
   for (const contract::ImportedConfig& config : outcome.published)
     configs.push_back({.address = config.address, .warnings = config.warnings, .overlays = config.overlays});
   report_warnings(session, configs);
+  propose_declarations(session, outcome);
   const auto has_steps = [](const contract::ChangeStatus& change) { return !is_under_review(change); };
   if (session.dry_run && std::ranges::any_of(outcome.changes, has_steps))
     session.add_notice(tr("the environment requires steps: this change would be rolled out"));

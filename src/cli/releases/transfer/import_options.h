@@ -15,6 +15,7 @@ struct ImportOptions {
   ReviewOptions review;
   TreeReadOptions read_options;
   std::vector<std::string> format_overrides;  // "PATTERN=FORMAT"
+  std::vector<std::string> encodings;         // "PATTERN=NAME" or "NAME"
   std::vector<std::string> exclude_patterns;
   bool split_by_application = false, allow_split = false, force = false, show_diff = false, as_drafts = false,
        prune = false;

@@ -119,7 +119,6 @@ void merge_import_result(ImportResult& to, const contract::ImportResponse& from)
   append(to.published, from.published);
   append(to.deleted, from.deleted);
   append(to.skipped_files, from.skipped_files);
-  append(to.imported_as_text, from.imported_as_text);
   if (to.retained_configs && from.retained_configs) append(*to.retained_configs, *from.retained_configs);
   to.imported_history_count += from.imported_history_count;
   to.skipped_history_count += from.skipped_history_count;

@@ -116,7 +116,7 @@ std::string describe_verify_level(std::string_view level) {
   return tr("all rows were read, and a node restored from the backup started and responded");
 }
 
-Result<std::vector<UpgradeFinding>> check_upgrade(const BackupRef& ref, const Path& scratch_dir) {
+Result<std::vector<UpgradeFinding>> check_upgrade(const BackupRef& ref, const Path& scratch_dir, bool is_from_1_1) {
   BackupProgressBar progress(tr("verifying"));
   TRY(const backup::AllConfigs all, backup::read_all_configs(ref.file, ref.key, scratch_dir, progress.make_callback()));
   std::vector<StoredConfig> configs;
@@ -124,7 +124,7 @@ Result<std::vector<UpgradeFinding>> check_upgrade(const BackupRef& ref, const Pa
     configs.push_back({.address = release->address_text, .format = release->format});
     if (all.are_secrets_decrypted || !release->is_secret) configs.back().content = release->content.unchecked_bytes();
   }
-  return find_configs_read_differently(configs);
+  return find_configs_read_differently(configs, is_from_1_1);
 }
 
 Result<> run_backup_verify(Session& session, const BackupOptions& options) {
@@ -155,8 +155,9 @@ Result<> run_backup_verify(Session& session, const BackupOptions& options) {
   output["verified"] = options.level;
   if (has_history) output["history_restored"] = with_history;
   std::string upgrade_text;
-  if (level == backup::VerifyLevel::rows && manifest.product_version.starts_with("1.")) {
-    TRY(const std::vector<UpgradeFinding> findings, check_upgrade(ref, temp_path));
+  const bool is_from_1_1 = manifest.product_version.starts_with("1.");
+  if (level == backup::VerifyLevel::rows && (is_from_1_1 || manifest.product_version.starts_with("2.0."))) {
+    TRY(const std::vector<UpgradeFinding> findings, check_upgrade(ref, temp_path, is_from_1_1));
     output["read_differently"] = upgrade_findings_to_json(findings);
     upgrade_text = "\n" + format_upgrade_findings(findings);
   }

@@ -176,11 +176,14 @@ std::string describe_upgrade_finding(const UpgradeFinding& finding) {
     case UpgradeFinding::Kind::values:
       return tr("other values or types: {}", keys);
     case UpgradeFinding::Kind::stored_as_text:
-      return tr("stored as text, so it is not merged; publish it with --format env");
+      return tr("stored as text, so it is not merged; publish it with the --format that its name has");
     case UpgradeFinding::Kind::left_out:
-      return tr("no longer merged: it is a sample, or for another stage");
-    case UpgradeFinding::Kind::needs_profile:
-      return tr("no longer merged for programs with another profile");
+      return tr("not merged: it is a sample, or for another profile");
+    case UpgradeFinding::Kind::newly_merged:
+      return tr("now merged, because its profile is the stage of its environment");
+    case UpgradeFinding::Kind::ambiguous:
+      return keys.empty() ? tr("merged, but its name may be that of another profile")
+                          : tr("merged, but disagrees with another config: {}", keys);
     case UpgradeFinding::Kind::overrides:
       return tr("now overrides another config: {}", keys);
     case UpgradeFinding::Kind::not_checked:
@@ -192,11 +195,13 @@ std::string describe_upgrade_finding(const UpgradeFinding& finding) {
 }  // namespace
 
 std::string format_upgrade_findings(const std::vector<UpgradeFinding>& findings) {
-  if (findings.empty()) return tr("2.0 reads all configs of this backup as 1.1.0 did\n");
-  TextTable table(translate_table_headers({"CONFIG", "IN 2.0"}));
+  if (findings.empty())
+    return tr("programs get the same values from this release as from the one that made the backup\n");
+  TextTable table(translate_table_headers({"CONFIG", "AFTER THE UPGRADE"}));
   for (const UpgradeFinding& finding : findings)
     table.add_row({finding.address, describe_upgrade_finding(finding)});
-  return tr("2.0 reads these configs differently; check them before you upgrade:\n") + table.render();
+  return tr("check these configs before you upgrade; merge-order.yaml can declare which are merged:\n") +
+         table.render();
 }
 
 backup::ProgressCallback BackupProgressBar::make_callback() {

@@ -48,9 +48,11 @@ Task<Result<service::ClientPropertySources>> select_namespace_sources(service::S
     }
   }
   if (name.is_text) {
-    found.merge_properties = [sources = found.sources] { return merge_text_namespace(sources); };
+    found.merge_properties = [sources = found.sources](const auto&) {
+      return MergedKeys{merge_text_namespace(sources)};
+    };
   } else {
-    found.merge_properties = [parsed = std::move(configs)] { return merge_items(parsed); };
+    found.merge_properties = [parsed = std::move(configs)](const auto&) { return MergedKeys{merge_items(parsed)}; };
   }
   co_return found;
 }

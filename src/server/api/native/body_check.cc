@@ -6,6 +6,7 @@
 
 #include <boost/json.hpp>
 
+#include "base/text/decode_text.h"
 #include "base/text/lower_case.h"
 #include "base/text/text.h"
 #include "server/api/native/errors.h"
@@ -55,7 +56,7 @@ Result<> reject_json_string_body(const http::Request& request) {
   return fail(errors::BodyIsJsonString{});
 }
 
-Result<> validate_document_body(const http::Request& request) {
+Result<std::string> take_document_body(http::Request& request) {
   const std::string type = request_media_type(request);
   const bool form = type == "application/x-www-form-urlencoded" && is_form(request.body);
   const bool patch = type.ends_with("-patch+json") || type.ends_with("-patch+yaml");
@@ -64,11 +65,9 @@ Result<> validate_document_body(const http::Request& request) {
   TRYV(check_coding(request));
   constexpr std::array<std::string_view, 5> kUtf8 = {"", "utf-8", "utf8", "us-ascii", "ascii"};
   const std::string charset = request_charset(request);
-  if (std::ranges::find(kUtf8, charset) != kUtf8.end() ||
-      std::ranges::all_of(request.body, [](char c) { return static_cast<unsigned char>(c) < 0x80; })) {
-    return {};
-  }
-  return fail(errors::BodyInOtherCharset{.charset = charset});
+  // Some HTTP libraries name a charset for any text.
+  const bool is_ascii = std::ranges::all_of(request.body, [](unsigned char c) { return c != 0 && c < 0x80; });
+  return decode_text(std::move(request.body), is_ascii || std::ranges::count(kUtf8, charset) != 0 ? "" : charset);
 }
 
 Result<> validate_zip_body(const http::Request& request) {

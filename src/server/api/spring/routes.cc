@@ -110,7 +110,7 @@ bool is_conditional(const PropertySource& source) {
 void append_source(std::string& list, std::string_view name, std::span<const PropertySource> documents) {
   list += fmt::format(R"({}{{"name":{},"source":{{)", list.empty() ? "" : ",", json::serialize(name));
   bool first = true;
-  for (const auto& [key, value, type] : service::merge_property_sources(documents, Spelling::spring)) {
+  for (const auto& [key, value, type] : service::merge_spring_sources(documents)) {
     if (!std::exchange(first, false)) list += ',';
     list.append(json::serialize(key)).append(":");
     list += type == FlatValueType::number || type == FlatValueType::boolean ? value : json::serialize(value);
@@ -185,7 +185,7 @@ void infer_resolved_types(FlatKeyValues& resolved, const FlatKeyValues& unresolv
 }
 
 Result<std::string> render_merged_file(const PropertySources& sources, std::string_view format, bool resolve) {
-  FlatKeyValues keys = service::merge_property_sources(sources, Spelling::spring);
+  FlatKeyValues keys = service::merge_spring_sources(sources);
   if (resolve) {
     TRY(FlatKeyValues resolved, resolve_placeholders(keys));
     if (format != "json") infer_resolved_types(resolved, keys);
@@ -262,13 +262,11 @@ Task<Result<http::Response>> read_file(service::ServiceContext& services, const 
   CO_TRY(const service::ResolvedPropertySourcesPtr found,
          co_await service::resolve_property_sources(services, ctx, query));
   record_instance_read(services, request, ctx, *found, kProtocol.name, names);
-  CachedBodySpec body{.cache_key = service::ResponseCacheKey("spring file"),
-                      .quota_owner = ctx.quota_owner(),
-                      .estimated_bytes = service::kLargeResponseThresholdBytes,
-                      .build_body = [&] {
-                        return resolve_text_placeholders(
-                            content, service::merge_property_sources(found->sources, Spelling::spring));
-                      }};
+  CachedBodySpec body{
+      .cache_key = service::ResponseCacheKey("spring file"),
+      .quota_owner = ctx.quota_owner(),
+      .estimated_bytes = service::kLargeResponseThresholdBytes,
+      .build_body = [&] { return resolve_text_placeholders(content, service::merge_spring_sources(found->sources)); }};
   body.cache_key.add_release(release.get()).append_key(found->cache_key);
   co_return co_await make_cached_response(services, request, make_empty_content_response(release->format),
                                           std::move(body));

@@ -170,6 +170,7 @@ std::vector<lint::Problem> find_parser_problems(const ContentPolicy& policy, Con
 std::vector<lint::Problem> find_format_problems(const ContentPolicy& policy, ConfigFormat format,
                                                 std::string_view content, schema::EvaluationBudget& budget) {
   std::vector<lint::Problem> problems = find_parser_problems(policy, format, content);
+  lint::lint_merge_declaration(policy.address.name, format, content, problems);
   if (policy.schemas.empty() || has_syntax_error(problems)) return problems;
   // Schema errors are added last, so that they are not lost in a long list of warnings.
   schema::merge_problems(problems, find_schema_violations(policy, format, content, budget));

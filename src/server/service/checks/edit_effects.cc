@@ -10,11 +10,10 @@
 #include <unordered_set>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "base/text/text.h"
 #include "documents/formats/env.h"
 #include "documents/merge/source_selection.h"
+#include "server/service/checks/compared_merge.h"
 #include "server/service/checks/errors.h"
 #include "store/encryption/inline_values.h"
 
@@ -189,24 +188,7 @@ void compare_document(ConfigFormat old_format, const FlatDocument& before, const
 
 // --- merges ---
 
-using Side = ComparedConfig::State ComparedConfig::*;
 using Profiles = std::vector<std::string>;
-
-// The names of the configs that a reader of `scope`'s application and of `cluster` could get.
-NamedConfigs list_names(std::span<const ComparedConfig> configs, Side side, const ConfigAddress& scope,
-                        std::string_view cluster) {
-  NamedConfigs named{.names = {}, .environment = scope.environment};
-  for (const ComparedConfig& config : configs) {
-    const ConfigAddress& address = config.address;
-    if ((config.*side).has_keys && (address.cluster == cluster || address.cluster == "default"))
-      (address.application == scope.application ? named.names : named.optional_names).push_back(address.name);
-  }
-  return named;
-}
-
-MergeOrder order_names(const NamedConfigs& named, const Profiles& profiles = {}) {
-  return order_configs({.names = named.names, .environment = named.environment, .profiles = profiles});
-}
 
 struct MergedDocumentRef {
   ComparedConfig* config;
@@ -214,35 +196,28 @@ struct MergedDocumentRef {
 };
 
 // Returns the known documents that a library gets; the first wins. Returns none if its request would fail.
-std::vector<MergedDocumentRef> select_documents(std::span<ComparedConfig> configs, Side side,
+std::vector<MergedDocumentRef> select_documents(std::span<ComparedConfig> configs, ComparedSide side,
                                                 const ConfigAddress& scope, std::string_view cluster,
                                                 const Profiles& profiles) {
-  const auto prefixes_of = [&](std::string_view application) {
-    return ConfigAddressPrefixes{fmt::format("{}/{}/{}/", scope.environment, application, cluster),
-                                 fmt::format("{}/{}/default/", scope.environment, application)};
-  };
-  PropertySourceQuery query{.application_prefixes = {prefixes_of(scope.application)},
-                            .named_configs = list_names(configs, side, scope, cluster)};
-  if (!profiles.empty()) query.profiles = profiles;
   std::unordered_map<std::string, ComparedConfig*> by_address;
-  for (ComparedConfig& config : configs) {
-    if (!(config.*side).has_keys) continue;
+  for (ComparedConfig& config : configs)
     by_address.emplace(config.address.to_string(), &config);
-    if (config.address.application != scope.application)
-      query.shared_prefixes = prefixes_of(config.address.application);
-  }
-  const FlatDocuments unknown;
-  const auto selection = select_property_sources(query, [&](const std::string& address) -> const FlatDocuments* {
-    const auto found = by_address.find(address);
-    if (found == by_address.end()) return nullptr;
-    const FlatDocuments* const documents = (found->second->*side).documents;
-    return documents != nullptr ? documents : &unknown;
-  });
   std::vector<MergedDocumentRef> documents;
-  if (!selection) return documents;
-  for (const SelectedDocument& selected : selection->documents)
+  for (const SelectedDocument& selected : ComparedMerge(configs, side, scope, cluster).select(profiles).documents)
     documents.push_back({by_address.at(selected.address), selected.document});
   return documents;
+}
+
+// A misspelled name or profile in a declaration takes configs away from programs.
+void warn_of_declaration(std::span<const ComparedConfig> configs, const ComparedMerge& merge,
+                         ComparedConfig& declaration) {
+  const ConfigAddress& address = declaration.address;
+  const ComparedMerge before(configs, &ComparedConfig::before, address, address.cluster);
+  const MergeOrder old_order = before.order();
+  for (const MergeOrder order = merge.order(); const LeftOutConfig& config : order.left_out) {
+    if (old_order.contains(config.name))
+      add_effect(declaration, "edit-not-merged", 1, errors::EditDeclarationDrops{.name = config.name});
+  }
 }
 
 // Finds the keys of one edited config that compete with those of others.
@@ -252,13 +227,13 @@ class HiddenKeyFinder {
                   const std::unordered_set<const FlatKeyValue*>& all_changed)
       : edited_(edited),
         all_changed_(all_changed),
-        named_(list_names(configs, &ComparedConfig::after, edited.address, edited.address.cluster)),
-        order_(order_names(named_)) {
+        merge_(configs, &ComparedConfig::after, edited.address, edited.address.cluster),
+        order_(merge_.order()) {
     Profiles profiles;
     const auto left_out = std::ranges::find(order_.left_out, edited.address.name, &LeftOutConfig::name);
     if (left_out != order_.left_out.end() && !left_out->profile.empty()) {
       profiles = {left_out->profile};
-      order_ = order_names(named_, profiles);
+      order_ = merge_.order(profiles);
     }
     documents_ = select_documents(configs, &ComparedConfig::after, edited.address, edited.address.cluster, profiles);
   }
@@ -298,7 +273,7 @@ class HiddenKeyFinder {
     const bool has_imports = std::ranges::any_of(
         *lower.after.documents, [](const FlatDocument& document) { return !document.import_directives.empty(); });
     return upper.address.application != lower.address.application || upper.address.cluster != lower.address.cluster ||
-           layer_of(upper) > layer_of(lower) || extends_name || has_imports;
+           layer_of(upper) > layer_of(lower) || extends_name || has_imports || merge_.has_declared_order();
   }
 
   void judge(std::string_view unit, const EditedKey& key, const ComparedConfig& other, const FlatKeyValue& entry,
@@ -319,8 +294,8 @@ class HiddenKeyFinder {
 
   ComparedConfig& edited_;
   const std::unordered_set<const FlatKeyValue*>& all_changed_;
-  const NamedConfigs named_;
-  MergeOrder order_;  // points into `named_`
+  const ComparedMerge merge_;
+  MergeOrder order_;  // points into `merge_`
   std::vector<MergedDocumentRef> documents_;
   std::unordered_map<std::string_view, EditedKey> pending_;  // by merged_unit()
 };
@@ -379,12 +354,13 @@ std::vector<Profiles> list_profile_choices(std::span<const ComparedConfig> confi
                                            std::string_view cluster) {
   constexpr std::size_t kMaxProfiles = 12;
   std::set<std::string> names;
-  for (const Side side : {&ComparedConfig::before, &ComparedConfig::after}) {
-    NamedConfigs named = list_names(configs, side, scope, cluster);
-    std::ranges::copy_if(named.optional_names, std::back_inserter(named.names), is_spring_application_config);
-    for (const LeftOutConfig& config : order_names(named).left_out)
+  for (const ComparedSide side : {&ComparedConfig::before, &ComparedConfig::after}) {
+    for (const ComparedMerge merge(configs, side, scope, cluster); const LeftOutConfig& config : merge.order().left_out)
       names.insert(config.profile);
     for (const ComparedConfig& config : configs) {
+      const std::string_view name = config.address.name;
+      if (is_spring_application_config(name) && name.contains('-'))
+        names.emplace(config_name_stem(name)->substr(name.find('-') + 1));
       if ((config.*side).documents == nullptr) continue;
       for (const FlatDocument& document : *(config.*side).documents)
         names.insert(document.profile_expressions.begin(), document.profile_expressions.end());
@@ -513,20 +489,25 @@ void warn_if_not_merged(std::span<const ComparedConfig> configs, ComparedConfig&
         errors::EditStoredAsText{.name = address.name, .format = to_string(format_from_extension(address.name))});
   }
   if (!config.after.has_keys) return;
-  const NamedConfigs named = list_names(configs, &ComparedConfig::after, address, address.cluster);
-  for (const LeftOutConfig& left_out : order_names(named).left_out) {
-    if (left_out.name != address.name) continue;
-    if (left_out.reason == LeftOutConfig::Reason::sample)
-      add_effect(config, "edit-not-merged", 1, errors::EditIsSample{.name = address.name});
-    if (left_out.reason == LeftOutConfig::Reason::other_stage) {
-      add_effect(config, "edit-not-merged", 1,
-                 errors::EditForOtherStage{
-                     .name = address.name, .environment = address.environment, .profile = left_out.profile});
-    }
+  const ComparedMerge merge(configs, &ComparedConfig::after, address, address.cluster);
+  const MergeOrder order = merge.order();
+  if (address.name == MergeDeclaration::kConfigName) return warn_of_declaration(configs, merge, config);
+  const auto left_out = std::ranges::find(order.left_out, address.name, &LeftOutConfig::name);
+  if (left_out == order.left_out.end()) return;
+  if (left_out->reason == LeftOutConfig::Reason::sample) {
+    add_effect(config, "edit-not-merged", 1, errors::EditIsSample{.name = address.name});
+  } else if (left_out->reason == LeftOutConfig::Reason::undeclared) {
+    add_effect(config, "edit-not-merged", 1,
+               errors::EditIsUndeclared{.name = address.name, .declaration = MergeDeclaration::kConfigName});
+  } else if (!left_out->is_for_other_stage() ||
+             (!merge.has_declared_order() && !is_spring_application_config(address.name))) {
+    add_effect(config, "edit-not-merged", 1,
+               errors::EditForOtherStage{
+                   .name = address.name, .environment = address.environment, .profile = left_out->profile});
   }
 }
 
-void warn_of_hidden_keys(std::span<ComparedConfig> configs, bool is_for_spring) {
+bool warn_of_hidden_keys(std::span<ComparedConfig> configs, bool is_for_spring) {
   const auto competes = [&](const ComparedConfig& config) {
     return !is_for_spring || is_spring_application_config(config.address.name);
   };
@@ -557,6 +538,7 @@ void warn_of_hidden_keys(std::span<ComparedConfig> configs, bool is_for_spring) 
   for (ComparedConfig* const config : competing)
     if (std::ranges::count(config->warnings, "edit-not-merged", &lint::Problem::code) == 0)
       HiddenKeyFinder(configs, *config, all_changed).run();
+  return !competing.empty();
 }
 
 void warn_of_lost_placeholders(std::span<ComparedConfig> configs, std::string_view application) {

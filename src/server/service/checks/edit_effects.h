@@ -42,11 +42,12 @@ void compare_keys(const ComparedConfig::State& replaced, ComparedConfig& config)
 
 // These need all configs of the application and of the shared one, after compare_keys() of those that change.
 
-// Warns if `config` is left out of the merges of its environment. Needs no documents.
+// Warns if `config` is left out of the merges of its environment. Needs only the documents of the declaration.
 void warn_if_not_merged(std::span<const ComparedConfig> configs, ComparedConfig& config);
 // Warns of changed keys that another config overrides, and of new keys that override one by the accident of its name.
 // With `is_for_spring`, it compares only `application*`, because Spring's clients select the other configs by name.
-void warn_of_hidden_keys(std::span<ComparedConfig> configs, bool is_for_spring);
+// Returns true if another config has one of the changed keys.
+bool warn_of_hidden_keys(std::span<ComparedConfig> configs, bool is_for_spring);
 // Warns of placeholders without a default whose key is removed, for any cluster and profile.
 void warn_of_lost_placeholders(std::span<ComparedConfig> configs, std::string_view application);
 

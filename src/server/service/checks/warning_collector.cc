@@ -12,6 +12,8 @@
 #include "server/service/checks/content_check.h"
 #include "server/service/checks/content_policy.h"
 #include "server/service/checks/edit_effects.h"
+#include "server/service/checks/errors.h"
+#include "server/service/checks/merge_check.h"
 #include "server/service/reads/property_sources.h"
 #include "server/service/response_queue.h"
 #include "server/service/run_on_worker.h"
@@ -22,7 +24,7 @@ namespace {
 
 using ProposedContent = std::optional<WarningCollector::Content>;  // unset for a deletion
 
-// An application with more configs is not merged, so each of them is compared only with its own release.
+// In an application with more configs, each is compared only with its own release, unless it is new and merged.
 constexpr std::size_t kMaxComparedConfigs = 200;
 // For all applications of a request, so that a large import does not time out.
 constexpr std::size_t kMaxComparedBytes = 16u << 20;
@@ -62,16 +64,21 @@ class EditComparison {
     const auto concerns_others = [](const ComparedConfig& config) {
       return config.before.has_keys || config.after.has_keys || config.address.cluster != "default";
     };
-    const bool has_all = std::ranges::any_of(configs_, concerns_others) && add_others(scope_.application);
+    bool has_all = false;
+    if (std::ranges::any_of(configs_, concerns_others)) {
+      has_all = add_others(scope_.application, kMaxComparedConfigs);
+      if (!has_all && std::ranges::any_of(configs_, gains_keys)) has_all = co_await add_others_if_merged();
+    }
     for (std::size_t i = 0; i < edit_count_; ++i)
       if (sources_[i].is_changed) CO_TRYV(co_await compare_edit(i));
+    CO_TRYV(co_await warn_of_left_out(has_all));
     const auto has_removed = [](const ComparedConfig& config) { return !config.removed_keys.empty(); };
     const auto has_changed = [](const ComparedConfig& config) { return !config.changed_keys.empty(); };
     const bool removes_keys = std::ranges::any_of(configs_, has_removed);
     if (!has_all || !(removes_keys || (configs_.size() > 1 && std::ranges::any_of(configs_, has_changed))))
       co_return Result<>{};
     const std::string shared(readable_shared_application(services_, ctx_, scope_.environment));
-    if (removes_keys && !shared.empty() && shared != scope_.application) add_others(shared);
+    if (removes_keys && !shared.empty() && shared != scope_.application) add_others(shared, kMaxComparedConfigs);
     for (std::size_t i = 0; i < configs_.size(); ++i)
       if (!sources_[i].is_changed) CO_TRYV(co_await load_published(i));
     const lint::ParserSpecs parsers = configured_parsers(services_.user_directory->publish_rules(), scope_.application);
@@ -79,18 +86,26 @@ class EditComparison {
     constexpr std::size_t kMaxInlineBytes = 16u << 10, kMaxInlineConfigs = 16;
     const bool is_cheap =
         !has_costly_content_ && loaded_bytes_ <= kMaxInlineBytes && configs_.size() <= kMaxInlineConfigs;
+    // Most publishes only change keys that no other config has. Variables also meet keys with other spellings.
+    const bool may_change_merge = std::ranges::any_of(configs_, [](const ComparedConfig& config) {
+      return config.before.has_keys != config.after.has_keys || config.after.format == ConfigFormat::env ||
+             (config.is_edited && config.address.name == MergeDeclaration::kConfigName);
+    });
     co_return co_await run_job(is_cheap, loaded_bytes_ <= 16 * kMaxInlineBytes ? WorkKind::validate : WorkKind::parse,
                                [&] {
-                                 warn_of_hidden_keys(configs_, is_for_spring);
+                                 if (warn_of_hidden_keys(configs_, is_for_spring) || may_change_merge)
+                                   objection = find_merge_objection(configs_, scope_);
                                  warn_of_lost_placeholders(configs_, scope_.application);
                                });
   }
+
+  std::optional<MergeObjection> objection;  // run() sets it.
 
   // Parsing a config costs as much as the rest of its publish. Its changed part is enough to show that there is
   // nothing to warn of, but not to word a warning.
   bool needs_whole_contents() const {
     const auto has_warnings = [](const ComparedConfig& config) { return !config.warnings.empty(); };
-    return has_used_excerpts_ && (may_lose_placeholder_ || std::ranges::any_of(configs_, has_warnings));
+    return has_used_excerpts_ && (may_lose_placeholder_ || objection || std::ranges::any_of(configs_, has_warnings));
   }
 
   void move_warnings_to(WarningsByAddress& warnings) {
@@ -119,9 +134,9 @@ class EditComparison {
   }
 
   // Adds the configs with keys that are not edited. Returns false if they are too many.
-  bool add_others(const std::string& application) {
-    auto listed = services_.view.list_by_prefix(scope_.environment + '/' + application + '/', "", kMaxComparedConfigs);
-    if (listed.size() == kMaxComparedConfigs || edit_count_ >= kMaxComparedConfigs) return false;
+  bool add_others(const std::string& application, std::size_t limit) {
+    auto listed = services_.view.list_by_prefix(scope_.environment + '/' + application + '/', "", limit);
+    if (listed.size() == limit || edit_count_ >= limit) return false;
     if (!ctx_.caller->has_permission(Permission::read, scope_.environment, application)) return true;
     for (view::PackedReleasePtr& release : listed) {
       if (!can_flatten(release->format())) continue;
@@ -130,6 +145,44 @@ class EditComparison {
         add_config(std::move(address), {.published = std::move(release)});
     }
     return true;
+  }
+
+  static bool gains_keys(const ComparedConfig& config) { return config.after.has_keys && !config.before.has_keys; }
+
+  // Like add_others(), for a large application. Sets `objection` if a cluster would get too many configs.
+  Task<bool> add_others_if_merged() {
+    constexpr std::size_t kMaxCountedConfigs = 2 * kMaxMergedConfigs;
+    const ConfigAddress& created = std::ranges::find_if(configs_, gains_keys)->address;
+    const std::string scope = created.environment + '/' + created.application + '/' + created.cluster;
+    auto count =
+        std::ranges::count_if(services_.view.list_by_prefix(scope + '/', "", kMaxCountedConfigs),
+                              [](const view::PackedReleasePtr& other) { return can_flatten(other->format()); });
+    if (std::cmp_greater(count, kMaxMergedConfigs) ||
+        co_await find_application_readers(services_, ctx_, scope_) != ApplicationReaders::merging)
+      co_return false;
+    for (const ComparedConfig& config : configs_)
+      if (config.address.cluster == created.cluster) count += int{config.after.has_keys} - int{config.before.has_keys};
+    if (std::cmp_less_equal(count, kMaxMergedConfigs)) co_return add_others(scope_.application, kMaxCountedConfigs);
+    objection = {errors::MergeTooLarge{.scope = scope, .limit = kMaxMergedConfigs}};
+    co_return false;
+  }
+
+  Task<Result<>> warn_of_left_out(bool has_all) {
+    for (std::size_t i = 0; i < configs_.size(); ++i) {
+      if (configs_[i].address.name == MergeDeclaration::kConfigName && !sources_[i].is_changed)
+        CO_TRYV(co_await load_published(i));
+    }
+    for (std::size_t i = 0; i < edit_count_; ++i) {
+      ComparedConfig& config = configs_[i];
+      // Who keeps a template as text needs to hear that only once.
+      const bool stays_text = sources_[i].published && !config.before.has_keys && !config.after.has_keys &&
+                              format_from_extension(config.address.name) != ConfigFormat::env;
+      if (!sources_[i].is_changed || !*sources_[i].edit || stays_text) continue;
+      // Without the other names, only a config that is text is certainly left out.
+      if ((has_all && edit_count_ < kMaxComparedConfigs) || !config.after.has_keys)
+        warn_if_not_merged(configs_, config);
+    }
+    co_return Result<>{};
   }
 
   bool try_charge(std::size_t bytes) {
@@ -194,19 +247,13 @@ class EditComparison {
     const std::size_t replaced = find_replaced(index);
     ComparedConfig& config = configs_[index];
     const ProposedContent& content = *sources_[index].edit;
-    // Who keeps a template as text needs to hear that only once.
-    const bool stays_text = sources_[index].published && !config.before.has_keys && !config.after.has_keys &&
-                            format_from_extension(config.address.name) != ConfigFormat::env;
-    if (content && !stays_text) {
-      const auto compared = edit_count_ < kMaxComparedConfigs ? std::span(configs_) : std::span(&config, 1);
-      warn_if_not_merged(compared, config);
-    }
     const bool is_alone = configs_.size() == 1;
     const std::string_view text = content ? std::string_view(content->text) : "";
     if (!configs_[replaced].before.has_keys && (is_alone || !config.after.has_keys)) co_return Result<>{};
     if ((content && content->is_secret) || !try_charge(text.size())) co_return Result<>{};
     if (may_use_excerpts_ && config.after.has_keys && is_known(sources_[index]) &&
-        config.before.format == config.after.format && std::ranges::count_if(sources_, &Source::is_changed) == 1) {
+        config.address.name != MergeDeclaration::kConfigName && config.before.format == config.after.format &&
+        std::ranges::count_if(sources_, &Source::is_changed) == 1) {
       const ReleasePtr published = sources_[index].published->unpack();
       const std::string& published_text = content_unless_secret(*published);
       const bool is_small = is_cheap_to_parse(text) && is_cheap_to_parse(published_text);
@@ -245,6 +292,7 @@ class EditComparison {
 
 Task<void> WarningCollector::compare_with_published(ServiceContext& services, const RequestContext& ctx) {
   effects_.clear();
+  refusals_.clear();
   if (ctx.is_urgent) co_return;  // A rollback must not wait for advice.
   std::size_t remaining_bytes = kMaxComparedBytes;
   for (auto begin = edits_.begin(), end = begin; begin != edits_.end(); begin = end) {
@@ -259,9 +307,26 @@ Task<void> WarningCollector::compare_with_published(ServiceContext& services, co
       if (!co_await comparison.run()) co_return;
       if (comparison.needs_whole_contents()) continue;
       comparison.move_warnings_to(effects_);
+      if (!comparison.objection) break;
+      const auto& [error, may_leak, is_first, address] = *comparison.objection;
+      const ApplicationReaders readers = co_await find_application_readers(services, ctx, scope);
+      if (readers == ApplicationReaders::single_configs) break;
+      if (readers == ApplicationReaders::merging) refusals_.emplace(Source::export_files, error);
+      if (may_leak) refusals_.emplace(Source::edits, error);
+      if (is_first) refusals_.emplace(Source::directory, error);
+      const bool is_edited =
+          std::any_of(begin, end, [&](const auto& edit) { return edit.first.to_string() == address; });
+      const LocalizedMessage message{.reason = error.reason, .values = error.values};
+      effects_[is_edited ? address : scope.to_string()].push_back(
+          {.code = "edit-ambiguous", .message = error.message, .localized_message = message});
       break;
     }
   }
+}
+
+Result<> WarningCollector::check_merges(const RequestContext& ctx, Source source) const {
+  if (refusals_.empty() || refusals_.begin()->first > source || !ctx.emergency_reason.empty()) return {};
+  return fail(refusals_.begin()->second);
 }
 
 WarningsByAddress WarningCollector::take_warnings() {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/async/task.h"
+#include "base/result.h"
 #include "documents/lint/problem.h"
 #include "model/types.h"
 #include "server/service/context.h"
@@ -33,11 +34,18 @@ class WarningCollector {
   // configs are very large, some are missing.
   Task<void> compare_with_published(ServiceContext& services, const RequestContext& ctx);
 
+  // Where the edits come from. An export has been in use, and a directory is all that an application has.
+  enum class Source : unsigned char { export_files, edits, directory };
+  // Fails if compare_with_published() has found that programs would get an ambiguous merge, or none. Without known
+  // programs, that depends on the source.
+  Result<> check_merges(const RequestContext& ctx, Source source = Source::edits) const;
+
   WarningsByAddress take_warnings();
 
  private:
   std::map<ConfigAddress, std::optional<Content>> edits_;
   WarningsByAddress effects_;
+  std::map<Source, Error> refusals_;  // Each holds for that source and the later ones.
 };
 
 }  // namespace cc::service

@@ -106,7 +106,9 @@ Task<Result<ClientPropertySources>> select_instance_configs(ServiceContext& serv
         found.sources.push_back({.config = *config, .document = &document, .name = key});
     }
   }
-  found.merge_properties = [all_sources = found.sources] { return merge_property_sources(all_sources); };
+  found.merge_properties = [all = found.sources](const auto&) {
+    return MergedKeys{merge_spring_sources(all, Spelling::written)};
+  };
   co_return found;
 }
 
@@ -129,12 +131,12 @@ ChangeNumber candidate_change(const Release& release) {
 // Finds the key in documents, in each only once.
 class KeyLocator {
  public:
-  KeyLocator(const RequestContext& ctx, std::string_view key) : ctx_(ctx), key_(key) {}
+  explicit KeyLocator(const RequestContext& ctx) : ctx_(ctx) {}
 
-  Result<std::optional<contract::KeySource>> find(const PropertySource& source) {
+  Result<std::optional<contract::KeySource>> find(const PropertySource& source, std::string_view key) {
     const Release& release = *source.config->release;
     const FlatKeyValues& keys = source.document->keys;
-    const auto found = std::ranges::find(keys, key_, &FlatKeyValue::key);
+    const auto found = std::ranges::find(keys, key, &FlatKeyValue::key);
     if (found == keys.end() ||
         !seen_.emplace(release.address_text, candidate_change(release), document_index(source)).second)
       return std::nullopt;
@@ -160,7 +162,6 @@ class KeyLocator {
 
  private:
   const RequestContext& ctx_;
-  std::string_view key_;
   std::set<std::tuple<std::string, ChangeNumber, std::size_t>> seen_;  // config, change, document
   FlatConfigPtr parsed_;
   FlatDocuments with_lines_;
@@ -224,24 +225,40 @@ void list_merged_configs(const PropertySources& sources, contract::ExplainKeyRes
   }
 }
 
-// Fills in all that needs no history. Returns the source of the value; null if the key has none. Blocks.
-Result<const PropertySource*> locate_key(const RequestContext& ctx, const ClientPropertySources& client_sources,
-                                         const std::vector<ReplacedSources>& replaced, const Deadline& deadline,
-                                         contract::ExplainKeyResponse& out) {
-  const FlatKeyValues merged = client_sources.merge_properties();
-  const auto value = std::ranges::find(merged, out.key, &FlatKeyValue::key);
-  const bool has_value = value != merged.end();
-  out.similar_keys = find_similar_keys(out.key, merged, !has_value);
+// The source that has the value of a key, and how it spells that key.
+struct WinningKey {
+  const PropertySource* source = nullptr;  // Null if the key has no value.
+  std::string key{};
+};
+
+// Fills in all that needs no history. Blocks.
+Result<WinningKey> locate_key(const RequestContext& ctx, const ClientPropertySources& client_sources,
+                              const std::vector<ReplacedSources>& replaced, const Deadline& deadline,
+                              contract::ExplainKeyResponse& out) {
+  TRY(const MergedKeys merged, client_sources.merge_properties(ctx));
+  const auto find_index = [&](const auto& range, const auto& projection) {
+    return static_cast<std::size_t>(std::ranges::find(range, out.key, projection) - range.begin());
+  };
+  std::size_t index = find_index(merged.keys, &FlatKeyValue::key);
+  if (index == merged.keys.size() && !merged.origins.empty())
+    index = find_index(merged.origins, &MergedKeys::Origin::key);
+  const bool has_value = index != merged.keys.size();
+  out.similar_keys = find_similar_keys(out.key, merged.keys, !has_value);
   list_merged_configs(client_sources.sources, out);
 
-  KeyLocator locator(ctx, out.key);
-  const PropertySource* winner = nullptr;
+  KeyLocator locator(ctx);
+  WinningKey winner{.key = out.key};
+  if (has_value && !merged.origins.empty()) {
+    winner = {&client_sources.sources.at(merged.origins[index].input), merged.origins[index].key};
+    TRY(out.source, locator.find(*winner.source, winner.key));
+    if (!out.source) winner.source = nullptr;
+  }
   const auto add = [&](const PropertySource& source, const char* overridden_by) -> Result<> {
     if (deadline.is_expired()) return fail(errors::ExplainTimeout{});
-    TRY(std::optional<contract::KeySource> found, locator.find(source));
+    TRY(std::optional<contract::KeySource> found, locator.find(source, has_value ? merged.keys[index].key : out.key));
     if (!found) return {};
-    if (has_value && winner == nullptr) {
-      winner = &source;
+    if (has_value && winner.source == nullptr) {
+      winner = {&source, merged.keys[index].key};
       out.source = std::move(found);
     } else {
       found->overridden_by = overridden_by;
@@ -259,16 +276,20 @@ Result<const PropertySource*> locate_key(const RequestContext& ctx, const Client
 }
 
 // Fills in all keys, in place of one. The source that it returns is always null. Blocks.
-Result<const PropertySource*> list_all_keys(const RequestContext& ctx, const ClientPropertySources& client_sources,
-                                            std::string_view application, const Deadline& deadline,
-                                            contract::ExplainKeyResponse& out) {
-  const FlatKeyValues merged = client_sources.merge_properties();
-  std::set<std::string_view> with_value;
-  for (const FlatKeyValue& item : merged)
-    with_value.insert(item.key);
+Result<WinningKey> list_all_keys(const RequestContext& ctx, const ClientPropertySources& client_sources,
+                                 std::string_view application, const Deadline& deadline,
+                                 contract::ExplainKeyResponse& out) {
+  TRY(const MergedKeys merged, client_sources.merge_properties(ctx));
+  std::map<std::string_view, const PropertySource*> with_value;  // Null if the first source that has the key wins.
+  for (std::size_t i = 0; i < merged.keys.size(); ++i) {
+    const PropertySource* const winner =
+        merged.origins.empty() ? nullptr : &client_sources.sources.at(merged.origins[i].input);
+    with_value[merged.keys[i].key] = winner;
+    if (winner != nullptr) with_value.try_emplace(merged.origins[i].key, winner);
+  }
   list_merged_configs(client_sources.sources, out);
 
-  KeyLocator locator(ctx, {});
+  KeyLocator locator(ctx);
   std::map<std::string_view, contract::KeyInheritance> rows;
   for (const PropertySource& source : client_sources.sources) {
     if (deadline.is_expired()) return fail(errors::ExplainTimeout{});
@@ -286,14 +307,16 @@ Result<const PropertySource*> list_all_keys(const RequestContext& ctx, const Cli
       if (side) continue;
       row.key = name;
       TRY(side, locator.locate(source, index));
-      side->overridden_by = !with_value.contains(name) ? contract::kOverriddenByListReplacement
-                            : is_first                 ? ""
-                                                       : contract::kOverriddenByPriority;
+      const auto winner = with_value.find(name);
+      side->overridden_by = winner == with_value.end() ? contract::kOverriddenByListReplacement
+                            : (winner->second == nullptr ? is_first : winner->second == &source)
+                                ? ""
+                                : contract::kOverriddenByPriority;
     }
   }
   for (auto& [name, row] : rows)
     out.keys.push_back(std::move(row));
-  return static_cast<const PropertySource*>(nullptr);
+  return WinningKey();
 }
 
 // Removes a secret value, or decrypts it.
@@ -340,7 +363,13 @@ Task<Result<ClientPropertySources>> select_merged_property_sources(ServiceContex
       .has_hidden_shared_configs =
           !shared.empty() && !ctx.caller->has_permission(Permission::read, query.environment, shared),
       .omitted_config_names = visible_left_out_names(ctx, *selected)};
-  found.merge_properties = [selected] { return merge_property_sources(selected->sources); };
+  if (const auto& named = request.named_configs; named && !named->is_explicit && named->names.size() > 1 &&
+                                                 !selected->declaration && can_list_secret_configs(*ctx.caller))
+    found.proposed_declaration = format_merge_declaration(propose_merge_declaration(named->names, query.environment));
+  found.merge_properties = [selected, is_spring = !request.named_configs](const RequestContext& merging) {
+    return is_spring ? MergedKeys{merge_spring_sources(selected->sources, Spelling::written)}
+                     : merge_property_sources(merging, selected->sources);
+  };
   co_return found;
 }
 
@@ -369,20 +398,20 @@ Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services,
   }
 
   contract::ExplainKeyResponse explanation{.key = query.key, .instance = std::move(instance.described)};
-  CO_TRY(const PropertySource* const winner,
-         co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) {
+  CO_TRY(const WinningKey winner, co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) {
            return query.key.empty() ? list_all_keys(ctx, client_sources, query.application, deadline, explanation)
                                     : locate_key(ctx, client_sources, replaced, deadline, explanation);
          }));
   explanation.omitted_configs = std::move(client_sources.omitted_config_names);
+  explanation.proposed_declaration = std::move(client_sources.proposed_declaration);
   if (client_sources.has_hidden_shared_configs) {
     explanation.unreadable_sources.push_back(
         {.name = query.environment + "/" + services.user_directory->auth_policy().shared_application,
          .reason = contract::kUnreadableReasonSharedApplication});
   }
-  if (winner != nullptr) {
+  if (winner.source != nullptr) {
     CO_TRY(KeyBlame key_history,
-           co_await blame_key(services, ctx, *winner->config, document_index(*winner), query.key));
+           co_await blame_key(services, ctx, *winner.source->config, document_index(*winner.source), winner.key));
     explanation.last_change = std::move(key_history.last_change);
     explanation.origin = std::move(key_history.restored_change);
     hide_or_reveal(services, ctx, query.reveal, *explanation.source);

@@ -18,10 +18,11 @@ namespace cc::service {
 // The configs that a client receives, as loaded by load_config_for_display().
 struct ClientPropertySources {
   PropertySources sources{};
-  std::function<FlatKeyValues()> merge_properties{};  // returns the merged keys; called on a worker
+  std::function<Result<MergedKeys>(const RequestContext&)> merge_properties{};  // It is called on a worker.
   // The client may also receive configs of the shared application that the caller cannot read.
   bool has_hidden_shared_configs = false;
   std::vector<std::string> omitted_config_names{};  // see visible_left_out_names()
+  std::string proposed_declaration{};
 };
 // Selects the sources for RequestContext::instance by the rules of one protocol.
 using PropertySourceSelector = Task<Result<ClientPropertySources>> (*)(ServiceContext&, const RequestContext&,

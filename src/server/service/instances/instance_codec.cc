@@ -119,6 +119,7 @@ class InstanceRecordDecoder {
                          .profiles = {item.profiles().begin(), item.profiles().end()},
                          .main_profiles = {item.main_profiles().begin(), item.main_profiles().end()},
                          .active_profiles = {item.active_profiles().begin(), item.active_profiles().end()},
+                         .patterns = {item.patterns().begin(), item.patterns().end()},
                          .listed_application = item.listed_application()}));
     }
   }
@@ -258,6 +259,7 @@ std::uint32_t InstanceRecordEncoder::intern(const MergeSelectionPtr& selection) 
   out.mutable_profiles()->Add(selection->profiles.begin(), selection->profiles.end());
   out.mutable_main_profiles()->Add(selection->main_profiles.begin(), selection->main_profiles.end());
   out.mutable_active_profiles()->Add(selection->active_profiles.begin(), selection->active_profiles.end());
+  out.mutable_patterns()->Add(selection->patterns.begin(), selection->patterns.end());
   out.set_cluster(selection->cluster);
   out.set_listed_application(selection->listed_application);
   encoded_bytes_ += kMessageHeaderBytes + out.ByteSizeLong();

@@ -259,6 +259,7 @@ void describe_instance(RecordSpan records, MergedInstance& out) {
   out.user_agent = detailed.traits->user_agent;
   out.protocol = detailed.traits->protocol;
   out.requested_names = detailed.traits->requested_names;
+  out.selection = detailed.selection;
   out.identity = detailed.identity;
   out.principal_name =
       detailed.credential_id().substr(0, detailed.credential_id().find(kRecordKeyApplicationSeparator));

@@ -178,6 +178,7 @@ struct MergedInstance : cc::ClientInstance {
   NodeId node{};                 // the node of `node_index`
   std::string site{};
   RequestedScopeNames requested_names{};
+  MergeSelectionPtr selection{};       // Of a prefix record.
   DeliveredContent running_content{};  // earlier content if it refused the latest; empty if unknown
   std::optional<Refusal> refusal{};    // the last one
   bool was_replaced = false;  // it has left, or stopped more than kInstanceReplacementThreshold after its last delivery

@@ -16,7 +16,7 @@ namespace cc::service {
 std::size_t MergeSelection::size_bytes() const {
   std::size_t bytes =
       (address_hashes.size() + hidden_hashes.size()) * sizeof(std::uint64_t) + listed_application.size();
-  for (const auto* const list : {&names, &profiles, &main_profiles, &active_profiles}) {
+  for (const auto* const list : {&names, &profiles, &main_profiles, &active_profiles, &patterns}) {
     for (const std::string& item : *list)
       bytes += sizeof(std::string) + item.size();
   }
@@ -35,11 +35,13 @@ std::vector<std::string_view> MergeSelection::select(std::span<const std::string
     (parts.application == listed_application ? listed : optional).emplace_back(parts.name);
   }
   if (!profiles.empty() && !selected.empty()) {
+    const MergeDeclaration declaration{.patterns = patterns};
     MergeOrderQuery query{.names = listed,
                           .is_explicit = listed_application.empty(),
                           .optional_names = optional,
                           .environment = split_config_address(selected.front()).environment,
-                          .profiles = profiles};
+                          .profiles = profiles,
+                          .declaration = &declaration};
     // The names are ordered before and after the lowest layer has added its profiles. An overlay of only the first
     // order counts too, because it can push another config out of that layer.
     for (const auto* const known_profiles : {&main_profiles, &active_profiles}) {
@@ -81,6 +83,7 @@ MergeSelectionPtr make_merge_selection(const PropertySourceQuery& query, const P
     result.profiles = query.profiles;
     result.main_profiles = selection.main_profiles;
     result.active_profiles = selection.profiles;
+    if (selection.declaration) result.patterns = selection.declaration->patterns;
     if (lists_all) result.listed_application = scope.application;
   }
   return result.size_bytes() <= kMaxBytes ? std::make_shared<const MergeSelection>(std::move(result)) : nullptr;

@@ -26,6 +26,7 @@ struct MergeSelection {
   // `profiles` is empty.
   std::vector<std::string> names{};
   std::vector<std::string> profiles{}, main_profiles{}, active_profiles{};  // see PropertySourceSelection
+  std::vector<std::string> patterns{};                                      // of its MergeDeclaration
   std::string listed_application{};  // all of its configs are considered; empty if the program has named them
 
   bool operator==(const MergeSelection&) const = default;

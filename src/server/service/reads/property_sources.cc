@@ -13,9 +13,8 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
+#include "base/text/lower_case.h"
 #include "base/text/text.h"
-#include "documents/keys/env_keys.h"
-#include "documents/keys/nested_keys.h"
 #include "server/service/authorization.h"
 #include "server/service/configs/errors.h"
 #include "server/service/errors.h"
@@ -136,15 +135,29 @@ void add_optional_names(const PinnedReleases& pinned, PropertySourceQuery& query
   std::ranges::for_each(query.application_prefixes, add);
 }
 
+// Spring's configs are searched for by their names, in which only the extension can have another case.
+void add_names_in_capitals(const PinnedReleases& pinned, PropertySourceQuery& query) {
+  const auto add = [&](const ConfigAddressPrefixes& prefixes) {
+    for (const view::PackedRelease* const release : pinned.list(prefixes)) {
+      const std::string_view extension = release->address().substr(release->address().rfind('.') + 1);
+      if (std::ranges::any_of(extension, [](char c) { return c != to_ascii_lower(c); }))
+        query.other_names.emplace_back(split_config_address(release->address()).name);
+    }
+  };
+  add(query.shared_prefixes);
+  std::ranges::for_each(query.application_prefixes, add);
+}
+
 std::vector<std::string> list_left_out_names(const PropertySourceSelection& selection, const PinnedReleases& pinned,
                                              const PropertySourceQuery& query) {
   if (!query.named_configs || query.named_configs->is_explicit) return {};
   std::set<std::string_view> names;
-  // Spring's users expect that other profiles are left out, but not always that the environment is no profile.
+  // Spring's users expect that other stages are left out.
   for (const LeftOutConfig& config : selection.left_out) {
-    if (config.reason != LeftOutConfig::Reason::spring_profile || config.profile == query.named_configs->environment)
-      names.insert(config.name);
+    if (!config.is_for_other_stage() || !is_spring_application_config(config.name)) names.insert(config.name);
   }
+  if (!selection.declaration && std::ranges::count(query.named_configs->names, MergeDeclaration::kConfigName) != 0)
+    names.insert(MergeDeclaration::kConfigName);
   for (const view::PackedRelease* const release :
        pinned.list(query.application_prefixes.empty() ? query.shared_prefixes : query.application_prefixes.back())) {
     const std::string_view name = split_config_address(release->address()).name;
@@ -170,10 +183,14 @@ ResolvedPropertySources to_selected_sources(const PropertySourceQuery& query, Pr
     const FlatConfigPtr& config = loaded.at(entry.address);
     const bool is_next_document = !found.sources.empty() && found.sources.back().config == config;
     found.cache_key.add_release(is_next_document ? nullptr : config->release.get())
-        .add_parameter(std::to_string(entry.document_index));
-    found.sources.push_back({.config = config, .document = entry.document, .name = format_property_source_name(entry)});
+        .add_parameter(fmt::format(FMT_COMPILE("{} {}"), entry.document_index, entry.peer_group));
+    found.sources.push_back({.config = config,
+                             .document = entry.document,
+                             .name = format_property_source_name(entry),
+                             .peer_group = entry.peer_group});
   }
   found.selection = make_merge_selection(query, selection);
+  found.declaration = std::move(selection.declaration);
   found.directories = query.shared_prefixes;
   for (const ConfigAddressPrefixes& prefixes : query.application_prefixes)
     found.directories.insert(found.directories.end(), prefixes.begin(), prefixes.end());
@@ -212,7 +229,7 @@ class SourceSearch {
       : services_(services), ctx_(ctx), query_(make_source_query(services, ctx, request)), load_(load) {
     services.cpu_budget.run_and_charge(services.clock, ctx.quota_owner(), [&] {
       pinned_.emplace(services.view, query_);
-      if (query_.named_configs) add_optional_names(*pinned_, query_);
+      (query_.named_configs ? add_optional_names : add_names_in_capitals)(*pinned_, query_);
     });
   }
 
@@ -249,8 +266,11 @@ class SourceSearch {
     const FlatDocuments not_loaded;
     missing_.clear();
     selected_.reset();
+    bool awaits_declaration = false;
     const DocumentLookup find = [&](const std::string& address) -> const FlatDocuments* {
       if (const auto cached = loaded_.find(address); cached != loaded_.end()) return &cached->second->documents;
+      // A config that it leaves out must not be loaded, because that fails if it is a secret.
+      if (awaits_declaration) return nullptr;
       const view::PackedRelease* const published = pinned_->find(address);
       if (published == nullptr) return nullptr;
       const bool is_caller_specific = published->overlay() != nullptr || published->is_restricted();
@@ -259,6 +279,7 @@ class SourceSearch {
       if (is_caller_specific) caller_specific_.emplace(address, release);
       release = keep_if_source(std::move(release));
       if (!release) return nullptr;
+      awaits_declaration = release->address.name == MergeDeclaration::kConfigName;
       missing_.emplace(address, std::move(release));
       return &not_loaded;
     };
@@ -337,12 +358,9 @@ std::size_t retained_bytes(const ResolvedPropertySources& selected) {
 
 void add_to_inventory(ConfigNameList& available_configs, const view::PackedRelease& config,
                       const InstanceIdentity& instance, bool has_keys) {
-  constexpr std::size_t kMaxInventoryNames = 4 * kMaxNames;  // with the variants of profiles and clusters
   available_configs.latest_revision =
       std::max(available_configs.latest_revision, view::effective_revision(config, instance));
-  if (!has_keys) return;
-  available_configs.is_complete = available_configs.is_complete && available_configs.names.size() < kMaxInventoryNames;
-  if (available_configs.names.size() < kMaxInventoryNames)
+  if (has_keys && available_configs.is_complete)
     available_configs.names.emplace_back(split_config_address(config.address()).name);
 }
 
@@ -350,7 +368,6 @@ void add_to_inventory(ConfigNameList& available_configs, const view::PackedRelea
 std::shared_ptr<const ApplicationConfigs> find_application_configs(ServiceContext& services, const RequestContext& ctx,
                                                                    const std::string& prefix,
                                                                    std::string_view cluster) {
-  constexpr std::size_t kMaxPerDirectory = 2000;  // with deleted configs: about 0.1 ms
   ResponseCacheKey name(prefix);
   name.add_parameter(cluster);
   const std::uint64_t generation = services.view.prefix_generation(prefix);
@@ -359,11 +376,14 @@ std::shared_ptr<const ApplicationConfigs> find_application_configs(ServiceContex
   auto found = std::make_shared<ApplicationConfigs>();
   std::size_t bytes = 0;
   for (const std::string& item : cluster_search_order(std::array{cluster})) {
-    const auto listed =
-        services.view.list_by_prefix(prefix + item + '/', "", kMaxPerDirectory, view::TombstonePolicy::include);
-    if (listed.size() == kMaxPerDirectory) found->without_overlay.is_complete = false;
-    for (const view::PackedReleasePtr& config : listed) {
+    std::size_t count = 0;
+    for (const view::PackedReleasePtr& config :
+         services.view.list_by_prefix(prefix + item + '/', "", SIZE_MAX, view::TombstonePolicy::include)) {
       const bool has_keys = !config->is_deleted() && can_flatten(config->format());
+      if (has_keys && ++count > kMaxMergedConfigs) {
+        found->without_overlay.is_complete = false;
+        break;
+      }
       if (config->overlay() != nullptr) {
         found->with_overlay.emplace_back(config->address());
       } else {
@@ -412,14 +432,8 @@ ConfigNameList list_available_config_names(ServiceContext& services, const Reque
 }
 
 Result<> select_all_configs(const ConfigNameList& available_configs, PropertySourcesRequest& request) {
-  const std::vector<std::string>& names = available_configs.names;
-  const auto count_merged = [&] {
-    return order_configs({.names = names, .environment = request.environment, .profiles = request.profiles})
-        .configs.size();
-  };
-  if (!available_configs.is_complete || (names.size() > kMaxNames && count_merged() > kMaxNames))
-    return fail(errors::SnapshotTooManyConfigs{.limit = kMaxNames});
-  request.named_configs = {.names = names};
+  if (!available_configs.is_complete) return fail(errors::SnapshotTooManyConfigs{.limit = kMaxMergedConfigs});
+  request.named_configs = {.names = available_configs.names};
   return {};
 }
 
@@ -429,7 +443,7 @@ Result<> apply_config_selection(ServiceContext& services, const RequestContext& 
   if (!config_list) return select_all_configs(available_configs, request);
   request.config_base_names = parse_name_list(*config_list);
   const auto exists = [&](const std::string& name) { return std::ranges::count(available_configs.names, name) != 0; };
-  if (request.config_base_names.size() <= kMaxNames && std::ranges::all_of(request.config_base_names, exists))
+  if (request.config_base_names.size() <= kMaxMergedConfigs && std::ranges::all_of(request.config_base_names, exists))
     request.named_configs = {.names = std::exchange(request.config_base_names, {}), .is_explicit = true};
   return {};
 }
@@ -460,14 +474,15 @@ bool is_property_source_lookup_expensive(ServiceContext& services, const Request
 Result<> authorize_property_sources(ServiceContext& services, const RequestContext& ctx,
                                     const PropertySourcesRequest& request) {
   const auto& named = request.named_configs;
-  const bool has_bad_list = named ? named->is_explicit && (named->names.empty() || named->names.size() > kMaxNames)
-                                  : request.config_base_names.empty();
+  const bool has_bad_list =
+      named ? named->is_explicit && (named->names.empty() || named->names.size() > kMaxMergedConfigs)
+            : request.config_base_names.empty();
   if (request.applications.empty() || request.profiles.empty() || has_bad_list ||
       request.applications.size() + request.profiles.size() + request.config_base_names.size() > kMaxNames) {
     return fail(errors::MergeNamesOutOfRange{.limit = kMaxNames});
   }
   const std::size_t combinations = count_combinations(request);
-  if (combinations > kMaxCombinations) {
+  if (!named && combinations > kMaxCombinations) {
     return fail(errors::MergeTooManyCombinations{.count = combinations, .limit = kMaxCombinations});
   }
   TRYV(validate_name(request.environment, "environment"));
@@ -551,27 +566,26 @@ std::uint64_t estimate_merge_bytes(const ResolvedPropertySources& resolved, bool
   return expand_placeholders && resolved.has_placeholders ? kLargeResponseThresholdBytes : resolved.parsed_bytes;
 }
 
-FlatKeyValues merge_property_sources(std::span<const PropertySource> sources, Spelling spelling) {
+FlatKeyValues merge_spring_sources(std::span<const PropertySource> sources, Spelling spelling) {
   std::vector<const FlatDocument*> documents;
   documents.reserve(sources.size());
   for (const PropertySource& source : sources)
     documents.push_back(source.document);
-  return merge_documents(documents, KeyReader(spelling));
+  return merge_documents(documents, spelling);
 }
 
-Result<FlatKeyValues> resolve_source_placeholders(const PropertySources& sources, const FlatKeyValues& properties) {
-  std::vector<FlatDocumentRef> documents;
-  for (const PropertySource& source : sources)
-    documents.push_back({source.config->release->format, source.document});
-  return resolve_placeholders(escape_placeholders(properties, collect_env_file_keys(documents)));
+Result<MergedKeys> merge_property_sources(const RequestContext& ctx, const PropertySources& sources) {
+  return merge_keys(to_merge_inputs(ctx, sources));
 }
 
 std::vector<MergeInput> to_merge_inputs(const RequestContext& ctx, const PropertySources& sources) {
   std::vector<MergeInput> texts;
   for (const PropertySource& source : sources) {
-    texts.push_back({.format = source.config->release->format,
-                     .content = reveal_content(ctx, *source.config->release),
-                     .document_index = static_cast<std::size_t>(source.document - source.config->documents.data())});
+    const Release& release = *source.config->release;
+    const auto index = static_cast<std::size_t>(source.document - source.config->documents.data());
+    texts.push_back(is_content_masked(release)
+                        ? MergeInput{ConfigFormat::json, "{}", 0, source.peer_group}
+                        : MergeInput{release.format, reveal_content(ctx, release), index, source.peer_group});
   }
   return texts;
 }

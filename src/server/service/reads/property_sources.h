@@ -47,7 +47,7 @@ struct ConfigNameList {
   std::vector<std::string> names;       // only configs that can be flattened
   Revision latest_revision = 0;         // the latest change of any config there, including deletions
   std::vector<ReleasePtr> deletions{};  // the edits by which changes in progress withdraw such configs
-  bool is_complete = true;              // false if there are too many to list
+  bool is_complete = true;              // false if a cluster has more than kMaxMergedConfigs
 };
 // Safe to call before authorize_property_sources(): the result is empty if the caller may not read the application, or
 // there are too many profiles.
@@ -66,6 +66,7 @@ struct PropertySource {
   const FlatDocument* document = nullptr;  // points into `config`
   // "prod/shop/default/application-dev.yml", with " (document #1)" when there are several. Unique within a list.
   std::string name;
+  std::size_t peer_group = 0;  // See SelectedDocument.
 };
 using PropertySources = std::vector<PropertySource>;  // the first wins
 
@@ -97,6 +98,7 @@ struct ResolvedPropertySources {
   // Where the request looks for configs, such as "prod/shop/default/", and which new ones it would use there.
   std::vector<std::string> directories;
   MergeSelectionPtr selection;
+  std::optional<MergeDeclaration> declaration;
   ResponseCacheKey cache_key;      // covers `sources` and `config_precedences`
   std::uint64_t parsed_bytes = 0;  // memory used by the parsed configs
   bool has_placeholders = false;   // not searched for if `parsed_bytes` is kLargeResponseThresholdBytes or more
@@ -122,13 +124,15 @@ Task<Result<ResolvedPropertySourcesPtr>> load_property_sources_for_display(Servi
                                                                            const RequestContext& ctx,
                                                                            const PropertySourcesRequest& request);
 
+// merge_property_sources() costs this much more than estimate_merge_bytes() says, because it parses.
+inline constexpr std::uint64_t kMergeCostFactor = 16;
 // Estimates the cost of merging the sources, for get_or_build_response().
 std::uint64_t estimate_merge_bytes(const ResolvedPropertySources& resolved, bool expand_placeholders);
-// See merge_documents().
-FlatKeyValues merge_property_sources(std::span<const PropertySource> sources, Spelling spelling = Spelling::written);
-// Applies resolve_placeholders() to `properties`, the result of merge_property_sources().
-Result<FlatKeyValues> resolve_source_placeholders(const PropertySources& sources, const FlatKeyValues& properties);
-// Returns the input for render_merged_document(). It points into `sources`.
+// Merges as Spring Cloud Config Server does. See merge_documents().
+FlatKeyValues merge_spring_sources(std::span<const PropertySource> sources, Spelling spelling = Spelling::spring);
+// Merges for all other readers. See merge_keys(). Parses the configs again.
+Result<MergedKeys> merge_property_sources(const RequestContext& ctx, const PropertySources& sources);
+// Returns the input for render_merged_document(). It points into `sources`. A masked config is empty.
 std::vector<MergeInput> to_merge_inputs(const RequestContext& ctx, const PropertySources& sources);
 // Returns true if any source is a secret config or has decrypted values.
 bool has_secrets(const PropertySources& sources);

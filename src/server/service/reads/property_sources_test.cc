@@ -77,8 +77,8 @@ TEST_F(PropertySourcesTest, MergeListsAsAWhole) {
   publish_test_config("dev/shop/default/application.yml", "hosts: [a, b, c]\nempty: [1]\nport: 1\nname: x\n");
   publish_test_config("dev/shop/default/application-dev.yml", "hosts: [z]\nempty: []\nport: 2\n");
   const auto found = sources({.environment = "dev", .applications = {"shop"}, .profiles = {"dev"}});
-  EXPECT_THAT(merge_property_sources(found), ElementsAre(FlatKeyValue{"name", "x"}, FlatKeyValue{"hosts[0]", "z"},
-                                                         FlatKeyValue{"empty", ""}, FlatKeyValue{"port", "2"}));
+  EXPECT_THAT(merge_spring_sources(found), ElementsAre(FlatKeyValue{"name", "x"}, FlatKeyValue{"hosts[0]", "z"},
+                                                       FlatKeyValue{"empty", ""}, FlatKeyValue{"port", "2"}));
   EXPECT_EQ(max_source_revision(found), node.view().find("dev/shop/default/application-dev.yml")->revision);
 }
 

@@ -11,13 +11,16 @@
 #include "base/check.h"
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "documents/keys/nested_keys.h"
+#include "model/changes/overlay.h"
 #include "server/service/configs/errors.h"
 #include "server/service/history/automatic_rollback.h"
 
 namespace cc::service {
 namespace {
 
-constexpr std::size_t kMaxSnapshotReleases = 400;  // with shared and imported ones; limits the size of a cursor
+constexpr std::size_t kMaxSnapshotReleases =
+    4 * kMaxMergedConfigs;  // with shared and imported ones; limits the size of a cursor
 
 Result<PropertySourcesRequest> build_sources_request(const contract::ConfigSnapshotRequest& request,
                                                      ServiceContext& services, const RequestContext& ctx,
@@ -105,8 +108,10 @@ std::vector<ReleasePtr> list_snapshot_releases(const InstanceIdentity& instance,
   // The search does not include the deleted ones among the configs that are merged only because they exist.
   for (const ReleasePtr& deletion : inventory.deletions)
     inventory.names.push_back(deletion->address.name);
-  const MergeOrder order =
-      order_configs({.names = inventory.names, .environment = request.environment, .profiles = request.profiles});
+  const MergeOrder order = order_configs({.names = inventory.names,
+                                          .environment = request.environment,
+                                          .profiles = request.profiles,
+                                          .declaration = selected.declaration ? &*selected.declaration : nullptr});
   for (const ReleasePtr& deletion : inventory.deletions) {
     if (order.contains(deletion->address.name)) add_deletion(deletion);
   }
@@ -131,7 +136,8 @@ bool ends_with_rollback(const ConfigSnapshot& snapshot) {
   return std::ranges::any_of(snapshot.releases, [&](const ReleasePtr& release) {
     if (release->revision != snapshot.cursor.revision) return false;
     if (release->is_candidate) return release->change_number == 0;
-    return is_rollback(*release) || std::ranges::any_of(searched, [&](const view::PackedReleasePtr& published) {
+    if (is_rollback(*release)) return true;
+    return has_overlay_etag(*release) && std::ranges::any_of(searched, [&](const view::PackedReleasePtr& published) {
              return published->address() == release->address_text && published->revision() < release->revision;
            });
   });
@@ -159,7 +165,6 @@ PropertySourcesRequest make_property_sources_request(ServiceContext& services, c
 
 Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, const RequestContext& ctx,
                                                   const contract::ConfigSnapshotRequest& request) {
-  constexpr std::size_t kMaxConfigs = 100;
   CO_TRYV(validate_name(request.cluster, "cluster"));
   ConfigNameList inventory;
   CO_TRY(const PropertySourcesRequest sources_request, build_sources_request(request, services, ctx, inventory));
@@ -169,7 +174,7 @@ Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, cons
   // The view can change from here on, and must not be read again.
   CO_TRY(ResolvedPropertySourcesPtr selected, co_await resolve_property_sources(services, ctx, sources_request));
   if (selected->releases.size() > kMaxSnapshotReleases)
-    co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
+    co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxMergedConfigs});
   CO_TRYV(check_snapshot_exists(request, inventory, *selected));
   const Revision changed = inventory.latest_revision;
   std::vector<ReleasePtr> releases =
@@ -186,8 +191,9 @@ Result<std::string> render_snapshot_json(const RequestContext& ctx, const Config
   const PropertySources& sources = snapshot.property_sources->sources;
   FlatKeyValues written, resolved;
   if (expand_placeholders) {
-    written = merge_property_sources(sources);
-    TRY(resolved, resolve_source_placeholders(sources, written));
+    TRY(MergedKeys keys, merge_property_sources(ctx, sources));
+    TRY(resolved, resolve_placeholders(keys.with_literals_escaped()));
+    written = std::move(keys.keys);
   }
   TRY(const SnapshotValues merged, render_snapshot_values(to_merge_inputs(ctx, sources), written, resolved));
   contract::ConfigSnapshotResponse body{

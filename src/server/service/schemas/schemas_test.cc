@@ -100,7 +100,7 @@ TEST_F(Schemas, ApplyInTheFormatOfTheName) {
   const auto unreadable = publish_as("dev/shop/default/b.yaml", ConfigFormat::text, nested + "a: 1\na: 2\n");
   ASSERT_FALSE(unreadable);
   EXPECT_THAT(unreadable.error(), HasReason("format_required_by_policy", {{"format", "yaml"}}));
-  EXPECT_FALSE(publish_as("dev/shop/default/b.json", ConfigFormat::text, "// a comment\n{}"));
+  EXPECT_FALSE(publish_as("dev/shop/default/b.json", ConfigFormat::text, "# no comment\n{}"));
   EXPECT_TRUE(publish_as("dev/shop/default/b.yaml", ConfigFormat::text, "server:\n  port: 80\n"));
   EXPECT_TRUE(publish_as("dev/shop/default/notes.txt", ConfigFormat::text, nested));
 }

@@ -41,7 +41,8 @@ Result<> check_import_request(ServiceContext& services, const RequestContext& ct
 }
 
 // The files are compared together, although they may take several commands.
-Task<WarningsByAddress> warn_of_effects(ServiceContext& services, const RequestContext& ctx, const ImportPlan& plan) {
+Task<Result<WarningsByAddress>> check_effects(ServiceContext& services, const RequestContext& ctx,
+                                              const ImportPlan& plan, bool is_export) {
   WarningCollector effects;
   for (const ImportFile& file : plan.files) {
     if (file.is_removal()) {
@@ -51,6 +52,8 @@ Task<WarningsByAddress> warn_of_effects(ServiceContext& services, const RequestC
     }
   }
   co_await effects.compare_with_published(services, ctx);
+  CO_TRYV(effects.check_merges(
+      ctx, is_export ? WarningCollector::Source::export_files : WarningCollector::Source::directory));
   co_return effects.take_warnings();
 }
 
@@ -66,6 +69,8 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
   params.zip = {};
   CO_TRYV(validate_migration(params, bundle.manifest));
   if (params.migration && params.source.empty()) params.source = kUnknownMigrationSource;
+  const bool is_export = std::ranges::all_of(
+      bundle.files, [&](const ImportFile& file) { return bundle.manifest.find(file.name) != nullptr; });
   ImportResult result;
   result.ignored_files = std::move(bundle.ignored_files);
   CO_TRY(const ImportPlan plan, co_await plan_import(services, ctx, params, std::move(bundle), result));
@@ -75,7 +80,9 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
     }));
   }
   WarningsByAddress effects;
-  if (!params.migration && !plan.export_conflict) effects = co_await warn_of_effects(services, ctx, plan);
+  if (!params.migration && !plan.export_conflict) {
+    CO_TRY(effects, co_await check_effects(services, ctx, plan, is_export));
+  }
   CO_TRYV(co_await run_import(services, ctx, params, plan, result));
   for (PublishedConfig& config : result.published)
     std::ranges::move(effects[config.address], std::back_inserter(config.warnings));

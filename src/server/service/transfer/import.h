@@ -21,7 +21,6 @@ using contract::ImportParams;
 struct ImportResult : PublishResult {
   std::vector<std::string> deleted_addresses;  // configs that the manifest marks as removed
   std::vector<std::string> ignored_files;      // operating system files, such as .DS_Store
-  std::vector<std::string> imported_as_text;   // addresses of JSON files with comments
   // Configs that a migration skipped because they have only changed locally.
   std::vector<std::string> skipped_addresses;
   bool was_checked_for_conflicts = false;  // whether the revisions of the export were compared

@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 
 #include "base/crypto/crypto.h"
+#include "base/text/decode_text.h"
 #include "base/text/text.h"
 #include "base/zip.h"
 #include "documents/import/third_party_export.h"
@@ -42,8 +43,14 @@ void add_files(std::vector<ZipEntry> entries, const std::string& prefix, ImportB
       continue;
     }
     if (!seen.insert(*address).second) bundle.file_errors.add(entry.name, errors::ImportFileTwice{});
+    Result<std::string> text = decode_text(std::move(entry.content));
+    if (!text) {
+      bundle.file_errors.add(entry.name, text.error());
+      ++bundle.invalid_name_count;
+      continue;
+    }
     bundle.files.push_back({.name = std::move(entry.name),
-                            .edit = {.address = *std::move(address), .source = NewContent{std::move(entry.content)}}});
+                            .edit = {.address = *std::move(address), .source = NewContent{*std::move(text)}}});
   }
 }
 

@@ -305,16 +305,6 @@ TEST_F(Transfer, ReportsAndSkipsFilesOfOperatingSystems) {
   EXPECT_EQ(published_content("prod/shop/default/desktop.ini"), "of an application") << "an export lists it";
 }
 
-TEST_F(Transfer, ImportsJsonWithCommentsAsTextUnlessTheConfigIsJson) {
-  const std::string with_comments = "{\n  // why\n  \"a\": 1\n}\n";
-  const auto done = import({{"default/appsettings.json", with_comments}, {"default/a.yaml", "a: 1\n"}});
-  ASSERT_TRUE(done) << done.error().message;
-  EXPECT_THAT(done->imported_as_text, testing::ElementsAre("dev/shop/default/appsettings.json"));
-  EXPECT_EQ(node.view().find("dev/shop/default/appsettings.json")->format, ConfigFormat::text);
-  publish_as("admin", "strict.json", "{}");
-  EXPECT_FALSE(import({{"default/strict.json", with_comments}}));
-}
-
 TEST_F(Transfer, ReplacesContentWithABlankFileOnlyWithForce) {
   ASSERT_TRUE(import({{"default/a.yaml", "a: 1\n"}}));
   const auto refused = import({{"default/a.yaml", "\n"}, {"default/marker.txt", ""}});

@@ -91,16 +91,13 @@ Revision max_manifest_revision(const ExportManifest& manifest) {
   return latest;
 }
 
-// .NET and TypeScript use JSON with comments, which is not valid JSON. New configs of this type become text; existing
-// JSON configs do not change their format.
-void treat_jsonc_as_text(std::vector<ImportFile>& files, const ExportManifest& manifest,
-                         std::vector<std::string>& keys) {
+// JSON that is stored as text reaches no merge, and `apply` of 2.0.0 has stored it so if it had a comment. Blocks.
+void take_text_as_json(std::vector<ImportFile>& files, const ExportManifest& manifest) {
   for (ImportFile& file : files) {
-    if (file.is_removal() || file.format() != ConfigFormat::json || file.exists() ||
-        manifest.find(file.name) != nullptr || !is_json_with_comments(file.content().text))
-      continue;
-    std::get<NewContent>(file.edit.source).format = ConfigFormat::text;
-    keys.push_back(file.edit.address.to_string());
+    if (!file.is_removal() && file.format() == ConfigFormat::text && manifest.find(file.name) == nullptr &&
+        format_from_extension(file.name) == ConfigFormat::json &&
+        validate_syntax(ConfigFormat::json, file.content().text))
+      std::get<NewContent>(file.edit.source).format = ConfigFormat::json;
   }
 }
 
@@ -229,7 +226,7 @@ class ImportPlanner {
             if (!compared && !ctx_.dry_run) return compared;
             if (!compared) plan_.migration_conflict = std::move(compared).error();
           }
-          treat_jsonc_as_text(plan_.files, bundle_.manifest, result_.imported_as_text);
+          take_text_as_json(plan_.files, bundle_.manifest);
           // A pipeline's files say all that its configs should have, even where a commit takes back an earlier one.
           return pipeline_.empty() ? find_export_bases(queries, *ctx_.caller, plan_.files) : Result<>();
         });

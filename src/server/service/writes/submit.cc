@@ -58,6 +58,8 @@ Task<Result<Submission>> submit_edits(ServiceContext& services, const RequestCon
     CO_TRY(log::Command command,
            co_await destination.make_command(services, ctx, std::exchange(prepared, {}), warnings));
     if (options.wants_warnings) co_await warnings.compare_with_published(services, ctx);
+    if (!options.edits.saves_drafts && std::ranges::none_of(edits, &ProposedEdit::rolled_back_from))
+      CO_TRYV(warnings.check_merges(ctx));
     outcome = co_await propose(services, ctx, std::move(command));
   } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);

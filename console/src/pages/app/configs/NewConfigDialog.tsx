@@ -1,5 +1,5 @@
 import { useState, type FormEvent } from "react";
-import { Autocomplete, Button, Group, Modal, Select, Stack, TextInput } from "@mantine/core";
+import { Anchor, Autocomplete, Button, Group, Modal, Select, Stack, TextInput } from "@mantine/core";
 import { useMutation } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 
@@ -17,6 +17,8 @@ const messages = defineMessages("new-config", {
     title: "New config",
     name: "Name",
     name_help: "Include the extension. Apollo calls this a namespace, and Nacos a Data ID.",
+    declare: "Declare which configs are merged",
+    declare_help: "It starts with a proposal from the names of the configs. Programs get only what it lists.",
     format: "Format",
     environment: "Environment",
     cluster: "Cluster",
@@ -30,6 +32,8 @@ const messages = defineMessages("new-config", {
     title: "新建配置",
     name: "名称",
     name_help: "包含扩展名。相当于 Apollo 的 Namespace、Nacos 的 Data ID。",
+    declare: "声明合并哪些配置",
+    declare_help: "初始内容是根据配置名称给出的建议。程序只会得到其中列出的配置。",
     format: "格式",
     environment: "环境",
     cluster: "集群",
@@ -52,7 +56,14 @@ const formats = {
 } as const;
 type Format = keyof typeof formats;
 
-// Creates an empty draft and opens the editor. Clients see nothing before the draft is published.
+const declarationName = "merge-order.yaml";
+
+async function proposeDeclaration(path: { env: string; app: string; cluster: string }) {
+  const explanation = await unwrap(api.GET("/v1/explain/{env}/{app}/{cluster}", { params: { path } }));
+  return explanation.proposed_declaration ?? "";
+}
+
+// Creates a draft and opens the editor. Clients see nothing before the draft is published.
 export default function NewConfigDialog({
   app,
   matrix,
@@ -81,7 +92,8 @@ export default function NewConfigDialog({
     mutationFn: async () => {
       const key = { env, app, cluster: cluster.trim() || "default", name: name.trim() };
       const params = { path: { ...key }, query: { format, empty: true }, header: { "If-None-Match": "*" as const } };
-      await unwrap(api.PUT("/v1/drafts/{env}/{app}/{cluster}/{name}", { params, body: "", bodySerializer: String }));
+      const body = key.name === declarationName ? await proposeDeclaration(key) : "";
+      await unwrap(api.PUT("/v1/drafts/{env}/{app}/{cluster}/{name}", { params, body, bodySerializer: String }));
       await navigate({ to: "/apps/$app/$env/$cluster/$", params: configRouteParams(key) });
     },
   });
@@ -96,7 +108,7 @@ export default function NewConfigDialog({
         <Stack gap="sm">
           <TextInput
             label={t("name")}
-            description={t("name_help")}
+            description={t(name === declarationName ? "declare_help" : "name_help")}
             placeholder="application.yaml"
             value={name}
             onChange={(event) => setName(event.currentTarget.value)}
@@ -105,6 +117,11 @@ export default function NewConfigDialog({
             required
             data-autofocus
           />
+          {name === "" && matrix.rows.length > 1 && !matrix.rows.some((row) => row.name === declarationName) && (
+            <Anchor component="button" type="button" size="sm" ta="start" onClick={() => setName(declarationName)}>
+              {t("declare")}
+            </Anchor>
+          )}
           <Group grow align="start">
             <Select
               label={t("environment")}

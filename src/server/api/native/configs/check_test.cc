@@ -56,10 +56,10 @@ TEST_F(Check, UsesTheGivenFormatThenThatOfTheConfigThenThatOfTheName) {
   EXPECT_EQ(check("a.yaml", "{}").at("format"), "json");
 }
 
-TEST_F(Check, ReportsSuspiciousContentAsWarningOrNote) {
+TEST_F(Check, ReportsSuspiciousContentAsWarning) {
   const auto problems = check("a.properties", "a=1\na=2\n").at("problems").as_array();
   ASSERT_THAT(problems, SizeIs(1));
-  EXPECT_EQ(text(problems[0], "severity"), "note");
+  EXPECT_EQ(text(problems[0], "severity"), "warning");
   EXPECT_EQ(problems[0].at("line"), 2);
   EXPECT_THAT(text(problems[0], "message"), HasSubstr("a.properties: line 2, column 1: duplicate key"));
 

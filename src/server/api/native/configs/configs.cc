@@ -167,8 +167,8 @@ Task<Result<Reply<contract::PublishResponse>>> put_config(service::ServiceContex
       co_return fail(errors::DraftPublishedWithContent{});
     edit.source = service::FromDraft{config.draft_revision};
   } else {
-    CO_TRYV(validate_document_body(request));
-    edit.source = service::NewContent{std::move(request.body), config.format, config.allow_empty};
+    CO_TRY(std::string content, take_document_body(request));
+    edit.source = service::NewContent{std::move(content), config.format, config.allow_empty};
   }
   CO_TRY(const service::PublishResult change,
          co_await service::publish_config(services, ctx, std::move(edit),

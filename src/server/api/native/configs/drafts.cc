@@ -35,10 +35,10 @@ Task<Result<http::Response>> get_draft(service::ServiceContext& services, const 
 Task<Result<Reply<contract::SaveDraftResponse>>> put_draft(service::ServiceContext& services,
                                                            const service::RequestContext& ctx,
                                                            contract::SaveDraftRequest draft, http::Request& request) {
-  CO_TRYV(validate_document_body(request));
+  CO_TRY(std::string content, take_document_body(request));
   CO_TRY(const auto expected, parse_precondition(request));
   service::ProposedEdit edit{.address = std::move(draft.address),
-                             .source = service::NewContent{std::move(request.body), draft.format, draft.allow_empty},
+                             .source = service::NewContent{std::move(content), draft.format, draft.allow_empty},
                              .base_release = draft.base_release};
   CO_TRY(
       const service::DraftWriteResult saved,

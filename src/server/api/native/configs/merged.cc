@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "contract/configs/configs.h"
+#include "documents/keys/nested_keys.h"
 #include "documents/merge/merged_document.h"
 #include "server/api/authentication.h"
 #include "server/api/cached_response.h"
@@ -24,11 +25,12 @@ Result<std::optional<ConfigFormat>> document_format(const std::optional<std::str
 Result<std::string> merged_json(const service::RequestContext& ctx, const service::PropertySources& sources,
                                 bool resolve, std::optional<ConfigFormat> output_format,
                                 const std::vector<std::string>& omitted) {
-  FlatKeyValues unresolved = service::merge_property_sources(sources);
+  TRY(MergedKeys written, service::merge_property_sources(ctx, sources));
   FlatKeyValues resolved;
   if (resolve) {
-    TRY(resolved, service::resolve_source_placeholders(sources, unresolved));
+    TRY(resolved, resolve_placeholders(written.with_literals_escaped()));
   }
+  FlatKeyValues& unresolved = written.keys;
   FlatKeyValues& keys = resolve ? resolved : unresolved;
   contract::ReadMergedConfigResponse merged{.revision = service::max_source_revision(sources),
                                             .omitted_configs = omitted};
@@ -63,10 +65,11 @@ Task<Result<http::Response>> read_merged(service::ServiceContext& services, cons
   const std::vector<std::string> omitted = service::visible_left_out_names(ctx, *found);
   CachedBodySpec body{.cache_key = service::ResponseCacheKey("merged"),
                       .quota_owner = ctx.quota_owner(),
-                      // A document needs the configs to be parsed again.
+                      // The configs are parsed again.
                       .estimated_bytes = output_format
                                              ? service::kLargeResponseThresholdBytes
-                                             : service::estimate_merge_bytes(*found, params.resolve_placeholders),
+                                             : service::kMergeCostFactor *
+                                                   service::estimate_merge_bytes(*found, params.resolve_placeholders),
                       .build_body = [&] {
                         return merged_json(ctx, found->sources, params.resolve_placeholders, output_format, omitted);
                       }};

@@ -117,11 +117,14 @@ class SnapshotPoll {
   Task<Result<http::Response>> respond() {
     const bool is_start = params_.applied_cursor.empty() && params_.refusal_reason.empty();
     service::record_instance_reads(services_, requester(), snapshot_.releases, is_start);
+    // A wait records this by itself.
+    if (params_.after_cursor.empty() && params_.wait_timeout.empty())
+      record_future_reads(services_, request_, ctx_, *snapshot_.property_sources, kNativeProtocolName);
     CachedBodySpec body{
         .cache_key = service::ResponseCacheKey("snapshot"),
         .quota_owner = ctx_.quota_owner(),
-        .estimated_bytes =
-            kParseCostFactor * service::estimate_merge_bytes(*snapshot_.property_sources, params_.resolve_placeholders),
+        .estimated_bytes = service::kMergeCostFactor *
+                           service::estimate_merge_bytes(*snapshot_.property_sources, params_.resolve_placeholders),
         .build_body = [this] { return service::render_snapshot_json(ctx_, snapshot_, params_.resolve_placeholders); }};
     body.cache_key.add_parameter(params_.resolve_placeholders ? "resolved" : "")
         .append_key(snapshot_.property_sources->cache_key);
@@ -131,9 +134,6 @@ class SnapshotPoll {
       co_await service::await_propagation(services_, snapshot_.cursor.revision);
     co_return response;
   }
-
-  // Against copying: the types need the configs to be parsed again.
-  static constexpr std::uint64_t kParseCostFactor = 16;
 
   service::ServiceContext& services_;
   http::Request& request_;
