@@ -77,6 +77,7 @@ struct ConfigName {
   std::string_view base{};
   std::size_t layer = 0;                 // of the last of these profiles, or 0
   std::size_t position = 0;              // of the name or its base in an explicit list
+  bool has_stage_prefix = false;         // prod-app.yml, where that stage is active
   bool is_in_profile_directory = false;  // prod/app.yml or review/app.yml, of which only an active one has a layer
 
   bool is_dotenv() const { return stem == kDotenv || stem.starts_with(".env."); }
@@ -93,6 +94,18 @@ struct ConfigName {
   std::string directory_pattern() const {
     return std::string(text).replace(directory.size() - last_directory().size() - 1, last_directory().size(),
                                      MergeDeclaration::kProfilePlaceholder);
+  }
+
+  // "prod" for "prod-app.yml", and "pre-prod" for "pre-prod-app.yml". It is empty if the stem is one word.
+  std::string_view first_word() const {
+    const std::size_t end = stem.find_first_of(kNameSeparators);
+    if (end == std::string_view::npos || !find_stage(stem).empty()) return {};
+    const std::string_view pair = stem.substr(0, stem.find_first_of(kNameSeparators, end + 1));
+    return find_stage(pair).empty() ? stem.substr(0, end) : pair;
+  }
+  // The name with {profile} in the place of first_word().
+  std::string prefix_pattern() const {
+    return std::string(text).replace(directory.size(), first_word().size(), MergeDeclaration::kProfilePlaceholder);
   }
 
   // A stem sorts before the stems that extend it, so an overlay wins over its base within a layer too.
@@ -121,6 +134,7 @@ ConfigName parse_config_name(std::string_view text) {
 struct Variant {
   std::size_t offset = 0;  // In its stem.
   bool is_certain = false;
+  std::size_t size = std::string_view::npos;  // By default, it is the rest of the stem.
 };
 
 // Orders configs by their names.
@@ -142,7 +156,10 @@ class ConfigSorter {
     }
     for (ConfigName& name : names_)
       if (!query.is_explicit) find_layer(name);
-    if (!query.is_explicit) find_profile_directories();
+    if (!query.is_explicit) {
+      find_profile_directories();
+      find_stage_prefixes();
+    }
     // A config that is left out must not affect the others, because it reaches no program and so skips a rollout's
     // steps. A name depends only on bases that are shorter than its own, so those are decided first.
     std::ranges::stable_sort(names_, {}, [](const ConfigName& name) {
@@ -165,10 +182,11 @@ class ConfigSorter {
       } else if (is_sample(name)) {
         order.left_out.push_back({std::string(name.text), LeftOutConfig::Reason::sample});
       } else {
-        order.left_out.push_back({.name = std::string(name.text),
-                                  .profile = std::string(name.is_in_profile_directory && name.layer == 0
-                                                             ? name.last_directory()
-                                                             : name.base.substr(variant->second.offset))});
+        order.left_out.push_back(
+            {.name = std::string(name.text),
+             .profile = std::string(name.is_in_profile_directory && name.layer == 0
+                                        ? name.last_directory()
+                                        : name.base.substr(variant->second.offset, variant->second.size))});
       }
     }
     add_optional_overlays(merged);
@@ -194,6 +212,8 @@ class ConfigSorter {
       std::string pattern(name.text);
       if (name.is_in_profile_directory) {
         pattern = name.directory_pattern();
+      } else if (variant == variants_.end() ? name.has_stage_prefix : variant->second.size != std::string_view::npos) {
+        pattern = name.prefix_pattern();
       } else if (offset != std::string::npos) {
         pattern.replace(name.directory.size() + offset, name.stem.size() - offset,
                         MergeDeclaration::kProfilePlaceholder);
@@ -263,6 +283,17 @@ class ConfigSorter {
     }
   }
 
+  void find_stage_prefixes() {
+    for (ConfigName& name : names_) {
+      const std::string_view word = name.first_word();
+      if (name.layer != 0 || name.is_in_profile_directory || find_stage(word).empty() || layers_.find(word) == 0)
+        continue;
+      name.layer = layers_.find(word);
+      name.has_stage_prefix = true;
+      active_prefix_patterns_.insert(name.prefix_pattern());
+    }
+  }
+
   std::optional<Variant> find_variant(const ConfigName& name) const {
     if (name.is_in_profile_directory && name.layer == 0) return Variant{0, true};
     if (name.base.empty() || (name.is_local && name.base == "local")) return std::nullopt;
@@ -277,7 +308,20 @@ class ConfigSorter {
     const bool is_environment = names_whole_environment(name.base) || (has_overlay && names_environment(name.base));
     if (is_among_profiles || is_environment || (is_env_file && is_sample_word(name.base))) return Variant{0, true};
     if (suffix || name.layer != 0 || is_in_word_list(name.stem, kWholeNames)) return suffix;
+    if (const std::optional<Variant> prefix = find_profile_prefix(name)) return prefix;
     return has_overlay ? std::optional(Variant{0, false}) : std::nullopt;
+  }
+
+  // test-config.yaml is for a stage, but test-data.yaml may be for all of them.
+  std::optional<Variant> find_profile_prefix(const ConfigName& name) const {
+    const std::string_view word = name.first_word();
+    if (word.empty()) return std::nullopt;
+    const std::string_view rest = name.stem.substr(word.size() + 1);
+    const bool is_stage = !find_stage(word).empty(), has_twin = active_prefix_patterns_.contains(name.prefix_pattern());
+    const bool is_certain = (names_whole_environment(word) && (has_twin || is_in_word_list(rest, kWholeNames))) ||
+                            (is_stage && bases_.contains(std::string(name.directory).append(rest)));
+    if (!is_certain && !is_stage && !has_twin) return std::nullopt;
+    return Variant{0, is_certain, word.size()};
   }
 
   // A dot sets a profile apart. A dash also joins the words of a name, so it takes more evidence.
@@ -321,6 +365,7 @@ class ConfigSorter {
   std::set<std::string_view> known_, common_directories_, node_config_directories_;
   // Of the merged configs, with their directories: "db/pool", and for its active overlay "db/pool.".
   std::set<std::string_view> bases_, overlay_prefixes_;
+  std::set<std::string> active_prefix_patterns_;  // "{profile}-db.yaml" for an active prod-db.yaml
   // The directories and extensions of the overlays whose names are only profiles, such as production.json.
   std::set<std::pair<std::string_view, std::string>> bare_overlays_;
   // By directory, stem and extension of a base.
