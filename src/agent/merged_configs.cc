@@ -46,6 +46,11 @@ class DocumentSelector {
     for (const std::string& prefix : prefixes) {
       for (const FetchedConfig* config : select_configs(configs_, std::span(&prefix, 1))) {
         std::string directory = config_directory(config->address, prefix);
+        if (is_of_other_cluster(config->address, prefix)) {
+          const std::string warning = fmt::format("{} is left out; to use that cluster, give its prefix", directory);
+          if (std::ranges::count(warnings, warning) == 0) warnings.push_back(warning);
+          continue;
+        }
         if (can_flatten(config->format)) named.names.push_back(config->address.substr(directory.size()));
         if (is_stored_as_text(config->address, config->format)) {
           warnings.push_back(fmt::format("{} is left out, because its format is text; publish it with --format {}",
@@ -67,6 +72,16 @@ class DocumentSelector {
   std::vector<std::string> warnings;
 
  private:
+  // A prefix without a cluster stands for `default`, as the request of a library does, if the application has that.
+  bool is_of_other_cluster(std::string_view address, std::string_view prefix) const {
+    const auto parts = split_config_address(address);
+    const std::string application = fmt::format("{}/{}/", parts.environment, parts.application);
+    if (parts.cluster == "default" || prefix.size() > application.size()) return false;
+    const std::string directory = application + "default/";
+    const auto first = configs_.by_address.lower_bound(directory);
+    return first != configs_.by_address.end() && first->first.starts_with(directory);
+  }
+
   const FlatDocuments* find_documents(const std::string& address) {
     if (const auto known = flattened_.find(address); known != flattened_.end()) return &known->second;
     const auto config = configs_.by_address.find(address);
