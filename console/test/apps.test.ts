@@ -358,8 +358,8 @@ test("an application is opened for reading without a credential", async () => {
 });
 
 test("the declaration of what is merged starts with a proposal", async () => {
-  await node.request("PUT", "configs/dev/layered/default/config.yaml", "a: 1\n");
-  await node.request("PUT", "configs/dev/layered/default/config.docker.yaml", "a: 2\n");
+  await node.request("PUT", "configs/prod/layered/default/config.yaml", "a: 1\n");
+  await node.request("PUT", "configs/prod/layered/default/config.docker.yaml", "a: 2\n");
   const page = await console.open("/apps/layered");
   await page.getByRole("button", { name: "New config" }).click();
   await page.getByRole("button", { name: "Declare which configs are merged" }).click();

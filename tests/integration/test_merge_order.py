@@ -217,3 +217,36 @@ def test_a_pattern_of_a_schema_can_count_far(cli, tmp_path, pattern, longest):
     for length, status in ((0, 1), (1, 0), (longest, 0), (longest + 1, 1)):
         (tmp_path / "a.json").write_text(json.dumps({"name": "北" * length}))
         cli("lint", "--schema", tmp_path / "schema.json", tmp_path / "a.json", expect=status)
+
+
+@pytest.mark.parametrize("pattern", ["{profile}-config.yaml", "{profile}.db.json", "conf/{profile}_shop.yml"])
+def test_a_name_can_begin_with_its_stage(shop, pattern):
+    contents = {"dev": '{"x": "dev", "debug": true}', "prod": '{"x": "prod"}', "pre-prod": '{"x": "pre"}'}
+    files = {pattern.format(profile=stage): text for stage, text in (contents | {"test": '{"x": "test"}'}).items()}
+    said = shop.apply(files).stderr
+    assert shop.values() == {"x": "prod"}
+    assert f'merge: ["{pattern}"]' in said
+
+
+def test_the_preview_of_a_declaration_names_the_keys_that_get_another_value(shop, cli, tmp_path):
+    shop.apply({"config.yaml": "db: base\nsame: 1", "config.prod.yaml": "db: prod\nsame: 1", "config.qa.yaml": "x: 1"})
+    (tmp_path / "order").write_text('merge: [config.qa.yaml, "config.{profile}.yaml", config.yaml]')
+    said = cli("publish", f"{shop.scope}/{DECLARATION}", "--file", tmp_path / "order", "--dry-run").stderr
+    assert '"db" now comes from config.yaml instead of config.prod.yaml' in said and '"same"' not in said
+    assert "config.qa.yaml is now merged" in said
+
+
+def test_another_spelling_of_a_key_is_the_same_key_in_warnings_and_lists(shop):
+    shop.apply({"appsettings.json": '{"Db": "local"}', "appsettings.Production.json": '{"db": "db-1"}'})
+    assert [warning["code"] for warning in shop.publish("appsettings.json", '{"Db": "x"}')["warnings"]] == [
+        "edit-hidden-key"
+    ]
+    [row] = shop.admin.get(f"/v1/explain/{shop.scope}", expect=200).json()["keys"]
+    assert (row["key"], row["own"]["value"]) == ("Db", "db-1")
+
+
+def test_run_takes_no_value_of_a_cluster_that_it_does_not_name(shop, admin, cli, app):
+    shop.publish("db.yaml", "host: main\n")
+    admin.publish(f"prod/{app}/eu/db.yaml", "host: eu\n")
+    result = cli("run", "--from", f"prod/{app}/", "--", "printenv", "HOST")
+    assert result.stdout == "main\n" and f"prod/{app}/eu/ is left out" in result.stderr

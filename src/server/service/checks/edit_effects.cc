@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <unordered_map>
 #include <unordered_set>
@@ -214,10 +215,50 @@ void warn_of_declaration(std::span<const ComparedConfig> configs, const Compared
   const ConfigAddress& address = declaration.address;
   const ComparedMerge before(configs, &ComparedConfig::before, address, address.cluster);
   const MergeOrder old_order = before.order();
-  for (const MergeOrder order = merge.order(); const LeftOutConfig& config : order.left_out) {
+  const MergeOrder order = merge.order();
+  for (const LeftOutConfig& config : order.left_out) {
     if (old_order.contains(config.name))
       add_effect(declaration, "edit-not-merged", 1, errors::EditDeclarationDrops{.name = config.name});
   }
+  for (const LeftOutConfig& config : old_order.left_out) {
+    if (order.contains(config.name))
+      add_effect(declaration, "edit-hidden-key", 1, errors::EditDeclarationAdds{.name = config.name});
+  }
+}
+
+// Lets a table find a key in each spelling that the merge takes for the same key, without copying it.
+struct AnySpelling {
+  static auto letters(std::string_view key) {
+    return key | std::views::filter([](char c) { return c != '-' && c != '_'; }) |
+           std::views::transform([](char c) { return to_ascii_lower(c); });
+  }
+  std::size_t operator()(std::string_view key) const {
+    std::size_t hash = 0;
+    for (const char c : letters(key))
+      hash = hash * 31 + static_cast<unsigned char>(c);
+    return hash;
+  }
+  bool operator()(std::string_view a, std::string_view b) const { return std::ranges::equal(letters(a), letters(b)); }
+};
+
+// The value of a key in a merge. A list is one value.
+struct WinningValue {
+  const ComparedConfig* config;
+  const FlatDocument* document;
+  std::vector<std::string_view> texts{};
+};
+using WinningValues = std::unordered_map<std::string_view, WinningValue, AnySpelling, AnySpelling>;
+
+WinningValues find_winning_values(std::span<const MergedDocumentRef> documents) {
+  WinningValues values;
+  for (const auto& [config, document] : documents) {
+    for (const FlatKeyValue& entry : document->keys) {
+      if (entry.type == FlatValueType::null) continue;
+      WinningValue& value = values.try_emplace(merged_unit(entry.key), WinningValue{config, document}).first->second;
+      if (value.document == document) value.texts.emplace_back(entry.value);
+    }
+  }
+  return values;
 }
 
 // Finds the keys of one edited config that compete with those of others.
@@ -253,8 +294,13 @@ class HiddenKeyFinder {
       if (other == &edited_ || (!is_above && is_overlay_of(edited_, *other))) continue;
       for (const FlatKeyValue& entry : document->keys) {
         if (pending_.empty()) return;
-        if (const auto found = pending_.extract(merged_unit(entry.key)))
-          judge(found.key(), found.mapped(), *other, entry, is_above);
+        const auto found = pending_.find(merged_unit(entry.key));
+        // Unrelated configs keep their own spellings.
+        if (found == pending_.end() ||
+            (found->first != merged_unit(entry.key) && !(is_above && is_overlay_of(*other, edited_))))
+          continue;
+        judge(found->first, found->second, *other, entry, is_above);
+        pending_.erase(found);
       }
     }
   }
@@ -278,7 +324,8 @@ class HiddenKeyFinder {
 
   void judge(std::string_view unit, const EditedKey& key, const ComparedConfig& other, const FlatKeyValue& entry,
              bool is_above) {
-    if (unit == entry.key && entry == *key.entry) return;  // Readers get this value either way.
+    // Readers get this value either way.
+    if (unit == key.entry->key && merged_unit(entry.key) == entry.key && entry.value == key.entry->value) return;
     const bool is_changed_too = all_changed_.contains(&entry);
     const std::size_t line = line_of(*key.document, *key.entry);
     const std::string other_name = other.address.to_string();
@@ -297,7 +344,7 @@ class HiddenKeyFinder {
   const ComparedMerge merge_;
   MergeOrder order_;  // points into `merge_`
   std::vector<MergedDocumentRef> documents_;
-  std::unordered_map<std::string_view, EditedKey> pending_;  // by merged_unit()
+  std::unordered_map<std::string_view, EditedKey, AnySpelling, AnySpelling> pending_;  // by merged_unit()
 };
 
 // --- placeholders ---
@@ -507,12 +554,33 @@ void warn_if_not_merged(std::span<const ComparedConfig> configs, ComparedConfig&
   }
 }
 
+void warn_of_moved_keys(std::span<ComparedConfig> configs) {
+  for (ComparedConfig& declaration : configs) {
+    const ConfigAddress& address = declaration.address;
+    if (!declaration.is_edited || address.name != MergeDeclaration::kConfigName) continue;
+    const auto values_of = [&](ComparedSide side) {
+      return find_winning_values(select_documents(configs, side, address, address.cluster, {}));
+    };
+    const WinningValues before = values_of(&ComparedConfig::before);
+    std::map<std::string_view, std::pair<std::string_view, std::string_view>> moved;  // The names, new and old.
+    for (const auto& [key, value] : values_of(&ComparedConfig::after)) {
+      const auto old = before.find(key);
+      if (old != before.end() && old->second.config != value.config && old->second.texts != value.texts)
+        moved.try_emplace(key, value.config->address.name, old->second.config->address.name);
+    }
+    for (const auto& [key, names] : moved) {
+      add_effect(declaration, "edit-hidden-key", 1,
+                 errors::EditDeclarationMoves{.key = key, .name = names.first, .other = names.second});
+    }
+  }
+}
+
 bool warn_of_hidden_keys(std::span<ComparedConfig> configs, bool is_for_spring) {
   const auto competes = [&](const ComparedConfig& config) {
     return !is_for_spring || is_spring_application_config(config.address.name);
   };
   std::unordered_set<const FlatKeyValue*> all_changed;
-  std::unordered_multimap<std::string_view, ComparedConfig*> by_unit;
+  std::unordered_multimap<std::string_view, ComparedConfig*, AnySpelling, AnySpelling> by_unit;
   for (ComparedConfig& config : configs) {
     if (!competes(config)) continue;
     std::string_view last_unit;

@@ -44,6 +44,9 @@ void compare_keys(const ComparedConfig::State& replaced, ComparedConfig& config)
 
 // Warns if `config` is left out of the merges of its environment. Needs only the documents of the declaration.
 void warn_if_not_merged(std::span<const ComparedConfig> configs, ComparedConfig& config);
+// Warns of the keys to which an edit of the declaration gives another value. Needs the documents of all configs.
+void warn_of_moved_keys(std::span<ComparedConfig> configs);
+
 // Warns of changed keys that another config overrides, and of new keys that override one by the accident of its name.
 // With `is_for_spring`, it compares only `application*`, because Spring's clients select the other configs by name.
 // Returns true if another config has one of the changed keys.

@@ -93,6 +93,7 @@ class EditComparison {
     });
     co_return co_await run_job(is_cheap, loaded_bytes_ <= 16 * kMaxInlineBytes ? WorkKind::validate : WorkKind::parse,
                                [&] {
+                                 warn_of_moved_keys(configs_);
                                  if (warn_of_hidden_keys(configs_, is_for_spring) || may_change_merge)
                                    objection = find_merge_objection(configs_, scope_);
                                  warn_of_lost_placeholders(configs_, scope_.application);

@@ -285,8 +285,11 @@ Result<WinningKey> list_all_keys(const RequestContext& ctx, const ClientProperty
     const PropertySource* const winner =
         merged.origins.empty() ? nullptr : &client_sources.sources.at(merged.origins[i].input);
     with_value[merged.keys[i].key] = winner;
-    if (winner != nullptr) with_value.try_emplace(merged.origins[i].key, winner);
   }
+  // An overlay's key is listed in the spelling of the merge, unless it also keeps its own, as a variable does.
+  std::map<std::string_view, std::string_view> respelled;
+  for (std::size_t i = 0; i < merged.origins.size(); ++i)
+    if (!with_value.contains(merged.origins[i].key)) respelled.try_emplace(merged.origins[i].key, merged.keys[i].key);
   list_merged_configs(client_sources.sources, out);
 
   KeyLocator locator(ctx);
@@ -296,7 +299,8 @@ Result<WinningKey> list_all_keys(const RequestContext& ctx, const ClientProperty
     const bool is_own = source.config->release->address.application == application;
     const FlatKeyValues& keys = source.document->keys;
     for (std::size_t index = 0; index < keys.size(); ++index) {
-      const std::string& name = keys[index].key;
+      const auto spelling = respelled.find(keys[index].key);
+      const std::string_view name = spelling == respelled.end() ? std::string_view(keys[index].key) : spelling->second;
       const bool is_first = !rows.contains(name);
       if (is_first && rows.size() == contract::ExplainKeyResponse::kMaxKeys) {
         out.has_more_keys = true;

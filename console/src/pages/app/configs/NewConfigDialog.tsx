@@ -87,6 +87,14 @@ export default function NewConfigDialog({
   const [cluster, setCluster] = useState(initialCluster);
   const format = selectedFormat ?? detectFormat(name);
   const exists = matrix.rows.some((row) => row.cluster === cluster && row.name === name.trim() && row.cells[env]);
+  const undeclared = environments.filter((environment) => {
+    const names = matrix.rows.filter((row) => row.cells[environment]).map((row) => row.name);
+    return names.length > 1 && !names.includes(declarationName);
+  });
+  const startDeclaration = () => {
+    setName(declarationName);
+    if (!undeclared.includes(env)) setEnv(undeclared[0] ?? env);
+  };
 
   const create = useMutation({
     mutationFn: async () => {
@@ -117,8 +125,8 @@ export default function NewConfigDialog({
             required
             data-autofocus
           />
-          {name === "" && matrix.rows.length > 1 && !matrix.rows.some((row) => row.name === declarationName) && (
-            <Anchor component="button" type="button" size="sm" ta="start" onClick={() => setName(declarationName)}>
+          {name === "" && undeclared.length > 0 && (
+            <Anchor component="button" type="button" size="sm" ta="start" onClick={startDeclaration}>
               {t("declare")}
             </Anchor>
           )}
