@@ -71,6 +71,23 @@ def test_taking_back_a_merged_edit_is_refused_rather_than_ignored(admin, li, add
     assert admin.read(address).text == BOTH.replace("a: 1", "a: 2")
 
 
+@pytest.mark.parametrize(
+    "words", ["apply {directory} --to {scope}", "publish {scope}/{name} --file {directory}/{name}"]
+)
+def test_applied_directory_counts_as_writing_and_undoes_nothing(admin, cli, make_user, address, tmp_path, words):
+    scope, _, name = address.rpartition("/")
+    (directory := tmp_path / "configs").mkdir()
+    (directory / name).write_text(CONTENT)
+    cli("apply", directory, "--to", scope)
+    make_user("publisher").publish(address, HOTFIX)
+    (directory / name).write_text(EDITED)
+    command = words.format(directory=directory, scope=scope, name=name).split()
+    assert "would undo that for pool" in cli(*command, expect=1).stderr and admin.read(address).text == HOTFIX
+    (directory / name).write_text(BOTH)
+    cli(*command)
+    assert admin.read(address).text == BOTH
+
+
 def test_export_counts_as_reading(admin, li, address, tmp_path):
     scope = address.rpartition("/")[0]
     admin.publish(address, HOTFIX)
@@ -126,6 +143,7 @@ def test_revisions_that_are_committed_to_git_do_not_count(cli, li, admin, addres
         subprocess.run(["git", "-C", clone, *words.split()], check=True, capture_output=True)
     manifest = (clone / ".config-center.json").read_text()
     (clone / name).write_text(HOTFIX.replace("pool: 8", "pool: 9"))
+    li("get", address)
     li("apply", clone, "--to", scope)
     assert "pool: 9" in admin.read(address).text and (clone / ".config-center.json").read_text() == manifest
 

@@ -8,6 +8,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "cli/address.h"
 #include "cli/changes/change_format.h"
 #include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
@@ -112,7 +113,7 @@ Error make_refusal(const ReleaseInfo& latest, const std::vector<std::string>& au
 }
 
 Result<FileBase> compare_with_newer_releases(Session& session, const ConfigAddress& address, const SeenRelease& seen,
-                                             std::string_view content) {
+                                             std::string_view content, bool offers_merge = true) {
   TRY(History history, read_recent_history(session, address, 1));
   if (!history.empty() && is_published_after(history.front(), seen)) {
     TRY(history, read_recent_history(session, address, PageRequest::kMaxLimit));
@@ -149,7 +150,7 @@ Result<FileBase> compare_with_newer_releases(Session& session, const ConfigAddre
   const auto base = before ? std::optional(release->number) : std::nullopt;
   if (Result<> own = base ? check_file_has_own_edits(session, address, *base, content) : Result<>(); !own)
     return FileBase{.refusal = std::move(own).error()};
-  return FileBase{.release = base, .refusal = make_refusal(latest, authors, keys, base)};
+  return FileBase{.release = base, .refusal = make_refusal(latest, authors, keys, offers_merge ? base : std::nullopt)};
 }
 
 }  // namespace
@@ -167,6 +168,39 @@ Result<FileBase> check_file_undoes_nothing(Session& session, const ConfigAddress
   TRY(FileBase base, find_file_base(session, address, file, content));
   if (base.refusal) return fail(*std::move(base.refusal));
   return base;
+}
+
+Result<> check_files_undo_nothing(Session& session, const std::string& scope,
+                                  const std::map<std::string, std::string_view>& contents) {
+  const SeenReleases memory = SeenReleases::for_session(session);
+  std::optional<std::map<std::string, Revision>> current;
+  for (const auto& [name, content] : contents) {
+    const auto address = parse_config_address(name);
+    const std::optional<SeenRelease> seen = address ? memory.find(name) : std::nullopt;
+    if (!seen) continue;
+    // A key may be allowed to publish, but not to list.
+    if (!current) current = fetch_current_revisions(session, scope).value_or(std::map<std::string, Revision>());
+    if (const auto found = current->find(name); found != current->end() && found->second == seen->revision) continue;
+    TRY(FileBase base, compare_with_newer_releases(session, *address, *seen, content, false));
+    if (base.refusal) return fail(*std::move(base.refusal));
+  }
+  return {};
+}
+
+Result<> remember_applied_files(Session& session, const std::vector<contract::ImportedConfig>& configs) {
+  // A large directory would only push all else out of the memory.
+  if (configs.size() > SeenReleases::kMaxFiles / 2) return {};
+  SeenReleases seen = SeenReleases::for_session(session);
+  for (const contract::ImportedConfig& config : configs) {
+    if (config.base_release != 0) continue;  // The file lacks what it was merged with.
+    if (config.release_number != 0 || config.unchanged) {
+      seen.remember(config.address, {config.release_number, config.revision});
+    } else {
+      TRY(const ConfigAddress address, parse_config_address(config.address));
+      TRYV(remember_file_base(session, address, std::nullopt));
+    }
+  }
+  return {};
 }
 
 Result<> check_file_has_own_edits(Session& session, const ConfigAddress& address, ReleaseNumber base_release,

@@ -1,14 +1,17 @@
 // Keeps a file from undoing what others have published since its user last read or wrote the config (seen_releases.h).
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.h"
 #include "base/system/file.h"
 #include "cli/configs/release_output.h"
 #include "cli/session.h"
+#include "contract/configs/import_export.h"
 #include "model/types.h"
 
 namespace cc::cli {
@@ -32,6 +35,13 @@ Result<FileBase> find_file_base(Session& session, const ConfigAddress& address, 
 // Like find_file_base(), but fails with FileBase::refusal.
 Result<FileBase> check_file_undoes_nothing(Session& session, const ConfigAddress& address, const Path& file,
                                            std::string_view content);
+
+// Like check_file_undoes_nothing(), for the files of a directory that is no export. `contents` are by address, in
+// `scope`.
+Result<> check_files_undo_nothing(Session& session, const std::string& scope,
+                                  const std::map<std::string, std::string_view>& contents);
+// Makes what these files have published, or else what they wait behind, their base.
+Result<> remember_applied_files(Session& session, const std::vector<contract::ImportedConfig>& configs);
 
 // Fails with conflict if `content` lacks an edit that the user has published since `base_release`. The file may take
 // that edit back, which a merge would ignore. Edits with `set` were never in a file, and a pipeline's files are not

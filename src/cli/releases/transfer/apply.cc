@@ -12,6 +12,7 @@
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/git_source.h"
+#include "cli/configs/unseen_changes.h"
 #include "cli/i18n.h"
 #include "cli/releases/transfer/base_revisions.h"
 #include "cli/releases/transfer/config_tree.h"
@@ -160,6 +161,15 @@ Result<> validate_apply_options(const ImportOptions& options) {
   return {};
 }
 
+// The node checks the files of an export, and those of a pipeline.
+Result<> check_tree_undoes_nothing(Session& session, const ImportOptions& options, const ConfigTree& tree) {
+  if (options.force || !tree.manifest.origin.cluster_id.empty()) return {};
+  std::map<std::string, std::string_view> contents;
+  for (const ZipEntry& entry : tree.entries)
+    contents.emplace(fmt::format("{}/{}", options.target_scope, entry.name), entry.content);
+  return check_files_undo_nothing(session, options.target_scope, contents);
+}
+
 Result<> apply_tree(Session& session, ImportOptions options) {
   TRYV(validate_apply_options(options));
   if (options.target_scope.empty()) {
@@ -178,9 +188,12 @@ Result<> apply_tree(Session& session, ImportOptions options) {
   if (options.as_drafts || options.review.is_set()) TRYV(check_no_new_nacos_encryption_keys(session, options, tree));
   if (options.as_drafts) return import_as_drafts(session, options, tree, {});
 
+  TRYV(check_tree_undoes_nothing(session, options, tree));
   if (options.prune) TRYV(mark_pruned_configs(session, options, scope, tree));
   TRY(ImportOutcome outcome, send_import(session, options, scope, std::move(tree)));
   if (!session.dry_run) {
+    // The configs are published, whether or not this safeguard works.
+    (void)remember_applied_files(session, outcome.result.published);
     if (const auto recorded = record_imported_revisions(options.source_path, options.target_scope, outcome.result);
         !recorded)
       session.add_notice(

@@ -55,16 +55,6 @@ Result<Revision> find_published_proposal(Session& session, const std::string& ad
   return 0;
 }
 
-// The revisions of the published configs by address.
-Result<std::map<std::string, Revision>> fetch_current_revisions(Session& session, const std::string& scope) {
-  TRY(const AddressFilter filter, parse_address_filter(scope));
-  TRY(const auto configs, session.list_all(contract::kListConfigs, {filter}));
-  std::map<std::string, Revision> current;
-  for (const contract::ConfigInfo& config : configs)
-    current.emplace(config.address, config.revision);
-  return current;
-}
-
 struct ExportedFile {
   Path directory;
   std::string name;
@@ -84,6 +74,15 @@ std::optional<ExportedFile> find_exported_file(const Path& file, const ConfigAdd
 }
 
 }  // namespace
+
+Result<std::map<std::string, Revision>> fetch_current_revisions(Session& session, const std::string& scope) {
+  TRY(const AddressFilter filter, parse_address_filter(scope));
+  TRY(const auto configs, session.list_all(contract::kListConfigs, {filter}));
+  std::map<std::string, Revision> current;
+  for (const contract::ConfigInfo& config : configs)
+    current.emplace(config.address, config.revision);
+  return current;
+}
 
 Result<> record_imported_revisions(const Path& directory, std::string_view scope,
                                    const contract::ImportResponse& import_result) {

@@ -3,6 +3,7 @@
 // for other files.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +15,9 @@
 #include "contract/configs/import_export.h"
 
 namespace cc::cli {
+
+// The revisions of the published configs by address.
+Result<std::map<std::string, Revision>> fetch_current_revisions(Session& session, const std::string& scope);
 
 // Makes the revisions in the server's `import_result` the new base. What is not published yet becomes the base
 // when it is; see refresh_base_revisions().
