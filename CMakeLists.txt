@@ -1,12 +1,12 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 file(STRINGS VERSION CC_VERSION LIMIT_COUNT 1)
 # Debian and Ubuntu put the version into the name; most other systems do not.
-find_program(CMAKE_C_COMPILER NAMES clang-19 clang REQUIRED)
-find_program(CMAKE_CXX_COMPILER NAMES clang++-19 clang++ REQUIRED)
+find_program(CMAKE_C_COMPILER NAMES clang-22 clang REQUIRED)
+find_program(CMAKE_CXX_COMPILER NAMES clang++-22 clang++ REQUIRED)
 project(config-center VERSION ${CC_VERSION} LANGUAGES C CXX)
 
-if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang" OR CMAKE_CXX_COMPILER_VERSION VERSION_LESS 19)
-  message(FATAL_ERROR "Clang 19 or later is required, but ${CMAKE_CXX_COMPILER} is version "
+if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang" OR CMAKE_CXX_COMPILER_VERSION VERSION_LESS 22)
+  message(FATAL_ERROR "Clang 22 or later is required, but ${CMAKE_CXX_COMPILER} is version "
     "${CMAKE_CXX_COMPILER_VERSION}. Install it (script/bootstrap build), and remove ${PROJECT_BINARY_DIR}.")
 endif()
 
@@ -20,6 +20,7 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
   add_compile_options(-fsigned-char -ffp-contract=off)
 endif()
 list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/cmake)
+find_package(Python3 3.15 REQUIRED COMPONENTS Interpreter)
 include(CTest)
 include(Ccache)
 include(Paths)
@@ -37,6 +38,9 @@ find_package(CURL 7.88 REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json url)
 find_package(Protobuf REQUIRED)
 find_library(CC_STATIC_protobuf libprotobuf.a REQUIRED)  # half of the shared library is not used
+# The CMake files of Debian's SQLiteCpp use a deprecated name, which is nothing that a user of this build can change.
+find_package(SQLite3 REQUIRED)
+set_target_properties(SQLite::SQLite3 PROPERTIES DEPRECATION "")
 find_package(SQLiteCpp REQUIRED)
 find_package(yaml-cpp REQUIRED)
 find_package(EXPAT REQUIRED)
@@ -86,6 +90,9 @@ add_compile_definitions(SPDLOG_SHARED_LIB BOOST_ASIO_SEPARATE_COMPILATION BOOST_
 # Asio reuses freed blocks of any size, so thousands of waiting connections would each use a block that is too large.
 # malloc is as fast, and more precise.
 add_compile_definitions(BOOST_ASIO_RECYCLING_ALLOCATOR_CACHE_SIZE=0)
+# A libstdc++ that was built for an old glibc, as that of conda-forge is, measures timeouts by the wall clock. When that
+# is set back, every waiting job would stall.
+add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1 _GLIBCXX_USE_PTHREAD_MUTEX_CLOCKLOCK=1)
 if(CC_SANITIZE STREQUAL "thread")
   add_compile_definitions(BOOST_ASIO_DISABLE_FENCED_BLOCK)
 endif()

@@ -8,8 +8,13 @@
 # is the default since Docker 23.
 ARG FILES=source
 ARG BASE_IMAGE=debian:bookworm-slim
+ARG MICROMAMBA_IMAGE=mambaorg/micromamba:2
+
+FROM $MICROMAMBA_IMAGE AS micromamba
 
 FROM $BASE_IMAGE AS source
+COPY --from=micromamba /bin/micromamba /usr/local/bin/
+RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates
 WORKDIR /source
 COPY script/bootstrap script/bootstrap
 RUN script/bootstrap build

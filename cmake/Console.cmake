@@ -2,7 +2,7 @@
 # Node.js: -DCC_CONSOLE=OFF.
 #
 # npm writes to the build directory, except node_modules, which all build directories of a clone share.
-option(CC_CONSOLE "Put the web console and the documentation into config-center; needs Node.js 20.19 or later with npm, and pip" ON)
+option(CC_CONSOLE "Put the web console and the documentation into config-center; needs Node.js 26 or later with npm, and pip" ON)
 
 function(cc_add_console program)
   set(console ${PROJECT_SOURCE_DIR}/console)
@@ -13,8 +13,8 @@ function(cc_add_console program)
     execute_process(COMMAND ${node} --version OUTPUT_VARIABLE version OUTPUT_STRIP_TRAILING_WHITESPACE)
   endif()
   string(REGEX REPLACE "^v" "" version "${version}")
-  if(NOT npm OR version VERSION_LESS 20.19)
-    message(FATAL_ERROR "The web console needs Node.js 20.19 or later (found: ${version}) with npm. script/bootstrap build "
+  if(NOT npm OR version VERSION_LESS 26)
+    message(FATAL_ERROR "The web console needs Node.js 26 or later (found: ${version}) with npm. script/bootstrap build "
       "installs them; -DCC_CONSOLE=OFF builds without the console.")
   endif()
 
@@ -28,7 +28,7 @@ function(cc_add_console program)
   file(GLOB_RECURSE errors CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/errors.toml)
   set(out ${PROJECT_BINARY_DIR}/console)
   add_custom_command(OUTPUT ${out}/console.cc ${out}/console.bin
-    COMMAND ${CMAKE_COMMAND} -E env PYTHON=${CC_PYTHON}
+    COMMAND ${CMAKE_COMMAND} -E env PYTHON=${Python3_EXECUTABLE}
       ${npm} run build --silent -- --outDir ${out}/dist --emptyOutDir --logLevel warn
     COMMAND ${node} ${PROJECT_SOURCE_DIR}/cmake/pack_files.mjs console ${out}/dist ${out}
     DEPENDS ${packages} ${sources} ${settings} ${PROJECT_SOURCE_DIR}/src/contract/openapi.json

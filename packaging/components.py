@@ -21,7 +21,7 @@ import urllib.parse
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 SYSROOT = os.environ.get("SYSROOT", "")
-COMPILER = os.environ.get("TARGET_CC", "clang-19").split()
+COMPILER = os.environ.get("TARGET_CC", "clang-22").split()
 DPKG_QUERY = ["dpkg-query", f"--root={SYSROOT}/"]
 
 # What is compiled or linked into each program, by one of its headers.
@@ -83,6 +83,17 @@ def debian_packages(files):
             status=f"Package: {name}\nStatus: install ok installed\nArchitecture: {architecture}\n"
             f"Source: {source} ({source_version})\nVersion: {version}\n\n",
         )
+
+
+def is_of_newer_gcc(file):
+    """Whether it is a runtime library of another GCC than Debian's."""
+    path = os.path.realpath(file).removeprefix(SYSROOT)
+    return re.search(r"/lib(stdc\+\+|gcc_s|atomic)\.[^/]*$", path) and not path.startswith(("/usr/lib/", "/lib/"))
+
+
+def gcc_runtime():
+    version = pathlib.Path(command_output(*COMPILER, "-print-libgcc-file-name").strip()).parent.name
+    return Component("gcc", version, purl("generic", "gcc", version), "GPL-3.0-or-later WITH GCC-exception-3.1")
 
 
 def crates(program):
@@ -156,7 +167,10 @@ def notices(components):
 def main(name, program, directory, *files):
     standard_library = command_output(*COMPILER, "-print-file-name=libstdc++.a").strip()
     headers = [f"{SYSROOT}/usr/include/{dependency}" for dependency in DEPENDENCY_HEADERS[name]]
-    found = [*debian_packages([*files, standard_library, *headers])]
+    files = [*files, standard_library, *headers]
+    found = [*debian_packages([file for file in files if not is_of_newer_gcc(file)])]
+    if any(map(is_of_newer_gcc, files)):
+        found.append(gcc_runtime())
     if name == "config-center":
         found += [*crates(program), *npm_packages(), *documentation_packages()]
     components = sorted(

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Checks that built files have the protections of cmake/Hardening.cmake.
 
   check_hardening.py FILE…      programs, and static libraries of our own code

@@ -101,7 +101,7 @@ def tidy_group(files: list[str], new_files: list[str], flags: list[str]) -> list
         only_new = f"--header-filter=/({'|'.join(map(re.escape, new_files))})$"
         options = ["--quiet", "--config-file=.clang-tidy", tidy.GROUP_CHECKS, only_new]
         compiler_options = [*flags, "-w", "-ferror-limit=0"]  # the build reports warnings
-        result = run("clang-tidy-19", *options, unit.name, "--", *compiler_options, cwd=ROOT, **tidy.MALLOC_ENV)
+        result = run("clang-tidy-22", *options, unit.name, "--", *compiler_options, cwd=ROOT, **tidy.MALLOC_ENV)
     errors = re.findall(r"^(.+?):\d+:\d+: error: (.*) \[clang-diagnostic-error\]$", result.stdout, re.M)
     if not errors or len(files) == 1:
         return list(report_failure(result))
@@ -204,7 +204,7 @@ def check_java(files: list[str]) -> Findings:
 def check_python_types(files: list[str]) -> Findings:
     # Older modules have no annotations. Modules of different directories may have the same name.
     options = ["--strict", "--follow-imports=silent", "--allow-untyped-calls", "--ignore-missing-imports"]
-    options += ["--scripts-are-modules", "--python-version=3.11", f"--cache-dir={WORK}/mypy"]
+    options += ["--scripts-are-modules", "--python-version=3.15", f"--cache-dir={WORK}/mypy"]
     for directory in sorted({Path(file).parent for file in files}):
         group = [file for file in files if Path(file).parent == directory]
         yield from report_failure(run("mypy", *options, *group, MYPYPATH="script:tests:clients/python/src"))

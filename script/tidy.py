@@ -63,7 +63,7 @@ def tidy(build_dir, files, *options):
     """Prints the findings, and returns whether there are none."""
 
     def check(file):
-        command = ["clang-tidy-19", "--quiet", "-p", build_dir, *options, file]
+        command = ["clang-tidy-22", "--quiet", "-p", build_dir, *options, file]
         result = subprocess.run(command, env=os.environ | MALLOC_ENV, capture_output=True, text=True)
         if result.returncode != 0:
             print(result.stdout + result.stderr, end="", flush=True)

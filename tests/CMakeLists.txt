@@ -1,6 +1,6 @@
 # The tests that CTest runs, besides the unit tests next to their sources. pytest finds the Python tests itself.
-cc_test(layers checks short COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/script/check_layers.py)
-cc_test(docs checks short COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/script/check_docs.py)
+cc_test(layers checks short COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/script/check_layers.py)
+cc_test(docs checks short COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/script/check_docs.py)
 if(CC_HARDENED)  # the libraries that parse what comes from the network
   cc_test(hardening checks short COMMAND ${PROJECT_SOURCE_DIR}/script/check_hardening.py $<TARGET_FILE:config-center>
     $<TARGET_FILE:cc_http> $<TARGET_FILE:cc_grpc> $<TARGET_FILE:cc_documents> $<TARGET_FILE:cc_consensus> $<TARGET_FILE:cc_api>)

@@ -39,7 +39,7 @@ import tempfile
 import time
 from xml.etree import ElementTree
 
-from harness import ROOT, TESTS
+from harness import PYTHON, ROOT, TESTS
 from harness.areas import AREAS, SHORT_TARGETS, TIERS
 from harness.privileges import is_privileged
 
@@ -169,7 +169,7 @@ def run_pytest(selection, areas, environment):
     paths = [path for area in areas for path in selection.areas[area]]
     command = [
         *areas[0].wrapper.split(),
-        "/usr/bin/python3",
+        PYTHON,
         "-m",
         "pytest",
         "-q",

@@ -23,7 +23,7 @@ jobs:
         include:
           - { name: Debian 12, image: "debian:12", command: .ci/run }
           - { name: Debian 13, image: "debian:13", command: .ci/run }
-          - { name: README on Ubuntu 24.04, image: "ubuntu:24.04", command: tests/fresh/readme_commands }
+          - { name: README on Debian 13, image: "debian:13", command: tests/fresh/readme_commands }
           - { name: Public clients, image: "debian:12", command: script/test clients }
           - { name: ASan and UBSan, image: "debian:12", command: script/test asan }
           - { name: TSan, image: "debian:12", command: script/test tsan }

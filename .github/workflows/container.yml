@@ -53,7 +53,7 @@ jobs:
           persist-credentials: false
           fetch-depth: 0 # script/lint compares with an older commit to find the new files
 
-      # With it, script/bootstrap installs Helm and Kubernetes, which Debian does not have.
+      # With it, script/bootstrap installs the toolchains, Helm and Kubernetes, which Debian does not have.
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -47,7 +47,7 @@ def reduced(png):
 pngs, durations = zip(*json.load(sys.stdin))
 first, *more = map(reduced, pngs)
 first.save(sys.argv[1], optimize=True, **(dict(append_images=more, duration=durations, loop=0) if more else {}))`;
-  execFileSync("/usr/bin/python3", ["-c", script, join(root, "docs/images", name)], {
+  execFileSync("python3", ["-c", script, join(root, "docs/images", name)], {
     env: { PYTHONPATH: join(root, "build/release/documentation/packages"), ...process.env },
     input: JSON.stringify(frames.map(({ png, milliseconds }) => [png.toString("base64"), milliseconds])),
   });

@@ -25,7 +25,7 @@ STUBBED_LIBRARIES = {
     "libp11": 0,  # keys and certificates on PKCS #11 devices; no module is found
 }
 SYSROOT = os.environ.get("SYSROOT", "")
-COMPILER = os.environ.get("TARGET_CC", "clang-19").split()
+COMPILER = os.environ.get("TARGET_CC", "clang-22").split()
 EMULATOR = os.environ.get("EMULATOR", "").split()
 LOCALE = pathlib.Path(f"{SYSROOT}/usr/lib/locale/C.utf8/LC_CTYPE")
 TIME_ZONES = pathlib.Path(f"{SYSROOT}/usr/share/zoneinfo/tzdata.zi")
@@ -72,7 +72,7 @@ def write_stub(target, names):
     with tempfile.NamedTemporaryFile("w") as script:
         script.write("".join(f"{version} {{ {members}}};\n" for version, members in versions.items()))
         script.flush()
-        command = [*COMPILER, "-fuse-ld=lld-19", "-shared", "-nostdlib", "-Os", "-s", f"-Wl,-soname,{target.name}"]
+        command = [*COMPILER, "-fuse-ld=lld-22", "-shared", "-nostdlib", "-Os", "-s", f"-Wl,-soname,{target.name}"]
         if versions:
             command.append(f"-Wl,--version-script,{script.name}")
         subprocess.run([*command, "-o", target, "-x", "c", "-"], input=code, text=True, check=True)

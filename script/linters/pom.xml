@@ -12,9 +12,9 @@
     <plugins>
       <plugin>
         <artifactId>maven-pmd-plugin</artifactId>
-        <version>3.26.0</version>
+        <version>3.28.0</version>
         <configuration>
-          <targetJdk>17</targetJdk>
+          <targetJdk>25</targetJdk>
           <printFailingErrors>true</printFailingErrors>
           <skipPmdError>false</skipPmdError>
           <linkXRef>false</linkXRef>

@@ -107,7 +107,7 @@ def test_components_are_those_of_arm64(packages, portable):
 
 def test_ninja_finds_the_headers_of_the_sysroot():
     """Otherwise each build would compile everything again."""
-    compiler = ["clang++-19", "--target=aarch64-linux-gnu", f"--sysroot={SYSROOT}"]
+    compiler = ["clang++-22", "--target=aarch64-linux-gnu", f"--sysroot={SYSROOT}"]
     headers = re.findall(r"/\S+", run(*compiler, "-M", "-x", "c++", "-", input="#include <vector>"))
     assert headers and not [header for header in headers if not os.path.exists(os.path.normpath(header))]
 

@@ -14,7 +14,7 @@ from harness.public_clients import run
 
 __all__ = ["make_storage"]  # a fixture: pytest finds it by its name
 
-AZURITE = "azurite@3.35.0"  # Later versions do not support Node.js 20.
+AZURITE = "azurite@3.35.0"
 FAKE_GCS_SERVER = "github.com/fsouza/fake-gcs-server@v1.56.1"
 
 

@@ -26,7 +26,7 @@ def try_publish(client, key=ADDRESS):
     """Whether new content was acknowledged."""
     try:
         return client.put(config_path(key), b"%06d " % next(_numbers) + CONTENT[7:]).status in (200, 201)
-    except (OSError, http.client.HTTPException):
+    except OSError, http.client.HTTPException:
         return False
 
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/local/lib/config-center-python/bin/python3
 """Tests groups with random schedules of faults for a given time, and checks each history.
 
   soak.py [MINUTES] [SEED]     one hour, and a seed of its own, when not given

@@ -123,7 +123,7 @@ class Follower:
                 return False
             assert own.json()["checksum"] == other.json()["checksum"]
             return True
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             return False
         finally:
             client.close()

@@ -44,7 +44,7 @@ class Publishers:
             try:
                 if client.put("/v1/configs/" + KEYS[number - 1], f"{self.published[number]}").status in (200, 201):
                     self.published[number] += 1
-            except (OSError, http.client.HTTPException):
+            except OSError, http.client.HTTPException:
                 self.done.wait(0.05)
 
     def wait_for(self, extra):

@@ -27,7 +27,7 @@ def is_listening(address):
         return connection.connect_ex((host, int(port))) == 0
 
 
-@pytest.mark.parametrize("order", itertools.permutations([1, 2, 3]), ids=str)
+@pytest.mark.parametrize("order", list(itertools.permutations([1, 2, 3])), ids=str)
 def test_nodes_form_a_cluster_in_any_order(make_cluster, order):
     cluster = make_cluster(start=False)
     form(cluster, order)

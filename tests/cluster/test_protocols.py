@@ -35,7 +35,7 @@ def test_clients_never_see_an_old_value_after_a_new_one(make_cluster, seed, prot
                 )
                 if response.status < 500:
                     return response
-            except (OSError, http.client.HTTPException):
+            except OSError, http.client.HTTPException:
                 pass
             assert time.monotonic() < until, "no node answers"
             time.sleep(0.01)

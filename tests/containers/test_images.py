@@ -103,11 +103,12 @@ def test_is_built_from_the_source(make_disk_directory):
     subprocess.run(["debootstrap", "--variant=minbase", "bookworm", base, *mirror], check=True)
     if os.path.isdir(own := "/usr/local/share/ca-certificates"):
         shutil.copytree(own, base / own[1:])
+    shutil.copy(shutil.which("micromamba"), base / "bin")
     with contextlib.closing(Docker(make_disk_directory(), private_network=False)) as docker:
         system = subprocess.check_output(["tar", "-c", "-C", base, "."])
         trust = "ENV NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt"
         docker("import", "--change", trust, "-", "base", input=system, text=False)
         for target, image in IMAGES.items():
             build = ["build", "--network=host", "--build-arg=BASE_IMAGE=base", "--target", target, "-t", image, ROOT]
-            docker(*build, timeout=None, capture_output=False)
+            docker(*build, "--build-arg=MICROMAMBA_IMAGE=base", timeout=None, capture_output=False)
             assert docker("run", "--rm", "--network=none", image, "--version") == f"config-center {VERSION}\n"

@@ -285,7 +285,7 @@ def test_virtual_address_moves_when_a_load_balancer_fails(shop, load):
         try:
             with load() as clients:
                 time.sleep(1)
-        except (OSError, ValueError):  # not there yet, or it has no node yet
+        except OSError, ValueError:  # not there yet, or it has no node yet
             continue
         if clients.count > 10 and not clients.failures:
             break

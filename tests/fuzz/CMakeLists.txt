@@ -51,7 +51,7 @@ target_precompile_headers(checked_node REUSE_FROM cc_base)
 cc_fuzz(fuzz_api MUTATIONS 2000 LINK checked_node)
 cc_fuzz(fuzz_sequences MUTATIONS 12 LINK checked_node cc_base_testing yaml-cpp)
 
-cc_test(fuzz/api_seeds fuzz ci COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/generate_api_seeds.py --check)
+cc_test(fuzz/api_seeds fuzz ci COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/generate_api_seeds.py --check)
 
 add_executable(dies_replay dies.cc ${CC_SANITIZER_OBJECT})  # for tests/integration/test_fuzz_replay.py
 target_link_libraries(dies_replay PRIVATE fuzz_replay_main cc_warnings)

@@ -6,3 +6,4 @@ import pathlib
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 ROOT = TESTS.parent
+PYTHON = "/usr/local/lib/config-center-python/bin/python3"  # With requirements.txt; script/bootstrap installs it.

@@ -2,6 +2,8 @@
 
 import dataclasses
 
+from harness import PYTHON
+
 TIERS = ("short", "ci", "release", "stress")
 
 PROGRAM = "config-center next_release shifted_clock"
@@ -51,7 +53,7 @@ AREAS = {area.name: area for area in [
     Area("linearizability", "histories of clusters under faults, checked by Porcupine", "ci", "faults", runner="ctest",
          targets="config-center disk_faults"),
     Area("upgrade", "rolling upgrades from the baseline, under real clients", "release", "services clients", PROGRAMS,
-         workers=1, build="/usr/bin/python3 tests/harness/upgrade/baseline.py"),
+         workers=1, build=f"{PYTHON} tests/harness/upgrade/baseline.py"),
     # An image has a size limit, which unoptimized code exceeds.
     Area("containers", "the images and Compose files, in Docker", "release stress", "containers", PROGRAMS,
          preset="package", root=True),

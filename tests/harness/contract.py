@@ -5,6 +5,7 @@ import json
 import re
 
 import jsonschema
+import referencing.jsonschema
 
 METHODS = ("get", "head", "put", "post", "delete", "patch", "options")
 
@@ -13,10 +14,15 @@ class ContractViolation(AssertionError):
     pass
 
 
+def make_resolver(document):
+    return referencing.Registry().resolver_with_root(referencing.jsonschema.DRAFT202012.create_resource(document))
+
+
 class Contract:
     def __init__(self, document):
         self.document = _forbid_extra_members(document)
-        self.resolver = jsonschema.RefResolver("", self.document)
+        self.resolver = make_resolver(self.document)
+        self.validator = jsonschema.Draft202012Validator(self.document)
         self.operations = {}  # (method, template) → operation
         self.parameters = {}  # the same → parameters, those of the path included
         for template, item in self.document["paths"].items():
@@ -40,7 +46,7 @@ class Contract:
 
     def resolve(self, node):
         while "$ref" in node:
-            _, node = self.resolver.resolve(node["$ref"])
+            node = self.resolver.lookup(node["$ref"]).contents
         return node
 
     def find_template(self, path):
@@ -122,7 +128,7 @@ class Contract:
             self._validate(where, schema, value)
 
     def _validate(self, where, schema, value):
-        validator = jsonschema.Draft202012Validator(schema, resolver=self.resolver)
+        validator = self.validator.evolve(schema=schema)  # Its references are still those of the document.
         errors = sorted(validator.iter_errors(value), key=lambda e: list(map(str, e.path)))
         if errors:
             reported = "; ".join(f"{'/'.join(map(str, e.path)) or 'value'}: {e.message}" for e in errors[:5])

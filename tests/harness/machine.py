@@ -7,6 +7,7 @@ import os
 import shutil
 import socket
 import subprocess
+import sys
 
 import pytest
 
@@ -48,7 +49,7 @@ needs_ipv6 = pytest.mark.needs("the address ::1", _has_ipv6)
 def with_private_network(*command):
     """Runs the command in a separate network, in which every port is free. For tests with `needs_namespaces`."""
     assert _unshare_network(), "the test lacks the marker needs_namespaces"
-    return [*_unshare_network(), "sh", "-c", f'/usr/bin/python3 -c "{LOOPBACK_UP}" && exec "$@"', "sh", *command]
+    return [*_unshare_network(), "sh", "-c", f'{sys.executable} -c "{LOOPBACK_UP}" && exec "$@"', "sh", *command]
 
 
 @contextlib.contextmanager

@@ -94,7 +94,7 @@ class _Forwarder:
                 await self._link_up.wait()  # also delays the end of the connection
             finally:
                 far_writer.transport.abort()
-        except (OSError, asyncio.CancelledError):
+        except OSError, asyncio.CancelledError:
             pass
         finally:
             if recording:

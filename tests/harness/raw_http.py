@@ -27,7 +27,7 @@ class RawConnection:
     def send(self, data):
         try:
             self.socket.sendall(data.encode() if isinstance(data, str) else data)
-        except (BrokenPipeError, ConnectionResetError):
+        except BrokenPipeError, ConnectionResetError:
             pass  # an answer may have come before the end
         return self
 

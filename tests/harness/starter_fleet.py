@@ -94,7 +94,7 @@ class Instance:
                 connection.request("GET", "/order")
                 response = connection.getresponse()
                 return json.load(response) if response.status == 200 else response.status
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             return None
 
     def close(self):

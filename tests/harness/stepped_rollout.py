@@ -16,7 +16,7 @@ def retry_request(client, method, path, body=None, **query):
     def attempt():
         try:
             response = client.send(method, path, body, query=query, headers=headers)
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             return None
         return response if response.status < 500 else None
 

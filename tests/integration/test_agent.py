@@ -10,6 +10,7 @@ import shlex
 import signal
 import socket
 import subprocess
+import sys
 import threading
 import time
 
@@ -377,7 +378,7 @@ def test_run_forwards_signals_and_restarts_once_per_change(start, admin, address
 def is_running(process):
     try:
         return pathlib.Path(f"/proc/{process}/stat").read_text().rpartition(") ")[2][0] != "Z"
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return False
 
 
@@ -459,7 +460,7 @@ os._exit(5)
 def test_program_uses_the_terminal_as_without_run(reader, admin, address, tmp_path, kind):
     admin.publish(address, b"port: 1\n")
     (tmp_path / "program.py").write_text(INTERACTIVE_PROGRAM)
-    run = [BINARY, "run", "--restart", "--from", address, "--", "/usr/bin/python3", tmp_path / "program.py", kind]
+    run = [BINARY, "run", "--restart", "--from", address, "--", sys.executable, tmp_path / "program.py", kind]
     shell = Shell(reader)
     try:
         shell.type("", until="prompt>")

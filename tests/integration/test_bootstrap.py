@@ -7,16 +7,15 @@ import pytest
 
 from harness import ROOT
 
-COMMON = {"clang-19": "1:19.1.1-1", "cmake": "3.25.1-1"}
-DEBIAN_12 = COMMON | {"libboost1.81-dev": "1.81.0-5", "rustc": "1.63.0+dfsg1-2", "rustc-web": "1.85.0+dfsg3-1"}
-DEBIAN_13 = COMMON | {"libboost1.83-dev": "1.83.0-4", "rustc": "1.85.0+dfsg3-1"}
-UBUNTU_24_04 = COMMON | {"libboost1.83-dev": "1.83.0-2", "rustc": "1.75.0+dfsg0", "rustc-1.85": "1.85.1+dfsg0"}
+DEBIAN_12 = {"clang-22": "1:22.1.8-1", "libboost1.81-dev": "1.81.0-5"}
+DEBIAN_13 = {"clang-22": "1:22.1.8-1", "libboost1.83-dev": "1.83.0-4"}
+CURRENT = {"cmake": "4.4.4", "cargo": "1.100.1", "node": "v26.1.0", "python3": "3.15.0"}
 
 
 @pytest.fixture
 def bootstrap(tmp_path):
     """bootstrap({package: version that apt offers}, cargo="1.90.0") → the finished process, and the packages that it
-    installed on an empty system with only these tools. None stands for a system without apt."""
+    installed on an empty system with these or current tools. None stands for a system without apt."""
     programs, installed = tmp_path / "bin", tmp_path / "installed"
     programs.mkdir()
     installed.touch()
@@ -25,9 +24,12 @@ def bootstrap(tmp_path):
     for name in "awk comm cut dirname env fold grep head sed sort uname xargs".split():
         (programs / name).symlink_to(shutil.which(name))
 
-    def run(offered, package_set="build", **tools):
-        fakes = {name: f"echo {name} {version}" for name, version in {"node": "v22.0.0", **tools}.items()}
-        fakes |= dict.fromkeys(("npm", "rm", "chmod", "systemctl"), "") | {"sudo": '"$@"', "tee": "sed d"}
+    def run(offered, has_micromamba=False, **tools):
+        fakes = {name: f"echo {name} {version}" for name, version in (CURRENT | tools).items()}
+        fakes |= dict.fromkeys(("rm", "chmod", "systemctl"), "") | {"sudo": '"$@"', "tee": "sed d"}
+        if has_micromamba:
+            fakes["micromamba"] = f'echo "$@" >>{installed}'
+            fakes["ln"] = f'printf "#!/bin/sh\\necho 100.0\\n" >{programs}/"${{2##*/}}"'
         if offered is not None:
             cases = "".join(f"{name}) echo '  Candidate: {version}';; " for name, version in offered.items())
             fakes["apt-cache"] = f"case $2 in {cases}*) echo '  Candidate: (none)';; esac"
@@ -36,51 +38,36 @@ def bootstrap(tmp_path):
         for name, source in fakes.items():
             (programs / name).write_text(f"#!/bin/sh\n{source}\n")
             (programs / name).chmod(0o755)
-        process = subprocess.run([script, package_set], env={"PATH": str(programs)}, capture_output=True, text=True)
+        process = subprocess.run([script, "build"], env={"PATH": str(programs)}, capture_output=True, text=True)
         return process, set(installed.read_text().split())
 
     return run
 
 
-@pytest.mark.parametrize(
-    "offered, expected",
-    [
-        (DEBIAN_12, {"rustc-web", "cargo-web", "libboost-json1.81-dev"}),
-        (DEBIAN_13, {"rustc", "cargo", "libboost-json1.83-dev"}),
-        (UBUNTU_24_04, {"rustc-1.85", "cargo-1.85", "libboost-json1.83-dev"}),
-    ],
-)
-def test_installs_the_packages_that_are_new_enough(bootstrap, offered, expected):
-    process, installed = bootstrap(offered, cargo="1.75.0", rustc="1.75.0")
+@pytest.mark.parametrize("offered, boost", [(DEBIAN_12, "libboost-json1.81-dev"), (DEBIAN_13, "libboost-json1.83-dev")])
+def test_installs_the_packages_that_are_new_enough(bootstrap, offered, boost):
+    process, installed = bootstrap(offered)
     assert process.returncode == 0, process.stderr
-    assert {name for name in installed if name.startswith(("rustc", "cargo", "libboost-json"))} == expected
+    assert {name for name in installed if name.startswith(("clang", "libboost-json"))} == {"clang-22", boost}
 
 
-@pytest.mark.parametrize(
-    "offered, expected",
-    [
-        (DEBIAN_12, {"rust-web-clippy", "rustfmt-web"}),
-        (DEBIAN_13, {"rust-clippy", "rustfmt"}),
-        (UBUNTU_24_04, {"rust-1.85-clippy", "rustfmt-1.85"}),
-    ],
-)
-def test_installs_the_linters_of_the_same_rust(bootstrap, offered, expected):
-    process, installed = bootstrap(offered, "lint", go="1.24.4")
+def test_replaces_only_the_toolchains_that_are_too_old(bootstrap):
+    process, installed = bootstrap(DEBIAN_12, has_micromamba=True, cargo="1.99.0", python3="3.11.2")
     assert process.returncode == 0, process.stderr
-    assert {name for name in installed if "clippy" in name or "rustfmt" in name} == expected
+    assert {name for name in installed if "=" in name} == {"rust=1.100", "python=3.15"}
 
 
-def test_keeps_tools_that_are_new_enough(bootstrap):
-    _, installed = bootstrap(UBUNTU_24_04, cargo="1.100.0", rustc="1.100.0", cmake="4.0.1")
-    assert "clang-19" in installed
-    assert not {name for name in installed if name.startswith(("rustc", "cargo", "cmake"))}
+def test_without_micromamba_names_the_toolchain_that_is_too_old(bootstrap):
+    process, installed = bootstrap(DEBIAN_13, cmake="3.31.6")
+    assert process.returncode == 1 and "cmake=4.4" in process.stderr and "micromamba" in process.stderr
+    assert not installed
 
 
 def test_installs_nothing_if_apt_offers_only_an_old_tool(bootstrap):
-    process, installed = bootstrap(DEBIAN_13 | {"cmake": "3.22.1-1"})
-    assert process.returncode == 1 and "CMake 3.25" in process.stderr and not installed
+    process, installed = bootstrap(DEBIAN_13 | {"clang-22": "1:21.1.0-1"})
+    assert process.returncode == 1 and "Clang 22" in process.stderr and not installed
 
 
 def test_without_apt_lists_the_requirements_and_leaves_the_decision_to_cmake(bootstrap):
     process, _ = bootstrap(None)
-    assert process.returncode == 0 and "Clang 19" in process.stderr and "libnghttp2-dev" in process.stderr
+    assert process.returncode == 0 and "Clang 22" in process.stderr and "libnghttp2-dev" in process.stderr

@@ -45,7 +45,7 @@ def test_build_with_the_console_rejects_an_old_node_js(configure):
     assert status != 0
     reported = " ".join(output.split())
     assert (
-        "Node.js 20.19 or later (found: 18.20.4)" in reported
+        "Node.js 26 or later (found: 18.20.4)" in reported
         and "script/bootstrap" in reported
         and "-DCC_CONSOLE=OFF" in reported
     )
@@ -76,11 +76,11 @@ def test_second_clone_finds_what_the_first_has_compiled_with_a_precompiled_heade
         (clone / "cmake/precompiled.h").write_text(header)
         (clone / "part.cc").write_text("int answer() { return kAnswer; }\n")
         (clone / "CMakeLists.txt").write_text(
-            "cmake_minimum_required(VERSION 3.25)\nproject(clone CXX)\ninclude(cmake/Ccache.cmake)\n"
+            "cmake_minimum_required(VERSION 4.4)\nproject(clone CXX)\ninclude(cmake/Ccache.cmake)\n"
             "add_library(part OBJECT part.cc)\ntarget_precompile_headers(part PRIVATE cmake/precompiled.h)\n"
         )
         variables = os.environ | {"CCACHE_DIR": str(tmp_path / "cache"), "CCACHE_STATSLOG": str(clone / "results")}
-        for command in (["-GNinja", "-DCMAKE_CXX_COMPILER=clang++-19", "-Bbuild"], ["--build", "build"]):
+        for command in (["-GNinja", "-DCMAKE_CXX_COMPILER=clang++-22", "-Bbuild"], ["--build", "build"]):
             subprocess.run(["cmake", *command], cwd=clone, env=variables, check=True)
         return (clone / "results").read_text().split()
 

@@ -17,7 +17,7 @@ def chinese(cli, node):
 
 
 def test_every_text_has_a_translation():
-    result = subprocess.run(["/usr/bin/python3", ROOT / "script/translations", BINARY], capture_output=True, text=True)
+    result = subprocess.run([ROOT / "script/translations", BINARY], capture_output=True, text=True)
     assert result.returncode == 0, result.stdout + result.stderr
 
 

@@ -328,4 +328,4 @@ def test_metrics_have_their_own_address_and_tls(make_node, tmp_path):
     assert b"config_center_info" in connection.getresponse().read()
     connection.close()
     with pytest.raises(ConnectionRefusedError):
-        http.client.HTTPConnection("127.0.0.1", node.metrics_port, timeout=30).connect()
+        http.client.HTTPConnection("127.0.0.3", node.metrics_port, timeout=30).connect()

@@ -25,7 +25,7 @@ from harness.api_operations import (
     start_gray_release,
 )
 from harness.client import Client, Response, load_contract, log_in
-from harness.contract import METHODS
+from harness.contract import METHODS, make_resolver
 from harness.node import ADMIN_PASSWORD, TIMEOUT_FACTOR, free_port, wait_until
 from harness.raw_http import RawConnection, request
 from harness.state_file import edited_state
@@ -372,7 +372,7 @@ def test_serves_the_document_of_the_repository(admin):
 
 
 def test_every_reference_exists_and_every_schema_is_valid():
-    resolver = jsonschema.RefResolver("", DOCUMENT)
+    resolver = make_resolver(DOCUMENT)
 
     def walk(node, path):
         if isinstance(node, list):
@@ -380,7 +380,7 @@ def test_every_reference_exists_and_every_schema_is_valid():
                 walk(child, [*path, number])
         elif isinstance(node, dict):
             if isinstance(node.get("$ref"), str):
-                resolver.resolve(node["$ref"])
+                resolver.lookup(node["$ref"])
             for name, child in node.items():
                 if name == "schema" or (len(path) >= 2 and path[-1] == "schemas"):
                     jsonschema.Draft202012Validator.check_schema(child)
@@ -395,9 +395,9 @@ def test_each_operation_is_described(method, template):
     operation = item[method.lower()]
     assert operation["summary"] or operation["description"]
     assert operation["operationId"]
-    resolver = jsonschema.RefResolver("", DOCUMENT)
+    resolver = make_resolver(DOCUMENT)
     parameters = [
-        resolver.resolve(p["$ref"])[1] if "$ref" in p else p
+        resolver.lookup(p["$ref"]).contents if "$ref" in p else p
         for p in item.get("parameters", []) + operation.get("parameters", [])
     ]
     in_path = {p["name"] for p in parameters if p["in"] == "path"}

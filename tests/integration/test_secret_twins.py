@@ -9,7 +9,7 @@ import base64
 import io
 import itertools
 import json
-import os
+import operator
 import re
 import socket
 import zipfile
@@ -268,7 +268,7 @@ def differences(twins):
 
 def describe(route, sent, responses):
     """With the text around the first difference."""
-    at = len(os.path.commonprefix([text for text, _ in responses]))
+    at = sum(1 for _ in itertools.takewhile(bool, map(operator.eq, *(text for text, _ in responses))))
     first, second = (text[max(0, at - 200) : at + 400] for text, _ in responses)
     return f"{' '.join(route)} {sent}\n  first:  {first}\n  second: {second}"
 

@@ -1,8 +1,9 @@
 """A string that is set, by the console's operation or by `config-center set`, reads back as that string, and no other
 byte of the config changes. The strings are generated from pieces that mean something in some format."""
 
+import itertools
 import json
-import os
+import operator
 import random
 import tomllib
 
@@ -48,7 +49,7 @@ def generate_strings(generator, count):
 
 def is_insertion(before, after):
     """Whether `after` is `before` with text inserted at one place."""
-    common = len(os.path.commonprefix([before, after]))
+    common = sum(1 for _ in itertools.takewhile(bool, map(operator.eq, before, after)))
     return len(after) > len(before) and after.endswith(before[common:])
 
 

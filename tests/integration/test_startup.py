@@ -8,6 +8,7 @@ import re
 import signal
 import socket
 import subprocess
+import sys
 
 import pytest
 
@@ -35,7 +36,7 @@ def test_serve_works_without_settings(tmp_path):
         "sys.exit(server.wait())\n"
     )
     result = subprocess.run(
-        with_private_network("/usr/bin/python3", "-c", script),
+        with_private_network(sys.executable, "-c", script),
         cwd=tmp_path,
         env=environment(tmp_path),
         capture_output=True,

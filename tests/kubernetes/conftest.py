@@ -1,6 +1,7 @@
 """Fixtures for the tests on a real Kubernetes: script/test kubernetes.
 
-To keep the cluster between runs: `testkube up`, then `testkube exec python3 -m pytest tests/kubernetes/test_x.py`."""
+To keep the cluster between runs: `testkube up`, then `testkube exec PYTHON -m pytest tests/kubernetes/test_x.py`,
+with harness.PYTHON."""
 
 import contextlib
 import os

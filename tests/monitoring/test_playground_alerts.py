@@ -248,7 +248,7 @@ def continuous_reads(balancers, tls, token):
                     return response.read()
             except urllib.error.HTTPError as error:
                 raise AssertionError(f"{url} responded with {error.code}: {error.read()}") from None
-            except (OSError, http.client.HTTPException):
+            except OSError, http.client.HTTPException:
                 if url == balancers[-1]:
                     raise
 

@@ -1,6 +1,6 @@
 // How Rust parsers read documents. Input and output: script/parsers.
 use base64::Engine;
-use serde_json::{json, Map, Value};
+use serde_json::{Map, Value, json};
 use std::io::BufRead;
 
 fn of_yaml(value: serde_yaml::Value) -> Value {

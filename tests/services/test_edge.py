@@ -2,6 +2,7 @@
 
 import re
 import subprocess
+import sys
 import threading
 
 import pytest
@@ -404,7 +405,7 @@ def example(language, server):
 def test_python_example_of_the_documentation_reads_and_subscribes(admin, copy, server):
     copy.wait_for(admin.publish(ADDRESS, "a: 1\n")["address"], "a: 1\n")
     program = subprocess.Popen(
-        [*KILL_WITH_PARENT, "/usr/bin/python3", "-c", example("python", server)], stdout=subprocess.PIPE, text=True
+        [*KILL_WITH_PARENT, sys.executable, "-c", example("python", server)], stdout=subprocess.PIPE, text=True
     )
     try:
         assert program.stdout.readline().split(maxsplit=1)[1] == "a: 1\n"

@@ -55,7 +55,7 @@ struct HttpShutdown : ServerTest {
             for (int i = 0; i < 3; ++i) {
               if (!co_await writer.write("event " + std::to_string(i) + "\n")) co_return;
             }
-            co_await writer.write("");
+            (void)co_await writer.write("");
             boost::system::error_code error;
             co_await gate.async_wait(asio::redirect_error(asio::use_awaitable, error));
             const auto last = co_await writer.write("last\n");
@@ -284,7 +284,7 @@ TEST_F(HttpShutdown, EndsAStreamWhenItsClientDoesNotReceive) {
 TEST_F(HttpShutdown, OmitsTheLastChunkOfAStreamAfterAnException) {
   router.add(Method::get, "/broken", [](Request&) -> Task<Response> {
     co_return Response(200).set_body_producer([](StreamWriter& writer) -> Task<> {
-      co_await writer.write("some");
+      (void)co_await writer.write("some");
       throw std::runtime_error("as the test wants");
     });
   });

@@ -30,8 +30,11 @@ class Random {
       return static_cast<std::uint64_t>(std::max(0.0, std::round(mean + std::sqrt(mean) * normal)));
     }
     std::uint64_t count = 0;
-    for (double p = std::exp(-mean), rest = uniform() - p; rest > 0 && p > 0; rest -= p)
+    double p = std::exp(-mean), rest = uniform() - p;
+    while (rest > 0 && p > 0) {
       p *= mean / static_cast<double>(++count);
+      rest -= p;
+    }
     return count;
   }
 

@@ -1,3 +1,3 @@
 module config-center/tests/bench/delay_line
 
-go 1.21
+go 1.27

@@ -1,6 +1,6 @@
 module library_clients
 
-go 1.24
+go 1.27
 
 require github.com/apolloconfig/agollo/v4 v4.4.0
 

@@ -24,7 +24,7 @@ def retry(action, seconds=60):
     while True:
         try:
             return action()
-        except (OSError, AssertionError, KeyError):
+        except OSError, AssertionError, KeyError:
             if time.monotonic() > deadline:
                 raise
             time.sleep(0.05)

@@ -1,3 +1,3 @@
 module config-center/tests/bench/reconnect_load
 
-go 1.21
+go 1.27

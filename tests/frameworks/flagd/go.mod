@@ -1,6 +1,6 @@
 module flagd
 
-go 1.26.0
+go 1.27
 
 require (
 	github.com/open-feature/flagd/core v0.19.3

@@ -247,7 +247,7 @@ class Cluster:
         try:
             response = client.get("/v1/cluster", query={"checksum": "true"} if checksum else {})
             return response.json() if response.status == 200 else None
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             return None
         finally:
             client.close()

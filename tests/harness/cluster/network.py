@@ -9,6 +9,7 @@ import itertools
 import os
 import re
 import subprocess
+import sys
 
 from harness.machine import LOOPBACK_UP, require_program
 from harness.ports import Ports
@@ -59,7 +60,7 @@ class NamespaceNetwork:
         self._before = os.open("/proc/thread-self/ns/net", os.O_RDONLY | os.O_CLOEXEC)
         try:
             call_libc("unshare", CLONE_NEWNET)
-            run("/usr/bin/python3", "-c", LOOPBACK_UP)
+            run(sys.executable, "-c", LOOPBACK_UP)
             run("ip", "link", "add", "bridge", "type", "bridge")
             run("ip", "addr", "add", f"{self.gateway_ip}/24", "dev", "bridge")
             run("ip", "link", "set", "bridge", "up")

@@ -91,7 +91,7 @@ def servers(tmp_path_factory):
         assert process.poll() is None, (directory / "log").read_text()
         try:
             return original.get("/shop/default").status == 200
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             return False
 
     node = Node(directory / "node", security_anonymous_read="true")  # as Spring's server is open

@@ -75,7 +75,7 @@ class Instance:
                 connection.request("GET", path)
                 (response := connection.getresponse()).read()
                 return response.status == 200
-            except (OSError, http.client.HTTPException):
+            except OSError, http.client.HTTPException:
                 connection.close()
                 return False
 

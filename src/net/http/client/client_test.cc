@@ -466,7 +466,7 @@ TEST_F(Https, StopsImmediatelyAfterAStream) {
   const auto gate = std::make_shared<asio::steady_timer>(io, asio::steady_timer::time_point::max());
   router.add(Method::get, "/events", [&](Request&) -> Task<Response> {
     co_return Response(200).set_body_producer([&](StreamWriter& writer) -> Task<> {
-      co_await writer.write("first\n");
+      (void)co_await writer.write("first\n");
       stop_begins.set_value();
       boost::system::error_code error;
       co_await gate->async_wait(asio::redirect_error(asio::use_awaitable, error));

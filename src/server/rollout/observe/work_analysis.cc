@@ -240,7 +240,7 @@ void WorkAnalysis::close_window(Timestamp end, const Round& round) {
     add_trial_window(end, round);
   } else if (end > experiment_times_.second + (end - judged_until_) / 2) {
     weigh_window(scores_, observations);
-    for (auto next = observations.begin(); Series & series : series_ | std::views::values)
+    for (auto next = observations.begin(); Series& series : series_ | std::views::values)
       series.observation = *next++;
   }
   judged_until_ = end;

@@ -21,7 +21,7 @@ class ChangesTest : public testing::Test {
   ChangesTest() {
     node.create_user("li", {{.role = Role::publisher}});
     node.create_user("zhang", {{.role = Role::publisher}});
-    publish("a: 1\n");
+    EXPECT_TRUE(publish("a: 1\n"));
     log::Command command;
     command.mutable_put_environment()->set_name("prod");
     command.mutable_put_environment()->set_approvals(1);

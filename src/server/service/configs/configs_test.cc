@@ -229,7 +229,7 @@ TEST(PublishDraft, CanBeLimitedToTheReviewedDraft) {
 TEST(Delete, LeavesATombstoneAndContinuesTheVersions) {
   TestNode node;
   const RequestContext admin = node.admin_context();
-  publish(node, node.admin_context(), "a: 1\n");
+  EXPECT_TRUE(publish(node, node.admin_context(), "a: 1\n"));
   const auto deleted = node.run(delete_config(node.services(), node.admin_context(), kAddress, "no longer", {}));
   ASSERT_TRUE(deleted);
   ASSERT_EQ(deleted->published.size(), 1u);
@@ -257,7 +257,7 @@ TEST(Delete, SupportsConditionsAndRequiresItsOwnPermission) {
 
 TEST(Read, RequiresPermission) {
   TestNode node;
-  publish(node, node.admin_context(), "a: 1\n");
+  EXPECT_TRUE(publish(node, node.admin_context(), "a: 1\n"));
   node.create_user("vera", {{.role = Role::viewer, .scope = {.application = "other"}}});
   EXPECT_EQ(result_code(read_config(node.services(), node.make_context(node.make_bearer_token("vera")), kAddress)),
             Code::permission_denied);
@@ -266,8 +266,8 @@ TEST(Read, RequiresPermission) {
 
 TEST(Read, ReturnsEveryVersion) {
   TestNode node;
-  publish(node, node.admin_context(), "a: 1\n");
-  publish(node, node.admin_context(), "a: 2\n");
+  EXPECT_TRUE(publish(node, node.admin_context(), "a: 1\n"));
+  EXPECT_TRUE(publish(node, node.admin_context(), "a: 2\n"));
   EXPECT_EQ(node.run(read_release(node.services(), node.admin_context(), kAddress, 1))
                 .value()
                 .value->content.unchecked_bytes(),
@@ -367,7 +367,7 @@ TEST(Drafts, AreHiddenFromViewers) {
 TEST(RollBack, CreatesANewReleaseWithTheOldContent) {
   TestNode node;
   for (const char* content : {"a: 1\n", "a: 2\n", "a: 3\n"})
-    publish(node, node.admin_context(), content);
+    EXPECT_TRUE(publish(node, node.admin_context(), content));
   const auto change = node.run(roll_back_config(node.services(), node.admin_context(), kAddress, 1, "3 was wrong", {}));
   ASSERT_TRUE(change) << change.error().message;
   EXPECT_EQ(change->published[0].release_number, 4u);
@@ -387,8 +387,8 @@ TEST(RollBack, CreatesANewReleaseWithTheOldContent) {
 
 TEST(Compare, ComparesVersionsDraftsAndClusters) {
   TestNode node;
-  publish(node, node.admin_context(), "a: 1\n");
-  publish(node, node.admin_context(), "a: 2\n");
+  EXPECT_TRUE(publish(node, node.admin_context(), "a: 1\n"));
+  EXPECT_TRUE(publish(node, node.admin_context(), "a: 2\n"));
   ASSERT_TRUE(node.run(
       save_draft(node.services(), node.admin_context(), {.address = kAddress, .source = NewContent{"a: 3\n"}})));
   const auto sides = [&](const char* before, const char* after) {

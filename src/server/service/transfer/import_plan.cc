@@ -242,7 +242,7 @@ class ImportPlanner {
     CO_TRYV(results);
     ImportErrors blank;
     std::map<const ImportFile*, Error> unmerged;
-    for (auto result = results->begin(); ImportFile & file : plan_.files) {
+    for (auto result = results->begin(); ImportFile& file : plan_.files) {
       Result<PreparedEdit> prepared = std::move(*result++);
       if (prepared) {
         file.prepared = *std::move(prepared);

@@ -2,19 +2,18 @@
 function(cc_check_cargo result program)
   execute_process(COMMAND ${program} --version OUTPUT_VARIABLE output ERROR_QUIET)
   string(REGEX MATCH "[0-9]+\\.[0-9]+" version "${output}")
-  if("${version}" VERSION_LESS 1.85)
+  if("${version}" VERSION_LESS 1.100)
     set(${result} FALSE PARENT_SCOPE)
   endif()
 endfunction()
-# Ubuntu keeps its versioned packages outside PATH.
-find_program(CC_CARGO cargo PATHS /usr/lib/rust-1.85/bin VALIDATOR cc_check_cargo)
+find_program(CC_CARGO cargo VALIDATOR cc_check_cargo)
 if(NOT CC_CARGO)
-  message(FATAL_ERROR "Rust 1.85 or later with cargo is required. Run script/bootstrap build, or install it with rustup.")
+  message(FATAL_ERROR "Rust 1.100 or later with cargo is required. Run script/bootstrap build, or install it with rustup.")
 endif()
 # The presets set it to a directory in ~/.cache, which all clones share, as they share ccache.
 set(CC_CARGO_DIR ${PROJECT_BINARY_DIR}/cargo CACHE PATH "Where cargo keeps what it builds")
 if(CMAKE_CROSSCOMPILING)
-  set(cross -D TRIPLE=${CMAKE_SYSTEM_PROCESSOR}-unknown-linux-gnu -D SYSROOT=${CMAKE_SYSROOT})
+  set(cross -D TRIPLE=${CMAKE_SYSTEM_PROCESSOR}-unknown-linux-gnu)
 endif()
 
 function(cc_raft_library target features)

@@ -1,9 +1,9 @@
 # Builds the crate with cargo, at build time:
 #   cmake -D CARGO=<program> -D SOURCE=<this directory> -D WORK_DIR=<cargo's files> -D LIBRARY=<result> -D PROFILE=<of Cargo.toml>
-#     [-D FEATURES=<list>] [-D TRIPLE=<target of a cross build> -D SYSROOT=<its libraries>] -P build.cmake
+#     [-D FEATURES=<list>] [-D TRIPLE=<target of a cross build>] -P build.cmake
 #
 # Several build directories share WORK_DIR, so that the dependencies are compiled once. The lock makes them wait for each other.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 file(MAKE_DIRECTORY ${WORK_DIR}/source/src)
 file(LOCK ${WORK_DIR}/lock GUARD PROCESS)
 
@@ -65,14 +65,11 @@ set(ENV{CARGO_ENCODED_RUSTFLAGS}
   "--remap-path-prefix=${CMAKE_MATCH_1}=crates${separator}--remap-path-prefix=${WORK_DIR}=cargo")
 if(TRIPLE)
   set(target --target ${TRIPLE})
-  if(EXISTS ${SYSROOT}/usr/lib/rustlib/${TRIPLE})  # Debian's standard library; rustup keeps its own beside the compiler
-    set(ENV{CARGO_ENCODED_RUSTFLAGS} "$ENV{CARGO_ENCODED_RUSTFLAGS}${separator}--sysroot=${SYSROOT}/usr")
-  endif()
 endif()
 execute_process(COMMAND ${CARGO} build --quiet --profile ${PROFILE} --locked --manifest-path ${WORK_DIR}/source/Cargo.toml
   --target-dir ${WORK_DIR}/target ${target} --features "${FEATURES}" RESULT_VARIABLE status)
 if(status)
-  message(FATAL_ERROR "cargo cannot build src/store/consensus/engine; its messages are above. It needs Rust 1.85 or later "
+  message(FATAL_ERROR "cargo cannot build src/store/consensus/engine; its messages are above. It needs Rust 1.100 or later "
     "(script/bootstrap installs it)")
 endif()
 file(COPY_FILE ${WORK_DIR}/target/${TRIPLE}/${PROFILE}/libcc_raft.a ${LIBRARY} ONLY_IF_DIFFERENT)

@@ -290,7 +290,7 @@ Result<bool> plan_approval(ApplyContext& context, const log::ReviewChange& op, C
   TRY(const ReviewerPermissions reviewer, check_approver(context.db, user, change));
   const std::set<std::string> seen(op.reviewed_configs().addresses().begin(), op.reviewed_configs().addresses().end());
   bool covers_any = false, is_new = false;
-  for (std::size_t i = 0; Edit & edit : change.edits) {
+  for (std::size_t i = 0; Edit& edit : change.edits) {
     if (!reviewer.can_approve_edit[i++] || (op.has_reviewed_configs() && !seen.contains(edit.address.to_string())))
       continue;
     covers_any = true;

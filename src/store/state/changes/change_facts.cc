@@ -64,7 +64,7 @@ std::vector<std::string> count_approvals(Database& db, PolicyCache& policies, Ch
   for (const std::string& user : approvers) {
     const ReviewerPermissions reviewer = get_reviewer_permissions(db, user, change);
     bool counts = false;
-    for (std::size_t i = 0; Edit & edit : change.edits) {
+    for (std::size_t i = 0; Edit& edit : change.edits) {
       if (!reviewer.can_approve_edit[i++]) std::erase(edit.approvals, user);
       counts = counts || std::ranges::count(edit.approvals, user) != 0;
     }

@@ -1,6 +1,6 @@
 module loaders
 
-go 1.21
+go 1.27
 
 require (
 	config-center.example/go/v2 v2.1.0

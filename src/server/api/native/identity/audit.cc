@@ -46,7 +46,7 @@ Task<> stream_audit_export(std::shared_ptr<AuditExport> audit_export, http::Stre
     auto next = co_await next_records(*audit_export);
     if (!next) {
       const json::object line{{"error", error_to_json(next.error())}};
-      co_await writer.write(json::serialize(line) + "\n");
+      (void)co_await writer.write(json::serialize(line) + "\n");
       co_return;
     }
     audit_export->page = *std::move(next);

@@ -9,7 +9,7 @@ use raft::eraftpb::{
     ConfChangeSingle, ConfChangeType, ConfChangeV2, ConfState, Entry, EntryType, Message, MessageType, Snapshot,
 };
 
-use crate::engine::{encode, ReadyBatch};
+use crate::engine::{ReadyBatch, encode};
 
 #[repr(C)]
 #[derive(Clone, Copy)]
@@ -138,22 +138,18 @@ pub fn borrow_bytes(bytes: &[u8]) -> CBytes {
 /// # Safety
 /// `data` points to `n` values, or `n` is 0.
 pub unsafe fn slice<'a, T>(data: *const T, n: usize) -> &'a [T] {
-    if n == 0 {
-        &[]
-    } else {
-        from_raw_parts(data, n)
-    }
+    unsafe { if n == 0 { &[] } else { from_raw_parts(data, n) } }
 }
 
 impl CBytes {
     /// # Safety
     /// As of `slice`.
     pub unsafe fn as_slice<'a>(self) -> &'a [u8] {
-        slice(self.data.cast(), self.size)
+        unsafe { slice(self.data.cast(), self.size) }
     }
 
     unsafe fn copy(self) -> Bytes {
-        Bytes::copy_from_slice(self.as_slice())
+        unsafe { Bytes::copy_from_slice(self.as_slice()) }
     }
 
     /// C has to give them back with cc_bytes_free().
@@ -165,12 +161,14 @@ impl CBytes {
 impl CSnapshot {
     /// None: `members` is not a list of members.
     pub unsafe fn to_snapshot(&self) -> Option<Snapshot> {
-        let mut out = Snapshot { data: self.data.copy(), ..Default::default() };
-        let metadata = out.mut_metadata();
-        metadata.set_conf_state(ConfState::parse_from_bytes(self.members.as_slice()).ok()?);
-        metadata.index = self.index;
-        metadata.term = self.term;
-        Some(out)
+        unsafe {
+            let mut out = Snapshot { data: self.data.copy(), ..Default::default() };
+            let metadata = out.mut_metadata();
+            metadata.set_conf_state(ConfState::parse_from_bytes(self.members.as_slice()).ok()?);
+            metadata.index = self.index;
+            metadata.term = self.term;
+            Some(out)
+        }
     }
 
     /// `members`: those of the snapshot, encoded. Both have to outlive the view.
@@ -187,13 +185,15 @@ impl CSnapshot {
 
 impl CEntry {
     pub unsafe fn to_entry(&self) -> Entry {
-        let is_change = self.kind == EntryType::EntryConfChangeV2 as u64;
-        Entry {
-            index: self.index,
-            term: self.term,
-            entry_type: if is_change { EntryType::EntryConfChangeV2 } else { EntryType::EntryNormal },
-            data: self.data.copy(),
-            ..Default::default()
+        unsafe {
+            let is_change = self.kind == EntryType::EntryConfChangeV2 as u64;
+            Entry {
+                index: self.index,
+                term: self.term,
+                entry_type: if is_change { EntryType::EntryConfChangeV2 } else { EntryType::EntryNormal },
+                data: self.data.copy(),
+                ..Default::default()
+            }
         }
     }
 
@@ -206,16 +206,18 @@ impl CEntry {
 /// # Safety
 /// As of `slice`.
 pub unsafe fn to_conf_change(changes: *const CChange, n: usize, context: CBytes) -> ConfChangeV2 {
-    let mut out = ConfChangeV2 { context: context.copy(), ..Default::default() };
-    for change in slice(changes, n) {
-        let change_type = match change.kind {
-            0 => ConfChangeType::AddNode,
-            1 => ConfChangeType::RemoveNode,
-            _ => ConfChangeType::AddLearnerNode,
-        };
-        out.changes.push(ConfChangeSingle { change_type, node_id: change.id, ..Default::default() });
+    unsafe {
+        let mut out = ConfChangeV2 { context: context.copy(), ..Default::default() };
+        for change in slice(changes, n) {
+            let change_type = match change.kind {
+                0 => ConfChangeType::AddNode,
+                1 => ConfChangeType::RemoveNode,
+                _ => ConfChangeType::AddLearnerNode,
+            };
+            out.changes.push(ConfChangeSingle { change_type, node_id: change.id, ..Default::default() });
+        }
+        out
     }
-    out
 }
 
 fn encode_messages(messages: &[Message], encoded: &mut Vec<Vec<u8>>) -> Vec<CMessage> {

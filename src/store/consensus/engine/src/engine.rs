@@ -3,15 +3,15 @@ use std::any::Any;
 use std::cell::Cell;
 use std::collections::VecDeque;
 use std::ffi::CString;
-use std::panic::{catch_unwind, AssertUnwindSafe};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use bytes::Bytes;
 use protobuf::Message as _;
 use raft::eraftpb::{ConfChangeV2, Entry, EntryType, HardState, Message, MessageType, Snapshot};
-use raft::{Config, ProgressState, RawNode, ReadOnlyOption, Ready, StateRole, INVALID_ID, INVALID_INDEX};
+use raft::{Config, INVALID_ID, INVALID_INDEX, ProgressState, RawNode, ReadOnlyOption, Ready, StateRole};
 
 use crate::log_storage::LogStorage;
-use crate::rules::{is_enforced, Rule};
+use crate::rules::{Rule, is_enforced};
 
 /// Drives the Raft state machine of one node. It does no I/O: the caller feeds it ticks and messages, and executes the
 /// batches that `take_ready` returns.

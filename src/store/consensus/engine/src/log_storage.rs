@@ -6,7 +6,7 @@ use raft::eraftpb::{ConfState, Entry, HardState, Snapshot};
 use raft::util::entry_approximate_size;
 use raft::{Error, GetEntriesContext, RaftState, Storage, StorageError};
 
-use crate::rules::{is_enforced, Rule};
+use crate::rules::{Rule, is_enforced};
 
 /// The entries after the snapshot, and some before its end for followers that lag behind. The latest may not be on disk
 /// yet.

@@ -41,7 +41,7 @@ mod breakable {
     }
 
     /// Breaks the rule with this number, in all engines of the process. See simulation.h.
-    #[no_mangle]
+    #[unsafe(no_mangle)]
     pub extern "C" fn cc_raft_break_rule(rule: u32) {
         BROKEN.store(rule, Ordering::Relaxed);
     }
