@@ -1,6 +1,7 @@
 // RFC 8259 with comments and trailing commas, as .NET and TypeScript read it, by Boost.JSON.
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include <boost/json/basic_parser_impl.hpp>
@@ -110,15 +111,38 @@ LocalizedMessage describe_json_error(std::string_view content, std::size_t pos, 
   return errors::JsonInvalidToken{.text = error.message(), .found = character_at(content, pos)};
 }
 
+// Returns `text` with spaces in place of its comments, or nullopt if it has none. Boost.JSON can skip them too, but it
+// loses the position of a broken one, and recurses for each that comes before a value.
+std::optional<std::string> blank_comments(std::string_view text) {
+  std::optional<std::string> blanked;
+  if (!text.contains('/')) return blanked;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] == '"') {
+      for (++at; at < text.size() && text[at] != '"';)
+        at += text[at] == '\\' ? 2 : 1;
+    } else if (text[at] == '/') {
+      const bool is_block = text.substr(at).starts_with("/*");
+      const std::size_t end = is_block ? text.find("*/", at + 2) : std::min(text.find('\n', at), text.size());
+      if (end == std::string_view::npos || (!is_block && !text.substr(at).starts_with("//"))) break;
+      const std::size_t size = end + (is_block ? 2 : 0) - at;
+      if (!blanked) blanked = text;
+      blanked->replace(at, size, size, ' ');
+      at += size - 1;
+    }
+  }
+  return blanked;
+}
+
 }  // namespace
 
 void parse_json(DocumentBuilder& builder) {
-  const std::string_view content = builder.content(), body = content.substr(builder.start());
+  const std::optional<std::string> blanked = blank_comments(builder.content());
+  const std::string_view content = blanked ? *blanked : builder.content(), body = content.substr(builder.start());
   if (body.find_first_not_of(" \t\r\n") == std::string_view::npos)
     return builder.fail(content.size(), errors::JsonEmpty{});
   json::parse_options options;
   options.max_depth = kMaxNestingDepth;
-  options.allow_comments = options.allow_trailing_commas = true;
+  options.allow_trailing_commas = true;
   json::basic_parser<JsonHandler> parser(options, builder);
   json::error_code error;
   std::size_t pos = builder.start() + parser.write_some(false, body.data(), body.size(), error);

@@ -37,6 +37,19 @@ TEST(CheckJson, AcceptsTheSameKeyInDifferentObjects) {
   EXPECT_EQ(json("{\"a\": 1, \"A\": 2, \"\": 3}"), "accepted");
 }
 
+TEST(CheckJson, NamesThePlaceOfABrokenComment) {
+  for (const std::string_view text : {"/n {}", "/* {}", "/"})
+    EXPECT_EQ(json(text), syntax_error_message(1, 1, errors::JsonUnexpectedCharacter{.found = "/"}));
+  EXPECT_EQ(json("{\"a\": /x}"), syntax_error_message(1, 7, errors::JsonUnexpectedCharacter{.found = "/"}));
+}
+
+TEST(CheckJson, AcceptsAnyNumberOfCommentsBeforeAValue) {
+  std::string text = "{\"a\":";
+  for (int i = 0; i < 200'000; ++i)
+    text += "/**/";
+  EXPECT_EQ(json(text + "1}"), json("{}"));
+}
+
 TEST(CheckJson, AcceptsCommentsAndTrailingCommas) {
   const std::string_view content = "// \"x\"\n{/*/ ] */\"a\"/**/: [1/* 2 */, true// 3\n,], \"b\": \"//\",} // end";
   const Document document = parse_document(ConfigFormat::json, content).value();
