@@ -16,7 +16,7 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
-      <version>2.13.2</version>
+      <version>2.15.0</version>
       <exclusions>
         <exclusion>
           <groupId>com.google.errorprone</groupId>
@@ -27,7 +27,7 @@
     <dependency>
       <groupId>org.apache.httpcomponents.core5</groupId>
       <artifactId>httpcore5</artifactId>
-      <version>5.4.4</version>
+      <version>5.5.1</version>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -269,22 +269,20 @@ final class Decoders {
     public Object decode(Node node, KeyUsage keys) {
       Map<String, Node> members = match(read(node, "a map", Node::asMap), keys);
       Map<String, Object> values = new HashMap<>();
-      members.forEach(
-          (name, member) -> {
-            if (!member.isNull()) {
-              keys.taken.put(Node.join(node.key, name), member.key);
-              values.put(name, decoders.get(name).decode(member, keys));
-            }
-          });
+      members.forEach((name, member) -> {
+        if (!member.isNull()) {
+          keys.taken.put(Node.join(node.key, name), member.key);
+          values.put(name, decoders.get(name).decode(member, keys));
+        }
+      });
       fields.keySet().stream()
           .filter(name -> !values.containsKey(name))
           .forEach(name -> keys.missing.add(Node.join(node.key, name)));
       try {
         if (isRecord) {
           // A record has no defaults, so a missing key is null, zero or false.
-          fields.forEach(
-              (name, field) ->
-                  values.putIfAbsent(name, Array.get(Array.newInstance(field.getType(), 1), 0)));
+          fields.forEach((name, field) ->
+              values.putIfAbsent(name, Array.get(Array.newInstance(field.getType(), 1), 0)));
           return constructor.newInstance(fields.keySet().stream().map(values::get).toArray());
         }
         Object instance = constructor.newInstance();
@@ -311,16 +309,15 @@ final class Decoders {
           .filter(name -> !members.containsKey(name))
           .forEach(name -> free.putIfAbsent(relax(name), name));
       Map<String, Node> matched = new LinkedHashMap<>();
-      members.forEach(
-          (key, member) -> {
-            String name =
-                fields.containsKey(key) ? key : member.isUntyped() ? free.remove(relax(key)) : null;
-            if (name == null) {
-              keys.unused.add(member.key);
-            } else {
-              matched.put(name, member);
-            }
-          });
+      members.forEach((key, member) -> {
+        String name =
+            fields.containsKey(key) ? key : member.isUntyped() ? free.remove(relax(key)) : null;
+        if (name == null) {
+          keys.unused.add(member.key);
+        } else {
+          matched.put(name, member);
+        }
+      });
       return matched;
     }
   }

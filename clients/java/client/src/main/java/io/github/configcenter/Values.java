@@ -31,10 +31,8 @@ public final class Values {
   private static void flatten(Node node, String key, Map<String, String> properties) {
     if (node.members != null) {
       // Spring writes a key with special characters in brackets, which need no dot.
-      node.members.forEach(
-          (name, member) ->
-              flatten(
-                  member, name.startsWith("[") ? key + name : Node.join(key, name), properties));
+      node.members.forEach((name, member) ->
+          flatten(member, name.startsWith("[") ? key + name : Node.join(key, name), properties));
     } else if (node.items != null && !node.items.isEmpty()) {
       for (int index = 0; index < node.items.size(); index++) {
         flatten(node.items.get(index), key + "[" + index + "]", properties);

@@ -61,11 +61,10 @@ final class Work {
   void useUrls(URI health, URI metrics) {
     if (health != null) {
       healthProbe =
-          new Probe<>(
-              () -> {
-                int status = get(health).status;
-                return status >= 200 && status < 400;
-              });
+          new Probe<>(() -> {
+            int status = get(health).status;
+            return status >= 200 && status < 400;
+          });
     }
     if (metrics != null) {
       page = new MetricsPage(new ProbeRoutes(health, metrics));

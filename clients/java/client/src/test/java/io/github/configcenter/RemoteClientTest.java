@@ -89,10 +89,9 @@ class RemoteClientTest {
     client = options().confirmsStart(true).open();
     published = "second";
     awaitRequest("'after':'second'");
-    client.setCheck(
-        values -> {
-          throw new RefusedException("a is wrong");
-        });
+    client.setCheck(values -> {
+      throw new RefusedException("a is wrong");
+    });
     client.started();
     assertEquals("first", Json.string(awaitRequest("'refusal':'a is wrong'"), "applied"));
     assertEquals("first", client.value().toProperties().get("a"));
@@ -121,12 +120,11 @@ class RemoteClientTest {
   @Test
   void listenerCanChooseTheReason() throws Exception {
     client = options().open();
-    client.onChange(
-        values -> {
-          if (values.toProperties().containsValue("second")) {
-            throw new RefusedException("a is wrong");
-          }
-        });
+    client.onChange(values -> {
+      if (values.toProperties().containsValue("second")) {
+        throw new RefusedException("a is wrong");
+      }
+    });
     published = "second";
     awaitRequest("'refusal':'a is wrong'");
   }
@@ -151,11 +149,10 @@ class RemoteClientTest {
   void healthSupplierThatHangsIsUnhealthyAndStopsNoReport() throws Exception {
     Semaphore calls = new Semaphore(1);
     client = options().open();
-    client.setHealthSupplier(
-        () -> {
-          calls.acquireUninterruptibly();
-          return true;
-        });
+    client.setHealthSupplier(() -> {
+      calls.acquireUninterruptibly();
+      return true;
+    });
     awaitRequest("'healthy':false");
     calls.release(1000);
     awaitRequest("'healthy':true");

@@ -219,19 +219,18 @@ final class ApolloGuard {
     if (mayRebind) {
       rebound = latch;
     }
-    outcomes.execute(
-        () -> {
-          try {
-            // Only the application's own listener shows whether properties beans follow a change.
-            latch.await(REBIND_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-          } catch (InterruptedException stopped) {
-            return;
-          }
-          if (change != null) {
-            guard.findRestartKeys(change, ApolloGuard::isUpdatedByClient, rebinds);
-          }
-          reports.applied(version);
-        });
+    outcomes.execute(() -> {
+      try {
+        // Only the application's own listener shows whether properties beans follow a change.
+        latch.await(REBIND_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      } catch (InterruptedException stopped) {
+        return;
+      }
+      if (change != null) {
+        guard.findRestartKeys(change, ApolloGuard::isUpdatedByClient, rebinds);
+      }
+      reports.applied(version);
+    });
   }
 
   /** The client injects {@code @Value} again into fields and setters, but not into parameters. */

@@ -81,9 +81,8 @@ final class ApolloNamespace implements Reporter.Server {
               : ApolloInjector.getInstance(YamlParser.class).yamlToProperties(text);
     }
     Map<String, Object> properties = new LinkedHashMap<>();
-    values.forEach(
-        (key, value) ->
-            properties.put(key.toString(), System.getProperty(key.toString(), value.toString())));
+    values.forEach((key, value) ->
+        properties.put(key.toString(), System.getProperty(key.toString(), value.toString())));
     return properties;
   }
 

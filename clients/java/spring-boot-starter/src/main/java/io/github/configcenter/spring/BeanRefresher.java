@@ -178,24 +178,23 @@ final class BeanRefresher {
     LoggingSystem system = context.getBeanProvider(LoggingSystem.class).getIfUnique();
     LoggerGroups groups =
         context.getBeanProvider(LoggerGroups.class).getIfUnique(LoggerGroups::new);
-    change.keys.forEach(
-        (name, key) -> {
-          if (system == null || !ConfigCheck.LOG_LEVELS.isAncestorOf(name)) {
-            return;
-          }
-          String logger = key.substring("logging.level".length()).replaceAll("^\\.|[\\[\\]]", "");
-          boolean root = logger.equalsIgnoreCase(LoggingSystem.ROOT_LOGGER_NAME);
-          LogLevel level =
-              Binder.get(change.after)
-                  .bind(name, Bindable.of(LogLevel.class))
-                  .orElse(root ? LogLevel.INFO : null);
-          LoggerGroup group = groups.get(logger);
-          if (group != null && group.hasMembers()) {
-            group.configureLogLevel(level, system::setLogLevel);
-          } else {
-            system.setLogLevel(root ? null : logger, level);
-          }
-        });
+    change.keys.forEach((name, key) -> {
+      if (system == null || !ConfigCheck.LOG_LEVELS.isAncestorOf(name)) {
+        return;
+      }
+      String logger = key.substring("logging.level".length()).replaceAll("^\\.|[\\[\\]]", "");
+      boolean root = logger.equalsIgnoreCase(LoggingSystem.ROOT_LOGGER_NAME);
+      LogLevel level =
+          Binder.get(change.after)
+              .bind(name, Bindable.of(LogLevel.class))
+              .orElse(root ? LogLevel.INFO : null);
+      LoggerGroup group = groups.get(logger);
+      if (group != null && group.hasMembers()) {
+        group.configureLogLevel(level, system::setLogLevel);
+      } else {
+        system.setLogLevel(root ? null : logger, level);
+      }
+    });
   }
 
   /** A class of its own, so that the refresher also loads without Spring Cloud. */

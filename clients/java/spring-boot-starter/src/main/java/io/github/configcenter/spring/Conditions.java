@@ -30,15 +30,14 @@ final class Conditions {
   Conditions(ConfigurableListableBeanFactory factory) {
     ConditionEvaluationReport.get(factory)
         .getConditionAndOutcomesBySource()
-        .forEach(
-            (source, outcomes) -> {
-              Set<ConfigurationPropertyName> read = new HashSet<>();
-              outcomes.forEach(each -> read.addAll(keysIn("" + each.getOutcome().getMessage())));
-              keys.addAll(read);
-              if (outcomes.isFullMatch()) {
-                matched.put(source, read);
-              }
-            });
+        .forEach((source, outcomes) -> {
+          Set<ConfigurationPropertyName> read = new HashSet<>();
+          outcomes.forEach(each -> read.addAll(keysIn("" + each.getOutcome().getMessage())));
+          keys.addAll(read);
+          if (outcomes.isFullMatch()) {
+            matched.put(source, read);
+          }
+        });
   }
 
   /** Tells whether a start after the change may lack the bean of a class or a Class#method. */

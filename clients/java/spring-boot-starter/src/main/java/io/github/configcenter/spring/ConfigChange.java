@@ -142,21 +142,19 @@ final class ConfigChange {
   private void followPlaceholders() {
     for (PropertySource<?> source : after.getPropertySources()) {
       Sources.content(source)
-          .forEach(
-              (key, value) -> {
-                if (value.contains("${") && value.equals(text(after, name(key)))) {
-                  references.putIfAbsent(key, placeholders(value));
-                }
-              });
+          .forEach((key, value) -> {
+            if (value.contains("${") && value.equals(text(after, name(key)))) {
+              references.putIfAbsent(key, placeholders(value));
+            }
+          });
     }
     for (int known = -1; known != keys.size(); ) {
       known = keys.size();
-      references.forEach(
-          (key, names) -> {
-            if (!Collections.disjoint(names, keys.keySet())) {
-              keys.putIfAbsent(name(key), key);
-            }
-          });
+      references.forEach((key, names) -> {
+        if (!Collections.disjoint(names, keys.keySet())) {
+          keys.putIfAbsent(name(key), key);
+        }
+      });
     }
   }
 }

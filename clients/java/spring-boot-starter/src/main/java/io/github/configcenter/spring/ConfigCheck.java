@@ -196,11 +196,10 @@ final class ConfigCheck {
   /** Relaxed binding applies to ${page-size}, but not to ${pageSize}. */
   private static boolean isRespelled(ConfigChange change, Readers.Expression expression) {
     return ConfigChange.placeholders(expression.text).stream()
-        .anyMatch(
-            name ->
-                change.before.containsProperty(spelling(name))
-                    && !change.after.containsProperty(spelling(name))
-                    && !change.keys.containsKey(name));
+        .anyMatch(name ->
+            change.before.containsProperty(spelling(name))
+                && !change.after.containsProperty(spelling(name))
+                && !change.keys.containsKey(name));
   }
 
   private static void checkSchedule(String key, String attribute, String text, Verdict verdict) {
@@ -234,17 +233,16 @@ final class ConfigCheck {
     } else if (readers.get().conditions.keys.contains(name)) {
       verdict.unchecked(key, "a condition reads it");
     } else if (!isRead(change, name)) {
-      change.dropped.forEach(
-          (gone, spelling) -> {
-            if (!change.added.contains(name) || !isRead(change, gone)) {
-              return;
-            }
-            if (isMisspelling(name, gone)) {
-              verdict.problem(key, "looks like a misspelling of " + spelling);
-            } else if (areOfOneClass(name, gone)) {
-              verdict.problem(spelling, "is gone, and no field takes the new key " + key);
-            }
-          });
+      change.dropped.forEach((gone, spelling) -> {
+        if (!change.added.contains(name) || !isRead(change, gone)) {
+          return;
+        }
+        if (isMisspelling(name, gone)) {
+          verdict.problem(key, "looks like a misspelling of " + spelling);
+        } else if (areOfOneClass(name, gone)) {
+          verdict.problem(spelling, "is gone, and no field takes the new key " + key);
+        }
+      });
       verdict.unchecked(key, "no bean is known to read it");
     } else if (resolved(change.after, text) == null
         && readers.get().propertiesBeans.stream().anyMatch(bean -> bean.reads(name))) {

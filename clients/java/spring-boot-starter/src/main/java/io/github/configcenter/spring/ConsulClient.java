@@ -51,14 +51,12 @@ final class ConsulClient implements RefreshingClient, Reporter.Server {
         .filter(name -> indexByPath.containsKey(Sources.plainName(name)))
         .forEach(local::remove);
     agent = findAgent(Sources.environment(environment, local).getPropertySources());
-    indexByPath.forEach(
-        (path, index) -> {
-          String key = path.toString().replaceFirst("^/", "");
-          atStart.put(
-              new RemoteConfig(
-                  agent, this, key, null, name -> path.equals(Sources.plainName(name))),
-              Objects.toString(index, ""));
-        });
+    indexByPath.forEach((path, index) -> {
+      String key = path.toString().replaceFirst("^/", "");
+      atStart.put(
+          new RemoteConfig(agent, this, key, null, name -> path.equals(Sources.plainName(name))),
+          Objects.toString(index, ""));
+    });
   }
 
   @Override
@@ -87,9 +85,8 @@ final class ConsulClient implements RefreshingClient, Reporter.Server {
     for (RemoteConfig config : atStart.keySet()) {
       fresh.stream()
           .filter(source -> config.owns(source.getName()))
-          .map(
-              source ->
-                  Objects.toString(Reflection.call(Sources.unwrap(source), "getInitialIndex"), ""))
+          .map(source ->
+              Objects.toString(Reflection.call(Sources.unwrap(source), "getInitialIndex"), ""))
           .forEach(index -> versions.put(config, index));
     }
     return versions;

@@ -123,20 +123,19 @@ final class DataSourceCheck {
   private String connect(ClassLoader loader)
       throws InterruptedException, ExecutionException, TimeoutException {
     FutureTask<String> attempt =
-        new FutureTask<>(
-            () -> {
-              try {
-                if (StringUtils.hasText(driver)) {
-                  Class.forName(driver, true, loader);
-                }
-                DriverManager.getConnection(url, username, password).close();
-                return null;
-              } catch (ClassNotFoundException e) {
-                return "the class of the driver is missing";
-              } catch (SQLException e) {
-                return "SQLState " + e.getSQLState();
-              }
-            });
+        new FutureTask<>(() -> {
+          try {
+            if (StringUtils.hasText(driver)) {
+              Class.forName(driver, true, loader);
+            }
+            DriverManager.getConnection(url, username, password).close();
+            return null;
+          } catch (ClassNotFoundException e) {
+            return "the class of the driver is missing";
+          } catch (SQLException e) {
+            return "SQLState " + e.getSQLState();
+          }
+        });
     Thread thread = new Thread(attempt, "config-center-datasource");
     thread.setDaemon(true);
     thread.start();

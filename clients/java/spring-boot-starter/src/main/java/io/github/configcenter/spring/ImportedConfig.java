@@ -93,10 +93,8 @@ final class ImportedConfig {
       properties.replace(key, value.toString());
     } else if (value instanceof Map) {
       ((Map<?, ?>) value)
-          .forEach(
-              (name, member) ->
-                  putIntegers(
-                      key.isEmpty() ? name.toString() : key + "." + name, member, properties));
+          .forEach((name, member) ->
+              putIntegers(key.isEmpty() ? name.toString() : key + "." + name, member, properties));
     } else if (value instanceof List) {
       List<?> items = (List<?>) value;
       for (int i = 0; i < items.size(); i++) {

@@ -202,11 +202,10 @@ final class PropertiesCheck extends AbstractBindHandler {
     }
     Validator[] all =
         validators.stream()
-            .map(
-                each ->
-                    each instanceof SmartValidator && !VALIDATES_ALL_NESTED
-                        ? onlyFor(target.getType().toClass(), each::validate)
-                        : each)
+            .map(each ->
+                each instanceof SmartValidator && !VALIDATES_ALL_NESTED
+                    ? onlyFor(target.getType().toClass(), each::validate)
+                    : each)
             .toArray(Validator[]::new);
     handler = new ValidationBindHandler(handler, all);
     try {

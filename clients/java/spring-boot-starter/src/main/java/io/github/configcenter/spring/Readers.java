@@ -231,13 +231,12 @@ final class Readers {
       for (Scheduled scheduled :
           AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class)) {
         AnnotationUtils.getAnnotationAttributes(scheduled)
-            .forEach(
-                (attribute, text) -> {
-                  if (text instanceof String && ((String) text).contains("${")) {
-                    TypeDescriptor string = TypeDescriptor.valueOf(String.class);
-                    expressions.add(new Expression((String) text, string, attribute, name));
-                  }
-                });
+            .forEach((attribute, text) -> {
+              if (text instanceof String && ((String) text).contains("${")) {
+                TypeDescriptor string = TypeDescriptor.valueOf(String.class);
+                expressions.add(new Expression((String) text, string, attribute, name));
+              }
+            });
       }
     }
   }

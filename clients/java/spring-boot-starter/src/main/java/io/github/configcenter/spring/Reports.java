@@ -52,14 +52,13 @@ final class Reports {
 
   /** Notes versions that are being checked or applied. */
   synchronized void received(Map<RemoteConfig, String> versions) {
-    versions.forEach(
-        (config, version) -> {
-          State state = stateOf(config);
-          if (!version.equals(state.received)) {
-            state.received = version;
-            state.refusal = null;
-          }
-        });
+    versions.forEach((config, version) -> {
+      State state = stateOf(config);
+      if (!version.equals(state.received)) {
+        state.received = version;
+        state.refusal = null;
+      }
+    });
     send();
   }
 
@@ -70,13 +69,12 @@ final class Reports {
   /** Notes that each version is applied, unless there is a refusal for its config. */
   synchronized void settle(
       Map<RemoteConfig, String> versions, Function<RemoteConfig, String> refusals) {
-    versions.forEach(
-        (config, version) -> {
-          State state = stateOf(config);
-          state.received = version;
-          state.refusal = version.equals(state.applied) ? null : refusals.apply(config);
-          state.applied = state.refusal == null ? version : state.applied;
-        });
+    versions.forEach((config, version) -> {
+      State state = stateOf(config);
+      state.received = version;
+      state.refusal = version.equals(state.applied) ? null : refusals.apply(config);
+      state.applied = state.refusal == null ? version : state.applied;
+    });
     send();
   }
 
@@ -143,13 +141,12 @@ final class Reports {
   private synchronized List<Reporter.Config> configs(
       Report report, Function<State, String> received, Function<State, String> applied) {
     return report.states.entrySet().stream()
-        .map(
-            each ->
-                new Reporter.Config(
-                    each.getKey().name,
-                    each.getKey().group,
-                    received.apply(each.getValue()),
-                    applied.apply(each.getValue())))
+        .map(each ->
+            new Reporter.Config(
+                each.getKey().name,
+                each.getKey().group,
+                received.apply(each.getValue()),
+                applied.apply(each.getValue())))
         .collect(Collectors.toList());
   }
 }

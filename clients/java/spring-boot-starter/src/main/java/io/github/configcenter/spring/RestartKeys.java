@@ -37,16 +37,15 @@ final class RestartKeys {
       }
     }
     SortedSet<String> keys = new TreeSet<>();
-    sinceStart.keys.forEach(
-        (name, key) -> {
-          if (readOnce.contains(name)
-              || readers.propertiesBeans.stream()
-                  .anyMatch(
-                      bean -> (rebinds ? !bean.isRefreshed() : bean.singleton) && bean.reads(name))
-              || !readers.read(name) && OF_SPRING_BOOT.matcher(key).matches()) {
-            keys.add(key);
-          }
-        });
+    sinceStart.keys.forEach((name, key) -> {
+      if (readOnce.contains(name)
+          || readers.propertiesBeans.stream()
+              .anyMatch(
+                  bean -> (rebinds ? !bean.isRefreshed() : bean.singleton) && bean.reads(name))
+          || !readers.read(name) && OF_SPRING_BOOT.matcher(key).matches()) {
+        keys.add(key);
+      }
+    });
     return keys;
   }
 }

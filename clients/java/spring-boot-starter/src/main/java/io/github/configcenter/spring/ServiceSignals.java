@@ -42,13 +42,12 @@ final class ServiceSignals {
     if (!context.containsBean("healthEndpoint")) {
       return Optional.empty();
     }
-    return Optional.of(
-        () -> {
-          Object health = Reflection.call(context.getBean("healthEndpoint"), "health");
-          String status = String.valueOf(Reflection.call(health, "getStatus"));
-          // OUT_OF_SERVICE is what a start, a shutdown and a drained instance show.
-          return status.equals("UP") ? Boolean.TRUE : status.equals("DOWN") ? Boolean.FALSE : null;
-        });
+    return Optional.of(() -> {
+      Object health = Reflection.call(context.getBean("healthEndpoint"), "health");
+      String status = String.valueOf(Reflection.call(health, "getStatus"));
+      // OUT_OF_SERVICE is what a start, a shutdown and a drained instance show.
+      return status.equals("UP") ? Boolean.TRUE : status.equals("DOWN") ? Boolean.FALSE : null;
+    });
   }
 
   static Optional<Supplier<RequestCounts>> requests(ConfigurableApplicationContext context) {
@@ -149,18 +148,17 @@ final class ServiceSignals {
       // The two counts are not read at one instant, and their difference must never fall.
       AtomicLong highest = new AtomicLong();
       return cumulativeRegistry(context)
-          .map(
-              registry ->
-                  () -> {
-                    Meter errors = errorCounter(registry);
-                    if (errors == null) {
-                      return null;
-                    }
-                    long count =
-                        (long) errors.measure().iterator().next().getValue()
-                            - (OwnErrors.count() - ownBefore);
-                    return highest.accumulateAndGet(count, Math::max);
-                  });
+          .map(registry ->
+              () -> {
+                Meter errors = errorCounter(registry);
+                if (errors == null) {
+                  return null;
+                }
+                long count =
+                    (long) errors.measure().iterator().next().getValue()
+                        - (OwnErrors.count() - ownBefore);
+                return highest.accumulateAndGet(count, Math::max);
+              });
     }
 
     /** Depending on Micrometer's version, it is a Counter or a FunctionCounter. */
@@ -180,9 +178,8 @@ final class ServiceSignals {
     private static Optional<MeterRegistry> cumulativeRegistry(
         ConfigurableApplicationContext context) {
       return registries(context).stream()
-          .filter(
-              each ->
-                  !(each instanceof PushMeterRegistry || each instanceof CompositeMeterRegistry))
+          .filter(each ->
+              !(each instanceof PushMeterRegistry || each instanceof CompositeMeterRegistry))
           .findFirst();
     }
 

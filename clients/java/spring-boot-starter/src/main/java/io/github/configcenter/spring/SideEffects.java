@@ -82,11 +82,10 @@ final class SideEffects {
   /** Tells whether a method is harmless and reads no state, so that any object can run it. */
   static boolean dependsOnlyOnArguments(Class<?> type, Method method) {
     return !Modifier.isAbstract(type.getModifiers())
-        && unlessUnreadable(
-            () -> {
-              Scan scan = new Scan(type, Collections.singleton(method));
-              return !scan.suspect && !scan.readsState;
-            });
+        && unlessUnreadable(() -> {
+          Scan scan = new Scan(type, Collections.singleton(method));
+          return !scan.suspect && !scan.readsState;
+        });
   }
 
   private static boolean unlessUnreadable(BooleanSupplier question) {
@@ -289,10 +288,9 @@ final class SideEffects {
       List<Class<?>> supertypes = new ArrayList<>(ClassUtils.getAllInterfacesForClassAsSet(owner));
       supertypes.add(owner.getSuperclass() == null ? Object.class : owner.getSuperclass());
       return supertypes.stream()
-          .anyMatch(
-              each ->
-                  ReflectionUtils.findMethod(each, method.getName(), method.getParameterTypes())
-                      != null);
+          .anyMatch(each ->
+              ReflectionUtils.findMethod(each, method.getName(), method.getParameterTypes())
+                  != null);
     }
 
     private static boolean isHarmless(Class<?> type) {

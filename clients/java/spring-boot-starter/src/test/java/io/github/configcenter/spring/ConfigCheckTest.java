@@ -340,11 +340,10 @@ class ConfigCheckTest {
   static void start() throws SQLException {
     DriverManager.getConnection("jdbc:h2:mem:check;DB_CLOSE_DELAY=-1", "shop", "right").close();
     SpringApplication application = new SpringApplication(Application.class);
-    application.addInitializers(
-        starting -> {
-          starting.getEnvironment().getPropertySources().addLast(RUNNING);
-          bound = BoundBeans.install(starting.getBeanFactory());
-        });
+    application.addInitializers(starting -> {
+      starting.getEnvironment().getPropertySources().addLast(RUNNING);
+      bound = BoundBeans.install(starting.getBeanFactory());
+    });
     context = application.run("--shop.timeout=5s");
     readers = new Readers(context.getBeanFactory(), bound);
   }

@@ -213,9 +213,8 @@ class ImportTest {
     assertThatThrownBy(() -> start("{'shop':{'retries':'many'}}"))
         .isInstanceOf(BeansException.class);
     assertThat(server.reports())
-        .anyMatch(
-            report ->
-                report.contains("the start failed with NumberFormatException at shop.retries"))
+        .anyMatch(report ->
+            report.contains("the start failed with NumberFormatException at shop.retries"))
         .noneMatch(report -> report.matches(".*(many|'goodbye'|'applied').*"));
   }
 
