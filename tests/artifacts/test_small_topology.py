@@ -36,7 +36,10 @@ mkdir "$new/lib" "$new/lib/apt" "$new/lib/apt/lists" "$new/lib/haproxy" "$new/et
 cp -a /etc/. "$new/etc"
 cp -a /var/lib/dpkg "$new/lib/dpkg"
 mkdir "$new/checkout"; mount --rbind "$CHECKOUT" "$new/checkout"
-for each in etc opt run; do mount --bind "$new/$each" "/$each"; done
+for each in /opt/*/; do  # Python and the runtime of GCC may be there.
+  [ ! -d "$each" ] || [ "$each" = /opt/config-center/ ] || { mkdir "$new$each"; mount --rbind "$each" "$new$each"; }
+done
+for each in etc opt run; do mount --rbind "$new/$each" "/$each"; done
 mount --bind "$new/lib" /var/lib
 mount -t tmpfs none /var/tmp
 mkdir -p "$CHECKOUT"; mount --rbind "$new/checkout" "$CHECKOUT"  # it may be in one of these directories
