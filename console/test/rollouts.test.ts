@@ -171,7 +171,10 @@ test("a baking change says what it rests on, and is shown as published when the 
 
 test("a change that fails while baking rolls itself back, and its page plots the errors", async (t) => {
   let isBroken = false;
-  const page = await openBaking((await running(t, "staging", "kiln", 3, { failsWith: () => isBroken })).key);
+  const failsWith = (content: string) => isBroken && content.includes("pool: 6");
+  const { key } = await running(t, "staging", "kiln", 3, { failsWith });
+  // An instance is healthy only if it serves requests with the change during the steps.
+  const page = await openBaking(key, { interval: "8s" });
   await page.getByText("3 instances validated it and stayed healthy").waitFor();
   isBroken = true;
   const outcome = page.getByRole("status").filter({ hasText: /^Rolled back: / });

@@ -141,6 +141,7 @@ def test_refusal_stops_a_new_config_whose_future_readers_are_all_on_followers(ma
     leader = cluster.wait_leader()
     admin = Client(cluster[leader], cluster.token)
     admin.publish("prod/shop/default/db.yaml", b"pool: 4\n")
+    admin.publish("prod/shop/default/merge-order.yaml", b"merge: [db.yaml, tuning.yaml]\n")
     token = make_key(admin, "shop")["key"]
     admin.put("/v1/environments/prod", {"steps": {"instances": 1, "percents": [100], "interval": "1h"}}, expect=200)
     cluster.wait_caught_up()

@@ -55,6 +55,7 @@ DIFFERENCES = [
     Difference("1.5", "go-yaml", "yaml", r"(\.\d+|e-3|-\.inf)$", "int"),
     Difference("9007199254740993", "encoding/json", "json", r": 9007199254740993\}", "any"),
     Difference("'${HOST}'", "pydantic-settings python-dotenv", "env", r"='\$\{|=\$FIRST"),
+    Difference("${MISSING}", "pydantic-settings python-dotenv", "env", r"=\$\{(MISSING|LATER)\}"),
     Difference("a.b=1", "python-dotenv", "env", r"^A\.B="),
 ]
 

@@ -33,7 +33,7 @@ def test_config_can_have_any_name_and_any_format_with_keys(start, shop):
     programs.get("toml", size=3)
     shop.commit({"shop.toml": None, "db.properties": "greeting=properties\npool.size=4\nhosts[0]=a\n"})
     programs.get("properties", size=4, hosts=["a"])
-    shop.commit({"db.properties": None, "local.env": "greeting=env\n"})
+    shop.commit({"db.properties": None, "shop.env": "greeting=env\n"})
     programs.get("env")
 
 
