@@ -152,7 +152,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
 
       - name: Build the packages
         run: |
@@ -214,7 +214,7 @@ jobs:
 
       - uses: actions/setup-node@v6
         with:
-          node-version: 24 # trusted publishing needs npm 11.5.1
+          node-version: 26
 
       - run: npm publish --provenance --access public ./node/*.tgz
 
