@@ -88,6 +88,60 @@ def test_applied_directory_counts_as_writing_and_undoes_nothing(admin, cli, make
     assert admin.read(address).text == BOTH
 
 
+@pytest.mark.parametrize("was_deleted", [False, True])
+@pytest.mark.parametrize(
+    "words",
+    [
+        "publish {address} --file {file} --change-request New",
+        "change open {address} --file {file} --title New",
+        "apply {directory} --to {scope} --change-request New",
+        "apply {directory} --to {scope} --draft",
+        "draft save {address} --file {file}",
+    ],
+)
+def test_file_that_has_created_a_config_later_is_based_on_that_release(
+    admin, cli, make_user, address, app, tmp_path, words, was_deleted
+):
+    colleague = make_user("publisher")
+    colleague.publish(f"dev/{app}/default/notes.txt", "The application exists.")
+    if was_deleted:
+        colleague.publish(address, "old: 1\n")
+        colleague.delete(config_path(address), expect=200)
+    scope, _, name = address.rpartition("/")
+    (directory := tmp_path / "configs").mkdir()
+    (file := directory / name).write_text(CONTENT)
+    cli(*words.format(address=address, file=file, directory=directory, scope=scope).split())
+    if "draft" in words:
+        cli("publish", address, "--from-draft")
+    else:
+        cli("change", "publish", admin.items("/v1/changes", application=app, state="open")[0]["number"], "--yes")
+    colleague.publish(address, HOTFIX)
+    file.write_text(EDITED)
+    for options in ([], ["--draft"]):
+        assert "would undo that for pool" in cli("apply", directory, "--to", scope, *options, expect=1).stderr
+    base = 1 + was_deleted
+    assert f"--base-release {base}" in cli("publish", address, "--file", file, expect=1).stderr
+    cli("publish", address, "--file", file, "--base-release", base)
+    assert admin.read(address).text == BOTH
+
+
+def test_directory_of_any_size_undoes_nothing(admin, cli, make_user, app, tmp_path):
+    scope = f"dev/{app}/default"
+    (directory := tmp_path / "configs").mkdir()
+    for number in range(1001):
+        (directory / f"{number}.txt").write_text("first")
+    cli("apply", directory, "--to", scope, "--yes")
+    (directory / "1.txt").write_text("second")
+    cli("apply", directory, "--to", scope)
+    make_user("publisher").publish(f"{scope}/7.txt", "hotfix")
+    assert f"changed {scope}/7.txt after you" in cli("apply", directory, "--to", scope, expect=1).stderr
+    (directory / "7.txt").write_text("hotfix")
+    cli("apply", directory, "--to", scope)
+    (directory / "7.txt").write_text("third")
+    cli("apply", directory, "--to", scope)
+    assert admin.read(f"{scope}/7.txt").text == "third"
+
+
 def test_export_counts_as_reading(admin, li, address, tmp_path):
     scope = address.rpartition("/")[0]
     admin.publish(address, HOTFIX)

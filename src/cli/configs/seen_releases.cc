@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <set>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -31,6 +32,16 @@ std::string token_owner(std::string_view token) {
   return subject != nullptr && subject->is_string() ? std::string(subject->get_string()) : "";
 }
 
+constexpr int kMaxDirectoryDepth = 3;  // an environment, an application and a cluster
+
+// Returns the first `depth` parts of an address, with the slash after them.
+std::string_view directory_of(std::string_view address, int depth) {
+  std::size_t size = 0;
+  while (depth-- > 0)
+    size = address.find('/', size) + 1;
+  return address.substr(0, size);
+}
+
 }  // namespace
 
 SeenReleases SeenReleases::for_session(Session& session) {
@@ -40,10 +51,20 @@ SeenReleases SeenReleases::for_session(Session& session) {
 }
 
 std::optional<SeenRelease> SeenReleases::find(std::string_view address) const {
+  if (auto own = read(address)) return own;
+  std::optional<SeenRelease> latest;
+  for (int depth = 1; depth <= kMaxDirectoryDepth; ++depth) {
+    const std::optional<SeenRelease> shared = read(directory_of(address, depth));
+    if (shared && (!latest || shared->revision > latest->revision)) latest = shared;
+  }
+  return latest;
+}
+
+std::optional<SeenRelease> SeenReleases::read(std::string_view name) const {
   std::optional<SeenRelease> latest;
   auto latest_time = fs::file_time_type::min();
   for (const std::string& server : servers_) {
-    const Path path = file(server, address);
+    const Path path = file(server, name);
     std::error_code error;
     const fs::file_time_type time = fs::last_write_time(path, error);
     SeenRelease release;
@@ -58,9 +79,31 @@ std::optional<SeenRelease> SeenReleases::find(std::string_view address) const {
 }
 
 void SeenReleases::remember(std::string_view address, const SeenRelease& release) {
-  if (release == SeenRelease() || servers_.empty() || !make_directories(directory_, 0700)) return;
+  if (release != SeenRelease()) write(address, release);
+}
+
+void SeenReleases::remember_no_release(std::string_view address) {
+  write(address, {});
+}
+
+void SeenReleases::remember_directories(const std::vector<std::string>& addresses, Revision revision) {
+  std::set<std::string_view> directories;
+  for (int depth = kMaxDirectoryDepth; depth >= 1 && (directories.empty() || directories.size() > kMaxFiles / 2);
+       --depth) {
+    directories.clear();
+    for (const std::string& address : addresses)
+      directories.insert(directory_of(address, depth));
+  }
+  for (const std::string_view directory : directories)
+    remember(directory, {.revision = revision});
+  for (const std::string& address : addresses)
+    forget(address);
+}
+
+void SeenReleases::write(std::string_view name, const SeenRelease& release) {
+  if (servers_.empty() || !make_directories(directory_, 0700)) return;
   for (const std::string& server : servers_) {
-    const Path path = file(server, address), temporary = directory_ / random_id();
+    const Path path = file(server, name), temporary = directory_ / random_id();
     std::error_code error;
     if (!fs::exists(path, error)) make_room();
     // Unlike write_file(), this does not make each `get` wait for the disk.

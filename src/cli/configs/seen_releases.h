@@ -18,6 +18,7 @@ namespace cc::cli {
 
 class Session;
 
+// All members are zero or empty if the user saw that the config had never existed.
 struct SeenRelease {
   ReleaseNumber number = 0;  // 0 if only the revision is known
   Revision revision = 0;     // tells it from the release that has its number after a restore; 0 if it is not known
@@ -38,8 +39,15 @@ class SeenReleases {
   static SeenReleases for_session(Session& session);
 
   bool is_enabled() const { return !servers_.empty(); }
+  // Falls back on what remember_directories() has recorded for a directory above `address`.
   std::optional<SeenRelease> find(std::string_view address) const;
+  // Does nothing if `release` has neither a number nor a revision.
   void remember(std::string_view address, const SeenRelease& release);
+  // For a file that creates a config which has never existed.
+  void remember_no_release(std::string_view address);
+  // For so many configs that their own records would push all else out of the memory. Their directories get records
+  // instead, which say that all up to `revision` was seen.
+  void remember_directories(const std::vector<std::string>& addresses, Revision revision);
   // For a file that was sent with this base. Keeps SeenRelease::key_edits.
   void remember_base(std::string_view address, ReleaseNumber base_release);
   // For a write that was not made from a file, such as `set`: the user's file is still based on the earlier release.
@@ -49,6 +57,8 @@ class SeenReleases {
   void forget(std::string_view address);
 
  private:
+  std::optional<SeenRelease> read(std::string_view name) const;
+  void write(std::string_view name, const SeenRelease& release);
   Path file(std::string_view server, std::string_view address) const;
   void make_room();
 

@@ -134,9 +134,15 @@ Result<FileBase> compare_with_newer_releases(Session& session, const ConfigAddre
   }
   if (authors.empty() || (latest.deleted && is_own(latest))) return up_to_date;
 
+  // A file that has created the config is based on the release that it made, however long that had to wait.
+  const bool was_created =
+      (release == history.end() ? seen.number == 0 && history.back().number == 1 : release->deleted) &&
+      is_own(*std::prev(release));
+  if (was_created) --release;
   // A purge or a restore may have removed the release that the user has seen.
-  const bool has_base = !latest.deleted && release != history.end() && !release->deleted &&
-                        (seen.revision != 0 ? release->revision == seen.revision : release->number == seen.number);
+  const bool has_base =
+      !latest.deleted && release != history.end() && !release->deleted &&
+      (was_created || (seen.revision != 0 ? release->revision == seen.revision : release->number == seen.number));
   const auto before = has_base ? try_fetch_release(session, address, release->number) : std::nullopt;
   const auto current = latest.deleted ? std::nullopt : try_fetch_release(session, address, latest.number);
   if (current && current->content == content) return up_to_date;
@@ -180,18 +186,26 @@ Result<> check_files_undo_nothing(Session& session, const std::string& scope,
     if (!seen) continue;
     // A key may be allowed to publish, but not to list.
     if (!current) current = fetch_current_revisions(session, scope).value_or(std::map<std::string, Revision>());
-    if (const auto found = current->find(name); found != current->end() && found->second == seen->revision) continue;
+    if (const auto found = current->find(name); found != current->end() && found->second <= seen->revision) continue;
     TRY(FileBase base, compare_with_newer_releases(session, *address, *seen, content, false));
     if (base.refusal) return fail(*std::move(base.refusal));
   }
   return {};
 }
 
-Result<> remember_applied_files(Session& session, const std::vector<contract::ImportedConfig>& configs) {
-  // A large directory would only push all else out of the memory.
-  if (configs.size() > SeenReleases::kMaxFiles / 2) return {};
+Result<> remember_applied_files(Session& session, const contract::ImportResponse& result) {
   SeenReleases seen = SeenReleases::for_session(session);
-  for (const contract::ImportedConfig& config : configs) {
+  if (result.published.size() > SeenReleases::kMaxFiles / 2) {
+    std::vector<std::string> addresses;
+    Revision revision = result.revision;
+    for (const contract::ImportedConfig& config : result.published) {
+      if (config.base_release == 0) addresses.push_back(config.address);
+      revision = std::max(revision, config.revision);
+    }
+    seen.remember_directories(addresses, revision);
+    return {};
+  }
+  for (const contract::ImportedConfig& config : result.published) {
     if (config.base_release != 0) continue;  // The file lacks what it was merged with.
     if (config.release_number != 0 || config.unchanged) {
       seen.remember(config.address, {config.release_number, config.revision});
@@ -236,7 +250,10 @@ Result<> remember_file_base(Session& session, const ConfigAddress& address, std:
   const std::string name = address.to_string();
   if (session.dry_run || !seen.is_enabled() || (!base_release && seen.find(name))) return {};
   TRY(const History history, read_recent_history(session, address, 1));
-  if (history.empty() || history.front().deleted) return {};
+  if (history.empty()) {
+    if (!base_release) seen.remember_no_release(name);
+    return {};
+  }
   const ReleaseInfo& latest = history.front();
   // The node refuses a release that does not exist yet. In the memory, it would hide all publishes up to it.
   if (base_release > latest.number) return {};

@@ -41,7 +41,7 @@ Result<FileBase> check_file_undoes_nothing(Session& session, const ConfigAddress
 Result<> check_files_undo_nothing(Session& session, const std::string& scope,
                                   const std::map<std::string, std::string_view>& contents);
 // Makes what these files have published, or else what they wait behind, their base.
-Result<> remember_applied_files(Session& session, const std::vector<contract::ImportedConfig>& configs);
+Result<> remember_applied_files(Session& session, const contract::ImportResponse& result);
 
 // Fails with conflict if `content` lacks an edit that the user has published since `base_release`. The file may take
 // that edit back, which a merge would ignore. Edits with `set` were never in a file, and a pipeline's files are not
@@ -50,7 +50,8 @@ Result<> check_file_has_own_edits(Session& session, const ConfigAddress& address
                                   std::string_view content);
 
 // For a file that is not published at once: a draft, a change or a gray release. The user may send a revised file after
-// others have published, so its base is remembered: `base_release`, or else, if none is known, the latest release.
+// others have published, so its base is remembered: `base_release`, or else, if none is known, the latest release,
+// the deletion, or that there is no release yet.
 Result<> remember_file_base(Session& session, const ConfigAddress& address, std::optional<ReleaseNumber> base_release);
 
 // For --dry-run, after the node has accepted it: returns `content` merged with `published` as the node would, or as it

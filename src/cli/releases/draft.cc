@@ -86,6 +86,8 @@ Result<> run_draft_save(Session& session, const DraftOptions& options) {
                                                            .force = options.force,
                                                            .precondition = {format_etag(options.if_match), {}}})));
   SeenReleases::for_session(session).remember_base(address.to_string(), draft.base_release);
+  // The draft is saved, whether or not this safeguard works.
+  if (draft.base_release == 0) (void)remember_file_base(session, address, std::nullopt);
   if (draft.problem)
     session.add_notice(tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error)));
   report_warnings(session, draft.address, draft.warnings);

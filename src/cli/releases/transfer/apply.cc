@@ -186,14 +186,14 @@ Result<> apply_tree(Session& session, ImportOptions options) {
   report_tree_summary(tree);
   if (tree.entries.empty()) return fail(Code::not_found, tr("there is nothing to import in {}", options.source_path));
   if (options.as_drafts || options.review.is_set()) TRYV(check_no_new_nacos_encryption_keys(session, options, tree));
+  TRYV(check_tree_undoes_nothing(session, options, tree));
   if (options.as_drafts) return import_as_drafts(session, options, tree, {});
 
-  TRYV(check_tree_undoes_nothing(session, options, tree));
   if (options.prune) TRYV(mark_pruned_configs(session, options, scope, tree));
   TRY(ImportOutcome outcome, send_import(session, options, scope, std::move(tree)));
   if (!session.dry_run) {
     // The configs are published, whether or not this safeguard works.
-    (void)remember_applied_files(session, outcome.result.published);
+    (void)remember_applied_files(session, outcome.result);
     if (const auto recorded = record_imported_revisions(options.source_path, options.target_scope, outcome.result);
         !recorded)
       session.add_notice(

@@ -127,6 +127,8 @@ Result<> import_as_drafts(Session& session, const ImportOptions& options, const 
         return fail(std::move(outcome).error().with_context(tr_plural(
             saved.size(), "{} ({} draft saved before it)", "{} ({} drafts saved before it)", name, saved.size())));
       }
+      // The draft is saved, whether or not this safeguard works.
+      (void)remember_file_base(session, draft.address, std::nullopt);
       digests.push_back({name, format, outcome->md5});
     }
     progress.advance();
