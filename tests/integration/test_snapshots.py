@@ -6,7 +6,7 @@ import pytest
 
 from harness.accounts import make_key
 from harness.changes import start_gray, stop
-from harness.client import Client, config_path, log_in
+from harness.client import Client, config_path, log_in, releases_path
 from harness.node import wait_until
 
 # An ambiguous publish is refused otherwise, but stored configs can be ambiguous.
@@ -314,3 +314,31 @@ def test_env_file_stored_as_text_is_named_as_left_out(cli, app, publish):
     publish(".env", "DB=x\n", format="text")
     assert "left out: .env" in cli("get", f"dev/{app}", "--merged").stderr
     assert "Left out:  .env" in cli("explain", f"dev/{app}", "DB", expect=1).stdout
+
+
+@pytest.mark.parametrize("later", ["order.yaml", "other.yaml"])
+@pytest.mark.parametrize("undoing", ["rollback", "stop"])
+def test_a_rollback_is_marked_even_if_the_program_sees_only_a_later_publish(
+    node, admin, app, program, publish, undoing, later
+):
+    address = f"dev/{app}/default/order.yaml"
+    publish("order.yaml", "timeuot: 1\n")
+    bystander = Program(node, admin, app, "shop-2")
+    if undoing == "stop":
+        gray = start_gray(admin, address, "timeout: 1\n", members=[program.name])
+    else:
+        publish("order.yaml", "timeout: 1\n")
+    applied, untouched = program.fetch(), bystander.fetch()["cursor"]
+    assert applied["values"] == {"timeout": 1}
+    if undoing == "stop":
+        stop(admin, gray)
+    else:
+        admin.post(releases_path(address), query={"rollback": 1}, expect=(200, 201))
+    publish(later, "timeuot: 1\nsize: 2\n")
+
+    snapshot = program.fetch(applied=applied["cursor"])
+    assert snapshot["rollback"] and snapshot["values"] == {"timeuot": 1, "size": 2}
+    assert bystander.fetch(applied=untouched).get("rollback", False) == (undoing == "rollback")
+    assert "rollback" not in program.fetch()
+    publish(later, "timeuot: 1\nsize: 3\n")
+    assert "rollback" not in program.fetch(applied=snapshot["cursor"])

@@ -43,7 +43,7 @@ RecordDescriptor describe(TypeTag<ConfigSnapshotResponse> tag) {
       member<&T::secret>("secret", "Whether the values contain secrets"),
       member<&T::is_in_progress>("in_progress", "Some of it is from a rollout, a gray release or an experiment")
           .omit_empty(),
-      member<&T::is_rollback>("rollback", "Its latest change is a rollback or a stop, or an experiment has begun")
+      member<&T::is_rollback>("rollback", "A rollback, a stop or an experiment came after the applied snapshot")
           .omit_empty(),
       member<&T::sources>("sources", "The configs and their documents, the one with the highest priority first"),
       member<&T::values>("values", "The merged configs, with the types of their values"),

@@ -32,14 +32,17 @@ struct TextHash {
   std::size_t operator()(std::string_view text) const noexcept { return std::hash<std::string_view>{}(text); }
 };
 
-// Memory for replaced releases with an overlay. The views of all threads share their contents.
+// Memory for replaced releases that were a rollback or had an overlay. The views of all threads share their contents.
 constexpr std::size_t kReplacedCacheSize = 16u << 20;
+// Enough for a stop and the steps of the next rollout.
+constexpr std::size_t kMaxReplacedReleases = 8;
 
 std::size_t size_with_overlay(const Release& release) {
   const auto size = [](const Release& entry) {
     return (sizeof(Release) + entry.content.size()) * (entry.revealed_copy ? 2 : 1);
   };
   std::size_t bytes = size(release);
+  if (!release.overlay) return bytes;
   for (const ReleasePtr& content : release.overlay->contents())
     bytes += content ? size(*content) : 0;
   return 2 * bytes;  // instances get copies: Overlay::select_release
@@ -104,6 +107,7 @@ struct ConfigView::Impl {
   void unlink(Registration& registration);
   void update_stats(const PackedRelease& release, bool add);
   bool put(const PackedReleasePtr& release);
+  void keep_replaced(const PackedRelease& release);
   void replace(const PackedRelease* existing, const PackedReleasePtr& release);  // `existing` may be null
   const PackedRelease* find(std::string_view address);
   ReleasePtr find_unpacked(std::string_view address);
@@ -144,8 +148,8 @@ struct ConfigView::Impl {
   LruCache<ReleasePtr> unpacked_cache{clamp_per_thread_cache_bytes(kUnpackedCacheSize)};
   std::size_t unpack_count = 0;
   ChangeCounters change_counters;
-  // The previous releases of configs that had an overlay, by address.
-  LruCache<ReleasePtr> replaced_cache{clamp_per_thread_cache_bytes(kReplacedCacheSize)};
+  // By address, oldest first, and never empty. See find_replaced().
+  LruCache<std::vector<ReleasePtr>> replaced_cache{clamp_per_thread_cache_bytes(kReplacedCacheSize)};
   WaitLists addresses, prefixes;
   std::map<std::size_t, std::size_t> prefix_lengths;  // The number of entries in `prefixes` with each length.
   std::set<std::pair<Revision, Waiter*>> awaiting;    // waiters for a revision
@@ -246,12 +250,23 @@ bool ConfigView::Impl::put(const PackedReleasePtr& release) {
   if (!merge_containing_shard(release->address())) return false;  // Every read of this address fails too.
   const PackedRelease* const existing = by_address.find(release->address());
   if (existing != nullptr && existing->last_change_revision() >= release->last_change_revision()) return false;
-  if (existing != nullptr && existing->overlay() != nullptr) {
-    const ReleasePtr replaced = existing->unpack();
-    replaced_cache.put(replaced->address_text, replaced, size_with_overlay(*replaced));
-  }
+  if (existing != nullptr && (existing->overlay() != nullptr || existing->is_rollback())) keep_replaced(*existing);
   replace(existing, release);
   return true;
+}
+
+void ConfigView::Impl::keep_replaced(const PackedRelease& release) {
+  std::vector<ReleasePtr> kept{release.unpack()};
+  std::size_t bytes = size_with_overlay(*kept.front());
+  if (const std::vector<ReleasePtr>* const earlier = replaced_cache.find(release.address())) {
+    for (auto it = earlier->rbegin(); it != earlier->rend() && kept.size() < kMaxReplacedReleases; ++it) {
+      // One large config must not take the whole cache, which would then keep nothing of it.
+      if (bytes + size_with_overlay(**it) > kReplacedCacheSize / 8) break;
+      bytes += size_with_overlay(**it);
+      kept.insert(kept.begin(), *it);
+    }
+  }
+  replaced_cache.put(release.address(), std::move(kept), bytes);
 }
 
 void ConfigView::Impl::replace(const PackedRelease* existing, const PackedReleasePtr& release) {
@@ -351,7 +366,7 @@ void ConfigView::load(std::span<const PackedReleasePtr> releases, Revision revis
   impl_->by_revision.clear();
   impl_->overlays_by_revision.clear();
   impl_->unpacked_cache = LruCache<ReleasePtr>(clamp_per_thread_cache_bytes(kUnpackedCacheSize));
-  impl_->replaced_cache = LruCache<ReleasePtr>(clamp_per_thread_cache_bytes(kReplacedCacheSize));
+  impl_->replaced_cache = LruCache<std::vector<ReleasePtr>>(clamp_per_thread_cache_bytes(kReplacedCacheSize));
   impl_->config_count = impl_->unloadable_count = 0;
   impl_->content_bytes = 0;
   std::vector<RevisionIndex::value_type> by_revision;
@@ -485,8 +500,21 @@ ReleasePtr ConfigView::find(std::string_view address, const InstanceIdentity& in
 
 ReleasePtr ConfigView::find_previous(std::string_view address, const InstanceIdentity& instance) const {
   assert_owner_thread();
-  const ReleasePtr* const replaced = impl_->replaced_cache.find(address);
-  return replaced == nullptr ? nullptr : select_release(*replaced, instance);
+  const std::vector<ReleasePtr>* const replaced = impl_->replaced_cache.find(address);
+  return replaced == nullptr || !replaced->back()->overlay ? nullptr : select_release(replaced->back(), instance);
+}
+
+std::vector<ReplacedRelease> ConfigView::find_replaced(std::string_view address,
+                                                       const InstanceIdentity& instance) const {
+  assert_owner_thread();
+  std::vector<ReplacedRelease> found;
+  if (const std::vector<ReleasePtr>* const replaced = impl_->replaced_cache.find(address)) {
+    for (const ReleasePtr& published : *replaced) {
+      if (ReleasePtr served = select_release(published, instance))
+        found.push_back({.served = std::move(served), .published_revision = published->revision});
+    }
+  }
+  return found;
 }
 
 const PackedRelease* ConfigView::find_packed(std::string_view address) const {

@@ -77,6 +77,11 @@ class Waiter {
 // Returns true if both are null, or are copies of the same variant (such as revealed or not) of the same release.
 bool is_same_release(const ReleasePtr& a, const ReleasePtr& b);
 
+struct ReplacedRelease {
+  ReleasePtr served;                // Never null.
+  Revision published_revision = 0;  // Of the release that was published at that time.
+};
+
 class ConfigView {
  public:
   ConfigView();
@@ -114,6 +119,9 @@ class ConfigView {
   // Returns what `instance` was served before the config's overlay was last replaced. That content may not be in the
   // release history. Returns null if there was no overlay, or it has been evicted from the cache.
   ReleasePtr find_previous(std::string_view address, const InstanceIdentity& instance) const;
+  // Returns what `instance` was served from the last few replaced releases that were a rollback or had an overlay,
+  // oldest first. The view knows only those that it has replaced itself, and evicts them when memory is short.
+  std::vector<ReplacedRelease> find_replaced(std::string_view address, const InstanceIdentity& instance) const;
   // Like find(), but avoids unpacking, for callers that need neither content nor checksums. The pointer is valid until
   // the view is next modified.
   const PackedRelease* find_packed(std::string_view address) const;

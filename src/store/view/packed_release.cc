@@ -98,6 +98,7 @@ PackedRelease::PackedRelease(const Release& release, Storage storage)
       is_from_apollo_(release.declared_type == kApolloNamespaceConfigType),
       has_overlay_(release.overlay != nullptr),
       is_unloadable_(release.load_error != nullptr),
+      is_rollback_(view::is_rollback(release)),
       has_optional_fields_(has_details(release)),
       revision_(release.revision),
       storage_(std::move(storage)) {}

@@ -22,6 +22,11 @@
 
 namespace cc::view {
 
+// The leader's rollback restores no earlier release if it keeps later changes. The leader publishes nothing else.
+inline bool is_rollback(const ReleaseInfo& release) {
+  return release.rolled_back_from || release.author == "system";
+}
+
 class PackedRelease;
 using PackedReleasePtr = boost::intrusive_ptr<const PackedRelease>;
 
@@ -47,6 +52,7 @@ class PackedRelease {
   std::uint64_t content_size() const;
   bool has_encrypted_values() const;  // Returns true if it has a `revealed_copy`, or undecryptable values.
   bool is_revealed() const;
+  bool is_rollback() const { return is_rollback_; }
   // Returns true if some callers get an error or another content instead of this one, apart from its overlay.
   bool is_restricted() const { return secret_ || is_unloadable_ || has_encrypted_values(); }
   bool is_unloadable() const { return is_unloadable_; }  // see Release::load_error
@@ -105,7 +111,7 @@ class PackedRelease {
   mutable std::atomic<std::uint32_t> ref_count_ = 0;
   std::uint16_t address_size_;
   bool deleted_ : 1, secret_ : 1, is_from_apollo_ : 1;
-  bool has_overlay_ : 1, is_unloadable_ : 1;
+  bool has_overlay_ : 1, is_unloadable_ : 1, is_rollback_ : 1;
   bool has_optional_fields_ : 1;  // Rarely used fields are appended to the trailing data.
   Revision revision_;
   Storage storage_;

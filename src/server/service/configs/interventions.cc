@@ -87,7 +87,7 @@ class InterventionFinder {
       TRY(const ReleasePtr old, load_content(releases[i]));
       TRY(const bool is_repeated, repeats(newer, old));
       if (!is_repeated) {
-        found.replaced.push_back({old, intervention_error(newer), !is_rollback(newer)});
+        found.replaced.push_back({old, intervention_error(newer), !view::is_rollback(newer)});
       } else if (is_lift(newer, releases[i])) {
         stops_after = std::max(stops_after, newer.revision);
         break;
@@ -117,7 +117,7 @@ class InterventionFinder {
     const bool is_user_draft = is_access_key_actor(release.author) && !is_access_key_actor(content_author(release));
     const bool is_from_files = !release.provenance_json.empty() && !is_user_draft;
     return release.revision <= mark_ ||
-           (!is_rollback(release) && (writer_.kind == ContentWriter::Kind::person || is_from_files));
+           (!view::is_rollback(release) && (writer_.kind == ContentWriter::Kind::person || is_from_files));
   }
 
   // A script that cannot force may repeat what an access key has rolled back, as in the product that it was made for.
@@ -147,7 +147,7 @@ class InterventionFinder {
     if (is_script() && !(is_base(releases.back()) && is_access_key_actor(content_author(releases.back())))) {
       // No script has had the config, so none can be repeating what people replaced long ago.
       const auto old = std::ranges::find_if(releases, [&](const ReleaseInfo& release) {
-        return !writer_.is_recent(release.published_at) && !is_rollback(release);
+        return !writer_.is_recent(release.published_at) && !view::is_rollback(release);
       });
       if (old != releases.end()) releases.erase(old + 1, releases.end());
     }

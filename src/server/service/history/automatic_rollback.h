@@ -24,11 +24,6 @@ struct RollbackRisks {
 // For a change that is published or in progress.
 Task<Result<RollbackRisks>> find_rollback_risks(ServiceContext& services, ChangeNumber number);
 
-// The leader's rollback restores no earlier release if it keeps later changes. The leader publishes nothing else.
-inline bool is_rollback(const ReleaseInfo& release) {
-  return release.rolled_back_from || release.author == "system";
-}
-
 // Returns true if the edit of a key may send work to another place. It errs on the side of true.
 bool changes_address(std::string_view key, std::string_view before, std::string_view after);
 

@@ -14,7 +14,6 @@
 #include "documents/keys/nested_keys.h"
 #include "model/changes/overlay.h"
 #include "server/service/configs/errors.h"
-#include "server/service/history/automatic_rollback.h"
 
 namespace cc::service {
 namespace {
@@ -129,18 +128,10 @@ SnapshotCursor make_snapshot_cursor(const InstanceIdentity& instance, const Reso
   return cursor;
 }
 
-// Returns true if the reader's latest change takes something back. After a stop, the reader gets the published release
-// at a later revision than its own.
-bool ends_with_rollback(const ConfigSnapshot& snapshot) {
-  const auto& searched = snapshot.property_sources->searched_releases;
-  return std::ranges::any_of(snapshot.releases, [&](const ReleasePtr& release) {
-    if (release->revision != snapshot.cursor.revision) return false;
-    if (release->is_candidate) return release->change_number == 0;
-    if (is_rollback(*release)) return true;
-    return has_overlay_etag(*release) && std::ranges::any_of(searched, [&](const view::PackedReleasePtr& published) {
-             return published->address() == release->address_text && published->revision() < release->revision;
-           });
-  });
+// After a stop, the reader gets the published release at a later revision than its own.
+bool takes_something_back(const Release& served, Revision published_revision) {
+  if (served.is_candidate) return served.change_number == 0;
+  return view::is_rollback(served) || (has_overlay_etag(served) && published_revision < served.revision);
 }
 
 }  // namespace
@@ -186,8 +177,27 @@ Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, cons
                            .view_revision = view_revision};
 }
 
+bool includes_rollback(const ServiceContext& services, const RequestContext& ctx, const ConfigSnapshot& snapshot,
+                       std::string_view applied_cursor) {
+  const auto applied = parse_snapshot_cursor(services, applied_cursor);
+  const Revision last = snapshot.cursor.revision, first = applied ? std::min(applied->revision + 1, last) : last;
+  const auto counts = [&](const Release& served, Revision published_revision) {
+    return served.revision >= first && served.revision <= last && takes_something_back(served, published_revision);
+  };
+  const auto& searched = snapshot.property_sources->searched_releases;
+  return std::ranges::any_of(snapshot.releases, [&](const ReleasePtr& release) {
+    if (release->revision < first) return false;
+    const auto published = std::ranges::find(searched, release->address_text, &view::PackedRelease::address);
+    return counts(*release, published == searched.end() ? release->revision : (*published)->revision()) ||
+           std::ranges::any_of(services.view.find_replaced(release->address_text, ctx.instance),
+                               [&](const view::ReplacedRelease& skipped) {
+                                 return counts(*skipped.served, skipped.published_revision);
+                               });
+  });
+}
+
 Result<std::string> render_snapshot_json(const RequestContext& ctx, const ConfigSnapshot& snapshot,
-                                         bool expand_placeholders) {
+                                         bool expand_placeholders, bool is_rollback) {
   const PropertySources& sources = snapshot.property_sources->sources;
   FlatKeyValues written, resolved;
   if (expand_placeholders) {
@@ -202,7 +212,7 @@ Result<std::string> render_snapshot_json(const RequestContext& ctx, const Config
       .secret = has_secrets(sources),
       .is_in_progress =
           std::ranges::any_of(snapshot.releases, [](const ReleasePtr& release) { return release->is_candidate; }),
-      .is_rollback = ends_with_rollback(snapshot)};
+      .is_rollback = is_rollback};
   for (const PropertySource& source : sources)
     body.sources.push_back(source.name);
   // The values are inserted as text: parsing would round large numbers.

@@ -42,9 +42,13 @@ PropertySourcesRequest make_property_sources_request(ServiceContext& services, c
 // config is missing. The snapshot is that of the moment of the call, even if a config changes during parsing.
 Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, const RequestContext& ctx,
                                                   const contract::ConfigSnapshotRequest& request);
+// Returns true if a rollback, a stop or an experiment has taken something from the reader since the snapshot that it
+// runs, even if later changes have followed. Without such a snapshot, only the latest change counts.
+bool includes_rollback(const ServiceContext& services, const RequestContext& ctx, const ConfigSnapshot& snapshot,
+                       std::string_view applied_cursor);
 // Returns the response body. Can be slow for large snapshots.
 Result<std::string> render_snapshot_json(const RequestContext& ctx, const ConfigSnapshot& snapshot,
-                                         bool expand_placeholders);
+                                         bool expand_placeholders, bool is_rollback);
 
 // Returns the configs for which the snapshot's reader is tracked as an instance.
 std::vector<std::string> snapshot_addresses(const ConfigSnapshot& snapshot);

@@ -120,13 +120,17 @@ class SnapshotPoll {
     // A wait records this by itself.
     if (params_.after_cursor.empty() && params_.wait_timeout.empty())
       record_future_reads(services_, request_, ctx_, *snapshot_.property_sources, kNativeProtocolName);
+    const bool is_rollback = service::includes_rollback(services_, ctx_, snapshot_, params_.applied_cursor);
     CachedBodySpec body{
         .cache_key = service::ResponseCacheKey("snapshot"),
         .quota_owner = ctx_.quota_owner(),
         .estimated_bytes = service::kMergeCostFactor *
                            service::estimate_merge_bytes(*snapshot_.property_sources, params_.resolve_placeholders),
-        .build_body = [this] { return service::render_snapshot_json(ctx_, snapshot_, params_.resolve_placeholders); }};
+        .build_body = [this, is_rollback] {
+          return service::render_snapshot_json(ctx_, snapshot_, params_.resolve_placeholders, is_rollback);
+        }};
     body.cache_key.add_parameter(params_.resolve_placeholders ? "resolved" : "")
+        .add_parameter(is_rollback ? "rollback" : "")
         .append_key(snapshot_.property_sources->cache_key);
     body.cache_key.add_version(snapshot_.cursor.to_string());
     auto response = co_await make_cached_response(services_, request_, http::Response::json(200, {}), std::move(body));
