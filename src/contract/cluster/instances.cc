@@ -246,6 +246,10 @@ RecordDescriptor describe(TypeTag<InstanceReport> tag) {
                         "applying: the instance is still applying the content, which can take minutes. "
                         "delivered: it was passed on to a program that has not confirmed it"),
       member<&T::reason>("reason", "The reason for a refusal. Only the first 300 bytes are kept").omit_empty(),
+      member<&T::is_redacted>("redacted",
+                              "The program has removed every secret that it holds from the reason, which is then "
+                              "shown to everyone who can read the change")
+          .omit_empty(),
       member<&T::configs>("configs").with_schema(R"({"minItems": 1, "maxItems": 1000})"),
       member<&T::restart_keys>("restart_keys",
                                "The keys that the program will only use after a restart. The server keeps 20")
@@ -266,7 +270,8 @@ RecordDescriptor describe(TypeTag<ClientReport> tag) {
   using T = ClientReport;
   return with_validator<T, validate_report<T>>(make_descriptor(
       tag, {}, member<&T::configs>("configs"), member<&T::refusal>("refusal").omit_empty(),
-      member<&T::restart_keys>("restart_keys").omit_empty(), member<&T::process>("process").omit_empty()));
+      member<&T::is_redacted>("redacted").omit_empty(), member<&T::restart_keys>("restart_keys").omit_empty(),
+      member<&T::process>("process").omit_empty()));
 }
 
 RecordDescriptor describe(TypeTag<ListInstancesRequest> tag) {

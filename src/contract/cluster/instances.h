@@ -133,6 +133,7 @@ struct InstanceReport {
 
   ReportedApplyState state = ReportedApplyState::applied;  // applying, delivered, applied or refused
   std::string reason{};
+  bool is_redacted = false;  // the reporter has removed every secret that it holds from `reason`
   std::vector<ReportedConfig> configs{};
   std::vector<std::string> restart_keys{}, overridden_keys{};  // as in ReportedKeys
   std::optional<std::vector<std::string>> unused_keys{};
@@ -152,7 +153,8 @@ struct ClientReport {
   static constexpr std::size_t kMaxConfigs = 200;
 
   std::vector<Config> configs{};
-  std::string refusal{};  // why it does not apply the received versions; empty while it is still applying them
+  std::string refusal{};     // why it does not apply the received versions; empty while it is still applying them
+  bool is_redacted = false;  // the reporter has removed every secret that it holds from `refusal`
   std::vector<std::string> restart_keys{};
   std::optional<ProcessReport> process{};
 };
