@@ -21,6 +21,8 @@ RecordDescriptor describe(TypeTag<ConfigSnapshotRequest> tag) {
       member<&T::refusal_reason>("refusal",
                                  "Why the program refused the snapshot named in `after`. The server keeps 300 bytes")
           .omit_empty(),
+      member<&T::is_redacted>("redacted", "The program has removed every secret that it holds from `refusal`")
+          .omit_empty(),
       member<&T::is_applying>("applying", "The program's listeners are still busy with the snapshot named in `after`")
           .omit_empty(),
       member<&T::restart_keys>(
@@ -46,6 +48,8 @@ RecordDescriptor describe(TypeTag<ConfigSnapshotResponse> tag) {
       member<&T::is_rollback>("rollback", "A rollback, a stop or an experiment came after the applied snapshot")
           .omit_empty(),
       member<&T::sources>("sources", "The configs and their documents, the one with the highest priority first"),
+      member<&T::secret_pointers>("secrets", "JSON Pointers into `values`, of the values that are or contain a secret")
+          .omit_empty(),
       member<&T::values>("values", "The merged configs, with the types of their values"),
       member<&T::literals>("literals",
                            "By JSON Pointer into `values`, the text as written of each number and boolean, "

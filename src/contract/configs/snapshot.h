@@ -15,7 +15,7 @@ struct ConfigSnapshotRequest {
   std::vector<std::string> configs{}, profiles{};
   bool resolve_placeholders = false;
   std::string after_cursor{}, wait_timeout{}, applied_cursor{}, refusal_reason{};
-  bool is_applying = false;
+  bool is_redacted = false, is_applying = false;
   std::vector<std::string> restart_keys{};
   std::optional<std::vector<std::string>> unused_keys{};
   std::optional<ProcessReport> process{};
@@ -27,6 +27,7 @@ struct ConfigSnapshotResponse {
   Revision revision = 0;
   bool secret = false, is_in_progress = false, is_rollback = false;
   std::vector<std::string> sources{};
+  std::vector<std::string> secret_pointers{};
   json::object values{}, literals{}, formats{};  // the last members in JSON
 };
 RecordDescriptor describe(TypeTag<ConfigSnapshotResponse>);

@@ -7,6 +7,7 @@
 #include <map>
 #include <ranges>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
 #include <boost/json.hpp>
@@ -29,6 +30,8 @@ struct DataNode {
   ConfigFormat format = ConfigFormat::json;
   DocumentNode value{.kind = NodeKind::map};  // its children are not used
   std::list<DataNode> items{};
+  bool is_secret = false;     // It is a scalar that is or contains a secret.
+  bool is_decrypted = false;  // Likewise for an encrypted value.
   // The rest is set only for merge_keys().
   std::string key{}, written_key{};  // As flatten_config() names it, and the value that it has got last.
   std::size_t position = 0;          // Among the values of its document.
@@ -44,9 +47,29 @@ std::string append_key_segment(std::string_view path, const DocumentNode* name, 
   return fmt::format("{}{}{}", path, path.empty() || name->text.starts_with('[') ? "" : ".", name->text);
 }
 
+// Returns true if a reference in the value of a variable, or in its default, has one of `names`.
+bool refers_to_any(std::string_view literal, const KeyNames& names) {
+  return !names.empty() && std::ranges::any_of(split_env_value(literal), [&](const EnvValuePart& part) {
+    if (!part.is_reference) return false;
+    const std::string_view reference = part.text;
+    for (std::size_t at = reference.find('$'); at != std::string_view::npos; at = reference.find('$', at + 1)) {
+      const bool has_braces = reference.substr(at).starts_with("${");
+      const std::string_view rest = reference.substr(at + (has_braces ? 2 : 1));
+      const auto is_in_name = [&](unsigned char c) {
+        return std::isalnum(c) != 0 || c == '_' || (c == '.' && has_braces);
+      };
+      if (names.contains(std::string_view(rest.begin(), std::ranges::find_if_not(rest, is_in_name)))) return true;
+    }
+    return false;
+  });
+}
+
 class DataMerger {
  public:
-  DataMerger(const FlatKeyValues& keys, const FlatKeyValues& resolved_keys) {
+  // The first three arguments must outlive it.
+  DataMerger(const FlatKeyValues& keys, const FlatKeyValues& resolved_keys, const DecryptedValues& decrypted,
+             KeyNames secret_placeholders = {})
+      : decrypted_(&decrypted), secret_placeholders_(std::move(secret_placeholders)) {
     for (std::size_t i = 0; i < keys.size(); ++i)
       if (keys[i].value != resolved_keys[i].value) replacements_.emplace(keys[i].value, resolved_keys[i].value);
   }
@@ -63,6 +86,7 @@ class DataMerger {
       // The documents of a config usually follow each other.
       if (documents_.empty() || input.content.data() != documents_.back().content.data()) TRYV(parse(input));
       ++document_;
+      is_secret_ = input.is_secret;
       const DocumentNode& root = *documents_.back().roots.at(input.document_index);
       if (root.kind == NodeKind::map || (inputs.size() == 1 && !as_map)) {
         set(root_, root, false, "");
@@ -101,6 +125,10 @@ class DataMerger {
         DocumentNode value = *written;
         value.text = value.value = arena_.copy(expander_.define(name->text, document.slice(value.range)));
         variables.push_back({name, arena_.make(value)});
+        if (input.is_secret || refers_to_any(document.slice(value.range), secret_variable_names_)) {
+          secret_variable_names_.emplace(name->text);
+          secret_variables_.insert(variables.back().value);
+        }
       }
       root.children = arena_.copy(variables);
       document.roots = {arena_.make(root)};
@@ -140,6 +168,8 @@ class DataMerger {
     if (!is_merged || is_key_value_format(node.format)) node.format = format_;
     node.document = document_;
     node.value = from;
+    node.is_secret = from.has_scalar_value() && (is_secret_ || secret_variables_.contains(&from));
+    node.is_decrypted = false;
     node.written_key = written_key;
     node.position = is_key_value_format(format_) ? from.offset : ++value_count_;
     node.type = is_key_value_format(format_) && !from.is_collection() ? FlatValueType::text : to_flat_type(from.kind);
@@ -158,7 +188,14 @@ class DataMerger {
     const bool is_replaced = replaced != replacements_.end() && !is_too_large();
     if (is_replaced) {
       replaced_bytes_ += replaced->second.size();
+      node.is_secret = node.is_secret || secret_placeholders_.contains(value.text);
       value.text = value.value = replaced->second;
+    }
+    if (const auto plaintext =
+            decrypted_ != nullptr ? insert_decrypted_values(value.text, *decrypted_) : std::nullopt) {
+      node.is_secret = node.is_decrypted = true;
+      value.text = value.value = arena_.copy(*plaintext);
+      if (!is_key_value_format(format_)) value.style = NodeStyle::quoted;
     }
     if (value.style != NodeStyle::plain || !(is_replaced || is_key_value_format(format_))) return;
     if (!was_string) {
@@ -289,6 +326,10 @@ class DataMerger {
 
   std::map<std::string_view, std::string_view> replacements_;
   std::size_t replaced_bytes_ = 0;
+  const DecryptedValues* const decrypted_ = nullptr;
+  const KeyNames secret_placeholders_;
+  KeyNames secret_variable_names_;
+  std::unordered_set<const DocumentNode*> secret_variables_;  // Their values.
   std::deque<Document> documents_;
   NodeArena arena_;
   EnvExpander expander_;
@@ -302,6 +343,7 @@ class DataMerger {
   bool matches_spellings_ = false;
   std::size_t document_ = 0, value_count_ = 0;
   ConfigFormat format_ = ConfigFormat::json;  // of the current document
+  bool is_secret_ = false;                    // likewise
 };
 
 std::string quote_data_string(std::string_view text) {
@@ -335,7 +377,7 @@ void append_data_json(std::string& out, const DataNode& node) {
   out += is_list ? ']' : '}';
 }
 
-// Appends the members of SnapshotValues::literals and ::formats, each after a comma.
+// Appends the members of SnapshotValues::literals and ::formats, each after a comma, and collects ::secrets.
 void append_annotations(SnapshotValues& out, const DataNode& node, std::string& pointer) {
   constexpr std::size_t kExactDigits = 15;  // of a double
   const DocumentNode& value = node.value;
@@ -345,14 +387,16 @@ void append_annotations(SnapshotValues& out, const DataNode& node, std::string& 
                                      value.text.find_first_of(".eE") == std::string_view::npos && value.text != "-0"));
   if (!is_own_text && is_json_literal(value))
     out.literals += fmt::format(",{}:{}", quote_data_string(pointer), quote_data_string(value.text));
+  if (node.is_secret) out.secrets.push_back(pointer);
   const std::size_t length = pointer.size();
   std::size_t index = 0;
   for (const DataNode& item : node.items) {
     pointer += value.kind == NodeKind::list ? fmt::format("/{}", index++) : "/";
     for (const char c : item.name.text)
       pointer += c == '~' ? "~0" : c == '/' ? "~1" : std::string_view(&c, 1);
-    if (item.format != node.format)
-      out.formats += fmt::format(R"(,{}:"{}")", quote_data_string(pointer), to_string(item.format));
+    const ConfigFormat format =
+        item.is_decrypted && !is_key_value_format(item.format) ? ConfigFormat::properties : item.format;
+    if (format != node.format) out.formats += fmt::format(R"(,{}:"{}")", quote_data_string(pointer), to_string(format));
     append_annotations(out, item, pointer);
     pointer.resize(length);
   }
@@ -432,6 +476,7 @@ Result<MergedKeys> merge_keys(std::span<const MergeInput> documents, EnvExpander
     merged.origins.push_back({documents.size() - leaf->document, leaf->written_key});
     if (leaf->is_variable) merged.variable_names.insert(leaf->key);
     if (leaf->format == ConfigFormat::env) merged.literal_keys.insert(leaf->key);
+    if (leaf->is_secret) merged.secret_keys.insert(leaf->key);
   }
   return merged;
 }
@@ -443,10 +488,31 @@ FlatKeyValues MergedKeys::with_literals_escaped() const {
   return escaped;
 }
 
+KeyNames find_values_with_secret_placeholders(const MergedKeys& merged) {
+  KeyNames values;
+  if (merged.secret_keys.empty()) return values;
+  const FlatKeyValues keys = merged.with_literals_escaped();
+  std::unordered_map<std::string_view, const FlatKeyValue*> by_name;
+  for (const FlatKeyValue& entry : keys)
+    by_name.emplace(entry.key, &entry);
+  bool uses_secret = false;
+  const KeyLookup lookup = [&](std::string_view name) {
+    uses_secret = uses_secret || merged.secret_keys.contains(name);
+    const auto found = by_name.find(name);
+    return found == by_name.end() ? nullptr : found->second;
+  };
+  for (const FlatKeyValue& entry : keys) {
+    if (!entry.value.contains("${")) continue;
+    uses_secret = false;
+    if (!resolve_placeholders({entry}, lookup) || uses_secret) values.insert(entry.value);
+  }
+  return values;
+}
+
 Result<std::string> render_merged_document(std::span<const MergeInput> documents, ConfigFormat output_format,
-                                           const FlatKeyValues& unresolved_values,
-                                           const FlatKeyValues& resolved_values) {
-  DataMerger merger(unresolved_values, resolved_values);
+                                           const FlatKeyValues& unresolved_values, const FlatKeyValues& resolved_values,
+                                           const DecryptedValues& decrypted) {
+  DataMerger merger(unresolved_values, resolved_values, decrypted);
   TRYV(merger.merge(documents, false));
   std::string out;
   if (output_format == ConfigFormat::json) {
@@ -460,8 +526,9 @@ Result<std::string> render_merged_document(std::span<const MergeInput> documents
 
 Result<SnapshotValues> render_snapshot_values(std::span<const MergeInput> documents,
                                               const FlatKeyValues& unresolved_values,
-                                              const FlatKeyValues& resolved_values) {
-  DataMerger merger(unresolved_values, resolved_values);
+                                              const FlatKeyValues& resolved_values, const DecryptedValues& decrypted,
+                                              KeyNames secret_placeholders) {
+  DataMerger merger(unresolved_values, resolved_values, decrypted, std::move(secret_placeholders));
   TRYV(merger.merge(documents, true));
   SnapshotValues out;
   append_data_json(out.values, merger.root());

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "documents/keys/flat_keys.h"
+#include "documents/merge/decrypted_values.h"
 #include "model/types.h"
 
 namespace cc {
@@ -23,6 +24,7 @@ struct MergeInput {
   std::string_view content;        // the whole config
   std::size_t document_index = 0;  // the index in the result of flatten_config()
   std::size_t peer_group = 0;      // See SelectedDocument.
+  bool is_secret = false;          // whether it is a secret config
 };
 
 using KeyNames = std::set<std::string, std::less<>>;
@@ -36,6 +38,7 @@ struct MergedKeys {
   std::vector<Origin> origins{};  // One for each key. Empty if the merge is that of another product.
   KeyNames variable_names{};      // The keys whose names come from an env file.
   KeyNames literal_keys{};        // The keys whose values do. Their references have been replaced.
+  KeyNames secret_keys{};         // The keys whose values come from a secret config, also through such a reference.
 
   // Returns the keys in a form in which resolve_placeholders() leaves the values of `literal_keys` as they are.
   FlatKeyValues with_literals_escaped() const;
@@ -46,6 +49,9 @@ Result<MergedKeys> merge_keys(std::span<const MergeInput> documents, EnvExpander
 // Returns `key` in lower case and without `separators`. One between two digits stays: v1_1 is not v11.
 std::string normalize_key_spelling(std::string_view key, std::string_view separators);
 
+// Returns the values of `merged` that resolve_placeholders() makes from a value of `merged.secret_keys`.
+KeyNames find_values_with_secret_placeholders(const MergedKeys& merged);
+
 // `output_format` is json or yaml. `unresolved_values` and `resolved_values` are the result of merge_keys() before and
 // after resolve_placeholders(), or both empty.
 //
@@ -53,21 +59,27 @@ std::string normalize_key_spelling(std::string_view key, std::string_view separa
 // replaces a string. An unquoted value of YAML with a placeholder is a number or a boolean if it looks like one. Other
 // unquoted values of YAML keep their spelling in YAML. An env file can refer to the names of those that it overrides.
 //
+// `decrypted` is inserted last. A string of YAML, JSON or TOML that gets a part of it stays a string.
+//
 // If there are several documents, one that is not a map becomes the member `document`, as in flat keys. Fails like
 // validate_syntax(), or with exhausted if the replaced placeholders are too large.
 Result<std::string> render_merged_document(std::span<const MergeInput> documents, ConfigFormat output_format,
                                            const FlatKeyValues& unresolved_values = {},
-                                           const FlatKeyValues& resolved_values = {});
+                                           const FlatKeyValues& resolved_values = {},
+                                           const DecryptedValues& decrypted = {});
 
 // The members of a library's snapshot, as JSON objects: docs/reference/client-protocol.md.
 struct SnapshotValues {
   std::string values;
   std::string literals;  // by JSON Pointer, the text of each number and boolean whose value does not tell it
   std::string formats;   // by JSON Pointer, the format of each value whose parent has another one
+  std::vector<std::string> secrets{};  // the JSON Pointers of the scalars that are or contain a secret
 };
-// Like render_merged_document(), but the result is always a map.
+// Like render_merged_document(), but the result is always a map. A value with a part of `decrypted` is untyped, so that
+// it fills a field of any type. `secret_placeholders` is the result of find_values_with_secret_placeholders().
 Result<SnapshotValues> render_snapshot_values(std::span<const MergeInput> documents,
                                               const FlatKeyValues& unresolved_values = {},
-                                              const FlatKeyValues& resolved_values = {});
+                                              const FlatKeyValues& resolved_values = {},
+                                              const DecryptedValues& decrypted = {}, KeyNames secret_placeholders = {});
 
 }  // namespace cc

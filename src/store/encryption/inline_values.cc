@@ -276,6 +276,15 @@ std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address,
   return substitute_values(format, content, decrypt_token).value_or(std::string(content));
 }
 
+DecryptedValues collect_decrypted_values(const Keyring& keyring, const ConfigAddress& address,
+                                         std::string_view content) {
+  DecryptedValues values;
+  for (const std::string_view token : find_all_values(content)) {
+    if (auto value = decrypt_value(keyring, address, token)) values.emplace(token, *std::move(value));
+  }
+  return values;
+}
+
 bool has_encrypted_values_outside_comments(ConfigFormat format, std::string_view content) {
   if (find_encrypted_value(content).empty()) return false;
   bool found = false;

@@ -15,6 +15,7 @@
 
 #include "base/async/deadline.h"
 #include "base/result.h"
+#include "documents/merge/decrypted_values.h"
 #include "model/types.h"
 #include "store/encryption/keyring.h"
 
@@ -36,6 +37,10 @@ std::string encrypt_value(const Keyring& keyring, const ConfigAddress& address, 
 // Returns `content` with its tokens decrypted. Tokens in comments, and those that fail to decrypt, are left unchanged.
 std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address, ConfigFormat format,
                            std::string_view content);
+
+// Returns the plaintext of each token in `content` that decrypts.
+DecryptedValues collect_decrypted_values(const Keyring& keyring, const ConfigAddress& address,
+                                         std::string_view content);
 
 // Fails with invalid_argument if a token is truncated, belongs to another scope, or is somewhere decrypt_values()
 // cannot substitute it, or if the document exceeds one of the limits above.

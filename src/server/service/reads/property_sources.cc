@@ -23,6 +23,7 @@
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_access.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "store/encryption/inline_values.h"
 
 namespace cc::service {
 
@@ -293,6 +294,12 @@ class SourceSearch {
       std::vector<std::string> left_out = list_left_out_names(**selection, *pinned_, query_);
       ResolvedPropertySources sources =
           to_selected_sources(query_, **std::move(selection), loaded_, *pinned_, ctx_.instance);
+      for (PropertySource& source : sources.sources) {
+        if (const auto found = encrypted_.find(source.config.get()); found != encrypted_.end())
+          source.encrypted = found->second;
+      }
+      for (const auto& [config, encrypted] : encrypted_)
+        sources.parsed_bytes += encrypted->release->content.size();
       sources.left_out_names = std::move(left_out);
       sources.caller_specific_releases.assign(caller_specific_.begin(), caller_specific_.end());
       selected_.emplace(std::make_shared<const ResolvedPropertySources>(std::move(sources)));
@@ -302,6 +309,10 @@ class SourceSearch {
   Task<Result<>> load_missing() {
     for (const auto& [address, release] : missing_) {
       CO_TRY(FlatConfigPtr config, co_await load_(services_, ctx_, release));
+      if (config->release->is_revealed) {
+        encrypted_[config.get()] = std::make_shared<const EncryptedSource>(
+            release, encryption::collect_decrypted_values(*keyring_, release->address, reveal_content(ctx_, *release)));
+      }
       loaded_.emplace(address, std::move(config));
     }
     co_return Result<>{};
@@ -311,8 +322,10 @@ class SourceSearch {
   const RequestContext& ctx_;
   PropertySourceQuery query_;
   const LoadConfig load_;
-  std::optional<PinnedReleases> pinned_;  // always set
+  const encryption::KeyringPtr keyring_ = services_.keyring;  // that of the pinned releases
+  std::optional<PinnedReleases> pinned_;                      // always set
   LoadedConfigs loaded_;
+  std::map<const FlatConfig*, EncryptedSourcePtr> encrypted_;
   std::map<std::string, ReleasePtr> caller_specific_;           // see ResolvedPropertySources
   std::map<std::string, ReleasePtr> missing_;                   // those that the last selection has lacked
   std::optional<Result<ResolvedPropertySourcesPtr>> selected_;  // nothing if it gave up; null while configs are missing
@@ -574,6 +587,24 @@ FlatKeyValues merge_spring_sources(std::span<const PropertySource> sources, Spel
   return merge_documents(documents, spelling);
 }
 
+Result<FlatKeyValues> merge_encrypted_spring_sources(const RequestContext& ctx, const PropertySources& sources) {
+  std::map<const EncryptedSource*, FlatDocuments> parsed;
+  std::vector<const FlatDocument*> documents;
+  for (const PropertySource& source : sources) {
+    if (!source.encrypted) {
+      documents.push_back(source.document);
+      continue;
+    }
+    const auto [config, is_new] = parsed.try_emplace(source.encrypted.get());
+    if (is_new) {
+      const Release& release = *source.encrypted->release;
+      TRY(config->second, flatten_config(release.format, reveal_content(ctx, release)));
+    }
+    documents.push_back(&config->second.at(source.document - source.config->documents.data()));
+  }
+  return merge_documents(documents, Spelling::spring);
+}
+
 Result<MergedKeys> merge_property_sources(const RequestContext& ctx, const PropertySources& sources) {
   return merge_keys(to_merge_inputs(ctx, sources));
 }
@@ -581,13 +612,23 @@ Result<MergedKeys> merge_property_sources(const RequestContext& ctx, const Prope
 std::vector<MergeInput> to_merge_inputs(const RequestContext& ctx, const PropertySources& sources) {
   std::vector<MergeInput> texts;
   for (const PropertySource& source : sources) {
-    const Release& release = *source.config->release;
+    const Release& release = source.encrypted ? *source.encrypted->release : *source.config->release;
     const auto index = static_cast<std::size_t>(source.document - source.config->documents.data());
-    texts.push_back(is_content_masked(release)
-                        ? MergeInput{ConfigFormat::json, "{}", 0, source.peer_group}
-                        : MergeInput{release.format, reveal_content(ctx, release), index, source.peer_group});
+    texts.push_back(is_content_masked(release) ? MergeInput{ConfigFormat::json, "{}", 0, source.peer_group}
+                                               : MergeInput{release.format, reveal_content(ctx, release), index,
+                                                            source.peer_group, source.config->release->is_secret});
   }
   return texts;
+}
+
+DecryptedValues reveal_encrypted_values(const RequestContext& ctx, const PropertySources& sources) {
+  DecryptedValues values;
+  for (const PropertySource& source : sources) {
+    // reveal_content() has the access audited, or fails the request.
+    if (source.encrypted && reveal_content(ctx, *source.config->release) != kSecretMask)
+      values.insert(source.encrypted->values.begin(), source.encrypted->values.end());
+  }
+  return values;
 }
 
 bool has_secrets(const PropertySources& sources) {

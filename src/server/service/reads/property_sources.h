@@ -60,13 +60,21 @@ Result<> select_all_configs(const ConfigNameList& available_configs, PropertySou
 Result<> apply_config_selection(ServiceContext& services, const RequestContext& ctx,
                                 const std::optional<std::string>& config_list, PropertySourcesRequest& request);
 
+// A release whose encrypted values the caller may see.
+struct EncryptedSource {
+  ReleasePtr release;  // with the tokens
+  DecryptedValues values;
+};
+using EncryptedSourcePtr = std::shared_ptr<const EncryptedSource>;
+
 // One document of a config.
 struct PropertySource {
   FlatConfigPtr config;
   const FlatDocument* document = nullptr;  // points into `config`
   // "prod/shop/default/application-dev.yml", with " (document #1)" when there are several. Unique within a list.
   std::string name;
-  std::size_t peer_group = 0;  // See SelectedDocument.
+  std::size_t peer_group = 0;      // See SelectedDocument.
+  EncryptedSourcePtr encrypted{};  // set if `config` has decrypted values
 };
 using PropertySources = std::vector<PropertySource>;  // the first wins
 
@@ -130,10 +138,15 @@ inline constexpr std::uint64_t kMergeCostFactor = 16;
 std::uint64_t estimate_merge_bytes(const ResolvedPropertySources& resolved, bool expand_placeholders);
 // Merges as Spring Cloud Config Server does. See merge_documents().
 FlatKeyValues merge_spring_sources(std::span<const PropertySource> sources, Spelling spelling = Spelling::spring);
-// Merges for all other readers. See merge_keys(). Parses the configs again.
+// Like merge_spring_sources(), but leaves the encrypted values as tokens. Parses the configs that have some again.
+Result<FlatKeyValues> merge_encrypted_spring_sources(const RequestContext& ctx, const PropertySources& sources);
+// Merges for all other readers. See merge_keys(). Parses the configs again, and leaves the encrypted values as tokens.
 Result<MergedKeys> merge_property_sources(const RequestContext& ctx, const PropertySources& sources);
-// Returns the input for render_merged_document(). It points into `sources`. A masked config is empty.
+// Returns the input for render_merged_document(). It points into `sources`. A masked config is empty, and
+// encrypted values are tokens.
 std::vector<MergeInput> to_merge_inputs(const RequestContext& ctx, const PropertySources& sources);
+// Returns the plaintext of the tokens that the caller may see. It is inserted after placeholders are resolved.
+DecryptedValues reveal_encrypted_values(const RequestContext& ctx, const PropertySources& sources);
 // Returns true if any source is a secret config or has decrypted values.
 bool has_secrets(const PropertySources& sources);
 // Returns ResolvedPropertySources::left_out_names, or none for a caller who must not learn the names of secret configs.

@@ -200,19 +200,24 @@ Result<std::string> render_snapshot_json(const RequestContext& ctx, const Config
                                          bool expand_placeholders, bool is_rollback) {
   const PropertySources& sources = snapshot.property_sources->sources;
   FlatKeyValues written, resolved;
+  KeyNames secret_placeholders;
   if (expand_placeholders) {
     TRY(MergedKeys keys, merge_property_sources(ctx, sources));
     TRY(resolved, resolve_placeholders(keys.with_literals_escaped()));
+    secret_placeholders = find_values_with_secret_placeholders(keys);
     written = std::move(keys.keys);
   }
-  TRY(const SnapshotValues merged, render_snapshot_values(to_merge_inputs(ctx, sources), written, resolved));
+  TRY(SnapshotValues merged,
+      render_snapshot_values(to_merge_inputs(ctx, sources), written, resolved, reveal_encrypted_values(ctx, sources),
+                             std::move(secret_placeholders)));
   contract::ConfigSnapshotResponse body{
       .cursor = snapshot.cursor.to_string(),
       .revision = snapshot.cursor.revision,
       .secret = has_secrets(sources),
       .is_in_progress =
           std::ranges::any_of(snapshot.releases, [](const ReleasePtr& release) { return release->is_candidate; }),
-      .is_rollback = is_rollback};
+      .is_rollback = is_rollback,
+      .secret_pointers = std::move(merged.secrets)};
   for (const PropertySource& source : sources)
     body.sources.push_back(source.name);
   // The values are inserted as text: parsing would round large numbers.
@@ -299,6 +304,7 @@ Result<> record_snapshot_apply_report(ServiceContext& services, const RequestCon
       pending{.state = request.refusal_reason.empty() ? ReportedApplyState::applying : ReportedApplyState::refused,
               .reason = request.refusal_reason,
               .configs = std::move(deletions)};
+  pending.is_redacted = request.is_redacted;
   for (const ReleasePtr& release : releases) {
     const std::string hash = release_cursor_hash(*release);
     const contract::ReportedConfig config{.address = release->address_text, .revision = release->revision};

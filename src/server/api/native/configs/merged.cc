@@ -37,10 +37,12 @@ Result<std::string> merged_json(const service::RequestContext& ctx, const servic
   merged.secret = service::has_secrets(sources);
   for (const service::PropertySource& source : sources)
     merged.sources.emplace_back(source.name);
+  const DecryptedValues decrypted = service::reveal_encrypted_values(ctx, sources);
   if (output_format) {
     TRY(merged.document,
-        render_merged_document(service::to_merge_inputs(ctx, sources), *output_format, unresolved, keys));
+        render_merged_document(service::to_merge_inputs(ctx, sources), *output_format, unresolved, keys, decrypted));
   }
+  insert_decrypted_values(keys, decrypted);
   merged.keys.reserve(keys.size());
   for (FlatKeyValue& entry : keys)
     merged.keys.emplace_back(std::move(entry.key), std::move(entry.value));
