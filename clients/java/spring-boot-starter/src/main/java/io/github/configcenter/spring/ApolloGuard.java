@@ -19,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
@@ -170,8 +171,9 @@ final class ApolloGuard {
       MutablePropertySources wanted = new MutablePropertySources(running);
       replace(wanted, namespace, release);
       SourceChange change = new SourceChange(guard.context, running, wanted);
-      refusal = guard.check(change);
-      if (refusal == null || passesWithOthers(namespace, change, http)) {
+      BooleanSupplier isRollback = reports.isRollback(version);
+      refusal = guard.check(change, isRollback);
+      if (refusal == null || passesWithOthers(namespace, change, isRollback, http)) {
         guard.remember(change);
         pass(namespace, release.getReleaseKey(), change);
         return true;
@@ -192,6 +194,7 @@ final class ApolloGuard {
   private boolean passesWithOthers(
       ApolloNamespace changed,
       SourceChange change,
+      BooleanSupplier isRollback,
       Function<HttpRequest, HttpResponse<ApolloConfig>> http) {
     MutablePropertySources all = new MutablePropertySources(change.to);
     for (Followed other : FOLLOWED.values()) {
@@ -205,7 +208,8 @@ final class ApolloGuard {
       }
     }
     SourceChange together = new SourceChange(guard.context, change.from, all);
-    return together.newContents.size() > change.newContents.size() && guard.check(together) == null;
+    return together.newContents.size() > change.newContents.size()
+        && guard.check(together, isRollback) == null;
   }
 
   private void reportApplied(Map<RemoteConfig, String> version, SourceChange change) {

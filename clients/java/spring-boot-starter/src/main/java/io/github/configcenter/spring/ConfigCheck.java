@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -46,6 +47,8 @@ final class ConfigCheck {
   static final ConfigurationPropertyName LOG_LEVELS = ConfigurationPropertyName.of("logging.level");
   private static final ConfigurationPropertyName MAIN = ConfigurationPropertyName.of("spring.main");
   private static final String VALIDATOR_BEAN = EnableConfigurationProperties.VALIDATOR_BEAN_NAME;
+  private static final String KEEP_SPELLING =
+      "must keep this spelling, because a placeholder finds no other";
 
   /** What any version of Spring takes as a delay besides ISO 8601, such as 500 or 1h 30m. */
   private static final Pattern DELAY =
@@ -65,13 +68,14 @@ final class ConfigCheck {
     this.readers = readers;
   }
 
-  synchronized Verdict check(Supplier<ConfigChange> change) {
+  /** Calls {@code isRollback}, which may ask a server, only if the verdict depends on it. */
+  synchronized Verdict check(Supplier<ConfigChange> change, BooleanSupplier isRollback) {
     Verdict verdict = new Verdict();
-    verdict.attempt("the change", () -> checkAll(change.get(), verdict));
+    verdict.attempt("the change", () -> checkAll(change.get(), isRollback, verdict));
     return verdict;
   }
 
-  private void checkAll(ConfigChange change, Verdict verdict) {
+  private void checkAll(ConfigChange change, BooleanSupplier isRollback, Verdict verdict) {
     verdict.unchecked.addAll(readers.get().skipped.unchecked);
     for (Readers.PropertiesBean bean : readers.get().propertiesBeans) {
       if (!change.touches(bean.prefix)) {
@@ -102,6 +106,10 @@ final class ConfigCheck {
     }
     change.keys.forEach(
         (name, key) -> verdict.attempt(key, () -> checkKey(change, name, key, verdict)));
+    // Taking back the correction of a misspelled key looks just like misspelling it.
+    if (!verdict.misspellings.isEmpty() && !isRollback.getAsBoolean()) {
+      verdict.problems.addAll(verdict.misspellings);
+    }
     // A connection is the only step that others can notice, so it is the last resort.
     if (verdict.problems.isEmpty()
         && factory.getBeanNamesForType(DataSource.class, true, false).length > 0) {
@@ -159,7 +167,12 @@ final class ConfigCheck {
     }
     String subject = subject(expression);
     if (environment == change.after && isRespelled(change, expression)) {
-      verdict.problem(subject, "must keep this spelling, because a placeholder finds no other");
+      // The application can run with the placeholder's default, but cannot start without one.
+      if (text != null) {
+        verdict.misspelling(subject, KEEP_SPELLING);
+      } else {
+        verdict.problem(subject, KEEP_SPELLING);
+      }
     } else if (text == null) {
       if (readers.get().maySwitchOff(change, expression.beanName)) {
         verdict.unchecked(subject, Conditions.MAY_SWITCH_OFF);
@@ -238,9 +251,9 @@ final class ConfigCheck {
           return;
         }
         if (isMisspelling(name, gone)) {
-          verdict.problem(key, "looks like a misspelling of " + spelling);
+          verdict.misspelling(key, "looks like a misspelling of " + spelling);
         } else if (areOfOneClass(name, gone)) {
-          verdict.problem(spelling, "is gone, and no field takes the new key " + key);
+          verdict.misspelling(spelling, "is gone, and no field takes the new key " + key);
         }
       });
       verdict.unchecked(key, "no bean is known to read it");

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -83,8 +84,13 @@ final class Guard {
     return refresher != null ? refresher : context.getEnvironment();
   }
 
-  /** Returns the refusal. It never throws, and never refuses content that has run before. */
-  String check(SourceChange change) {
+  /**
+   * Returns the refusal. It never throws, and never refuses content that has run before.
+   *
+   * @param isRollback tells whether the change takes something back, as a rollback, a stop or an
+   *     experiment does. It may then bring back a misspelled key that this process has never had.
+   */
+  String check(SourceChange change, BooleanSupplier isRollback) {
     if (ranBefore(change)) {
       return null;
     }
@@ -93,7 +99,7 @@ final class Guard {
       if (!isEnabled(keys.after)) {
         return null;
       }
-      Verdict verdict = check.check(() -> keys);
+      Verdict verdict = check.check(() -> keys, isRollback);
       if (!verdict.problems.isEmpty()) {
         return String.join("; ", verdict.problems);
       }

@@ -24,12 +24,7 @@ final class Http {
   /** Throws UncheckedIOException unless the status is 200 or 404. */
   Http(String url, Map<String, String> headers) {
     try {
-      connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
-      connection.setConnectTimeout(TIMEOUT_MILLIS);
-      connection.setReadTimeout(TIMEOUT_MILLIS);
-      connection.setInstanceFollowRedirects(false);
-      connection.setRequestProperty("Accept", "application/json");
-      headers.forEach(connection::setRequestProperty);
+      connection = open(url, headers);
       boolean exists = connection.getResponseCode() != HttpURLConnection.HTTP_NOT_FOUND;
       try (InputStream input = exists ? connection.getInputStream() : connection.getErrorStream()) {
         body = exists ? StreamUtils.copyToString(input, UTF_8) : null;
@@ -37,6 +32,17 @@ final class Http {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns a request for JSON that is not sent yet. */
+  static HttpURLConnection open(String url, Map<String, String> headers) throws IOException {
+    HttpURLConnection opened = (HttpURLConnection) URI.create(url).toURL().openConnection();
+    opened.setConnectTimeout(TIMEOUT_MILLIS);
+    opened.setReadTimeout(TIMEOUT_MILLIS);
+    opened.setInstanceFollowRedirects(false);
+    opened.setRequestProperty("Accept", "application/json");
+    headers.forEach(opened::setRequestProperty);
+    return opened;
   }
 
   String header(String name) {

@@ -6,6 +6,7 @@ import io.github.configcenter.Values;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
@@ -33,7 +34,6 @@ final class ImportedConfig {
   /** Reports that the application has started, and from then on checks and applies changes. */
   void follow(Guard guard) {
     this.guard = guard;
-    client.setCheck(this::check);
     client.onChange(this::apply);
     client.setRestartKeysSupplier(guard::restartKeys);
     ServiceSignals.health(guard.context).ifPresent(client::setHealthSupplier);
@@ -42,15 +42,13 @@ final class ImportedConfig {
     client.started();
   }
 
-  private void check(Values values) {
-    refuseWith(guard.check(changeTo(sourceOf(values))));
-  }
-
+  /** It also checks the change, because only a listener can see the snapshot of its values. */
   private void apply(Values values) {
     MapPropertySource next = sourceOf(values);
     if (next.getSource().equals(current.getSource())) {
       return;
     }
+    refuseWith(guard.check(changeTo(next), this::isRollback));
     synchronized (guard.refreshLock()) {
       MapPropertySource earlier = current;
       SourceChange change = changeTo(next);
@@ -64,6 +62,12 @@ final class ImportedConfig {
               });
       refuseWith(refusal);
     }
+  }
+
+  /** The library, which is released together with the starter, has no public way to tell. */
+  private boolean isRollback() {
+    Object raw = new DirectFieldAccessor(client.snapshot()).getPropertyValue("raw");
+    return Boolean.TRUE.equals(new DirectFieldAccessor(raw).getPropertyValue("rollback"));
   }
 
   private static void refuseWith(String refusal) {

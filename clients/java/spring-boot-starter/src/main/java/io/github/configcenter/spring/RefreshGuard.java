@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -132,8 +133,9 @@ final class RefreshGuard implements BeanPostProcessor {
 
   private Set<String> checkAndApply(
       SourceChange change, Map<RemoteConfig, String> versions, Supplier<Set<String>> original) {
-    String refusal = hasStarted ? guard.check(change) : null;
-    SourceChange passed = refusal == null ? change : partThatPasses(change);
+    BooleanSupplier isRollback = reports.isRollback(versions);
+    String refusal = hasStarted ? guard.check(change, isRollback) : null;
+    SourceChange passed = refusal == null ? change : partThatPasses(change, isRollback);
     Map<String, String> refused = new HashMap<>(change.newContents);
     Set<String> keys = new HashSet<>();
     if (refusal != null && refresher instanceof LegacyContextRefresher) {
@@ -170,14 +172,14 @@ final class RefreshGuard implements BeanPostProcessor {
   }
 
   /** A config that stays bad must not block the changes of others. Returns null if none pass. */
-  private SourceChange partThatPasses(SourceChange change) {
+  private SourceChange partThatPasses(SourceChange change, BooleanSupplier isRollback) {
     Map<String, String> stillBad = new HashMap<>(heldBack);
     stillBad.entrySet().retainAll(change.newContents.entrySet());
     if (stillBad.isEmpty() || stillBad.size() == change.newContents.size()) {
       return null;
     }
     SourceChange rest = change.without(stillBad.keySet());
-    return guard.check(rest) == null ? rest : null;
+    return guard.check(rest, isRollback) == null ? rest : null;
   }
 
   private void install(SourceChange change) {

@@ -7,12 +7,14 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Keeps the versions that other products' clients have received and applied, and reports them to
- * their servers. It is thread-safe, and only the methods that end it wait for a server.
+ * their servers. It is thread-safe, and only a query and the methods that end it wait for a server.
  */
 final class Reports {
   private static final class State {
@@ -76,6 +78,24 @@ final class Reports {
       state.applied = state.refusal == null ? version : state.applied;
     });
     send();
+  }
+
+  /** Returns whether one of the versions takes something back. Its first use asks the servers. */
+  BooleanSupplier isRollback(Map<RemoteConfig, String> versions) {
+    return SingletonSupplier.of(() -> queries(versions).stream().anyMatch(RollbackQuery::ask))::get;
+  }
+
+  private synchronized List<RollbackQuery> queries(Map<RemoteConfig, String> versions) {
+    Map<String, RollbackQuery> queries = new HashMap<>();
+    versions.forEach((config, version) -> {
+      String applied = stateOf(config).applied;
+      if (!version.equals(applied)) {
+        queries
+            .computeIfAbsent(config.address, address -> new RollbackQuery(config.server))
+            .add(config, version, applied);
+      }
+    });
+    return new ArrayList<>(queries.values());
   }
 
   void failStart(String reason) {

@@ -10,11 +10,18 @@ final class Verdict {
   /** The reasons to hold the change back. */
   final Set<String> problems = new LinkedHashSet<>();
 
+  /** What only looks like a mistake. It becomes a problem unless the change is a rollback. */
+  final Set<String> misspellings = new LinkedHashSet<>();
+
   /** What the check could not decide, and therefore lets pass. */
   final Set<String> unchecked = new LinkedHashSet<>();
 
   void problem(Object key, String constraint) {
     problems.add(key + " " + constraint);
+  }
+
+  void misspelling(Object key, String description) {
+    misspellings.add(key + " " + description);
   }
 
   void unchecked(Object subject, String reason) {
@@ -38,6 +45,7 @@ final class Verdict {
     Verdict candidate = new Verdict();
     test.accept(change.after, candidate);
     unchecked.addAll(candidate.unchecked);
+    misspellings.addAll(candidate.misspellings);
     if (candidate.problems.isEmpty()) {
       return;
     }

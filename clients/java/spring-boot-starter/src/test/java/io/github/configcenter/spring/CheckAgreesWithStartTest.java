@@ -353,8 +353,11 @@ class CheckAgreesWithStartTest {
         "chain.stores.eu.tills & chain.stores.eu.counters=2 | chain.stores.eu.tills is gone, and no field takes the new key chain.stores.eu.counters",
         "xss.enabled & xss.enabeld=true | xss.enabeld looks like a misspelling",
       })
-  void refusesWhatStartsButLosesAValue(String edits, String problem) {
-    assertThat(check(edits).problems).singleElement().asString().startsWith(problem);
+  void refusesWhatStartsButLosesAValueUnlessItIsARollback(String edits, String problem) {
+    try (AnnotationConfigApplicationContext context = start(RUNNING)) {
+      assertThat(check(context, edits).problems).singleElement().asString().startsWith(problem);
+      assertThat(check(context, edits, true).problems).isEmpty();
+    }
     assertThat(starts(edits)).isTrue();
   }
 
@@ -420,9 +423,15 @@ class CheckAgreesWithStartTest {
   }
 
   private Verdict check(AnnotationConfigApplicationContext context, String edits) {
+    return check(context, edits, false);
+  }
+
+  private Verdict check(
+      AnnotationConfigApplicationContext context, String edits, boolean isRollback) {
     Readers readers = new Readers(context.getBeanFactory(), bound);
     Verdict verdict =
-        new ConfigCheck(context, bound, () -> readers).check(() -> change(context, edits));
+        new ConfigCheck(context, bound, () -> readers)
+            .check(() -> change(context, edits), () -> isRollback);
     assertThat(verdict.unchecked).noneMatch(each -> each.contains("the check failed"));
     return verdict;
   }

@@ -455,7 +455,8 @@ class ConfigCheckTest {
         () -> {
           throw new NoSuchMethodError();
         };
-    Verdict verdict = new ConfigCheck(context, bound, broken).check(() -> change("shop.retries=0"));
+    Verdict verdict =
+        new ConfigCheck(context, bound, broken).check(() -> change("shop.retries=0"), () -> false);
     assertThat(verdict.problems).isEmpty();
     assertThat(verdict.unchecked).hasSize(1);
   }
@@ -477,7 +478,7 @@ class ConfigCheckTest {
   }
 
   private static Verdict check(String edits) {
-    return new ConfigCheck(context, bound, () -> readers).check(() -> change(edits));
+    return new ConfigCheck(context, bound, () -> readers).check(() -> change(edits), () -> false);
   }
 
   private static ConfigChange change(String edits) {

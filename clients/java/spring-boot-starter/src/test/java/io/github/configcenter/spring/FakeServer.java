@@ -21,6 +21,11 @@ final class FakeServer implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<String> reports = new ArrayList<>();
   volatile boolean takesReports = true;
+  volatile int queryStatus = 200;
+
+  /** What each snapshot and each response to a query says. */
+  volatile boolean isRollback;
+
   private String values;
   private int revision;
 
@@ -76,7 +81,12 @@ final class FakeServer implements AutoCloseable {
 
   private void takeReport(HttpExchange exchange) throws IOException {
     String password = exchange.getRequestHeaders().getFirst("password");
-    keep("POST " + exchange.getRequestURI() + " " + password + " " + bodyOf(exchange));
+    String body = bodyOf(exchange);
+    keep("POST " + exchange.getRequestURI() + " " + password + " " + body);
+    if (body.contains("'query':true")) {
+      respond(exchange, queryStatus, "{'rollback':" + isRollback + "}");
+      return;
+    }
     respond(exchange, takesReports ? 200 : 404, takesReports ? "{'interval':1}" : "Not Found");
   }
 
@@ -104,6 +114,7 @@ final class FakeServer implements AutoCloseable {
         + revision
         + "','revision':"
         + revision
+        + (isRollback ? ",'rollback':true" : "")
         + ",'values':"
         + values
         + ",'formats':{'':'yaml'},'literals':{'/big':'10_000'}}";

@@ -199,6 +199,19 @@ class ImportTest {
   }
 
   @Test
+  void onlyARollbackBringsBackAMisspelledKeyAndItMustPassTheOtherChecks() throws Exception {
+    start("{'shop':{'retries':7}}");
+    assertThat(server.publish("{'shop':{'retrise':7}}"))
+        .contains("'applied':'c1'", "shop.retrise looks like a misspelling of shop.retries");
+
+    server.isRollback = true;
+    assertThat(server.publish("{'shop':{'retrise':7},'discount':'10%'}"))
+        .contains("'applied':'c1'", "'refusal':'discount is not a valid int'");
+    assertThat(server.publish("{'shop':{'retrise':7}}")).contains("'applied':'c4'");
+    assertThat(context.getBean(Shop.class).retries).isEqualTo(3);
+  }
+
+  @Test
   void springCloudsRefreshDoesNotLetARefusedChangeIn() throws Exception {
     start("{'discount':10}");
     server.publish("{'discount':'10%'}");

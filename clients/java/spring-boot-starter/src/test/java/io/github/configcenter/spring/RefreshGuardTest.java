@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
@@ -123,6 +124,29 @@ class RefreshGuardTest {
     // Any other content with this misspelling would be refused.
     assertThat(publish("a", "shop.retrise: 8")).isEmpty();
     assertThat(publish("a", "shop.retrise: 7")).contains("shop.retries");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"200, true, true", "200, false, false", "404, false, false", "503, false, true"})
+  void asksTheServerWhetherAMisspelledKeyComesWithARollback(
+      int status, boolean isRollback, boolean passes) throws Exception {
+    String corrected = "shop.retries: 7";
+    String misspelled = "shop.retrise: 7";
+    server.queryStatus = status;
+    server.isRollback = isRollback;
+    FakeNacos.CONTENTS.put("a", corrected);
+    start(IMPORT);
+    assertThat(publish("a", corrected + "\ndiscount: 5")).contains("discount");
+    assertThat(publish("a", corrected)).contains("discount");
+
+    assertThat(publish("a", misspelled).contains("shop.retries")).isEqualTo(passes);
+    assertThat(server.reports())
+        .filteredOn(report -> report.contains("'query'"))
+        .containsExactly(
+            "POST /nacos/v1/cs/reports?tenant=prod the key {'query':true,'configs':["
+                + state("a", misspelled, corrected)
+                + "]}");
+    awaitReport(passes ? state("a", misspelled, misspelled) : "looks like a misspelling");
   }
 
   @Test
