@@ -35,6 +35,10 @@ public class Shop {
     }
   }
 
+  @Component
+  @ConfigurationProperties(prefix = "billing", ignoreUnknownFields = false)
+  public static class Billing {}
+
   @RestController
   public static class Orders {
     private final Settings settings;

@@ -5,6 +5,7 @@ import contextlib
 import pytest
 
 from harness.frameworks.center import SHOP
+from harness.frameworks.programs import eventually
 from harness.node import wait_until
 from harness.starter_fleet import MAIN, SHARED, Fleet, Setup, build_service, build_starter
 
@@ -95,6 +96,11 @@ def test_bad_value_is_held_back_and_stops_the_rollout(fleet):
     assert fleet.orders() == [ORDER, ORDER]
 
 
+def test_unknown_key_of_a_strict_class_stops_the_rollout(fleet):
+    reason = str(fleet.roll_out_until_stopped({MAIN: GOOD + THREADS + "billing.currency: EUR\n"}))
+    assert "billing.currency is not a known property" in reason
+
+
 def test_failing_requests_stop_the_rollout_and_beans_lose_what_it_added(fleet):
     fleet.roll_out_until_stopped({MAIN: FAILING + THREADS})
     fleet.wait_for_orders(ORDER)
@@ -110,6 +116,29 @@ def test_harmless_change_is_published_with_its_restart_keys(fleet):
     change = fleet.roll_out(contents, "2s")
     assert (change["state"], change["evidence"]["restart_keys"]) == ("published", ["mail.threads"])
     fleet.wait_for_orders(ORDER | {"banner": "sale"})
+
+
+@pytest.mark.parametrize("fleet", ["ours"], indirect=True)
+def test_misspelled_key_is_refused_but_the_rollback_of_its_correction_is_not(fleet):
+    def wait_for_states(state):
+        eventually(lambda: [each["state"] for each in fleet.admin.items("/v1/instances", address=MAIN)], [state] * 2)
+
+    # In production, the refusals would undo the misspelling before it can be corrected.
+    fleet.admin.put("/v1/environments/prod", {"production": False}, expect=200)
+    before, order = fleet.center.read(MAIN), fleet.instances[0].order()
+    content = "".join(line for line in before.splitlines(keepends=True) if "banner" not in line)
+    fleet.admin.publish(MAIN, content + "shop.banner: first\n")
+    fleet.wait_for_orders(order | {"banner": "first"})
+    fleet.admin.publish(MAIN, content + "shop.baner: second\n")
+    wait_for_states("refused")
+    # Like a process that starts only now, the instances have never run with the misspelled key.
+    correction = fleet.admin.publish(MAIN, content + "shop.banner: second\n")
+    fleet.wait_for_orders(order | {"banner": "second"})
+    fleet.admin.post("/v1/rollback", query={"revision": correction["revision"]}, expect=200)
+    fleet.wait_for_orders(order | {"banner": "none"})
+    wait_for_states("applied")
+    fleet.admin.publish(MAIN, before)
+    fleet.wait_for_orders(order)
 
 
 @pytest.mark.parametrize("fleet", ["apollo"], indirect=True)
