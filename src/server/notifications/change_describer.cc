@@ -11,6 +11,7 @@
 #include "model/audit_action.h"
 #include "model/changes/change.h"
 #include "model/encrypted_content.h"
+#include "server/notifications/public_details.h"
 #include "server/notifications/redaction.h"
 
 namespace cc::notifications {
@@ -140,6 +141,21 @@ Result<> ChangeDescriber::describe_open_change(AuditEvent& change, const Deadlin
   return {};
 }
 
+Result<> ChangeDescriber::describe_refusal(AuditEvent& change, const Subscription& subscription,
+                                           const Deadline& deadline) const {
+  const AuditRecord& record = change.record;
+  if (!record.action.starts_with("change.")) return {};
+  const std::optional<Stop> stop = find_stop(filter_public_details(record.action, record.after_json));
+  if (!stop || stop->kind != Stop::Kind::refused) return {};
+  const auto number = parse_uint(std::string_view(record.target).substr(record.target.find('#') + 1), "number");
+  TRY(const auto stopped, feed_.find_change(number.value_or(0), deadline));
+  // A change keeps only the report of its latest stop.
+  if (!stopped || !stopped->stop || stopped->stop->time != stop->time) return {};
+  TRY(const encryption::KeyringPtr keyring, get_keyring_());
+  change.refusal_reason = read_refusal_reason_(keyring.get(), *stopped, subscription);
+  return {};
+}
+
 Result<> ChangeDescriber::populate_details(AuditEvent& change, const Subscription& subscription,
                                            const Deadline& deadline) const {
   AuditRecord& record = change.record;
@@ -156,7 +172,8 @@ Result<> ChangeDescriber::populate_details(AuditEvent& change, const Subscriptio
   } else if (record.action == AuditAction::config_delete || creates_release(record)) {
     TRYV(describe_release(change, deadline));
   }
-  if (subscription.include_values) return {};
+  // A reason can quote values.
+  if (subscription.include_values) return describe_refusal(change, subscription, deadline);
   std::ranges::for_each(change.changed_keys.items, hide_values);
   for (ProposedChange& item : change.proposals)
     std::ranges::for_each(item.changed_keys.items, hide_values);

@@ -52,15 +52,21 @@ struct AuditEvent {
   ChangedKeyList changed_keys{};
   // The first configs of a change that was opened or updated, if it still has these contents.
   std::vector<ProposedChange> proposals{};
+  std::string refusal_reason{};  // For a stop, what the instance has said, if the subscription may see that.
 };
+
+// Returns the reason that an instance gave for the change's stop, or "" if the subscription may not see it.
+using RefusalReasonReader =
+    std::function<std::string(const encryption::Keyring* keyring, const Change&, const Subscription&)>;
 
 // Thread-safe. It describes one change at a time, and compares contents once for all subscriptions, so that many
 // receivers do not multiply memory and processor time.
 class ChangeDescriber {
  public:
   // `feed` must outlive this object. `get_keyring` is needed to decrypt the contents of open changes.
-  ChangeDescriber(const state::NotificationFeed& feed, std::function<Result<encryption::KeyringPtr>()> get_keyring)
-      : feed_(feed), get_keyring_(std::move(get_keyring)) {}
+  ChangeDescriber(const state::NotificationFeed& feed, std::function<Result<encryption::KeyringPtr>()> get_keyring,
+                  RefusalReasonReader read_refusal_reason)
+      : feed_(feed), get_keyring_(std::move(get_keyring)), read_refusal_reason_(std::move(read_refusal_reason)) {}
 
   // Adds the details that the subscription may see, and removes those that it may not. Blocks, for some milliseconds
   // with a large config. Fails if the state file cannot be read.
@@ -69,6 +75,7 @@ class ChangeDescriber {
  private:
   Result<> describe_release(AuditEvent& change, const Deadline& deadline) const REQUIRES(mutex_);
   Result<> describe_open_change(AuditEvent& change, const Deadline& deadline) const REQUIRES(mutex_);
+  Result<> describe_refusal(AuditEvent& change, const Subscription& subscription, const Deadline& deadline) const;
   Result<ProposedChange> describe_proposal(const Change& change, const Edit& edit, const Deadline& deadline) const
       REQUIRES(mutex_);
   Result<ChangedKeyList> compare_cached(Revision revision, const std::string& address,
@@ -76,6 +83,7 @@ class ChangeDescriber {
 
   const state::NotificationFeed& feed_;
   const std::function<Result<encryption::KeyringPtr>()> get_keyring_;
+  const RefusalReasonReader read_refusal_reason_;
   mutable Mutex mutex_;
   // Recent comparisons, keyed by revision and config address.
   mutable std::map<std::pair<Revision, std::string>, ChangedKeyList> comparison_cache_ GUARDED_BY(mutex_);

@@ -73,6 +73,7 @@ std::string render_cloud_event(const AuditEvent& change, std::string_view source
   if (const json::value* const number = details.if_contains("change")) data["change"] = *number;
   if (const std::optional<Stop> stop = find_stop(details))
     details["stop"].as_object()["message"] = format_message(MessageArg(describe_stop(*stop)), MessageLanguage::english);
+  if (!change.refusal_reason.empty()) details["stop"].as_object()["text"] = change.refusal_reason;
   if (!record.action.starts_with("config.") && !details.empty()) data["details"] = std::move(details);
   if (!change.proposals.empty()) data["proposed"] = proposals_json(change.proposals);
   if (const std::string url = build_console_link(record, console_url); !url.empty()) data["url"] = url;

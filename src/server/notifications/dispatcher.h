@@ -68,6 +68,9 @@ class Dispatcher {
     std::function<void(const std::stop_token& stop)> wait_for_propagation = [](const std::stop_token&) {};
     // Called after a refresh that has failed, and after each retry. Called by several threads.
     std::function<void(const RefreshResult& result)> on_refresh_result = [](const RefreshResult&) {};
+    RefusalReasonReader read_refusal_reason = [](const encryption::Keyring*, const Change&, const Subscription&) {
+      return std::string();
+    };
   };
   // `clock` and the commit notifier must outlive the dispatcher.
   Dispatcher(Options options, Dependencies dependencies, const Clock& clock);
@@ -152,7 +155,7 @@ class Dispatcher {
   const Clock& clock_;
   const std::size_t max_runs_;
   const state::NotificationFeed feed_;
-  ChangeDescriber describer_{feed_, dependencies_.get_keyring};
+  ChangeDescriber describer_{feed_, dependencies_.get_keyring, dependencies_.read_refusal_reason};
   std::string cluster_id_;
   state::NotificationFeed::SubscriptionsFingerprint generation_;
   std::map<std::string, Channel> channels_;            // by name of the subscription

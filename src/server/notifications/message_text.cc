@@ -210,6 +210,7 @@ std::vector<std::string> collect_remarks(const AuditEvent& change, const boost::
     const MessageLanguage language = chinese ? MessageLanguage::chinese : MessageLanguage::english;
     // The headline says who did it.
     add(stop->kind == Stop::Kind::manual ? stop->text : format_message(MessageArg(describe_stop(*stop)), language));
+    add(change.refusal_reason);
   }
   for (const std::string_view member : {"text", "why", "reason", "comment"})
     add(std::string(identity::get_string_member(details, member)));

@@ -6,6 +6,7 @@
 
 #include "server/api/spring/routes.h"
 #include "server/node/raft_future.h"
+#include "server/service/changes/stop_report.h"
 #include "server/service/instances/instance_queries.h"
 #include "store/proto/command.pb.h"
 
@@ -143,6 +144,14 @@ std::unique_ptr<notifications::Dispatcher> make_notification_dispatcher(
       .on_refresh_result =
           [fan_out, &instances](const notifications::RefreshResult& result) {
             record_refresh_result(fan_out, instances, result);
+          },
+      .read_refusal_reason =
+          [shared = settings.security.shared_application](const encryption::Keyring* keyring, const Change& change,
+                                                          const Subscription& subscription) {
+            // Any application can refuse a shared config, and its reason is not for the others.
+            const bool covers_all = subscription.application.empty() && subscription.team.empty();
+            const bool is_own = change.application != shared || subscription.application == shared;
+            return covers_all || is_own ? service::read_redacted_stop_report(keyring, change) : std::string();
           }};
   return std::make_unique<notifications::Dispatcher>(make_notification_options(settings), std::move(source), clock);
 }

@@ -20,11 +20,16 @@ namespace {
 
 // The plaintext is the text, which is one line, and then a line for each scope: a mark and "environment/application".
 constexpr char kReadScopeMark = 'r', kRevealScopeMark = 'v', kSecretScopeMark = 's';
+constexpr std::string_view kRedactedReportLine = "is redacted";  // stands for ReportedText::is_redacted
 
 ReportedTextPtr parse_stop_report(std::string_view plaintext) {
   auto report = std::make_shared<ReportedText>(std::string(plaintext.substr(0, plaintext.find('\n'))));
   for (const auto part : plaintext | std::views::split('\n') | std::views::drop(1)) {
     const std::string_view line(part);
+    if (line == kRedactedReportLine) {
+      report->is_redacted = true;
+      continue;
+    }
     const std::size_t slash = line.find('/');
     if (slash == std::string_view::npos || slash == 0) return nullptr;
     (line[0] == kSecretScopeMark ? report->secret_applications : report->reporter_scopes)
@@ -34,16 +39,24 @@ ReportedTextPtr parse_stop_report(std::string_view plaintext) {
   return report;
 }
 
+// Returns null if there is no report, or if this node cannot decrypt it.
+ReportedTextPtr decrypt_stop_report(const encryption::Keyring* keyring, const Change& change) {
+  if (!change.stop || change.encrypted_report.empty()) return nullptr;
+  const auto plaintext = decrypt_without_access_check(keyring, change.stop->config, change.encrypted_report);
+  return plaintext ? parse_stop_report(*plaintext) : nullptr;
+}
+
 }  // namespace
 
 Result<std::string> encrypt_stop_report(const encryption::Keyring* keyring, const state::Queries& queries,
                                         const std::string& address, const ReportedText& report) {
   std::string plaintext = report.text;
+  if (report.is_redacted) plaintext += fmt::format("\n{}", kRedactedReportLine);
   ScopeSet revealed;
   for (const ReportedText::Scope& scope : report.reporter_scopes) {
     plaintext += fmt::format("\n{}{}/{}", scope.can_reveal ? kRevealScopeMark : kReadScopeMark, scope.environment,
                              scope.application);
-    if (scope.can_reveal) revealed.emplace(scope.environment, scope.application);
+    if (scope.can_reveal && !report.is_redacted) revealed.emplace(scope.environment, scope.application);
   }
   TRY(const std::vector<state::ApplicationContents> applications, queries.list_application_contents(revealed));
   ReportedText quotable;
@@ -60,17 +73,20 @@ Result<std::string> encrypt_stop_report(const encryption::Keyring* keyring, cons
   return std::ranges::any_of(keyring->observer_grants(), learns_secrets) ? "" : keyring->encrypt(address, plaintext);
 }
 
+std::string read_redacted_stop_report(const encryption::Keyring* keyring, const Change& change) {
+  const ReportedTextPtr report = decrypt_stop_report(keyring, change);
+  return report && report->is_redacted ? report->text : "";
+}
+
 Task<void> reveal_stop_reports(ServiceContext& services, const RequestContext& ctx, std::span<Change> changes) {
   std::vector<ReportedTextPtr> reports(changes.size());
   std::vector<TextToReveal> texts;
   for (std::size_t i = 0; i < changes.size(); ++i) {
-    const std::string stored = std::exchange(changes[i].encrypted_report, {});
+    reports[i] = decrypt_stop_report(services.keyring.get(), changes[i]);
     std::optional<Stop>& stop = changes[i].stop;
-    if (!stop || stored.empty()) continue;
+    if (std::exchange(changes[i].encrypted_report, {}).empty() || !stop) continue;
     stop->text_hidden = true;
-    if (const auto plaintext = decrypt_without_access_check(services.keyring.get(), stop->config, stored))
-      reports[i] = parse_stop_report(*plaintext);
-    if (reports[i]) texts.push_back({.text = &reports[i], .address = stop->config});
+    if (reports[i]) texts.push_back({.text = &reports[i], .address = stop->config, .is_part_of_change = true});
   }
   co_await reveal_reported_texts(services, ctx, std::move(texts));
   for (std::size_t i = 0; i < changes.size(); ++i) {

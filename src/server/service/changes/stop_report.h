@@ -24,6 +24,9 @@ namespace cc::service {
 Result<std::string> encrypt_stop_report(const encryption::Keyring* keyring, const state::Queries& queries,
                                         const std::string& address, const ReportedText& report);
 
+// Returns the text of the change's report if its reporter has redacted it, and otherwise "". Checks no permission.
+std::string read_redacted_stop_report(const encryption::Keyring* keyring, const Change& change);
+
 // For each change that has a report, sets Stop::text if the caller may see it, and otherwise Stop::text_hidden. The
 // rules and the audit records are those of reveal_reported_texts(). Clears Change::encrypted_report.
 Task<void> reveal_stop_reports(ServiceContext& services, const RequestContext& ctx, std::span<Change> changes);

@@ -16,6 +16,7 @@ constexpr std::chrono::milliseconds kAgeOffset{1000};
 
 void encode_reported_text(const ReportedText& in, peer::InstancesResponse::Text& out) {
   out.set_text(in.text);
+  out.set_is_redacted(in.is_redacted);
   for (const ReportedText::Scope& scope : in.reporter_scopes) {
     peer::InstancesResponse::Text::Scope& encoded = *out.add_reporter_scopes();
     encoded.set_environment(scope.environment);
@@ -26,6 +27,7 @@ void encode_reported_text(const ReportedText& in, peer::InstancesResponse::Text&
 
 ReportedTextPtr decode_reported_text(const peer::InstancesResponse::Text& in) {
   auto out = std::make_shared<ReportedText>(in.text());
+  out->is_redacted = in.is_redacted();
   for (const peer::InstancesResponse::Text::Scope& scope : in.reporter_scopes())
     out->reporter_scopes.push_back({scope.environment(), scope.application(), scope.can_reveal()});
   return out;

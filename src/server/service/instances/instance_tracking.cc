@@ -462,7 +462,7 @@ Result<> record_instance_report(ServiceContext& services, const RequestContext& 
   const InstanceDescriptor descriptor = make_reporter_descriptor(services, requester, report.process);
   ReportedKeys keys{.restart = hash_keys(report.restart_keys), .overridden = hash_keys(report.overridden_keys)};
   if (report.unused_keys) keys.unused = hash_keys(*report.unused_keys, ReportedKeys::kMaxUnused);
-  const ReportedTextPtr reason = make_reported_text(*ctx.caller, report.reason);
+  const ReportedTextPtr reason = make_reported_text(*ctx.caller, report.reason, report.is_redacted);
   for (const contract::ReportedConfig& config : report.configs) {
     const view::PackedRelease* const release = services.view.find_packed(config.address);
     if (release == nullptr || !can_read_content(*ctx.caller, *release)) continue;
@@ -507,7 +507,7 @@ std::chrono::seconds record_client_report(ServiceContext& services, const Reques
   }
   const InstanceDescriptor descriptor = make_reporter_descriptor(services, requester, report.process);
   const ReportedKeys keys{.restart = hash_keys(report.restart_keys)};
-  const ReportedTextPtr reason = make_reported_text(requester.caller, report.refusal);
+  const ReportedTextPtr reason = make_reported_text(requester.caller, report.refusal, report.is_redacted);
   bool is_judged = false;
   for (const auto& [release, revision, state, is_shared] : configs) {
     if (state != none && !(state == refused && is_shared && revision > stuck_since)) {

@@ -50,11 +50,11 @@ struct TextVisibility {
 
 // `applications` must cover `reporter_scopes`, and outlive the result.
 TextVisibility find_text_visibility(const identity::Caller& caller, const ReporterScopes& reporter_scopes,
-                                    std::span<const state::ApplicationContents> applications) {
+                                    bool can_quote_secrets, std::span<const state::ApplicationContents> applications) {
   ScopeSet readable, revealed;
   for (const ReportedText::Scope& scope : reporter_scopes) {
     readable.emplace(scope.environment, scope.application);
-    if (scope.can_reveal) revealed.emplace(scope.environment, scope.application);
+    if (scope.can_reveal && can_quote_secrets) revealed.emplace(scope.environment, scope.application);
   }
   TextVisibility visibility;
   for (const state::ApplicationContents& contents : applications) {
@@ -73,6 +73,23 @@ TextVisibility find_text_visibility(const identity::Caller& caller, const Report
   return visibility;
 }
 
+// Whether the caller sees a redacted text because of its config, whatever else the reporter could read.
+bool can_read_refused_change(const identity::Caller& caller, const TextToReveal& item,
+                             std::span<const state::ApplicationContents> applications) {
+  const ConfigAddress address = ConfigAddress::from_parts(split_config_address(item.address));
+  if (caller.has_permission(Permission::read_draft, address)) return true;
+  // The other applications that read this config must not learn about the reporter's own configs.
+  if (address.application == caller.shared_application ||
+      (!item.reporter_application.empty() && item.reporter_application != address.application))
+    return false;
+  if (item.is_part_of_change) return true;
+  return caller.has_permission(Permission::read, address) &&
+         std::ranges::none_of(applications, [&](const state::ApplicationContents& contents) {
+           return contents.has_unpublished_contents && contents.environment == address.environment &&
+                  contents.application == address.application;
+         });
+}
+
 // Blocks. Unless the state `is_current`, every application is assumed to have secrets and unpublished edits.
 Result<> remove_hidden_texts(const state::Queries& queries, const RequestContext& ctx, bool is_current,
                              std::span<const TextToReveal> texts) {
@@ -86,11 +103,14 @@ Result<> remove_hidden_texts(const state::Queries& queries, const RequestContext
     for (state::ApplicationContents& contents : applications)
       contents.has_secrets = contents.has_unpublished_contents = true;
   }
-  std::map<ReporterScopes, TextVisibility> by_reporter;
+  std::map<std::pair<ReporterScopes, bool>, TextVisibility> by_reporter;
   for (const TextToReveal& item : texts) {
     const ReportedText& text = **item.text;
-    const auto [entry, is_new] = by_reporter.try_emplace(text.reporter_scopes);
-    if (is_new) entry->second = find_text_visibility(*ctx.caller, entry->first, applications);
+    const bool can_quote_secrets = !text.is_redacted || ctx.caller->kind == identity::Caller::Kind::anonymous;
+    if (!can_quote_secrets && can_read_refused_change(*ctx.caller, item, applications)) continue;
+    const auto [entry, is_new] = by_reporter.try_emplace({text.reporter_scopes, can_quote_secrets});
+    if (is_new)
+      entry->second = find_text_visibility(*ctx.caller, text.reporter_scopes, can_quote_secrets, applications);
     const auto& [is_visible, is_visible_at_shared_config, secret] = entry->second;
     const auto may_reveal = [&](const ReportedText::Scope& scope) {
       return ctx.caller->has_permission(Permission::reveal, scope.environment, scope.application);
@@ -110,15 +130,18 @@ Result<> remove_hidden_texts(const state::Queries& queries, const RequestContext
 
 }  // namespace
 
-ReportedTextPtr make_reported_text(const identity::Caller& reporter, std::string_view text) {
+ReportedTextPtr make_reported_text(const identity::Caller& reporter, std::string_view text, bool is_redacted) {
   constexpr std::size_t kMax = contract::InstanceReport::kMaxReasonBytes;
   std::string line(trim(text).substr(0, 2 * kMax));
   if (line.empty()) return nullptr;
   std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
-  return std::make_shared<const ReportedText>(escape_unprintable(line, kMax), find_reporter_scopes(reporter));
+  return std::make_shared<const ReportedText>(ReportedText{.text = escape_unprintable(line, kMax),
+                                                           .reporter_scopes = find_reporter_scopes(reporter),
+                                                           .is_redacted = is_redacted});
 }
 
 bool can_send_to_peer(const ReportedText& text, std::span<const std::string> peer_environments) {
+  if (text.is_redacted) return true;
   return std::ranges::all_of(text.reporter_scopes, [&](const ReportedText::Scope& scope) {
     return !scope.can_reveal || std::ranges::any_of(peer_environments, [&](std::string_view environment) {
       return environment == encryption::kAllEnvironments || environment == scope.environment;
@@ -143,8 +166,12 @@ Task<void> reveal_refusal_reasons(ServiceContext& services, const RequestContext
                                   std::span<MergedInstance* const> instances) {
   std::vector<TextToReveal> texts;
   for (MergedInstance* const instance : instances) {
-    if (auto& refusal = instance->refusal; refusal && refusal->reason)
-      texts.push_back({&refusal->reason, instance->config_address, refusal->content.release_number});
+    if (auto& refusal = instance->refusal; refusal && refusal->reason) {
+      texts.push_back({.text = &refusal->reason,
+                       .address = instance->config_address,
+                       .release_number = refusal->content.release_number,
+                       .reporter_application = instance->identity.application});
+    }
   }
   return reveal_reported_texts(services, ctx, std::move(texts));
 }

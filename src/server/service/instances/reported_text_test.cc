@@ -38,7 +38,7 @@ class ReportedTextTest : public testing::Test {
     return node.make_context("Bearer " + created.value().token);
   }
   static ReportedTextPtr reported_by(const RequestContext& reporter) {
-    return make_reported_text(*reporter.caller, "the password is wrong");
+    return make_reported_text(*reporter.caller, "the password is wrong", false);
   }
   // Returns true if `viewer` sees `text` as the reason for refusing the config at `address`.
   bool sees(const RequestContext& viewer, ReportedTextPtr text, const std::string& address = kOwn) {
