@@ -11,6 +11,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 #include <optional>
 
 #include <fmt/format.h>
@@ -168,8 +169,22 @@ bool is_broken_pipe(const Error& error) {
   return parse_error_details(error).contains("reader_gone");
 }
 
-Result<> write_file_or_stdout(const std::string& path, std::string_view content, unsigned mode) {
-  return path == "-" ? write_stdout(content) : write_output_file(path, content, mode);
+Result<> write_file_or_stdout(const std::string& path, std::string_view content, bool has_secret) {
+  if (path == "-") return write_stdout(content);
+  if (!has_secret) return write_output_file(path, content);
+  using std::filesystem::perms;
+  std::error_code error;
+  const std::filesystem::file_status existing = std::filesystem::status(path, error);
+  if (std::filesystem::is_regular_file(existing) && (existing.permissions() & perms::others_read) != perms::none) {
+    std::filesystem::permissions(path, existing.permissions() & perms::owner_all, error);
+    if (error) {
+      return fail(Code::unavailable,
+                  tr("{} would get a secret, but others can read it, and its mode cannot be changed ({}): write to "
+                     "another file",
+                     path, translate_term("system", error.message())));
+    }
+  }
+  return write_output_file(path, content, 0600);
 }
 
 std::string escape_control_chars_if_tty(std::string content) {

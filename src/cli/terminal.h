@@ -36,8 +36,9 @@ Result<std::string> read_file_or_stdin(const std::string& path);
 Result<> write_stdout(std::string_view bytes);
 // Whether the reader has closed standard output. Then the command fails without a message.
 bool is_broken_pipe(const Error& error);
-// Writes a file (write_output_file), or to standard output for "-".
-Result<> write_file_or_stdout(const std::string& path, std::string_view content, unsigned mode = 0666);
+// Writes a file (write_output_file), or to standard output for "-". A file that gets a secret is readable only by its
+// owner, unless it exists and is already closed to others: then its group may have been chosen on purpose.
+Result<> write_file_or_stdout(const std::string& path, std::string_view content, bool has_secret);
 
 // Prepares content for output. On a terminal, control characters are shown instead of sent.
 std::string escape_control_chars_if_tty(std::string content);

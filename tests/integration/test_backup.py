@@ -574,6 +574,13 @@ def test_restores_selected_configs_as_new_releases(node, tmp_path):
         "what is the same makes no release"
     )
     assert cli("backup", "export", backup["file"], one, "-", *take).stdout == "a: 1\n"
+    assert (tmp_path / "shop/default/.env").read_text() == "***"
+    refused = cli("backup", "export", backup["file"], hidden, "-", *take, expect=1)
+    assert refused.stdout == "" and "--reveal" in refused.stderr
+    assert cli("backup", "export", backup["file"], hidden, "-", "--reveal", *take).stdout == "A=1"
+    cli("backup", "export", backup["file"], "dev/shop", tmp_path / "shop", "--reveal", *take)
+    revealed = tmp_path / "shop/default/.env"
+    assert revealed.read_text() == "A=1" and revealed.stat().st_mode & 0o077 == 0
     assert has_reason(
         cli("backup", "export", backup["file"], "dev/nothing", tmp_path / "x", *take, expect=1).stderr,
         "backup_has_no_config",

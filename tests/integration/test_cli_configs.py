@@ -131,7 +131,7 @@ def test_config_remains_secret_until_stated_otherwise(cli, address, file, tmp_pa
     assert is_secret()
     # It is also where it is moved to.
     existing = address.replace("dev/", "staging/", 1)
-    cli("export", "/".join(address.split("/")[:2]), tmp_path / "out")
+    cli("export", "/".join(address.split("/")[:2]), tmp_path / "out", "--reveal")
     cli("apply", tmp_path / "out", "--to", "/".join(existing.split("/")[:2]))
     assert cli.json("get", existing)["secret"]
     cli("publish", address, "--file", file, "--not-secret")

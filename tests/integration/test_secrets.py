@@ -177,9 +177,7 @@ def test_imported_mask_changes_nothing(admin, make_user, app, secret):
     assert read_files(exported) == {"default/application.yaml": MASK, "default/plain.yaml": b"a: 1\n"}
     imported = publisher.post(f"/v1/import/dev/{app}", exported, expect=200).json()
     assert all(release["unchanged"] for release in imported["published"]) and len(imported["published"]) == 2
-    assert (
-        read_files(admin.get(f"/v1/export/dev/{app}", expect=200).body)["default/application.yaml"] == SECRET.encode()
-    )
+    assert admin.read(secret).body == SECRET.encode()
     rejected = make_user("publisher").post(f"/v1/import/staging/{app}", exported, expect=400)
     assert has_reason(rejected, "secret_content_is_masked")
 
@@ -247,8 +245,8 @@ def test_files_with_secrets_are_readable_only_by_their_owner(cli, tmp_path, app,
         return oct(path.stat().st_mode & 0o777)
 
     cli("get", secret, "--output-file", tmp_path / "one")
-    cli("export", f"dev/{app}", tmp_path / "folder")
-    cli("export", f"dev/{app}", tmp_path / "all.zip")
+    cli("export", f"dev/{app}", tmp_path / "folder", "--reveal")
+    cli("export", f"dev/{app}", tmp_path / "all.zip", "--reveal")
     cli("get", f"dev/{app}", "--merged", "--output-file", tmp_path / "merged")
     assert {mode(tmp_path / name) for name in ("one", "folder/default/application.yaml", "all.zip", "merged")} == {
         "0o600"
@@ -526,7 +524,7 @@ def test_the_dry_run_of_a_gray_change_compares_with_the_gray_content(admin, cli,
 
 
 def test_an_import_does_not_turn_a_secret_into_a_readable_draft(admin, cli, app, secret, tmp_path):
-    cli("export", f"dev/{app}", tmp_path / "out")
+    cli("export", f"dev/{app}", tmp_path / "out", "--reveal")
     rejection = cli("apply", tmp_path / "out", "--to", f"prod/{app}", "--draft", "--yes", expect=1)
     assert "its draft would not be" in rejection.stderr
     assert admin.items("/v1/drafts", application=app) == []
@@ -586,9 +584,10 @@ def test_export_names_the_files_that_have_only_the_mask(admin, cli, publisher, a
         (f"dev/{app}", "folder", "default/application.yaml"),
         (f"dev/{app}/default", "cluster.zip", "application.yaml"),
     ):
-        assert f"warning: {name} is secret and was exported as ***" in publisher("export", where, tmp_path / to).stderr
+        warned = publisher("export", where, tmp_path / to, "--reveal").stderr
+        assert f"warning: {name} is secret and was exported as ***" in warned
         assert publisher.json("export", where, tmp_path / to)["masked"] == [name]
-    assert cli.json("export", f"dev/{app}", tmp_path / "revealed")["masked"] == []
+    assert cli.json("export", f"dev/{app}", tmp_path / "revealed", "--reveal")["masked"] == []
 
 
 def test_diff_does_not_take_the_mask_for_the_base_of_a_draft(admin, publisher, secret):

@@ -4,7 +4,6 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/system/file.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/release_output.h"
@@ -17,11 +16,10 @@
 #include "cli/terminal.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/properties_text.h"
+#include "model/encrypted_content.h"
 
 namespace cc::cli {
 namespace {
-
-constexpr unsigned kPrivateFileMode = 0600, kDefaultFileMode = 0666;  // modes of new files, before the umask is applied
 
 struct GetOptions {
   std::string address, key, output_file, profiles, configs, output_format = "properties";
@@ -29,6 +27,10 @@ struct GetOptions {
   bool merged = false, resolve = false, encrypted = false;
   ReadConsistency read_consistency;
 };
+
+bool is_key_at_or_below(std::string_view key, const std::string& name) {
+  return key == name || key.starts_with(name + ".") || key.starts_with(name + "[");
+}
 
 // Prints the value of the key `options.name`, or all keys below it.
 Result<> print_value(Session& session, const GetOptions& options, const FlatKeyValues& keys) {
@@ -42,7 +44,7 @@ Result<> print_value(Session& session, const GetOptions& options, const FlatKeyV
   std::vector<std::string> names;
   for (const FlatKeyValue& entry : keys) {
     names.push_back(entry.key);
-    if (!entry.key.starts_with(name + ".") && !entry.key.starts_with(name + "[")) continue;
+    if (!is_key_at_or_below(entry.key, name)) continue;
     children.push_back(entry);
     values[entry.key] = entry.value;
   }
@@ -55,7 +57,7 @@ Result<> print_value(Session& session, const GetOptions& options, const FlatKeyV
 }
 
 // Reads the config as an application without profiles does.
-Result<> print_config_value(Session& session, const GetOptions& options, const http::ClientResponse& config) {
+Result<FlatKeyValues> parse_config_keys(const GetOptions& options, const http::ClientResponse& config) {
   if (is_secret_masked(config)) return fail(reveal_required_error(options.address));
   TRY(const ConfigFormat format, parse_format(config.header("X-Config-Format")));
   if (!can_flatten(format))
@@ -63,6 +65,23 @@ Result<> print_config_value(Session& session, const GetOptions& options, const h
   TRY(const FlatDocuments documents, flatten_config(format, config.body));
   FlatKeyValues keys;
   merge_documents_into(keys, documents, std::vector<std::string>{"default"});
+  return keys;
+}
+
+// `config` is the response to `request`, with its values encrypted. They are decrypted only if one is asked for, so a
+// plain key needs no permission to reveal secrets. A value is for a program, which must never get a placeholder.
+Result<> print_config_value(Session& session, const GetOptions& options, contract::ReadConfigRequest request,
+                            const http::ClientResponse& config) {
+  TRY(FlatKeyValues keys, parse_config_keys(options, config));
+  const auto is_withheld = [&](const FlatKeyValue& entry) {
+    return is_key_at_or_below(entry.key, options.key) && entry.value.contains(kEncryptedValuePrefix);
+  };
+  if (!options.encrypted && std::ranges::any_of(keys, is_withheld)) {
+    request.if_none_match = {};
+    request.value_mode = contract::kValueModeDecrypted;
+    TRY(const auto decrypted, session.call_raw(contract::kReadConfig, request, options.read_consistency));
+    TRY(keys, parse_config_keys(options, decrypted));
+  }
   return print_value(session, options, keys);
 }
 
@@ -92,7 +111,7 @@ Result<> get_merged(Session& session, const GetOptions& options) {
   if (!options.key.empty()) return print_value(session, options, keys);
   const std::string text = merged.document ? *merged.document : format_properties(keys);
   if (!options.output_file.empty() && options.output_file != "-")
-    return write_output_file(options.output_file, text, merged.secret ? kPrivateFileMode : kDefaultFileMode);
+    return write_file_or_stdout(options.output_file, text, merged.secret);
   return session.print(merged.json, [&] { return escape_control_chars_if_tty(text); });
 }
 
@@ -100,14 +119,14 @@ Result<> run_get(Session& session, const GetOptions& options) {
   if (options.merged) return get_merged(session, options);
   TRY(const ConfigAddress address, parse_config_address(options.address));
   const bool to_file = !options.output_file.empty() && options.output_file != "-";
-  // A file or a single value is for a program, also if a person fetches it.
-  const char* const default_mode = to_file || !options.key.empty() ? contract::kValueModeDecrypted : "";
+  // A file is for a program, also if a person fetches it.
+  const char* const default_mode = to_file ? contract::kValueModeDecrypted : "";
   const contract::ReadConfigRequest request{
       .address = address,
       .release_number = options.release_number,
       .change_number = options.change_number,
       .if_none_match = format_etag(options.if_none_match),
-      .value_mode = options.encrypted ? contract::kValueModeEncrypted : default_mode};
+      .value_mode = options.encrypted || !options.key.empty() ? contract::kValueModeEncrypted : default_mode};
   const auto read = session.call_raw(contract::kReadConfig, request, options.read_consistency);
   // The user now knows that the config is deleted.
   if (!read && read.error().code == Code::not_found && !options.release_number && !options.change_number)
@@ -120,13 +139,12 @@ Result<> run_get(Session& session, const GetOptions& options) {
     fmt::print(stderr, "{}", tr("{} has not changed since revision {}\n", options.address, *options.if_none_match));
     return {};
   }
-  if (!options.key.empty()) return print_config_value(session, options, response);
+  if (!options.key.empty()) return print_config_value(session, options, request, response);
   const bool secret = !response.header("X-Config-Secret").empty(), masked = is_secret_masked(response);
   // Only JSON and YAML can say that the content is a placeholder.
   if (masked && (to_file || human_readable)) return fail(reveal_required_error(options.address));
   if (masked) fmt::print(stderr, "{}\n", reveal_required_error(options.address).message);
-  if (to_file)
-    TRYV(write_output_file(options.output_file, response.body, secret ? kPrivateFileMode : kDefaultFileMode));
+  if (to_file) TRYV(write_file_or_stdout(options.output_file, response.body, secret));
   const auto number = [&](std::string_view name) -> std::uint64_t {
     return std::strtoull(std::string(response.header(name)).c_str(), nullptr, 10);
   };
@@ -184,8 +202,8 @@ void add_get_command(CLI::App& root, Session& session) {
       ->type_name("REVISION");
   command
       ->add_option("--output-file", options->output_file,
-                   "Write to this file instead: an existing file is replaced atomically and keeps its mode; a new file "
-                   "with a secret config has mode 0600; - for standard output")
+                   "Write to this file instead: an existing file is replaced atomically; a file "
+                   "that gets a secret is not readable by others; - for standard output")
       ->excludes(name)
       ->type_name("FILE");
   CLI::Option* encrypted = command->add_flag(

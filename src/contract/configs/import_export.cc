@@ -32,11 +32,22 @@ RecordDescriptor describe_import_params(const FieldBuilder<ImportParams>& applic
                                             "Who is asked to review the changes that are opened, separated by commas"));
 }
 
+constexpr const char* kExportRevealDescription =
+    "Export the secret configs that the caller may see in clear text. Otherwise their files have ***, and an import "
+    "leaves them unchanged";
+
 }  // namespace
 
+RecordDescriptor describe(TypeTag<ExportEnvironmentRequest> tag) {
+  using T = ExportEnvironmentRequest;
+  return make_descriptor(tag, {}, environment_path_param<&T::environment>(),
+                         query_param<&T::reveal>("reveal", kExportRevealDescription));
+}
+
 RecordDescriptor describe(TypeTag<ExportApplicationRequest> tag) {
-  return make_descriptor(tag, {}, environment_path_param<&ExportApplicationRequest::environment>(),
-                         application_path_param<&ExportApplicationRequest::application>());
+  using T = ExportApplicationRequest;
+  return make_descriptor(tag, {}, environment_path_param<&T::environment>(), application_path_param<&T::application>(),
+                         query_param<&T::reveal>("reveal", kExportRevealDescription));
 }
 
 RecordDescriptor describe(TypeTag<ImportEnvironmentRequest> tag) {

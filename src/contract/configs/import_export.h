@@ -12,8 +12,15 @@
 
 namespace cc::contract {
 
+struct ExportEnvironmentRequest {
+  std::string environment;
+  bool reveal = false;
+};
+RecordDescriptor describe(TypeTag<ExportEnvironmentRequest>);
+
 struct ExportApplicationRequest {
   std::string environment, application;
+  bool reveal = false;
 };
 RecordDescriptor describe(TypeTag<ExportApplicationRequest>);
 
@@ -93,7 +100,7 @@ inline constexpr ResponseSpec kImportSuccessResponse{
     200, "The configs were published in one commit, except for unchanged ones and `refused_applications`"};
 inline constexpr ResponseSpec kImportPendingResponse{202, "Some changes are rolling out, waiting or open for review"};
 
-inline constexpr Operation<EnvironmentRef, RawResponse> kExportEnvironment{
+inline constexpr Operation<ExportEnvironmentRequest, RawResponse> kExportEnvironment{
     {.path = "/v1/export/{env}",
      .id = "exportEnvironment",
      .tag = "Moving",

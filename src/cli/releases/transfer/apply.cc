@@ -165,8 +165,10 @@ Result<> validate_apply_options(const ImportOptions& options) {
 Result<> check_tree_undoes_nothing(Session& session, const ImportOptions& options, const ConfigTree& tree) {
   if (options.force || !tree.manifest.origin.cluster_id.empty()) return {};
   std::map<std::string, std::string_view> contents;
-  for (const ZipEntry& entry : tree.entries)
-    contents.emplace(fmt::format("{}/{}", options.target_scope, entry.name), entry.content);
+  for (const ZipEntry& entry : tree.entries) {
+    if (!is_masked_file(tree, entry))
+      contents.emplace(fmt::format("{}/{}", options.target_scope, entry.name), entry.content);
+  }
   return check_files_undo_nothing(session, options.target_scope, contents);
 }
 

@@ -8,7 +8,9 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/table.h"
+#include "base/text/text.h"
 #include "base/text/unicode.h"
+#include "cli/configs/release_output.h"
 #include "cli/i18n.h"
 #include "cli/releases/transfer/directory_manifest.h"
 #include "cli/suggestion.h"
@@ -154,7 +156,45 @@ Result<> finalize_tree(ConfigTree& tree, const TreeReadOptions& options, const I
   return {};
 }
 
+bool is_secret_file(const ConfigTree& tree, const ZipEntry& file) {
+  const ManifestEntry* const config = tree.manifest.find(file.name);
+  return config != nullptr && config->secret;
+}
+
+bool has_secret_content(const ConfigTree& tree, const ZipEntry& file) {
+  return is_secret_file(tree, file) && !is_masked_file(tree, file);
+}
+
 }  // namespace
+
+bool is_masked_file(const ConfigTree& tree, const ZipEntry& file) {
+  return is_secret_file(tree, file) && trim(file.content) == kSecretMask;
+}
+
+void mask_secret_files(ConfigTree& tree) {
+  for (ZipEntry& file : tree.entries) {
+    if (!is_secret_file(tree, file)) continue;
+    file.content = kSecretMask;
+    ManifestEntry& config = tree.manifest.configs.at(file.name);
+    config.md5 = md5_hex(kSecretMask);
+    config.encrypted_data_key.clear();
+  }
+}
+
+std::vector<std::string> report_masked_files(const ConfigTree& tree, bool reveals) {
+  std::vector<std::string> names;
+  for (const ZipEntry& file : tree.entries) {
+    if (!is_masked_file(tree, file)) continue;
+    names.push_back(file.name);
+    const std::string name = escape_lines_for_terminal(file.name);
+    fmt::print(
+        stderr, "{}",
+        reveals
+            ? tr("warning: {} is secret and was exported as ***: its content requires the reveal permission\n", name)
+            : tr("{} is secret and was exported as ***, which `apply` skips. For its content, add --reveal\n", name));
+  }
+  return names;
+}
 
 Result<ConfigTree> read_directory_tree(const Path& directory, const TreeReadOptions& options,
                                        const ImportTarget& target) {
@@ -196,7 +236,8 @@ std::vector<std::string> find_modified_files(const Path& directory, const Config
   for (const ZipEntry& entry : tree.entries) {
     const auto existing = read_file(directory / entry.name);
     const ManifestEntry* const manifest_entry = before.find(entry.name);
-    if (existing && *existing != entry.content &&
+    const bool is_mask = existing && is_secret_file(tree, entry) && trim(*existing) == kSecretMask;
+    if (existing && *existing != entry.content && !is_mask &&
         (manifest_entry == nullptr || manifest_entry->md5 != md5_hex(*existing)))
       edited.push_back(entry.name);
   }
@@ -235,8 +276,7 @@ Result<> write_directory_tree(const Path& directory, const ConfigTree& tree) {
   for (const ZipEntry& entry : tree.entries) {
     const Path file = directory / entry.name;
     TRYV(make_directories(file.parent_path(), 0777));
-    const ManifestEntry* const manifest_entry = tree.manifest.find(entry.name);
-    TRYV(write_output_file(file, entry.content, manifest_entry != nullptr && manifest_entry->secret ? 0600 : 0666));
+    TRYV(write_file_or_stdout(file, entry.content, has_secret_content(tree, entry)));
     progress.advance();
   }
   auto written = write_directory_manifest(directory, manifest);
@@ -274,8 +314,8 @@ std::vector<std::string> find_modified_zip_entries(std::string_view zip) {
 Result<> write_tree_to_destination(const std::string& destination, const ConfigTree& tree) {
   if (destination != "-" && !destination.ends_with(".zip")) return write_directory_tree(destination, tree);
   TRY(const std::string zip, build_zip(tree));
-  const bool secret = std::ranges::any_of(tree.manifest.configs, [](const auto& entry) { return entry.second.secret; });
-  return write_file_or_stdout(destination, zip, secret ? 0600 : 0666);
+  const auto has_secret = [&](const ZipEntry& file) { return has_secret_content(tree, file); };
+  return write_file_or_stdout(destination, zip, std::ranges::any_of(tree.entries, has_secret));
 }
 
 }  // namespace cc::cli

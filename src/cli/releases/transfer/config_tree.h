@@ -35,7 +35,14 @@ Result<ConfigTree> read_directory_tree(const Path& directory, const TreeReadOpti
 // Like read_directory_tree(), but reads the bytes of a zip file.
 Result<ConfigTree> read_zip_tree(std::string_view zip, const TreeReadOptions& options, const ImportTarget& target);
 
-// Creates directories and files, with mode 0600 for secret configs, and replaces existing files. Files of an earlier
+// Returns true if the file stands for a secret config, and has only its mask.
+bool is_masked_file(const ConfigTree& tree, const ZipEntry& file);
+// Replaces the contents of the secret configs with the mask.
+void mask_secret_files(ConfigTree& tree);
+// Tells the user which files of an export have only the mask, and returns their names. `reveals`: --reveal was given.
+std::vector<std::string> report_masked_files(const ConfigTree& tree, bool reveals);
+
+// Creates directories and files, with secrets closed to others, and replaces existing files. Files of an earlier
 // export are deleted if their config no longer exists and they were not edited; other files are unchanged. Returns
 // invalid_argument, before anything is written, if one name is the directory of another.
 Result<> write_directory_tree(const Path& directory, const ConfigTree& tree);

@@ -10,8 +10,10 @@
 
 #include "base/crypto/crypto.h"
 #include "cli/configs/git_source.h"
+#include "cli/configs/release_output.h"
 #include "cli/credential_store.h"
 #include "cli/i18n.h"
+#include "cli/terminal.h"
 
 namespace cc::cli {
 namespace {
@@ -103,6 +105,15 @@ ExportManifest portable_manifest(const ExportManifest& manifest) {
   return out;
 }
 
+// A checksum gives a short secret away.
+bool has_secret_checksums(const ExportManifest& manifest) {
+  return std::ranges::any_of(manifest.configs, [](const auto& entry) {
+    const ManifestEntry& config = entry.second;
+    return config.secret &&
+           (!config.proposed_md5.empty() || (!config.md5.empty() && config.md5 != md5_hex(kSecretMask)));
+  });
+}
+
 }  // namespace
 
 Result<ExportManifest> read_directory_manifest(const Path& directory) {
@@ -139,7 +150,7 @@ Result<> write_directory_manifest(const Path& directory, const ExportManifest& m
   std::error_code error;
   // Replaces the manifest of an earlier export, even with an empty one.
   if (!stored.empty() || std::filesystem::exists(file, error))
-    TRYV(write_output_file(file, serialize_manifest(stored)));
+    TRYV(write_file_or_stdout(file, serialize_manifest(stored), has_secret_checksums(stored)));
 
   const Path revisions = revisions_file_path(canonical_directory(directory));
   if (manifest.origin.cluster_id.empty()) {

@@ -7,7 +7,6 @@
 #include "base/zip.h"
 #include "cli/address.h"
 #include "cli/commands.h"
-#include "cli/configs/release_output.h"
 #include "cli/configs/seen_releases.h"
 #include "cli/i18n.h"
 #include "cli/releases/transfer/base_revisions.h"
@@ -24,13 +23,14 @@ constexpr std::uint64_t kMaxExportBytes = 4ull << 30;
 
 struct ExportOptions {
   std::string scope, destination;
-  bool by_application = false, force = false;
+  bool by_application = false, force = false, reveal = false;
 };
 
-Result<ConfigTree> fetch_export(Session& session, const std::string& environment, const std::string& application) {
+Result<ConfigTree> fetch_export(Session& session, const std::string& environment, const std::string& application,
+                                bool reveal) {
   http::ClientRequest request =
-      application.empty() ? api_client::make_request(contract::kExportEnvironment, {environment})
-                          : api_client::make_request(contract::kExportApplication, {environment, application});
+      application.empty() ? api_client::make_request(contract::kExportEnvironment, {environment, reveal})
+                          : api_client::make_request(contract::kExportApplication, {environment, application, reveal});
   request.long_poll_timeout = std::chrono::minutes(5);
   const WaitIndicator waiting(tr("exporting {}", environment + (application.empty() ? "" : "/" + application)));
   auto response = session.call(std::move(request));
@@ -45,13 +45,13 @@ Result<ConfigTree> fetch_export(Session& session, const std::string& environment
   return tree;
 }
 
-Result<ConfigTree> fetch_by_application(Session& session, const std::string& environment) {
+Result<ConfigTree> fetch_by_application(Session& session, const std::string& environment, bool reveal) {
   TRYV(session.call(contract::kReadEnvironment, {environment}));
   TRY(const auto applications, session.list_all(contract::kListApplications));
   ConfigTree combined;
   for (const Application& application : applications) {
     const std::string& name = application.name;
-    TRY(ConfigTree tree, fetch_export(session, environment, name));
+    TRY(ConfigTree tree, fetch_export(session, environment, name, reveal));
     for (ZipEntry& entry : tree.entries)
       combined.entries.push_back({fmt::format("{}/{}", name, entry.name), std::move(entry.content)});
     ExportManifest manifest = prefix_manifest_paths(name, std::move(tree.manifest));
@@ -99,15 +99,6 @@ Result<> check_no_local_edits(const ExportOptions& options, const ConfigTree& tr
                         escape_lines_for_terminal(fmt::format("{}", fmt::join(edited, "\n")))));
 }
 
-std::vector<std::string> masked_files(const ConfigTree& tree) {
-  std::vector<std::string> names;
-  for (const ZipEntry& entry : tree.entries) {
-    const ManifestEntry* const config = tree.manifest.find(entry.name);
-    if (config != nullptr && config->secret && entry.content == kSecretMask) names.push_back(entry.name);
-  }
-  return names;
-}
-
 // A file of the export may be edited and published by itself. A large export would only push all else out of the
 // memory.
 void remember_exported_releases(Session& session, const ConfigTree& tree, const std::vector<std::string>& masked) {
@@ -128,23 +119,21 @@ Result<> export_configs(Session& session, const ExportOptions& options) {
   if (options.destination.empty()) return usage_error(tr("specify the target: a directory, a .zip file, or -"));
   if (options.by_application && !scope.application.empty())
     return usage_error(tr("--by-application requires a whole environment"));
-  TRY(ConfigTree tree, options.by_application ? fetch_by_application(session, scope.environment)
-                                              : fetch_export(session, scope.environment, scope.application));
+  TRY(ConfigTree tree, options.by_application
+                           ? fetch_by_application(session, scope.environment, options.reveal)
+                           : fetch_export(session, scope.environment, scope.application, options.reveal));
   if (!scope.cluster.empty()) {
     TRY(tree, filter_to_cluster(std::move(tree), options.scope, scope.cluster));
   }
   if (tree.entries.empty()) return fail(Code::not_found, tr("there are no configs in {}", options.scope));
+  // A node of an earlier version sends the secrets unasked.
+  if (!options.reveal) mask_secret_files(tree);
 
   TRYV(refresh_base_revisions(session, options.destination));
   if (!options.force) TRYV(check_no_local_edits(options, tree));
   TRYV(write_tree_to_destination(options.destination, tree));
-  const std::vector<std::string> masked = masked_files(tree);
+  const std::vector<std::string> masked = report_masked_files(tree, options.reveal);
   remember_exported_releases(session, tree, masked);
-  for (const std::string& name : masked) {
-    fmt::print(stderr, "{}",
-               tr("warning: {} is secret and was exported as ***: its content requires the reveal permission\n",
-                  escape_lines_for_terminal(name)));
-  }
   if (options.destination == "-") return {};
   const std::size_t count = tree.entries.size();
   return session.print(
@@ -164,6 +153,7 @@ void add_export_command(CLI::App& root, Session& session) {
   command->add_flag("--by-application", options->by_application,
                     "Export one application at a time; the result may not be a consistent snapshot");
   command->add_flag("--force", options->force, "Also replace files that were edited since the last export");
+  command->add_flag("--reveal", options->reveal, "Write secret configs in clear text, not as ***");
   command->footer(format_examples({
       "config-center export dev ./dev                  layout: application/cluster/name",
       "config-center export dev/shop shop.zip          layout: cluster/name",

@@ -53,7 +53,7 @@ Result<std::vector<PendingDraft>> collect_pending_drafts(Session& session, const
     TRY(ConfigAddress address, parse_config_address(fmt::format("{}/{}", options.target_scope, entry.name)));
     TRY(const auto before, fetch_published_config(session, address));
     progress.advance();
-    if (before && before->content == entry.content) continue;
+    if (before && (before->content == entry.content || (before->is_secret && is_masked_file(tree, entry)))) continue;
     const ManifestEntry* const manifest_entry = tree.manifest.find(entry.name);
     if (manifest_entry != nullptr && manifest_entry->secret && !(before && before->is_secret)) {
       return fail(Code::invalid_argument, tr("{} is secret in the source, but its draft would not be: import "

@@ -34,7 +34,7 @@ namespace {
 struct BackupOptions {
   std::shared_ptr<NodeSettingsOptions> node = std::make_shared<NodeSettingsOptions>();
   std::string file, scope, destination;
-  bool unencrypted = false;
+  bool unencrypted = false, reveal = false;
   std::string level = "rows";
   bool without_archive = false;
   int count = 5;
@@ -336,17 +336,23 @@ Result<> export_from_backup(Session& session, const BackupOptions& options) {
   const std::string prefix = single_config || options.scope.ends_with('/') ? options.scope : options.scope + "/";
   TRY(auto configs,
       backup::read_configs(backup.file, backup.key, prefix, scratch.path() / "tmp", progress.make_callback()));
+  std::vector<std::string> masked;
   if (single_config) {
     std::erase_if(configs, [&](const ReleasePtr& config) { return config->address_text != options.scope; });
     if (configs.empty()) return fail(Code::not_found, tr("the backup contains no config {}", options.scope));
-    TRYV(write_file_or_stdout(options.destination, configs.front()->content.unchecked_bytes(),
-                              configs.front()->is_secret ? 0600 : 0666));
+    const Release& config = *configs.front();
+    if (config.is_secret && !options.reveal)
+      return fail(Code::permission_denied, tr("{} is secret. To export it in clear text, add --reveal", options.scope));
+    TRYV(write_file_or_stdout(options.destination, config.content.unchecked_bytes(), config.is_secret));
   } else {
-    TRYV(write_tree_to_destination(options.destination, build_config_tree(configs, prefix.size())));
+    ConfigTree tree = build_config_tree(configs, prefix.size());
+    if (!options.reveal) mask_secret_files(tree);
+    TRYV(write_tree_to_destination(options.destination, tree));
+    masked = report_masked_files(tree, options.reveal);
   }
   if (options.destination == "-") return {};
   return session.print(
-      {{"to", options.destination}, {"configs", configs.size()}},
+      {{"to", options.destination}, {"configs", configs.size()}, {"masked", boost::json::value_from(masked)}},
       tr_plural(configs.size(), "exported {} config from {} to {}\n", "exported {} configs from {} to {}\n",
                 configs.size(), options.file, options.destination));
 }
@@ -458,6 +464,7 @@ void add_backup_command(CLI::App& root, Session& session) {
                    "Directory, .zip file, or - for a zip on standard output; for a single config: its content")
       ->required()
       ->type_name("DIR|FILE");
+  command->add_flag("--reveal", options->reveal, "Write secret configs in clear text, not as ***");
   command->footer(
       format_examples({"config-center backup export today.ccbackup dev/shop ./shop --data-dir ./data",
                        "config-center backup export today.ccbackup dev/shop/application.yaml - --data-dir ./data"}));

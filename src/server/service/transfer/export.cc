@@ -19,13 +19,17 @@
 namespace cc::service {
 namespace {
 
-// Masks contents that the caller may not see.
-Result<> mask_hidden_releases(ServiceContext& services, const RequestContext& ctx,
+// Masks the secret contents that the caller has not asked for, or may not see.
+Result<> mask_hidden_releases(ServiceContext& services, const RequestContext& ctx, bool reveals,
                               std::vector<view::PackedReleasePtr>& releases) {
   if (!can_list_secret_configs(*ctx.caller))
     std::erase_if(releases, [](const view::PackedReleasePtr& release) { return release->is_secret(); });
   for (view::PackedReleasePtr& release : releases) {
     if (!release->is_secret() && !release->is_unloadable()) continue;
+    if (release->is_secret() && !reveals) {
+      release = view::PackedRelease::pack(mask_secrets_unless_permitted(identity::Caller(), release->unpack()));
+      continue;
+    }
     TRY(const ReleasePtr exported, reveal_release(services, ctx, release->unpack(), Recipient::editor));
     if (is_content_masked(*exported)) release = view::PackedRelease::pack(exported);
   }
@@ -86,12 +90,13 @@ Result<std::string> ExportStream::next_chunk(std::size_t min_bytes) {
 }
 
 Task<Result<ExportStreamPtr>> export_configs(ServiceContext& services, const RequestContext& ctx,
-                                             const std::string& environment, const std::string& application) {
+                                             const std::string& environment, const std::string& application,
+                                             bool reveals) {
   const std::string prefix = import_export_address_prefix(environment, application);
   CO_TRYV(validate_name(environment, "environment"));
   if (!application.empty()) CO_TRYV(validate_name(application, "application"));
   std::vector<view::PackedReleasePtr> releases = list_readable_configs(services.view, *ctx.caller, prefix);
-  CO_TRYV(mask_hidden_releases(services, ctx, releases));
+  CO_TRYV(mask_hidden_releases(services, ctx, reveals, releases));
   if (releases.empty()) {
     CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_export, prefix, environment, application));
     CO_TRYV(co_await query_state(services, ctx, WorkKind::sql_query, [&](const state::Queries& queries) {

@@ -41,12 +41,13 @@ class ExportStream {
 };
 using ExportStreamPtr = std::shared_ptr<ExportStream>;
 
-// Exports the published configs that the caller may read, masking secrets that it may not see. Files are named
-// <app>/<cluster>/<name>, or <cluster>/<name> for a single application. kExportManifestFileName lists their formats and
-// revisions. Fails with not_found if the environment or application does not exist, and with exhausted if the total
-// size exceeds limits.transfer.
+// Exports the published configs that the caller may read. Secret ones are masked, unless `reveals` is set and the
+// caller may see them. Encrypted values stay encrypted. Files are named <app>/<cluster>/<name>, or <cluster>/<name> for
+// a single application. kExportManifestFileName lists their formats and revisions. Fails with not_found if the
+// environment or application does not exist, and with exhausted if the total size exceeds limits.transfer.
 Task<Result<ExportStreamPtr>> export_configs(ServiceContext& services, const RequestContext& ctx,
-                                             const std::string& environment, const std::string& application);
+                                             const std::string& environment, const std::string& application,
+                                             bool reveals);
 // Runs ExportStream::next_chunk() on a worker thread.
 Task<Result<std::string>> read_export_chunk(ServiceContext& services, identity::QuotaOwner owner, ExportStream& stream,
                                             std::size_t min_bytes);

@@ -23,7 +23,7 @@ Task<Result<http::Chunk>> next_export_chunk(service::ServiceContext& services, i
 Task<Result<http::Response>> send_export(service::ServiceContext& services, const service::RequestContext& ctx,
                                          contract::ExportApplicationRequest params, http::Request& request) {
   CO_TRY(const service::ExportStreamPtr exporter,
-         co_await service::export_configs(services, ctx, params.environment, params.application));
+         co_await service::export_configs(services, ctx, params.environment, params.application, params.reveal));
   // One chunk, the config at its end, and the buffers of the compression.
   CO_TRYV(request.reserve_response_memory(2 * http::Chunk::kTargetBytes + exporter->largest_config_bytes()));
   http::Response response(200);
@@ -103,8 +103,10 @@ Task<Result<Reply<contract::Empty>>> mark_import_steps(service::ServiceContext& 
 void add_import_export_routes(RouteRegistry& routes) {
   routes.add_route(
       contract::kExportEnvironment, [](service::ServiceContext& services, const service::RequestContext& ctx,
-                                       contract::EnvironmentRef target, http::Request& request) {
-        return send_export(services, ctx, {.environment = std::move(target.name), .application = {}}, request);
+                                       contract::ExportEnvironmentRequest target, http::Request& request) {
+        return send_export(services, ctx,
+                           {.environment = std::move(target.environment), .application = {}, .reveal = target.reveal},
+                           request);
       });
   routes.add_route(contract::kExportApplication, send_export);
   routes.add_route(contract::kListMigratedConfigs, service::list_migrated_configs);
