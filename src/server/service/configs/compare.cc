@@ -13,6 +13,7 @@
 #include "documents/formats/format.h"
 #include "documents/keys/value_kind.h"
 #include "documents/promote/promote_text.h"
+#include "model/encrypted_content.h"
 #include "server/service/authorization.h"
 #include "server/service/configs/errors.h"
 #include "server/service/history/history_source.h"
@@ -20,6 +21,7 @@
 #include "server/service/reads/readable_configs.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "store/encryption/inline_values.h"
 #include "store/state/errors.h"
 #include "store/state/queries/page.h"
 
@@ -87,14 +89,10 @@ std::vector<ConfigPair> pair_by_name(const contract::CompareRequest& request, st
 
 ComparedSide current_side(const RequestContext& ctx, const contract::CompareRequest& request,
                           const view::PackedRelease& packed) {
-  // The same value has different ciphertexts in different configs, but one in all releases of a config. Encrypted
-  // values are environment-specific, which only shows while they are encrypted.
-  const bool decrypt =
-      !request.ignore_environment_keys && request.left.as_of.index() == 0 && request.right.as_of.index() == 0;
   const ReleasePtr release = packed.unpack();
   const bool can_see = !request.skip_secrets && can_reveal_secret(*ctx.caller, release->address);
-  return {.release = decrypt && can_see ? decrypt_values_if_permitted(*ctx.caller, release) : release,
-          .is_secret = release->is_secret || release->revealed_copy != nullptr,
+  return {.release = release,
+          .is_secret = release->is_secret,
           .is_hidden = release->is_secret && !can_see,
           .can_see = can_see};
 }
@@ -185,13 +183,56 @@ ReleasePtr apply_target_values(const RequestContext& ctx, const ReleasePtr& left
   return copy;
 }
 
+// The same value has different ciphertexts in different configs. Returns the left release with those of the right one
+// for equal values, if the caller may know which are equal.
+ReleasePtr match_encrypted_values(const encryption::Keyring* keyring, const RequestContext& ctx,
+                                  const ComparedSide& left, const ComparedSide& right) {
+  for (const ComparedSide* const side : {&left, &right}) {
+    if (!side->can_see || !side->release || !side->release->revealed_copy || keyring == nullptr ||
+        !keyring->has_data_key(side->release->address.environment))
+      return left.release;
+  }
+  if (view::is_same_release(left.release, right.release)) return left.release;
+  for (const ComparedSide* const side : {&left, &right}) {
+    if (!authorize_secret_reveal(ctx, side->release->address_text, side->release->number)) return left.release;
+  }
+  auto matched = std::make_shared<Release>(*left.release);
+  matched->content =
+      encryption::reencrypt_values_for_target(*keyring, left.release->address, reveal_content(ctx, *left.release),
+                                              right.release->address, reveal_content(ctx, *right.release));
+  return matched;
+}
+
+// A ciphertext tells people nothing, and those of match_encrypted_values() are in no release. A text may end in the
+// middle of one.
+void mask_ciphertexts(std::string& text) {
+  std::string masked;
+  std::string_view rest = text;
+  for (std::size_t start = 0; (start = rest.find(kEncryptedValuePrefix)) != std::string_view::npos;) {
+    masked.append(rest.substr(0, start)).append(kSecretMask);
+    rest.remove_prefix(
+        std::min(rest.find_first_not_of(kEncryptedValueAlphabet, start + kEncryptedValuePrefix.size()), rest.size()));
+    if (rest.starts_with(')')) rest.remove_prefix(1);
+  }
+  text = masked.append(rest);
+}
+
+void mask_ciphertexts(std::vector<KeyDiff>& keys) {
+  for (KeyDiff& key : keys) {
+    if (key.left) mask_ciphertexts(*key.left);
+    if (key.right) mask_ciphertexts(*key.right);
+    mask_ciphertexts(key.item_name);
+  }
+}
+
 std::uint64_t size_or_zero(const ReleasePtr& release) {
   return release ? release->content.size() : 0;
 }
 
 // `keys`: the patterns of environment-specific keys, if these are ignored. Returns its cost.
-Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySource& source,
-                                   const contract::CompareRequest& request, const ConfigPair& pair,
+Result<std::uint64_t> compare_pair(const encryption::Keyring* keyring, const RequestContext& ctx,
+                                   const HistorySource& source, const contract::CompareRequest& request,
+                                   const ConfigPair& pair,
                                    const std::optional<std::vector<EnvironmentSpecificKeyPatterns>>& keys,
                                    CompareResponse& out) {
   ComparedSide before, after;
@@ -205,6 +246,8 @@ Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySourc
   // The end of a page must not tell the size of a hidden content.
   const std::uint64_t size = is_hidden ? 0 : size_or_zero(before.release) + size_or_zero(after.release);
   const std::uint64_t read_cost = kPairCost + size / kParseToReadCostRatio;
+  // Encrypted values are environment-specific, which only shows while their ciphertexts differ.
+  if (!is_hidden && !keys) before.release = match_encrypted_values(keyring, ctx, before, after);
   if (!is_hidden) strip_common_sections(ctx, before.release, after.release);
   ConfigDiff specific{.name = std::string(pair.name), .kind = ConfigDiffKind::keys_changed};
   if (keys && !is_hidden)
@@ -215,6 +258,7 @@ Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySourc
   if (source.deadline().is_expired()) return fail(errors::CompareTimeout{});
   if (compared) {
     compared->name = pair.name;
+    mask_ciphertexts(compared->keys);
     out.configs.push_back(*std::move(compared));
   } else if (before.release) {
     ++out.equal_count;
@@ -336,9 +380,10 @@ Task<Result<CompareResponse>> compare_scopes(ServiceContext& services, const Req
     const std::size_t listed = std::max(comparison.configs.size(), comparison.environment_specific.size());
     return done < pairs.size() && listed < request.limit.value_or(UINT64_MAX);
   };
-  const auto compare_slice = [&](const HistorySource& source) -> Result<> {
+  const auto compare_slice = [&, keyring = services.keyring](const HistorySource& source) -> Result<> {
     for (std::uint64_t cost = 0; cost < kSliceBudget && has_more(); ++done) {
-      TRY(const std::uint64_t pair_cost, compare_pair(ctx, source, request, pairs[done], keys, comparison));
+      TRY(const std::uint64_t pair_cost,
+          compare_pair(keyring.get(), ctx, source, request, pairs[done], keys, comparison));
       cost += pair_cost;
     }
     return {};
