@@ -1,9 +1,11 @@
 """With all files and settings of an observer, only the secrets of its environments are opened: decision 0071."""
 
+import base64
+
 import pytest
 
 from harness.apollo import signature
-from harness.changes import CHANGES, open_change
+from harness.changes import CHANGES, change_path, open_change
 from harness.client import Client, config_path, draft_path
 from harness.cluster.cluster import SECRETS
 from harness.cluster.members import add_observer
@@ -90,6 +92,37 @@ def test_each_protocol_reports_that_a_secret_is_not_served(cluster):
                 assert has_reason(client.get(path, expect=403).text, "secret_not_served_here", environment="prod"), path
 
 
+def test_a_voter_sends_a_site_no_secret_of_another_environment(cluster):
+    def read(client, verb, key):
+        return client.put("/v1/txn", [{"KV": {"Verb": verb, "Key": key}}])
+
+    key = create_key(cluster, applications=["shop", "cart"])["key"]
+    for token in (key, cluster.token):
+        site = Client(cluster[2], token, validate=False)
+        assert base64.b64encode(b"password=served-horse\n") in read(site, "get", SERVED).body
+        for verb, name in (("get", OTHER), ("get", VALUES), ("get-tree", "prod/shop/"), ("get-tree", "prod/cart/")):
+            response = read(site, verb, name)
+            assert response.json()["Results"] is None, (verb, name)
+            assert has_reason(response.json()["Errors"][0]["What"], "secret_not_sent_to_site", environment="prod")
+            assert read(Client(cluster[1], token, validate=False), verb, name).status == 200
+
+
+def test_a_site_changes_secrets_of_another_environment_without_seeing_them(cluster):
+    voter, site = cluster.client(1), Client(cluster[2], cluster.token, validate=False)
+    change = open_change(voter, OTHER, "password=proposed-horse\n")
+    for response in (
+        site.put(change_path(change), {"title": "New password"}),
+        site.post(change_path(change, "reviews"), {"verdict": "comment", "text": "Fine"}),
+        site.post("/v1/promote", {"from": "prod/shop", "to": "dev", "dry_run": True}),
+        site.post("/v1/promote", {"from": "prod/cart", "to": "dev", "dry_run": True}),
+        site.post(change_path(change, "publish"), {}, expect=200),
+    ):
+        assert "other-horse" not in response.text and "proposed-horse" not in response.text
+    assert site.publish(OTHER, b"password=proposed-horse\n")["release"] == 3, "it must not confirm a guess"
+    refused = site.put(config_path(OTHER), b"a=1\n", query={"secret": "false"}, expect=403)
+    assert has_reason(refused, "secret_not_sent_to_site", environment="prod")
+
+
 def test_an_observer_follows_a_rotation_and_the_setting_of_the_voters(cluster):
     voter, site = cluster
     wait_until(lambda: len(read_wrapped_keys(voter)) == 2, "the state file has the part of the observer")
@@ -111,9 +144,10 @@ def test_what_is_not_served_is_never_shown_as_empty_or_masked(cluster):
     admin.put(draft_path(OTHER), b"a=1\n", expect=200)
     response = site.get(f"{CHANGES}/{served['number']}", query={"consistency": "strong"}, expect=200)
     assert "evil: 1" in response.text
-    for path in (f"{CHANGES}/{other['number']}", "/v1/export/prod/shop"):
+    for path in (f"{CHANGES}/{other['number']}", "/v1/export/prod/shop?reveal=true"):
         assert has_reason(site.get(path, expect=403).text, "secret_not_served_here", environment="prod"), path
-    site.get("/v1/export/dev/shop", expect=200)
+    site.get("/v1/export/dev/shop?reveal=true", expect=200)
+    site.get("/v1/export/prod/shop", expect=200)
     site.get(CHANGES, expect=200)
     assert not site.get("/v1/drafts", expect=200).json()["items"][0].get("md5")
     assert SERVED in site.get("/v1/configs", query={"q": "horse", "in": "content"}, expect=200).text
@@ -144,3 +178,7 @@ def test_an_observer_gets_no_reason_that_can_quote_a_secret_of_others(cluster):
         )
         assert reason in at_voter and "refused" in at_site
         assert (reason in at_site) == is_notified, (address, scope)
+
+    client.post("/v1/instances/reports", report | {"reason": "bad value ***", "redacted": True}, headers=instance)
+    publisher = Client(cluster[2], create_key(cluster, application="shop", environment="prod", role="publisher")["key"])
+    assert "bad value ***" in publisher.get("/v1/instances", query={"address": plain}, expect=200).text

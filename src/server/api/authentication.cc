@@ -12,9 +12,11 @@
 #include "server/api/request_fingerprint.h"
 #include "server/identity/allowed_hosts.h"
 #include "server/service/audit/audit_writer.h"
+#include "server/service/cluster/fan_out.h"
 #include "server/service/reads/property_sources.h"
 #include "server/service/secrets/secret_access.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "store/encryption/keyring.h"
 
 namespace cc::api {
 namespace {
@@ -86,6 +88,7 @@ Result<service::RequestContext> authenticate_unthrottled(service::ServiceContext
     return fail(std::move(session).error());
   }
   ctx.caller = *(*session)->resolve_caller(services.user_directory, now);
+  restrict_to_site(services, ctx);
   ctx.session = *std::move(session);
   ctx.instance = identify_native_instance(request, *ctx.caller);
   return ctx;
@@ -125,6 +128,16 @@ void audit_auth_failure(service::ServiceContext& services, const http::Request& 
   service::record_audit(services, make_unauthenticated_context(services, request), "anonymous",
                         AuditAction::authenticate,
                         fmt::format("{} {}", http::to_string(request.method), request.route_pattern), &error);
+}
+
+void restrict_to_site(const service::ServiceContext& services, service::RequestContext& ctx) {
+  if (ctx.forwarded_by.empty()) return;
+  std::vector<std::string> environments = service::peer_secret_environments(
+      NodeId::from_unchecked(ctx.forwarded_by), services.raft_cluster->status(), services.keyring.get());
+  if (std::ranges::count(environments, encryption::kAllEnvironments) != 0) return;
+  auto restricted = std::make_shared<identity::Caller>(*ctx.caller);
+  restricted->site_environments = std::move(environments);
+  ctx.caller = std::move(restricted);
 }
 
 service::RequestContext make_unauthenticated_context(const service::ServiceContext& services,

@@ -38,6 +38,9 @@ enum class RequestFingerprintSource : unsigned char { request, handler };
 Result<service::RequestContext> authenticate(
     service::ServiceContext& services, const http::Request& request, std::string_view authorization,
     RequestFingerprintSource fingerprint_source = RequestFingerprintSource::request);
+// If an observer has forwarded the request, keeps the secrets that its site may not have from `ctx.caller`. Every
+// protocol calls it when it has authenticated a request.
+void restrict_to_site(const service::ServiceContext& services, service::RequestContext& ctx);
 // Returns a context whose caller and session are null.
 service::RequestContext make_unauthenticated_context(const service::ServiceContext& services,
                                                      const http::Request& request);

@@ -195,7 +195,12 @@ bool Caller::is_public(std::string_view environment, std::string_view applicatio
          });
 }
 
+bool Caller::can_receive_secrets(std::string_view environment) const {
+  return !site_environments || std::ranges::count(*site_environments, environment) != 0;
+}
+
 bool Caller::has_permission(Permission permission, std::string_view environment, std::string_view application) const {
+  if (permission == Permission::reveal && !can_receive_secrets(environment)) return false;
   if (kind == Kind::system || (allow_anonymous_read && permission == Permission::read)) return true;
   if (permission == Permission::read && is_public(environment, application)) return true;
   return has_grant(*this, permission, [&](const AccessScope& granted) {
@@ -260,6 +265,8 @@ Result<> Caller::require_permission(Permission permission, std::string_view envi
   if (kind == Kind::anonymous) {
     return fail(errors::LoginRequired{.action = action});
   }
+  if (permission == Permission::reveal && !can_receive_secrets(environment))
+    return fail(errors::SecretNotSentToSite{.environment = environment});
   if (!access_key_callers.empty()) {
     const MessageArg scoped_action = is_global ? action : errors::ActionInScope{.action = action, .scope = scope_text};
     const Caller* original = this;

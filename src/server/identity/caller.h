@@ -43,6 +43,9 @@ struct Caller {
   std::shared_ptr<const TeamByConfigName> config_teams{};  // users only; teams owning shared configs, or null
   // Readable by anyone. The name "" stands for all applications. May be null.
   std::shared_ptr<const EnvironmentsByApplication> public_applications{};
+  // Set if an observer has forwarded the request: the environments whose secrets its site may have. The response passes
+  // through that site, so has_permission() denies `reveal` everywhere else.
+  std::optional<std::vector<std::string>> site_environments{};
 
   // Returns true if `actor` names this caller. A workload matches the name of each of its access keys.
   bool matches_actor(std::string_view actor) const;
@@ -62,6 +65,9 @@ struct Caller {
 
   // Returns true if `public_applications` has the application in that environment. "" asks for all applications.
   bool is_public(std::string_view environment, std::string_view application) const;
+
+  // Returns false if `site_environments` keeps the secrets of that environment from the caller, even its own.
+  bool can_receive_secrets(std::string_view environment) const;
 
   // Returns true if the caller has the permission in the given scope. An empty environment or application requires a
   // grant that is not limited to one.

@@ -221,7 +221,12 @@ Result<> Planner::get_tree(const TxnOperation& operation) {
       continue;
     }
     Entry result = find(std::string(release->address()));
-    if (result && !service::is_hidden_from_caller(ctx_, *result->release)) TRYV(add_result(*std::move(result), true));
+    if (!result) continue;
+    // What is withheld only from the site fails the read, as it does there, because the program needs it.
+    const ConfigAddress& address = result->release->address;
+    if (!service::is_hidden_from_caller(ctx_, *result->release) ||
+        caller_.has_permission_anywhere(Permission::reveal, address.environment, address.application))
+      TRYV(add_result(*std::move(result), true));
   }
   const std::size_t sorted = plan.results.size();
   for (auto it = changed_.lower_bound(operation.key); it != changed_.end() && it->first.starts_with(operation.key);

@@ -286,6 +286,7 @@ Task<Result<service::RequestContext>> GrpcClient::authenticate_client(Credential
   CO_TRY(ctx.session, open_client_session(authorization, request));
   CO_TRYV(ctx.session->check_rate_limit(services.clock));
   CO_TRY(ctx.caller, ctx.session->resolve_caller(services.user_directory, services.clock.wall_time()));
+  restrict_to_site(services, ctx);
   // A label for the application is more exact than AppName, which clients guess from their directory.
   service::assign_instance_application(
       ctx.instance, *ctx.caller, instance_.application.empty() ? normalize_app_name(app_name_) : std::string_view());
