@@ -82,8 +82,7 @@ type Client[T any] struct {
 
 type version[T any] struct {
 	Snapshot[T]
-	cursor string
-	keys   keyUsage
+	raw *rawSnapshot
 }
 
 type listener[T any] struct {
@@ -156,7 +155,7 @@ func (c *Client[T]) OnChange(fn func(*T)) (remove func()) {
 	c.mu.Unlock()
 
 	if err := c.callListener(l, current); err != nil && c.watcher != nil {
-		c.watcher.withdraw(current.cursor, err)
+		c.watcher.withdraw(current.raw.Cursor, err)
 	}
 	return func() {
 		l.removed.Store(true)
@@ -193,13 +192,13 @@ func isPanicking() bool {
 func (c *Client[T]) apply(snapshot *rawSnapshot) error {
 	value, err := c.decodeAndCheck(snapshot)
 	if err != nil {
-		return err
+		return c.withoutSecrets(err, snapshot)
 	}
 	if c.closed.Load() {
 		return errClosed
 	}
 	previous := c.current.Load()
-	next := &version[T]{Snapshot[T]{value, snapshot.Revision, snapshot.Sources}, snapshot.Cursor, snapshot.keys}
+	next := &version[T]{Snapshot[T]{value, snapshot.Revision, snapshot.Sources}, snapshot}
 	for _, l := range c.store(next) {
 		if err = c.notify(l, next); err != nil {
 			break
@@ -211,6 +210,18 @@ func (c *Client[T]) apply(snapshot *rawSnapshot) error {
 		}
 	}
 	return err
+}
+
+// withoutSecrets removes the secrets of the refused and of the applied snapshot from the text of err.
+func (c *Client[T]) withoutSecrets(err error, refused *rawSnapshot) error {
+	secrets := refused.secretTexts()
+	if applied := c.current.Load(); applied != nil {
+		secrets = append(secrets, applied.raw.secretTexts()...)
+	}
+	if len(secrets) == 0 {
+		return err
+	}
+	return redactedError{redact(fmt.Sprint(err), secrets), err}
 }
 
 // store makes v current, and returns the listeners that were added before that.
@@ -233,10 +244,13 @@ func (c *Client[T]) decodeAndCheck(snapshot *rawSnapshot) (value *T, err error) 
 		*value = c.defaults()
 	}
 	snapshot.keys, err = decode(snapshot, value)
+	if snapshot.keys.takesAny(snapshot.omitted) {
+		return nil, errors.New("it lacks a secret that the program takes")
+	}
 	c.logUnusedKeys(snapshot.keys.unused)
 	// A rollback may bring back a misspelled key, and must get through all the same.
 	if applied := c.current.Load(); applied != nil && err == nil && !snapshot.Rollback {
-		err = snapshot.keys.checkSpelling(applied.keys)
+		err = snapshot.keys.checkSpelling(applied.raw.keys)
 	}
 	if v, ok := any(value).(interface{ Validate() error }); ok && err == nil {
 		err = v.Validate()

@@ -1,6 +1,7 @@
 package configcenter
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -20,8 +21,9 @@ const (
 
 // A diskCopy is the file with the last snapshot that has worked.
 type diskCopy struct {
-	path string // empty if copies are turned off
-	log  *slog.Logger
+	path    string // empty if copies are turned off
+	readKey func() (string, error)
+	log     *slog.Logger
 
 	mu       sync.Mutex // held while the file is written, and guards the fields below
 	onTrial  *rawSnapshot
@@ -50,13 +52,52 @@ func copyPath(s *settings, log *slog.Logger) string {
 	return filepath.Join(absPath(dir), fmt.Sprintf("%x.json", sha256.Sum256(identity)))
 }
 
-// load returns nil if there is no copy that can be read.
-func (c *diskCopy) load() *rawSnapshot {
-	body, err := readPrivateFile(c.path)
-	if err != nil {
-		return nil
+// load returns nil if there is no copy that can be opened, and replaces one that is not protected yet. problem says
+// what can keep the program from using the copy.
+func (c *diskCopy) load() (saved *rawSnapshot, problem string) {
+	content, err := readPrivateFile(c.path)
+	key, keyErr := c.readKey()
+	if err != nil || keyErr != nil {
+		return nil, ""
 	}
-	return parseSnapshot(body)
+	if bytes.HasPrefix(content, []byte(encryptedHeader)) {
+		if body, err := decrypt(content, key); err == nil {
+			return parseSnapshot(body), ""
+		}
+		return nil, "the copy on disk cannot be decrypted: " +
+			"it is damaged, or was saved with another access key or CONFIG_CENTER_COPY_KEY"
+	}
+	if saved = parseSnapshot(content); saved != nil {
+		if key != "" || saved.Secret {
+			c.save(saved)
+		}
+		return saved, ""
+	}
+	if saved = parseCopyWithoutSecrets(content); saved == nil {
+		return nil, ""
+	}
+	if key != "" {
+		saved = nil // The start then saves a complete copy at once.
+	}
+	return saved, "the copy on disk was saved without its secrets, which could not be encrypted. " +
+		"Set CONFIG_CENTER_COPY_KEY, and start once while a server responds"
+}
+
+// encode returns the content of the file, which has no secret in clear text.
+func (c *diskCopy) encode(snapshot *rawSnapshot) ([]byte, error) {
+	key, err := c.readKey()
+	if err != nil {
+		return nil, err
+	}
+	if key != "" {
+		return encrypt(snapshot.body, key)
+	}
+	if content := snapshot.omitSecrets(); content != nil {
+		c.log.Warn("config-center: the copy on disk is saved without its secrets, " +
+			"so a start that needs them also needs a server; set CONFIG_CENTER_COPY_KEY")
+		return content, nil
+	}
+	return snapshot.body, nil
 }
 
 // startTrial takes each snapshot that the program begins to run with, and saves it unless something ends the trial.
@@ -114,6 +155,10 @@ func (c *diskCopy) write(snapshot *rawSnapshot) error {
 	if c.path == "" {
 		return nil
 	}
+	content, err := c.encode(snapshot)
+	if err != nil {
+		return err
+	}
 	dir, name := filepath.Split(c.path)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
@@ -122,7 +167,7 @@ func (c *diskCopy) write(snapshot *rawSnapshot) error {
 	if err != nil {
 		return err
 	}
-	_, err = file.Write(snapshot.body)
+	_, err = file.Write(content)
 	if err = errors.Join(err, file.Sync(), file.Close()); err == nil {
 		err = os.Rename(file.Name(), c.path)
 	}

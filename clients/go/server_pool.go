@@ -36,6 +36,7 @@ type report struct {
 	After       string        `json:"after,omitempty"`
 	Applied     string        `json:"applied,omitempty"`
 	Refusal     string        `json:"refusal,omitempty"`
+	Redacted    bool          `json:"redacted,omitempty"`
 	Applying    bool          `json:"applying,omitempty"`
 	RestartKeys []string      `json:"restart_keys,omitempty"`
 	UnusedKeys  *[]string     `json:"unused_keys,omitempty"`
@@ -50,12 +51,16 @@ type rawSnapshot struct {
 	Rollback   bool            `json:"rollback"`
 	Sources    []string        `json:"sources"`
 	Values     json.RawMessage `json:"values"`
+	Secret     bool            `json:"secret"`
+	// Secrets has JSON Pointers into Values. It is nil if the server has not sent it.
+	Secrets []string `json:"secrets"`
 	// Literals and Formats are keyed by JSON Pointers into Values.
 	Literals map[string]string `json:"literals"`
 	Formats  map[string]string `json:"formats"`
 
-	body []byte
-	keys keyUsage // set when the program decodes the snapshot
+	body    []byte
+	omitted []string // the JSON Pointers of the secrets that a copy on disk lacks
+	keys    keyUsage // set when the program decodes the snapshot
 }
 
 // parseSnapshot returns nil if body is not a snapshot.

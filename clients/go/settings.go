@@ -23,8 +23,8 @@ type Options[T any] struct {
 	// each time, because decoding writes to them. By default it is the zero value.
 	Defaults func() T
 	// Check refuses a value by returning an error. It runs after the method Validate() error, if T or *T has one,
-	// and before any reader sees the value. A panic is a refusal. The error is sent to the server and logged:
-	// name the key in it, but not the value.
+	// and before any reader sees the value. A panic is a refusal. The error is sent to the server and logged,
+	// without the secrets of the configs.
 	Check func(*T) error
 
 	// Configs lists the configs to merge; later ones override earlier ones. By default, all configs that have keys are
@@ -56,6 +56,9 @@ type Options[T any] struct {
 	// Copies names the directory that caches the last accepted snapshot, or is "none" to disable the cache. It defaults
 	// to CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
 	Copies string
+	// CopyKey is a long random text that encrypts the copy on disk. It defaults to CONFIG_CENTER_COPY_KEY, then to the
+	// access key. With neither, as with a workload token, the copy lacks the secrets.
+	CopyKey string
 
 	// RestartKeys lists the keys that the program only reads at its start. "server" also covers "server.port". A change
 	// of one is logged and reported as needing a restart.
@@ -86,6 +89,7 @@ type settings struct {
 	tls              *tls.Config
 	instance, labels string
 	copiesDir        string
+	copyKey          string
 	startTimeout     time.Duration
 
 	restartKeys           []string
@@ -102,6 +106,7 @@ func resolveSettings[T any](application string, o Options[T]) (*settings, error)
 		instance:     optionOrEnv(o.Instance, "INSTANCE"),
 		labels:       optionOrEnv(strings.Join(o.Labels, ","), "LABELS"),
 		copiesDir:    optionOrEnv(o.Copies, "COPIES"),
+		copyKey:      optionOrEnv(o.CopyKey, "COPY_KEY"),
 		startTimeout: o.StartTimeout,
 
 		restartKeys:     slices.Clone(o.RestartKeys),
@@ -234,6 +239,18 @@ func (s *settings) readToken() (string, error) {
 	}
 	if strings.ContainsFunc(token, unicode.IsControl) {
 		return "", errors.New("the token contains a line break or another control character; copy it again")
+	}
+	return token, nil
+}
+
+// readCopyKey returns the key of the copy on disk, or "". A token other than an access key changes too often to be one.
+func (s *settings) readCopyKey() (string, error) {
+	if s.copyKey != "" {
+		return s.copyKey, nil
+	}
+	token, err := s.readToken()
+	if !strings.HasPrefix(token, "ck_") {
+		return "", err
 	}
 	return token, nil
 }

@@ -48,7 +48,7 @@ type watcher struct {
 
 func newWatcher(s *settings, apply func(*rawSnapshot) error, work *work, log *slog.Logger) *watcher {
 	return &watcher{
-		copy:         diskCopy{path: copyPath(s, log), log: log},
+		copy:         diskCopy{path: copyPath(s, log), readKey: s.readCopyKey, log: log},
 		startTimeout: s.startTimeout,
 		apply:        apply,
 		restartKeys:  restartKeys{prefixes: s.restartKeys, log: log},
@@ -65,6 +65,7 @@ func (w *watcher) report() report {
 	defer w.mu.Unlock()
 	return report{
 		After: w.after, Applied: w.applied, Refusal: w.refusal, RestartKeys: w.needRestart, UnusedKeys: w.unusedKeys,
+		Redacted: w.refusal != "",
 		Applying: w.applying != nil && w.refusal == "" && w.applied != w.after,
 		Process:  w.process.report(),
 	}
@@ -72,7 +73,7 @@ func (w *watcher) report() report {
 
 // start returns nil when the program has accepted a snapshot.
 func (w *watcher) start(ctx context.Context) error {
-	saved := w.copy.load()
+	saved, problem := w.copy.load()
 	if saved != nil {
 		w.after = saved.Cursor
 	}
@@ -94,6 +95,9 @@ func (w *watcher) start(ctx context.Context) error {
 				return nil
 			}
 			reason = "the copy on disk is refused: " + refusalReason(err)
+		}
+		if problem != "" {
+			reason = problem
 		}
 		return fmt.Errorf("%w: %s: %w, and %s. Check the servers and CONFIG_CENTER_SERVER",
 			ErrUnavailable, res.server.url, res.err, reason)

@@ -4,21 +4,23 @@ import time
 
 import pytest
 
+from harness.conformance.copies import decrypt_copy
 from harness.conformance.stub_proxy import NO_RESPONSE, error, response
 from harness.conformance.subjects import values
 from harness.node import wait_until
 
 
-def has_saved(program, greeting):
-    return any(greeting in copy.read_text() for copy in program.copies() if copy.suffix != ".tmp")
+def has_saved(program, shop, greeting):
+    copies = (copy for copy in program.copies() if copy.suffix == ".json")
+    return any(greeting in decrypt_copy(copy, shop.access_key["key"]) for copy in copies)
 
 
-def assert_saved_after(programs, greeting, seconds):
+def assert_saved_after(programs, shop, greeting, seconds):
     """Call it when the programs have just got this content."""
     time.sleep(seconds - 3)
-    assert not [program.name for program in programs if has_saved(program, greeting)]
+    assert not [program.name for program in programs if has_saved(program, shop, greeting)]
     for program in programs:
-        wait_until(lambda: has_saved(program, greeting), f"{program.name} saves its copy", 12)
+        wait_until(lambda: has_saved(program, shop, greeting), f"{program.name} saves its copy", 12)
 
 
 @pytest.fixture
@@ -57,7 +59,7 @@ def test_published_content_is_saved_after_ten_seconds_also_if_a_later_one_is_ref
     shop.publish("proven")
     programs.get("proven")
     shop.publish("bad", size=0)
-    assert_saved_after(programs, "proven", 10)
+    assert_saved_after(programs, shop, "proven", 10)
 
 
 def test_published_content_is_saved_at_a_planned_end(programs, shop, restart):
@@ -84,6 +86,6 @@ def test_content_of_a_change_in_progress_is_not_saved_at_a_planned_end(programs,
 
 
 @pytest.mark.release
-def test_content_of_a_change_in_progress_is_saved_after_a_minute(programs, stub_proxy):
+def test_content_of_a_change_in_progress_is_saved_after_a_minute(programs, shop, stub_proxy):
     send_change_in_progress(stub_proxy, "on trial")
-    assert_saved_after(programs.get("on trial"), "on trial", 60)
+    assert_saved_after(programs.get("on trial"), shop, "on trial", 60)

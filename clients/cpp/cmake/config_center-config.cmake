@@ -1,5 +1,6 @@
 include(CMakeFindDependencyMacro)
 find_dependency(Threads)
 find_dependency(CURL 7.68)
+find_dependency(OpenSSL 1.1.1 COMPONENTS Crypto)
 find_dependency(nlohmann_json 3.11)
 include("${CMAKE_CURRENT_LIST_DIR}/config_center-targets.cmake")

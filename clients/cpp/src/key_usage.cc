@@ -1,5 +1,7 @@
 #include "config_center/detail/key_usage.h"
 
+#include <algorithm>
+
 namespace config_center::detail {
 
 std::string find_misspelling(const KeyUsage& applied, const KeyUsage& next) {
@@ -15,6 +17,19 @@ std::string find_misspelling(const KeyUsage& applied, const KeyUsage& next) {
     if (!known.count(without_indexes(key))) return *lost.begin() + " is gone, and no field takes the new key " + key;
   }
   return "";
+}
+
+bool takes_any(const KeyUsage& keys, const std::vector<std::string>& pointers) {
+  const auto dotted = [](std::string text, char separator) {
+    std::replace(text.begin(), text.end(), separator, '.');
+    return text + '.';
+  };
+  return std::any_of(pointers.begin(), pointers.end(), [&](const std::string& pointer) {
+    return std::none_of(keys.unused.begin(), keys.unused.end(), [&](std::string key) {
+      key.erase(std::remove(key.begin(), key.end(), ']'), key.end());
+      return dotted(pointer, '/').rfind('.' + dotted(key, '['), 0) == 0;
+    });
+  });
 }
 
 std::string without_indexes(const std::string& key) {

@@ -85,6 +85,7 @@ Settings resolve_settings(Settings settings) {
   default_from_env(settings.instance, "CONFIG_CENTER_INSTANCE");
   default_from_env(settings.labels, "CONFIG_CENTER_LABELS");
   default_from_env(settings.copies, "CONFIG_CENTER_COPIES");
+  default_from_env(settings.copy_key, "CONFIG_CENTER_COPY_KEY");
   default_from_env(settings.metrics_url, "CONFIG_CENTER_METRICS_URL");
   default_from_env(settings.health_url, "CONFIG_CENTER_HEALTH_URL");
   settings.copies = resolve_copies_dir(settings.copies);

@@ -18,10 +18,12 @@
 #include <cxxabi.h>
 #include <nlohmann/json.hpp>
 
-#include "files.h"
+#include "disk_copy.h"
 #include "process.h"
+#include "redaction.h"
 #include "restart_keys.h"
 #include "settings.h"
+#include "snapshot.h"
 #include "transport.h"
 
 // This include must come last.
@@ -49,23 +51,6 @@ constexpr std::size_t kMaxLoggedErrors = 4;  // errors of each kind, in one outa
 // Replaces invalid UTF-8, for which dump() would throw.
 std::string dump_json(const Json& json) {
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
-
-std::optional<RawSnapshot> parse_snapshot(const std::string& body) {
-  try {
-    const Json json = Json::parse(body);
-    const auto cursor = json.at("cursor").get<std::string>();
-    if (cursor.empty() || !json.at("values").is_object()) return std::nullopt;
-    return RawSnapshot{body,
-                       cursor,
-                       json.value("revision", std::uint64_t{0}),
-                       json.value("secret", false),
-                       json.value("sources", std::vector<std::string>()),
-                       json.value("in_progress", false),
-                       json.value("rollback", false)};
-  } catch (const Json::exception&) {
-    return std::nullopt;  // The message is not used, because it quotes the body.
-  }
 }
 
 std::optional<std::string> parse_error_message(const std::string& body) {
@@ -133,7 +118,7 @@ class WatchLoop {
 
   // Returns when the program has its first value, or throws Error.
   void start() {
-    const auto copy = parse_snapshot(read_private_file(copy_path_).value_or(""));
+    const auto [copy, copy_problem] = load_copy(copy_path_, settings_);
     if (copy) set_after(copy->cursor);
     const auto snapshot = fetch_initial_snapshot();
     const std::string refusal = snapshot ? handle_snapshot(*snapshot) : "";
@@ -145,7 +130,7 @@ class WatchLoop {
     const std::string cause = snapshot ? refusal_message(*snapshot, refusal)
                                        : "No server gave the configs of " + application_ + " within " +
                                              std::to_string(settings_.start_timeout.count()) + " ms: " + last_error_;
-    if (const ApplyResult result = copy ? apply_(*copy) : ApplyResult(); result.refusal == "") {
+    if (const ApplyResult result = copy ? offer(*copy) : ApplyResult(); result.refusal == "") {
       warn(cause + ". Starting with the copy of revision " + std::to_string(copy->revision) + ".");
       restart_keys_.update(*copy);
       const MutexLock lock(mutex_);
@@ -155,7 +140,8 @@ class WatchLoop {
       poll(report(), 0s, Clock::now() + kRequestTimeout);  // reports the refusal
       throw Error(Error::Kind::refused, cause + ". Correct the config, or roll it back.");
     } else {
-      throw Error(Error::Kind::unavailable, cause + ". Check CONFIG_CENTER_SERVER, and that the servers run.");
+      throw Error(Error::Kind::unavailable, cause + ". Check CONFIG_CENTER_SERVER, and that the servers run." +
+                                                (copy_problem.empty() ? "" : " " + copy_problem));
     }
   }
 
@@ -318,7 +304,10 @@ class WatchLoop {
     if (settings_.resolve) body["resolve"] = true;
     if (!report.after.empty()) body["after"] = report.after;
     if (!report.applied.empty()) body["applied"] = report.applied;
-    if (!report.refusal.empty()) body["refusal"] = report.refusal;
+    if (!report.refusal.empty()) {
+      body["refusal"] = report.refusal;
+      body["redacted"] = true;
+    }
     if (report.is_applying()) body["applying"] = true;
     if (!report.restart_keys.empty()) body["restart_keys"] = report.restart_keys;
     if (report.unused_keys && !report.applied.empty()) body["unused_keys"] = *report.unused_keys;
@@ -400,9 +389,23 @@ class WatchLoop {
     }
   }
 
+  // Gives a snapshot to the program. The reason of a refusal is short, and has no secret of it or of the applied one.
+  ApplyResult offer(const RawSnapshot& snapshot) {
+    ApplyResult result = apply_(snapshot);
+    if (result.refusal == "") {
+      applied_ = snapshot;
+    } else if (result.refusal) {
+      auto secrets = secret_texts(snapshot);
+      const auto applied_secrets = secret_texts(applied_);
+      secrets.insert(secrets.end(), applied_secrets.begin(), applied_secrets.end());
+      result.refusal = truncate_reason(redact(*result.refusal, secrets));
+    }
+    return result;
+  }
+
   // Offers a snapshot to the program, and records the result for the next request. Returns the reason of a refusal.
   std::string handle_snapshot(const RawSnapshot& snapshot) {
-    const auto [refusal, unused_keys] = apply_(snapshot);
+    const auto [refusal, unused_keys] = offer(snapshot);
     if (!refusal) return "";
     std::vector<std::string> restart_keys;
     if (refusal->empty()) {
@@ -427,12 +430,7 @@ class WatchLoop {
   void save_copy() {
     const auto snapshot = std::exchange(on_trial_, std::nullopt);
     if (!snapshot || copy_path_.empty() || report().applied != snapshot->cursor) return;
-    try {
-      write_private_file(copy_path_, snapshot->body);
-    } catch (const std::system_error& error) {
-      warn(std::string("Cannot write the copy ") + error.what() +
-           ". Set CONFIG_CENTER_COPIES to a writable directory.");
-    }
+    write_copy(copy_path_, settings_, *snapshot);
   }
 
   // Logs each different error once, and the recovery. The first error is often only a closed connection, and a later
@@ -472,6 +470,7 @@ class WatchLoop {
 
   // After start(), only the second thread uses these.
   RestartKeys restart_keys_{settings_};
+  RawSnapshot applied_;
   std::optional<RawSnapshot> on_trial_;  // It is applied, but not saved yet.
   Clock::time_point trial_end_;
 

@@ -411,7 +411,9 @@ TEST_F(Threads, ExceptionInTheFirstCallEndsTheWaitWithARefusal) {
   const auto subscription = client_->on_change([](const Shop&) { throw 1; });
   auto request = receive();
   request.erase("process");
-  EXPECT_EQ(request, (nlohmann::json{{"after", "first"}, {"refusal", "listener 1 threw int"}, {"wait", "10s"}}));
+  EXPECT_EQ(
+      request,
+      (nlohmann::json{{"after", "first"}, {"refusal", "listener 1 threw int"}, {"redacted", true}, {"wait", "10s"}}));
   EXPECT_EQ(client_->get()->greeting, "first");
 }
 

@@ -71,7 +71,8 @@ class RemoteClient<T> extends BaseConfig<T> {
     this.#pool = new ServerPool(this.#settings.servers, this.#transport, this.log);
     this.#probes = new Probes(this.#settings, this.log);
     this.probePaths = this.#probes.paths;
-    this.#copy = new DiskCopy(this.#settings.copyPath, this.log);
+    const copyKey = () => this.#settings.copyKey ?? this.#transport.accessKey;
+    this.#copy = new DiskCopy(this.#settings.copyPath, copyKey, this.log);
     this.#restartKeys = new RestartKeys(this.#settings.restartKeys, this.log);
     this.#keepAlive = setInterval(() => {}, MAX_TIMER_MS);
   }
@@ -154,7 +155,8 @@ class RemoteClient<T> extends BaseConfig<T> {
       report.applied = undefined;
       report.refusal ??= this.#refusedCurrent.reason;
     }
-    return this.#isApplying ? { ...report, applying: true, refusal: undefined } : report;
+    if (this.#isApplying) return { ...report, applying: true, refusal: undefined };
+    return report.refusal ? { ...report, redacted: true } : report;
   }
 
   /** Returns nothing if there is no snapshot within the start timeout. */
@@ -202,7 +204,8 @@ class RemoteClient<T> extends BaseConfig<T> {
       await this.#pool.sendFinalReport(this.#buildReport(), this.#closing.signal);
       throw refusedError(refusal);
     } else {
-      const noCopy = copy ? `the copy on disk is refused (${copyRefusal})` : "there is no copy on disk";
+      const noCopy =
+        this.#copy.problem ?? (copy ? `the copy on disk is refused (${copyRefusal})` : "there is no copy on disk");
       const hint = "Check CONFIG_CENTER_SERVER and the servers.";
       throw new ConfigError("unavailable", `Cannot open ${this.#application}: ${cause}, and ${noCopy}. ${hint}`);
     }

@@ -4,7 +4,10 @@ import { decode, type DecodeResult, type Frozen, type Schema } from "./decode.js
 import { ConfigError, errorMessage } from "./error.js";
 import { findMisspelling, type KeyUsage } from "./keys.js";
 import { type LogFunction, type Logger, createLog } from "./log.js";
+import type { RawSnapshot } from "./protocol.js";
+import { redact } from "./redaction.js";
 import { Counts, httpOutcome, isProbe, type Outcome } from "./requests.js";
+import { secretTexts, takesAny } from "./secrets.js";
 
 /** Describes the value of a config that was opened without a schema. */
 export type Values = Record<string, unknown>;
@@ -21,7 +24,7 @@ export interface ConfigOptions<T> {
   schema?: Schema<T>;
   /**
    * Runs after the schema, and before the program gets the value. To refuse the value, throw or reject.
-   * The message of the error goes to the server and the log, so leave values out of it.
+   * The message of the error goes to the server and the log, without the secrets of the configs.
    */
   check?: (value: Frozen<T>) => void | Promise<void>;
   /** Receives the client's log messages. By default they go to standard error. */
@@ -65,6 +68,8 @@ export interface Config<T = Values> extends AsyncDisposable {
   close(): Promise<void>;
 }
 
+type Offer = Pick<RawSnapshot, "body" | "revision"> & Partial<RawSnapshot>;
+
 interface Listener<T> {
   readonly callback: (value: Frozen<T>) => unknown;
   seen?: Snapshot<T>;
@@ -84,6 +89,7 @@ export abstract class BaseConfig<T> implements Config<T> {
   readonly #listeners = new Set<Listener<T>>();
   readonly #loggedKeys = new Set<string>();
   #snapshot!: Snapshot<T>; // set before the program gets this object
+  #acceptedOffer: Offer | undefined;
   #closed = false;
 
   protected constructor({ schema, check, logger }: ConfigOptions<T>) {
@@ -167,12 +173,14 @@ export abstract class BaseConfig<T> implements Config<T> {
   protected refuseCurrent(_snapshot: Snapshot<T>, _reason: string): void {}
 
   /** Gives the values in `body` to the program, or returns the reason for refusing them. Calls must not overlap. */
-  protected async apply(raw: { body: string; revision: number; rollback?: boolean }): Promise<string | undefined> {
-    const { body, revision, rollback = false } = raw;
-    const decoded = await this.#decodeAndCheck(body, rollback);
-    if (decoded.refusal !== undefined) return truncateUtf8(decoded.refusal, 300);
+  protected async apply(raw: Offer): Promise<string | undefined> {
+    const decoded = await this.#decodeAndCheck(raw);
+    if (decoded.refusal !== undefined) {
+      const secrets = [raw, this.#acceptedOffer].flatMap((held) => (held?.secret ? secretTexts(held.body) : []));
+      return truncateUtf8(redact(decoded.refusal, secrets), 300);
+    }
     if (this.#closed) return undefined;
-    this.#snapshot = Object.freeze({ value: decoded.value, revision });
+    this.#snapshot = Object.freeze({ value: decoded.value, revision: raw.revision });
     for (const listener of this.#listeners) {
       const refusal = await this.#catchUp(listener);
       if (refusal === undefined) continue;
@@ -182,6 +190,7 @@ export abstract class BaseConfig<T> implements Config<T> {
     }
     this.accepted = this.#snapshot;
     this.acceptedKeys = decoded.keys;
+    this.#acceptedOffer = raw;
     return undefined;
   }
 
@@ -216,9 +225,10 @@ export abstract class BaseConfig<T> implements Config<T> {
     return (this.work.counts ??= new Counts());
   }
 
-  async #decodeAndCheck(body: string, rollback: boolean): Promise<DecodeResult<Frozen<T>>> {
+  async #decodeAndCheck({ body, rollback, omitted = [] }: Offer): Promise<DecodeResult<Frozen<T>>> {
     const decoded = await decode(body, this.#schema);
     if (decoded.refusal !== undefined) return decoded;
+    if (takesAny(omitted, decoded.keys.unused)) return { refusal: "it lacks a secret that the program takes" };
     this.#logUnused(decoded.keys.unused);
     // A rollback may bring back a misspelled key, and must get through all the same.
     const refusal = rollback ? undefined : findMisspelling(decoded.keys, this.acceptedKeys);

@@ -5,6 +5,7 @@ export interface Report {
   applied?: string;
   applying?: true;
   refusal?: string;
+  redacted?: true;
   restart_keys?: string[];
   unused_keys?: string[];
   process: Work & { id: string; says_goodbye?: true; goodbye?: true };
@@ -30,7 +31,10 @@ export interface RawSnapshot {
   revision: number;
   inProgress: boolean;
   rollback: boolean;
+  secret: boolean;
   body: string;
+  /** Has the JSON Pointers of the secrets that a copy on disk lacks. */
+  omitted?: string[];
 }
 
 export type PollResult = { stale?: boolean; retryAfterMs?: number } & (
@@ -40,7 +44,7 @@ export type PollResult = { stale?: boolean; retryAfterMs?: number } & (
 );
 
 export function parseSnapshot(body: string): RawSnapshot | undefined {
-  const { cursor, revision, values, in_progress, rollback } = parseBody(body);
+  const { cursor, revision, values, in_progress, rollback, secret } = parseBody(body);
   if (typeof cursor !== "string" || !cursor) return undefined;
   if (typeof values !== "object" || values === null || Array.isArray(values)) return undefined;
   return {
@@ -48,8 +52,16 @@ export function parseSnapshot(body: string): RawSnapshot | undefined {
     revision: typeof revision === "number" ? revision : 0,
     inProgress: in_progress === true,
     rollback: rollback === true,
+    secret: secret === true,
     body,
   };
+}
+
+/** Reads a result of `omitSecrets`. */
+export function parseCopyWithoutSecrets(content: string): RawSnapshot | undefined {
+  const { omitted, snapshot = null } = parseBody(content);
+  const parsed = parseSnapshot(JSON.stringify(snapshot));
+  return parsed && Array.isArray(omitted) ? { ...parsed, omitted } : undefined;
 }
 
 export function parseResponse(status: number, headers: Record<string, unknown>, body: string): PollResult {
@@ -74,6 +86,9 @@ function parseBody(body: string): {
   values?: unknown;
   in_progress?: unknown;
   rollback?: unknown;
+  secret?: unknown;
+  omitted?: unknown;
+  snapshot?: unknown;
   error?: { message?: unknown };
 } {
   try {

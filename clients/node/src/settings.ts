@@ -35,6 +35,11 @@ export interface Options<T = Values> extends ConfigOptions<T> {
    * CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
    */
   copies?: string;
+  /**
+   * Sets a long random text that encrypts the copy on disk. It defaults to CONFIG_CENTER_COPY_KEY, then to the access
+   * key. With neither, as with a workload token, the copy lacks the secrets.
+   */
+  copyKey?: string;
   /** Lists the active profiles. With "eu", order-eu.yaml overrides order.yaml. */
   profiles?: readonly string[];
   /**
@@ -100,6 +105,7 @@ export function resolveSettings<T>(application: string, options: Options<T>) {
     metricsUrl: parseProbeUrl("metrics", options.metricsUrl || getEnv("METRICS_URL")),
     healthUrl: parseProbeUrl("health", options.healthUrl || getEnv("HEALTH_URL")),
     copyPath: copies === "none" ? undefined : resolve(copies, copyName),
+    copyKey: options.copyKey || getEnv("COPY_KEY"),
     token: options.token || (options.tokenFile ? undefined : getEnv("TOKEN")),
     tokenFile: absolutePath(options.tokenFile || getEnv("TOKEN_FILE")),
     caFile: absolutePath(options.caFile || getEnv("CA_FILE")),

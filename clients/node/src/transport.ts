@@ -32,6 +32,11 @@ export class Transport {
     this.#settings = settings;
   }
 
+  /** Returns the token that was read last if it is an access key, which does not change as other tokens do. */
+  get accessKey(): string | undefined {
+    return this.#token?.startsWith("ck_") ? this.#token : undefined;
+  }
+
   /** Rejects with a `ConfigError` if the token or a certificate is unusable. */
   async checkCredentials(): Promise<void> {
     await this.#readToken();

@@ -21,6 +21,8 @@ class Handler(BaseHTTPRequestHandler):
             document = {"cursor": str(server.revision), "revision": server.revision, "values": server.values}
             if server.is_rollback:
                 document["rollback"] = True
+            if server.secrets:
+                document.update(secret=True, secrets=server.secrets)
         content = json.dumps(document).encode()
         self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(content), content))
         self.close_connection = server.stopped
@@ -34,6 +36,7 @@ class FakeServer(ThreadingHTTPServer):
         self.changed = threading.Condition()
         self.requests, self.revision, self.values, self.stopped = [], 0, None, False
         self.is_rollback = False
+        self.secrets = []
 
     def has_update(self, body):
         return self.revision and ("wait" not in body or body["after"] != str(self.revision))

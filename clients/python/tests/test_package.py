@@ -25,3 +25,8 @@ def test_there_is_no_import_cycle():
 def test_pydantic_is_imported_only_for_a_model():
     program = "import sys, config_center; config_center.Fake(dict); assert 'pydantic' not in sys.modules"
     subprocess.run([sys.executable, "-c", program], cwd=PACKAGE.parent, check=True)
+
+
+def test_cryptography_is_imported_only_for_a_copy():
+    program = "import sys, config_center; config_center.Fake(dict); assert 'cryptography' not in sys.modules"
+    subprocess.run([sys.executable, "-c", program], cwd=PACKAGE.parent, check=True)

@@ -8,6 +8,8 @@ AGENT_DIFFERS = {
     "test_processes.py": "it reports for another program, whose listener is a command",
     "test_keys.py": "it writes a file, and knows no fields",
     "test_copies.py": "it reads with other requests, and cannot see how its program ends",
+    "test_encrypted_copies.py": "it reads with other requests, and its copy holds whole configs",
+    "test_secrets.py": "it reads with other requests, and its check is a command",
     "test_requests_carry_the_cursor_and_the_report": OWN_REQUESTS,
     "test_wait_without_a_change_is_repeated_on_the_same_connection": OWN_REQUESTS,
     "test_unknown_members_of_a_snapshot_are_ignored": OWN_REQUESTS,

@@ -173,14 +173,13 @@ class Client {
         detail::Decoder<T> decoder(raw.body);
         next = std::make_shared<Snapshot<T>>(Snapshot<T>{decoder.decode(), raw.revision, raw.secret, raw.sources});
         keys = decoder.key_usage();
+        if (detail::takes_any(keys, raw.omitted)) return "it lacks a secret that the program takes";
         // A rollback may bring back a misspelled key, and must get through all the same.
-        if (const auto reason = raw.rollback ? "" : find_misspelling(keys); !reason.empty())
-          return detail::truncate_reason(reason);
+        if (const auto reason = raw.rollback ? "" : find_misspelling(keys); !reason.empty()) return reason;
         log_unused_keys(keys.unused);
-        if (const auto reason = check ? check(next->value) : ""; !reason.empty())
-          return detail::truncate_reason(reason);
+        if (const auto reason = check ? check(next->value) : ""; !reason.empty()) return reason;
       } catch (...) {
-        return detail::truncate_reason(detail::current_exception_message());
+        return detail::current_exception_message();
       }
       const detail::MutexLock lock(listeners_mutex);
       if (closed) return std::nullopt;
@@ -313,7 +312,9 @@ class Fake : public Client<T> {
     detail::RawSnapshot raw;
     raw.body = "{\"values\":" + (values.is_null() ? "{}" : values.dump()) + "}";  // set({}) passes null.
     raw.revision = ++revision_;
-    if (const auto reason = state->apply(raw).value_or(""); !reason.empty()) throw Error(Error::Kind::refused, reason);
+    if (const auto reason = state->apply(raw).value_or(""); !reason.empty()) {
+      throw Error(Error::Kind::refused, detail::truncate_reason(reason));
+    }
   }
 
  private:

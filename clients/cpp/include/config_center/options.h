@@ -57,6 +57,9 @@ struct Settings {
   // Names the directory that caches the last accepted snapshot, or is "none" to disable the cache. It defaults to
   // CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
   std::string copies;
+  // Sets a long random text that encrypts the copy on disk. It defaults to CONFIG_CENTER_COPY_KEY, then to the access
+  // key. With neither, as with a workload token, the copy lacks the secrets.
+  std::string copy_key;
 
   // Lists the keys that the program only reads at its start. "server" also covers "server.port". A change of one is
   // logged and reported as needing a restart.
@@ -87,8 +90,8 @@ struct Settings {
 template <class T>
 struct Options : Settings {
   // Validates a value before any reader sees it. It returns "" to accept the value, and refuses it by returning a
-  // reason or throwing. The reason is logged and sent to the server, so it must not contain secrets. The check runs on
-  // the calling thread during open(), and on the listeners' thread afterwards.
+  // reason or throwing. The reason is logged and sent to the server, without the secrets of the configs. The check runs
+  // on the calling thread during open(), and on the listeners' thread afterwards.
   std::function<std::string(const T&)> check;
 };
 

@@ -17,7 +17,9 @@ from ._snapshot import RawSnapshot
 from ._errors import CALLBACK_ERRORS, RefusedError
 from ._keys import KeyUsage
 from ._middleware import Application, wrap_asgi, wrap_wsgi
+from ._redaction import redact
 from ._requests import Counts, Outcome, is_probe
+from ._secrets import secret_texts, takes_any
 from ._settings import LOGGER
 from ._values import Decoder, build_node
 
@@ -69,6 +71,7 @@ class Client(Generic[T]):
         self._wakeups: list[Callable[[], None]] = []
         self._decoded: RawSnapshot | None = None
         self._accepted_keys = KeyUsage()
+        self._accepted_raw: RawSnapshot | None = None
         self._healthy: bool | None = None
         self._counts: Counts | None = None  # replaced as a whole, so that reading needs no lock
         self._counts_lock = threading.RLock()
@@ -221,12 +224,14 @@ class Client(Generic[T]):
             for listener in self._listeners.copy():
                 self._call_listener(listener)
             raise RefusedError(failure[1])
-        self._accepted, self._accepted_keys = self._snapshot, self._keys
+        self._accepted, self._accepted_keys, self._accepted_raw = self._snapshot, self._keys, raw
         self._wake_watchers()
 
     def _decode_and_check(self, raw: RawSnapshot, keys: KeyUsage) -> T:
         try:
             value: T = self._decode(raw.values, keys)
+            if raw.omitted and takes_any(raw.omitted, keys.unused):
+                raise ValueError("it lacks a secret that the program takes")
             self._log_unused(keys.unused)
             # A rollback may bring back a misspelled key, and must get through all the same.
             if not raw.rollback and (reason := keys.find_misspelling(self._accepted_keys)):
@@ -234,7 +239,10 @@ class Client(Generic[T]):
             if self._check and self._check(value) is False:
                 raise ValueError("the check returned False")
         except CALLBACK_ERRORS as error:
-            raise RefusedError(refusal_reason(error)) from None  # the cause can quote values
+            secrets = (
+                text for held in (raw, self._accepted_raw) if held and held.secret for text in secret_texts(held.body)
+            )
+            raise RefusedError(redact(refusal_reason(error), secrets)) from None  # the cause can quote values
         return value
 
     def _log_unused(self, keys: list[str]) -> None:

@@ -44,7 +44,7 @@ def open(
     `application` is "prod/shop", "prod/shop/north", or "shop" with CONFIG_CENTER_ENVIRONMENT.
     `type` is a dataclass, a pydantic model, a class of pydantic-settings, or dict.
     `check` refuses a value by raising an exception or returning False. The program then keeps its old value. The
-    exception's text goes to the log and the server, so leave secrets out of it.
+    exception's text goes to the log and the server, without the secrets of the configs.
 
     Raises SettingsError, RejectedError, RefusedError or UnavailableError.
     """
@@ -188,6 +188,7 @@ class RemoteClient(Client[T]):
             "applied": applied,
             "applying": applying,
             "refusal": None if applying else refusal,
+            "redacted": bool(refusal) and not applying,
             "restart_keys": outcome.restart_keys,
             "unused_keys": outcome.unused_keys,
             "process": self._describe_process(goodbye),
@@ -210,8 +211,10 @@ class RemoteClient(Client[T]):
         copy = self._copy.load()
         try:
             self._received = snapshot = self._fetch_initial_snapshot(copy.cursor if copy else None)
-        except UnavailableError:
+        except UnavailableError as error:
             if not copy or not self._start_from_copy(copy):
+                if self._copy.problem:
+                    raise UnavailableError(f"{error} {self._copy.problem}") from None
                 raise
             self._received = copy
             return

@@ -50,6 +50,11 @@ class Options(TypedDict, total=False):
 
     It defaults to CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
     """
+    copy_key: str | None
+    """Sets a long random text that encrypts the copy on disk.
+
+    It defaults to CONFIG_CENTER_COPY_KEY, then to the access key. With neither, the copy lacks the secrets.
+    """
     profiles: str | Sequence[str] | None
     """Lists the active profiles. With "eu", order-eu.yaml overrides order.yaml."""
     configs: str | Sequence[str] | None
@@ -112,6 +117,7 @@ class Settings:
         if not (self.instance + self.labels).isprintable():
             raise SettingsError("The name or the labels of the instance contain control characters. Remove them.")
         self.copies_dir = None if setting("copies") == "none" else path_setting("copies") or _default_copies_dir()
+        self._copy_key: str | None = setting("copy_key")
         self.selection = {
             "configs": _parse_list(options.get("configs")),
             "profiles": _parse_list(options.get("profiles")),
@@ -126,8 +132,14 @@ class Settings:
             raise SettingsError("start_timeout is not positive. Set it to a number of seconds.")
         self.logger = options.get("logger") or LOGGER
 
-    def headers(self) -> dict[str, str]:
-        """Reads the token file. No value contains a line break."""
+    def copy_key(self) -> str | None:
+        """Returns the key of the copy on disk. A token other than an access key changes too often to be one."""
+        if self._copy_key:
+            return self._copy_key
+        token = self._read_token()
+        return token if token.startswith("ck_") else None
+
+    def _read_token(self) -> str:
         token = self.token or ""
         if not token and self.token_file:
             try:
@@ -139,6 +151,11 @@ class Settings:
         token = token.strip()
         if not re.fullmatch(r"[!-~]*", token):
             raise SettingsError("The token contains spaces, control or non-ASCII characters. Copy it again.")
+        return token
+
+    def headers(self) -> dict[str, str]:
+        """Reads the token file. No value contains a line break."""
+        token = self._read_token()
         headers = {
             "Authorization": token and f"Bearer {token}",
             "Content-Type": "application/json",

@@ -7,14 +7,19 @@ import os
 import stat
 import tempfile
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
+from . import _encryption
+from ._errors import SettingsError
+from ._secrets import omit_secrets
 from ._settings import Settings
 from ._values import Node, build_node
 
 # Content has worked when the process has run with it for so many seconds.
 PUBLISHED_TRIAL = 10
 IN_PROGRESS_TRIAL = 60
+
+_INSTALL_HINT = "Install the package cryptography, which cannot be imported"
 
 
 @dataclass(frozen=True, repr=False)
@@ -27,6 +32,8 @@ class RawSnapshot:
     values: Node
     in_progress: bool = False
     rollback: bool = False
+    omitted: tuple[str, ...] = ()
+    """Has the JSON Pointers of the secrets that a copy on disk lacks."""
 
 
 def parse_snapshot(body: bytes) -> RawSnapshot | None:
@@ -43,6 +50,14 @@ def parse_snapshot(body: bytes) -> RawSnapshot | None:
     return None
 
 
+def _parse_copy_without_secrets(content: bytes) -> RawSnapshot | None:
+    with contextlib.suppress(ValueError, TypeError, KeyError, RecursionError):
+        payload = json.loads(content)
+        if snapshot := parse_snapshot(json.dumps(payload["snapshot"]).encode()):
+            return replace(snapshot, omitted=tuple(payload["omitted"]))
+    return None
+
+
 class DiskCopy:
     """Stores the last snapshot that has worked, so that a program can start while no server is reachable."""
 
@@ -52,6 +67,9 @@ class DiskCopy:
         self.path = (
             settings.copies_dir and settings.copies_dir / f"{hashlib.sha256(identity.encode()).hexdigest()}.json"
         )
+        self.problem: str | None = None
+        """Says after `load` what can keep the program from using the copy, and what to do."""
+        self._settings = settings
         self._logger = settings.logger
         self._on_trial: tuple[RawSnapshot, float] | None = None  # with the time.monotonic() at which it has worked
 
@@ -75,16 +93,60 @@ class DiskCopy:
                 self.cancel_trial()
 
     def load(self) -> RawSnapshot | None:
-        """Returns None unless the copy is a valid, regular file of this user, because the directory may be shared."""
+        """Returns None if there is no copy that can be opened. One that is not protected yet is replaced."""
+        if not self.path:
+            return None
+        key = self._key()  # also without a file, so that no other thread has to import cryptography
+        content = self._read() or b""
+        if content.startswith(_encryption.HEADER):
+            if key and (body := _encryption.decrypt(content, key)):
+                return parse_snapshot(body)
+            self.problem = "The copy on disk cannot be decrypted" + (
+                ": it is damaged, or was saved with another access key or CONFIG_CENTER_COPY_KEY."
+                if _encryption.is_available()
+                else f". {_INSTALL_HINT}."
+            )
+        elif snapshot := parse_snapshot(content):
+            if key or snapshot.secret:
+                self.save(snapshot)
+            return snapshot
+        elif snapshot := _parse_copy_without_secrets(content):
+            self.problem = (
+                "The copy on disk was saved without its secrets, which could not be encrypted. "
+                f"{self._encryption_hint()}, and start once while a server responds."
+            )
+            return None if key else snapshot  # With a key, the start saves a complete copy at once.
+        return None
+
+    def _key(self) -> str | None:
+        key = self._settings.copy_key()
+        return key if key and _encryption.is_available() else None
+
+    def _encryption_hint(self) -> str:
+        return _INSTALL_HINT if self._settings.copy_key() and not self._key() else "Set CONFIG_CENTER_COPY_KEY"
+
+    def _encode(self, snapshot: RawSnapshot) -> bytes:
+        if key := self._key():
+            return _encryption.encrypt(snapshot.body, key)
+        if snapshot.secret and (content := omit_secrets(snapshot.body)):
+            self._logger.warning(
+                "The copy on disk is saved without its secrets, so a start that needs them also needs a server. %s.",
+                self._encryption_hint(),
+            )
+            return content
+        return snapshot.body
+
+    def _read(self) -> bytes | None:
+        """Returns None unless the copy is a regular file of this user, because the directory may be shared."""
         if not self.path:
             return None
         with contextlib.suppress(OSError):
             if os.name != "posix":
-                return parse_snapshot(self.path.read_bytes())
+                return self.path.read_bytes()
             with open(self.path, "rb", opener=_open_nofollow) as file:
                 status = os.fstat(file.fileno())
                 if stat.S_ISREG(status.st_mode) and status.st_uid == os.geteuid():
-                    return parse_snapshot(file.read())
+                    return file.read()
         return None
 
     def save(self, snapshot: RawSnapshot) -> None:
@@ -92,11 +154,12 @@ class DiskCopy:
         if not self.path:
             return
         try:
+            content = self._encode(snapshot)
             self.path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             descriptor, temp_path = tempfile.mkstemp(".tmp", dir=self.path.parent)  # mode 0600
             try:
                 with open(descriptor, "wb") as file:
-                    file.write(snapshot.body)
+                    file.write(content)
                     file.flush()
                     os.fsync(descriptor)
                 os.replace(temp_path, self.path)
@@ -105,6 +168,8 @@ class DiskCopy:
                 raise
         except OSError as error:
             self._logger.warning("Cannot write the copy on disk: %s. Set CONFIG_CENTER_COPIES to a directory.", error)
+        except SettingsError as error:
+            self._logger.warning("Cannot encrypt the copy on disk. %s", error)
 
 
 def _open_nofollow(path: str, flags: int) -> int:

@@ -119,7 +119,8 @@ int main(int argc, char** argv) try {
       throw std::invalid_argument("unknown option " + flag);
     }
   }
-  options.check = [](const Shop& shop) {
+  options.check = [](const Shop& shop) -> std::string {
+    if (shop.greeting.rfind("refuse: ", 0) == 0) return shop.greeting.substr(shop.greeting.find(' ') + 1);
     if (shop.greeting == "throw in check") throw std::runtime_error("the check has thrown");
     return shop.pool.size < 1 ? "pool.size must be positive" : "";
   };

@@ -37,6 +37,9 @@ func (c *Config) Validate() error {
 	if c.Greeting == "throw in check" {
 		panic("the check has a bug")
 	}
+	if reason, ok := strings.CutPrefix(c.Greeting, "refuse: "); ok {
+		return errors.New(reason)
+	}
 	if c.Pool.Size < 1 {
 		return errors.New("pool.size must be positive")
 	}

@@ -141,6 +141,9 @@ public final class Program {
     if (shop.greeting.equals("throw in check")) {
       throw new IllegalStateException("the check failed");
     }
+    if (shop.greeting.startsWith("refuse: ")) {
+      throw new RefusedException(shop.greeting.substring("refuse: ".length()));
+    }
     if (shop.pool.size < 1) {
       throw new RefusedException("pool.size must be positive");
     }

@@ -27,6 +27,7 @@ const schema = z.object({
 
 function check({ greeting, pool }) {
   if (pool.size < 1) throw new Error("pool.size must be positive");
+  if (greeting.startsWith("refuse: ")) throw new Error(greeting.slice("refuse: ".length));
   if (greeting === "throw in check") throw new TypeError("the check has a bug");
 }
 

@@ -31,6 +31,8 @@ releases = threading.Semaphore(0)
 def check(shop: Shop) -> None:
     if shop.greeting == "throw in check":
         raise RuntimeError("the check failed")
+    if shop.greeting.startswith("refuse: "):
+        raise ValueError(shop.greeting.removeprefix("refuse: "))
     if shop.pool.size < 1:
         raise ValueError("pool.size must be positive")
 

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace config_center::detail {
 
@@ -16,6 +17,9 @@ struct KeyUsage {
 
 // Returns the reason of a refusal if a member has lost its key while a new unused key has appeared, or else "".
 std::string find_misspelling(const KeyUsage& applied, const KeyUsage& next);
+
+// Returns whether one of the values at these JSON Pointers is neither an unused key nor below one.
+bool takes_any(const KeyUsage& keys, const std::vector<std::string>& pointers);
 
 // Turns "replicas[0].port" into "replicas[].port", which stands for this key in any item of the list.
 std::string without_indexes(const std::string& key);

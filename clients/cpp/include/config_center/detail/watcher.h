@@ -23,13 +23,14 @@ struct RawSnapshot {
   std::uint64_t revision = 0;
   bool secret = false;
   std::vector<std::string> sources;
-  bool in_progress = false;  // Some of its content comes from a rollout or a gray release.
-  bool rollback = false;     // Its latest change takes something back, as a rollback or a stop does.
+  bool in_progress = false;          // Some of its content comes from a rollout or a gray release.
+  bool rollback = false;             // Its latest change takes something back, as a rollback or a stop does.
+  std::vector<std::string> omitted;  // The JSON Pointers of the secrets that a copy on disk lacks.
 };
 
 struct ApplyResult {
-  // The reason of a refusal, "" if the program has accepted the snapshot, or nothing if the client was closed before
-  // all listeners had it.
+  // The whole reason of a refusal, "" if the program has accepted the snapshot, or nothing if the client was closed
+  // before all listeners had it.
   std::optional<std::string> refusal;
   // Those of the snapshot that is applied now, or nothing if the program's type does not reveal them.
   std::optional<std::set<std::string>> unused_keys;

@@ -94,6 +94,14 @@ public final class ClientBuilder<T> {
   }
 
   /**
+   * Sets a long random text that encrypts the copy on disk. It defaults to CONFIG_CENTER_COPY_KEY,
+   * then to the access key. With neither, as with a workload token, the copy lacks the secrets.
+   */
+  public ClientBuilder<T> copyKey(String key) {
+    return set("COPY_KEY", key);
+  }
+
+  /**
    * Names this process's Prometheus metrics, whose HTTP requests are then reported. It defaults to
    * CONFIG_CENTER_METRICS_URL.
    */

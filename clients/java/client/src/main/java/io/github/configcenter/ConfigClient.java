@@ -1,6 +1,7 @@
 package io.github.configcenter;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -50,7 +51,7 @@ public abstract class ConfigClient<T> implements AutoCloseable {
         listener.onChange(snapshot.value());
         return null;
       } catch (RefusedException refusal) {
-        return refusal;
+        return withoutSecrets(refusal, snapshot.raw);
       } catch (Throwable error) { // An Error must not end the client's thread either.
         LOG.log(Level.SEVERE, "A listener failed at revision " + snapshot.revision(), error);
         String name = listener.getClass().getName().replaceFirst("\\$\\$Lambda.*", "");
@@ -201,7 +202,7 @@ public abstract class ConfigClient<T> implements AutoCloseable {
 
   /**
    * Reports that the program cannot start with the current value, and closes the client without a
-   * goodbye. It waits at most five seconds for the server. Leave config values out of the reason.
+   * goodbye. It waits at most five seconds for the server. Secrets are removed from the reason.
    */
   public void failStart(String reason) {
     closed = true;
@@ -257,10 +258,25 @@ public abstract class ConfigClient<T> implements AutoCloseable {
     return Decoders.hasFields(decoder);
   }
 
+  /** Removes the secrets of the refused and of the applied snapshot from the reason. */
+  final RefusedException withoutSecrets(RefusedException refusal, RawSnapshot refused) {
+    List<String> secrets = new ArrayList<>(new Secrets(refused).texts());
+    Snapshot<T> applied = accepted;
+    if (applied != null) {
+      secrets.addAll(new Secrets(applied.raw).texts());
+    }
+    return secrets.isEmpty()
+        ? refusal
+        : new RefusedException(Redactor.redact(refusal.fullReason, secrets));
+  }
+
   private Snapshot<T> decodeAndCheck(RawSnapshot raw) {
     try {
       KeyUsage keys = new KeyUsage();
       T value = type.cast(decoder.decode(raw.values, keys));
+      if (Secrets.takesAny(raw.omitted, keys.unused)) {
+        throw new RefusedException("it lacks a secret that the program takes");
+      }
       // A rollback may bring back a misspelled key, and must get through all the same.
       if (accepted != null && !raw.rollback) {
         keys.refuseMisspelling(accepted.keys);
@@ -277,14 +293,15 @@ public abstract class ConfigClient<T> implements AutoCloseable {
       }
       return new Snapshot<>(value, raw, keys);
     } catch (RefusedException refusal) {
-      throw refusal;
+      throw withoutSecrets(refusal, raw);
     } catch (Throwable error) { // An Error must not end the client's thread either.
       String name = error.getClass().getSimpleName();
       String message = error.getMessage();
-      throw new RefusedException(
+      String reason =
           message == null
               ? name
-              : error instanceof IllegalArgumentException ? message : name + ": " + message);
+              : error instanceof IllegalArgumentException ? message : name + ": " + message;
+      throw withoutSecrets(new RefusedException(reason), raw);
     }
   }
 }

@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -25,16 +26,20 @@ final class DiskCopy {
   private static final long PUBLISHED_TRIAL_MILLIS = 10_000;
   private static final long IN_PROGRESS_TRIAL_MILLIS = 60_000;
 
+  private final Settings settings;
   private final Path path; // null if copies are off
 
   // Guarded by this.
   private RawSnapshot loaded;
+  private boolean isUndecryptable;
+  private boolean lacksSecrets;
   private boolean hasStarted;
   private RawSnapshot onTrial;
   private RawSnapshot refused;
   private long dueAt = Threads.NEVER;
 
   DiskCopy(Settings settings) {
+    this.settings = settings;
     List<String> identity =
         Arrays.asList(
             settings.servers.toString(),
@@ -48,18 +53,53 @@ final class DiskCopy {
             : settings.copies.resolve(hash(Json.array(identity).toString()) + ".json");
   }
 
-  /**
-   * Returns null unless the copy is a valid, regular file of this user, because the directory may
-   * be shared.
-   */
+  /** Returns null if no copy can be opened. One that is not protected yet is replaced. */
   synchronized RawSnapshot load() {
+    byte[] content = read();
+    if (content == null) {
+      return null;
+    }
+    String key = settings.copyKey();
+    if (Encryption.isEncrypted(content)) {
+      byte[] body = key == null ? null : Encryption.decrypt(content, key);
+      isUndecryptable = body == null;
+      loaded = isUndecryptable ? null : RawSnapshot.parse(body);
+      return loaded;
+    }
+    loaded = RawSnapshot.parse(content);
+    if (loaded == null) {
+      RawSnapshot partial = RawSnapshot.parseCopyWithoutSecrets(content);
+      lacksSecrets = partial != null;
+      loaded = key == null ? partial : null; // With a key, the start saves a complete copy at once.
+    } else if (key != null || loaded.secret) {
+      save(loaded);
+    }
+    return loaded;
+  }
+
+  /** Adds to the failure of a start what has kept the program from using the loaded copy. */
+  synchronized UnavailableException explain(UnavailableException failure) {
+    if (!isUndecryptable && !lacksSecrets) {
+      return failure;
+    }
+    String problem =
+        lacksSecrets
+            ? "was saved without its secrets, which could not be encrypted. "
+                + "Set CONFIG_CENTER_COPY_KEY, and start once while a server responds."
+            : "cannot be decrypted: "
+                + "it is damaged, or was saved with another access key or CONFIG_CENTER_COPY_KEY.";
+    return new UnavailableException(
+        failure.getMessage() + " The copy on disk " + problem, lacksSecrets);
+  }
+
+  /** Returns null unless it is a regular file of this user, because the directory may be shared. */
+  private byte[] read() {
     try {
       if (path == null || !Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS) || !isOwn()) {
         return null;
       }
       try (InputStream file = Files.newInputStream(path, LinkOption.NOFOLLOW_LINKS)) {
-        loaded = RawSnapshot.parse(Connection.readAll(file));
-        return loaded;
+        return Connection.readAll(file);
       }
     } catch (IOException unreadable) {
       return null;
@@ -114,6 +154,7 @@ final class DiskCopy {
       return;
     }
     try {
+      byte[] content = encode(snapshot);
       if (isPosix()) {
         Files.createDirectories(
             path.getParent(),
@@ -123,7 +164,7 @@ final class DiskCopy {
       }
       Path temporary = Files.createTempFile(path.getParent(), null, null); // mode 0600
       try {
-        Files.write(temporary, snapshot.body, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
         Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
       } finally {
         Files.deleteIfExists(temporary);
@@ -131,7 +172,25 @@ final class DiskCopy {
     } catch (IOException error) {
       ConfigClient.LOG.warning(
           "Cannot write the copy on disk: " + error + ". Set CONFIG_CENTER_COPIES to a directory.");
+    } catch (GeneralSecurityException | SettingsException error) {
+      ConfigClient.LOG.warning("Cannot encrypt the copy on disk: " + error.getMessage());
     }
+  }
+
+  /** Returns the content of the file, which has no secret in clear text. */
+  private byte[] encode(RawSnapshot snapshot) throws GeneralSecurityException {
+    String key = settings.copyKey();
+    if (key != null) {
+      return Encryption.encrypt(snapshot.body, key);
+    }
+    byte[] content = new Secrets(snapshot).omit();
+    if (content == null) {
+      return snapshot.body;
+    }
+    ConfigClient.LOG.warning(
+        "The copy on disk is saved without its secrets, so a start that needs them also needs a"
+            + " server. Set CONFIG_CENTER_COPY_KEY.");
+    return content;
   }
 
   private boolean isPosix() {

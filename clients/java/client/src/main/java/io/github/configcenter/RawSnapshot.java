@@ -23,6 +23,11 @@ final class RawSnapshot {
 
   final Node values;
 
+  /**
+   * Has the JSON Pointers of the secrets that a copy on disk lacks. It is filled before any use.
+   */
+  final List<String> omitted = new ArrayList<>();
+
   RawSnapshot(
       byte[] body,
       String cursor,
@@ -40,6 +45,20 @@ final class RawSnapshot {
     this.inProgress = inProgress;
     this.rollback = rollback;
     this.values = values;
+  }
+
+  /** Returns null if the content is not a result of {@link Secrets#omit}. */
+  static RawSnapshot parseCopyWithoutSecrets(byte[] content) {
+    try {
+      JsonObject json = Json.parse(new String(content, UTF_8)).getAsJsonObject();
+      RawSnapshot snapshot = parse(Json.object(json, "snapshot").toString().getBytes(UTF_8));
+      if (snapshot != null) {
+        json.getAsJsonArray("omitted").forEach(item -> snapshot.omitted.add(item.getAsString()));
+      }
+      return snapshot;
+    } catch (RuntimeException wrongType) {
+      return null;
+    }
   }
 
   /** Returns null if the body is not a snapshot. */

@@ -15,10 +15,14 @@ public final class RefusedException extends ConfigException {
 
   private final String reason;
 
-  /** The reason goes to the log and the server, so leave config values out of it. */
+  /** Secrets are removed from it before it is shortened. */
+  final transient String fullReason;
+
+  /** The reason goes to the log and the server, without the secrets of the configs. */
   public RefusedException(String reason) {
     super("The program refused its config: " + shorten(reason) + ". Publish a corrected config.");
     this.reason = shorten(reason);
+    fullReason = reason == null ? this.reason : reason;
   }
 
   /** Returns what the server is told: at most 300 bytes, and never nothing. */

@@ -97,7 +97,8 @@ final class RemoteClient<T> extends ConfigClient<T> {
   @Override
   public void failStart(String reason) {
     if (stop()) {
-      sendRefusal(snapshot().raw, new RefusedException(reason));
+      RawSnapshot snapshot = snapshot().raw;
+      sendRefusal(snapshot, withoutSecrets(new RefusedException(reason), snapshot));
     }
   }
 
@@ -162,7 +163,7 @@ final class RemoteClient<T> extends ConfigClient<T> {
       received = fetchFirstSnapshot(saved == null ? null : saved.cursor);
     } catch (UnavailableException unavailable) {
       if (Thread.currentThread().isInterrupted() || !startFromCopy(saved)) {
-        throw unavailable;
+        throw copy.explain(unavailable);
       }
       received = saved;
       return;
@@ -233,7 +234,7 @@ final class RemoteClient<T> extends ConfigClient<T> {
 
   private void sendRefusal(RawSnapshot snapshot, RefusedException refused) {
     JsonObject report = newReport(snapshot.cursor);
-    report.addProperty("refusal", refused.reason());
+    addRefusal(report, refused.reason());
     pool.sendLast(report, Threads.now() + ServerPool.REQUEST_TIMEOUT_MILLIS);
   }
 
@@ -347,6 +348,13 @@ final class RemoteClient<T> extends ConfigClient<T> {
     return report;
   }
 
+  private static void addRefusal(JsonObject report, String reason) {
+    if (reason != null) {
+      report.addProperty("refusal", reason);
+      report.addProperty("redacted", true);
+    }
+  }
+
   private JsonObject buildReport() {
     JsonObject report;
     Set<String> keys;
@@ -362,7 +370,7 @@ final class RemoteClient<T> extends ConfigClient<T> {
       if (received != handled) {
         report.addProperty("applying", true);
       } else {
-        report.addProperty("refusal", refusal != null || isInUse ? refusal : reasonOfNewListener);
+        addRefusal(report, refusal != null || isInUse ? refusal : reasonOfNewListener);
       }
       keys = new TreeSet<>(changedRestartKeys);
     }

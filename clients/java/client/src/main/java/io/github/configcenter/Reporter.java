@@ -57,6 +57,7 @@ public final class Reporter implements AutoCloseable {
   private final Server server;
   private final boolean saysGoodbye;
   private final Work work = new Work();
+  private volatile boolean redacts;
 
   // Guarded by this, which is notified of their changes.
   private JsonObject latest;
@@ -70,6 +71,14 @@ public final class Reporter implements AutoCloseable {
   public Reporter(Server server, boolean saysGoodbye) {
     this.server = server;
     this.saysGoodbye = saysGoodbye;
+  }
+
+  /**
+   * Promises that no reason has a secret, as after {@link Redactor#redact}. The server then shows
+   * reasons to everyone who can read the change.
+   */
+  public void promiseRedactedReasons() {
+    redacts = true;
   }
 
   /** See {@link ConfigClient#setHealthSupplier}. */
@@ -128,14 +137,16 @@ public final class Reporter implements AutoCloseable {
     }
   }
 
-  private static JsonObject toJson(
-      List<Config> configs, String refusal, Collection<String> restartKeys) {
+  private JsonObject toJson(List<Config> configs, String refusal, Collection<String> restartKeys) {
     JsonArray array = new JsonArray();
     configs.forEach(config -> array.add(config.json));
     JsonObject report = new JsonObject();
     report.add("configs", array);
     if (refusal != null) {
       report.addProperty("refusal", new RefusedException(refusal).reason());
+      if (redacts) {
+        report.addProperty("redacted", true);
+      }
     }
     RestartKeys.addTo(report, restartKeys);
     return report;

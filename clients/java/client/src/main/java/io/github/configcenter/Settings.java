@@ -48,6 +48,7 @@ final class Settings {
   final URI healthUrl;
   private final String token;
   private final Path tokenFile;
+  private final String copyKey;
 
   /** Throws SettingsException. */
   Settings(ClientBuilder<?> options, Map<String, String> environment) {
@@ -88,6 +89,7 @@ final class Settings {
         "none".equals(setting.apply("COPIES"))
             ? null
             : or(file.apply("COPIES"), defaultCopies(environment));
+    copyKey = setting.apply("COPY_KEY");
     metricsUrl = probeUrl("metrics", setting.apply("METRICS_URL"));
     healthUrl = probeUrl("health", setting.apply("HEALTH_URL"));
     if (!options.configs.isEmpty()) {
@@ -108,13 +110,30 @@ final class Settings {
     }
   }
 
-  /** Reads the token file, or throws SettingsException. No value contains a line break. */
-  Map<String, String> headers() {
+  /**
+   * Returns the key of the copy on disk, or null. A token other than an access key changes too
+   * often to be one. Throws SettingsException.
+   */
+  String copyKey() {
+    if (copyKey != null) {
+      return copyKey;
+    }
+    String key = readToken();
+    return key.startsWith("ck_") ? key : null;
+  }
+
+  private String readToken() {
     String key = token != null ? token.trim() : tokenFile != null ? readTokenFile() : "";
     if (!key.matches("[!-~]*")) {
       throw new SettingsException(
           "The token contains spaces, control or non-ASCII characters. Copy it again.");
     }
+    return key;
+  }
+
+  /** Reads the token file, or throws SettingsException. No value contains a line break. */
+  Map<String, String> headers() {
+    String key = readToken();
     Map<String, String> headers = new LinkedHashMap<>();
     headers.put("Authorization", key.isEmpty() ? "" : "Bearer " + key);
     headers.put("Content-Type", "application/json");
