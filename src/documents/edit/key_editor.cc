@@ -245,29 +245,6 @@ std::string_view tag_before(const Document& document, const DocumentNode& value)
   return last.starts_with('!') ? last : std::string_view();
 }
 
-std::string quote_string(std::string_view text) {
-  const std::string quoted = boost::json::serialize(boost::json::string_view(text));
-  // YAML parsers reject these characters, or disagree about whether they end a line.
-  constexpr std::pair<std::string_view, std::string_view> kEscapes[] = {{"\u2028", "\\u2028"}, {"\u2029", "\\u2029"},
-                                                                        {"\ufeff", "\\ufeff"}, {"\ufffe", "\\ufffe"},
-                                                                        {"\uffff", "\\uffff"}, {"\x7f", "\\u007f"}};
-  std::string out;
-  for (std::string_view rest = quoted; !rest.empty();) {
-    const auto escape = std::ranges::find_if(kEscapes, [&](const auto& pair) { return rest.starts_with(pair.first); });
-    if (escape != std::end(kEscapes)) {
-      out += escape->second;
-      rest.remove_prefix(escape->first.size());
-    } else if (rest[0] == '\xC2' && static_cast<unsigned char>(rest[1]) < 0xA0) {
-      out += fmt::format("\\u{:04x}", static_cast<unsigned char>(rest[1]));
-      rest.remove_prefix(2);
-    } else {
-      out += rest[0];
-      rest.remove_prefix(1);
-    }
-  }
-  return out;
-}
-
 Literal extract_literal(const Document& source, const KeyLocation& key) {
   // The target does not have the anchors of the source.
   const DocumentNode& value = key.value->is_collection() ? *key.value : key.value->definition();

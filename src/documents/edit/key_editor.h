@@ -14,6 +14,7 @@
 
 #include "documents/edit/copy_keys.h"
 #include "documents/formats/document.h"
+#include "documents/keys/quoted_string.h"
 
 namespace cc {
 
@@ -60,8 +61,6 @@ struct Literal {
   std::string yaml_lines{};           // if it has lines of its own: what follows the colon of a key in the first column
 };
 Literal extract_literal(const Document& source, const KeyLocation& key);
-// Returns a double-quoted string for JSON, YAML and TOML.
-std::string quote_string(std::string_view text);
 // Returns the YAML tag that is directly before the value, with its whitespace: "!Ref ".
 std::string_view tag_before(const Document& document, const DocumentNode& value);
 

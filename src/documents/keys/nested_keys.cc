@@ -12,6 +12,7 @@
 
 #include "base/text/text.h"
 #include "documents/keys/errors.h"
+#include "documents/keys/quoted_string.h"
 
 namespace cc {
 namespace {
@@ -311,7 +312,7 @@ std::string format_yaml_string(std::string_view text) {
   const bool is_plain = !text.empty() && text.find_first_not_of(kSafe) == std::string_view::npos &&
                         ((text[0] | 0x20) >= 'a' && (text[0] | 0x20) <= 'z') && !equals_ignore_case(text, "y") &&
                         !equals_ignore_case(text, "n") && resolve_spring_scalar(text).kind == NodeKind::string;
-  return is_plain ? std::string(text) : boost::json::serialize(boost::json::value(text));
+  return is_plain ? std::string(text) : quote_string(text);
 }
 
 std::string to_flat_json(const FlatKeyValues& keys) {
