@@ -10,6 +10,7 @@
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/apply/team_given_roles.h"
 #include "store/state/changes/change_users.h"
 #include "store/state/commands/grant_change.h"
 #include "store/state/errors.h"
@@ -25,11 +26,12 @@ Result<User> require_user(ApplyContext& context, const std::string& name) {
   return *std::move(user);
 }
 
-// Another enabled user must keep all permissions. Teams do not count: a directory could empty them.
+// Another enabled user must keep all permissions. Teams and the roles that they gave do not count: a directory could
+// empty them.
 Result<> require_other_administrator(ApplyContext& context, const std::string& user) {
   const std::vector<std::string> administrators = context.db.query_column(
       "SELECT g.user FROM role_grant g JOIN user u ON u.name = g.user WHERE g.role = 'admin' AND g.environment = '' "
-      "AND g.application = '' AND g.team = '' AND u.disabled = 0");
+      "AND g.application = '' AND g.team = '' AND g.given_by = '' AND u.disabled = 0");
   if (administrators.size() != 1 || administrators.front() != user) return {};
   return fail(errors::LastAdministrator{.user = user});
 }
@@ -122,7 +124,7 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& op) {
   for (const log::PutMapping& mapping : op.mappings())
     store_name_mapping(context, mapping);
   add_user(context, op.admin_name(), "Administrator", op.admin_password_hash(), false);
-  context.db.execute("INSERT INTO role_grant VALUES (?, 'admin', '', '', '')", op.admin_name());
+  context.db.execute("INSERT INTO role_grant VALUES (?, 'admin', '', '', '', '')", op.admin_name());
   context.outcome.set_created(true);
   context.audit_change(
       "", to_json_string({{"administrator", op.admin_name()},
@@ -188,6 +190,7 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
   context.audit_change(
       describe(before->display_name, before->disabled, false, before->groups, before->disabled_by_directory),
       describe(display_name, disabled, new_password, groups, by_directory));
+  if (groups != before->groups) end_roles_of_former_members(context);
   if (disabled && !before->disabled) deactivate_user_dependents(context, op.name(), DeactivationReason::disabled);
   if (!disabled && before->disabled) bump_owned_subscription_revisions(context, op.name());
   return {};
@@ -255,11 +258,14 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& op) {
         op.user(), op.role(), grant.scope.environment, grant.scope.application, grant.scope.team);
   } else {
     TRYV(check_scope_exists(context, grant.scope));
-    if (exists) return context.accept_as_no_op();
+    const std::string given_by = find_giving_team(context, op.user(), grant.scope);
+    // Someone whose right does not come from the team can make a role outlast the membership.
+    if (exists && (!given_by.empty() || !is_given_by_team(context.db, op.user(), grant)))
+      return context.accept_as_no_op();
     ensure_application(context, grant.scope.application);
-    context.db.execute("INSERT INTO role_grant VALUES (?, ?, ?, ?, ?)", op.user(), op.role(), grant.scope.environment,
-                       grant.scope.application, grant.scope.team);
-    context.outcome.set_created(true);
+    context.db.execute("REPLACE INTO role_grant VALUES (?, ?, ?, ?, ?, ?)", op.user(), op.role(),
+                       grant.scope.environment, grant.scope.application, grant.scope.team, given_by);
+    context.outcome.set_created(!exists);
   }
   context.db.execute("UPDATE user SET revision = ? WHERE name = ?", context.get_or_assign_revision(), op.user());
   if (role_allows(role, Permission::manage_applications)) bump_owned_subscription_revisions(context, op.user());

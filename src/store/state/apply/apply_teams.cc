@@ -9,6 +9,7 @@
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
+#include "store/state/apply/team_given_roles.h"
 #include "store/state/command_version.h"
 #include "store/state/commands/grant_change.h"
 #include "store/state/errors.h"
@@ -120,6 +121,7 @@ Result<> apply(ApplyContext& context, const log::DeleteTeam& op) {
   context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(to_json_string({{"description", before.description}}),
                        grants == 0 ? "" : to_json_string({{"removed_grants", grants}}));
+  end_roles_of_former_members(context);
   return {};
 }
 
@@ -153,6 +155,7 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamMember& op) {
   bump_team_revision(context, team.name);
   context.audit_change(before ? describe_team_member(op.group(), *before) : "",
                        op.remove() ? "" : describe_team_member(op.group(), after));
+  if (op.remove()) end_roles_of_former_members(context);
   return {};
 }
 

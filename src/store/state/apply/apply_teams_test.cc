@@ -120,6 +120,46 @@ TEST_F(ApplyTeams, ListTheOwnRolesThatARemovedAdministratorKeeps) {
   EXPECT_EQ(outcome.dependents(0).effect(), "kept");
 }
 
+// The team's administrator ann has granted a role to li, who is a member through the group staff.
+class ApplyTeamGivenRoles : public ApplyTeams {
+ protected:
+  ApplyTeamGivenRoles() {
+    run_ok(commands.put_user("ann"));
+    run_ok(add_administrator("ann", false));
+    run_ok(add_administrator("staff", true));
+    run_ok(set_groups({"staff"}));
+    log::Command grant = commands.change_grant("li", "publisher");
+    grant.set_actor("ann");
+    grant.mutable_change_grant()->mutable_scope()->set_application("shop");
+    run_ok(grant);
+  }
+  std::size_t count_roles_of_li() {
+    const std::vector<User> users = state->read_identity_data().value().users;
+    return std::ranges::find(users, "li", &User::name)->grants.size();
+  }
+  void remove_member(const std::string& name, bool is_group) {
+    log::Command removal = add_administrator(name, is_group);
+    removal.mutable_change_team_member()->set_remove(true);
+    run_ok(removal);
+  }
+};
+
+TEST_F(ApplyTeamGivenRoles, EndWhenTheUserLeavesTheGroup) {
+  run_ok(set_groups({"staff", "leads"}));
+  EXPECT_EQ(count_roles_of_li(), 1U);
+  run_ok(set_groups({"leads"}));
+  EXPECT_EQ(count_roles_of_li(), 0U);
+}
+
+TEST_F(ApplyTeamGivenRoles, EndWithTheLastWayOfBeingAMember) {
+  run_ok(add_administrator("li", false));
+  remove_member("li", false);
+  remove_member("ann", false);
+  EXPECT_EQ(count_roles_of_li(), 1U);
+  remove_member("staff", true);
+  EXPECT_EQ(count_roles_of_li(), 0U);
+}
+
 TEST_F(ApplyTeams, RefuseAMemberAfterARoleThatWasNotChecked) {
   run_ok(grant_viewer(""));
   EXPECT_THAT(run(add_administrator("li", false)), IsRejected(Code::conflict));

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "store/state/apply/team_given_roles.h"
 #include "store/state/changes/change_rows.h"
 #include "store/state/changes/change_users.h"
 #include "store/state/changes/transitions.h"
@@ -155,15 +156,18 @@ std::set<std::string> find_users_with_dependents(Database& database) {
   return names;
 }
 
-// An administrator of a team can grant roles to itself. They do not end with its membership.
+void report_role(ApplyContext& context, const User& user, const Grant& grant, std::string_view effect) {
+  report_dependent(context, "role", fmt::format("{}: {}", user.name, to_string(grant.role)),
+                   dependent_scope(grant.scope), effect);
+}
+
 void report_direct_team_roles(ApplyContext& context, const User& user, const std::string& team) {
   for (const Grant& grant : user.grants) {
     const AccessScope& scope = grant.scope;
     if (scope.team != team &&
         !context.db.has_row("SELECT 1 FROM application WHERE name = ? AND team = ?", scope.application, team))
       continue;
-    report_dependent(context, "role", fmt::format("{}: {}", user.name, to_string(grant.role)), dependent_scope(scope),
-                     "kept");
+    report_role(context, user, grant, "kept");
   }
 }
 
@@ -200,7 +204,7 @@ void add_team_dependents_to_outcome(ApplyContext& context, const Team& before, c
   const std::vector<Team> only_before(1, before), only_after(1, after);
   const TeamMembershipIndex earlier(only_before), later(only_after);
   for (const std::string& name : find_users_with_dependents(context.db)) {
-    const std::optional<User> user = find_enabled_user(context.db, name);
+    std::optional<User> user = find_enabled_user(context.db, name);
     if (!user) continue;
     const std::vector<TeamMembershipIndex::Membership> had = earlier.find_memberships(*user),
                                                        has = later.find_memberships(*user);
@@ -211,6 +215,12 @@ void add_team_dependents_to_outcome(ApplyContext& context, const Team& before, c
     std::vector<Team> teams = load_user_teams(context.db, *user);
     std::erase_if(teams, [&](const Team& team) { return team.name == after.name; });
     teams.push_back(after);
+    if (has.empty()) {
+      for (const Grant& grant : load_roles_given_by(context.db, name, after.name)) {
+        std::erase(user->grants, grant);
+        report_role(context, *user, grant, "ended");
+      }
+    }
     report_permission_change_dependents(context, *user, teams);
     if (is_demoted) report_direct_team_roles(context, *user, after.name);
   }

@@ -33,7 +33,7 @@ void add_user_dependents_to_outcome(ApplyContext& context, const std::string& us
 void add_access_key_dependents_to_outcome(ApplyContext& context, const std::string& access_key_id);
 void add_grant_dependents_to_outcome(ApplyContext& context, const std::string& user, const Grant& revoked_grant);
 // Covers all users who lose roles through this change. For users who leave the team or stop administering it, also
-// lists their direct roles for its applications.
+// lists the roles that end with the membership, and their other direct roles for its applications.
 void add_team_dependents_to_outcome(ApplyContext& context, const Team& before, const Team& after);
 // Returns the latest revision among the dependents that end with the application.
 Revision add_application_dependents_to_outcome(ApplyContext& context, const std::string& application);
