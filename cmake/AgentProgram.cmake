@@ -9,7 +9,7 @@ set(names_documents formats/document formats/format formats/format_check formats
   formats/format_properties formats/format_toml formats/format_yaml formats/scalars keys/flat_keys
   keys/key_patterns keys/key_positions keys/nested_keys keys/properties_text keys/stages keys/value_kind
   merge/declaration merge/declared_order merge/merge_order merge/merged_document merge/source_selection
-  settings/yaml_field_reader)
+  keys/quoted_string merge/decrypted_values settings/yaml_field_reader)
 set(names_contract cluster/instances codec common configs/configs configs/publish_response configs/watch operation
   record)
 set(names_api_client call delta_read failover token_source watch)
@@ -17,7 +17,7 @@ set(names_agent hook agent atomic_file config_set config_watcher content disk_ca
   program_trial file_reconciler kubernetes/kubernetes_client kubernetes/managed_kube_object kubernetes/object_data
   kubernetes/object_reconciler kubernetes/pod_template kubernetes/resource kubernetes/workload_status merged_configs
   apply_status_tracker process_group metrics_page process_lookup program_monitor program_runner server_pool settings
-  status_reporter template)
+  status_reporter template code_loading_variables copy_key secret_redactor value_pairing)
 set(names_http beast_impl client/client client/url message/dictionary message/request_response message/response_head
   transport/channel_binding transport/static_build)
 set(names_cli address cli clients/agent clients/agent_options clients/run completion completion_engine credential_store

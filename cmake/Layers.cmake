@@ -71,6 +71,6 @@ set(CC_EXTERNAL_redis hiredis/ openssl/)
 set(CC_EXTERNAL_backup archive.h archive_entry.h sodium absl/ openssl/ pugixml)
 set(CC_EXTERNAL_service google/protobuf/io/)
 set(CC_EXTERNAL_api google/protobuf/io/)
-set(CC_EXTERNAL_agent kainjow/)
+set(CC_EXTERNAL_agent kainjow/ sodium)
 set(CC_EXTERNAL_deploy yaml-cpp/ crypt.h)  # yaml-cpp only writes; `documents` parses
 set(CC_EXTERNAL_cli CLI/ boost/locale)

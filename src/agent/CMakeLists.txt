@@ -1,1 +1,1 @@
-cc_library(agent OPTIMIZE package)
+cc_library(agent OPTIMIZE package EXTERNAL PkgConfig::sodium)

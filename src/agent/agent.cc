@@ -46,7 +46,9 @@ class OutputManager {
         once_(run_once),
         files_(settings, cache),
         objects_(settings, run_once ? milliseconds(0) : ObjectReconciler::kProbationPeriod),
-        ready_(settings.ready_file.empty() || ready_file_exists(settings.ready_file)) {}
+        ready_(settings.ready_file.empty() || ready_file_exists(settings.ready_file)) {
+    tracker_.remember_secrets(files_.last_good_configs());
+  }
 
   // Schedules an immediate update of all outputs.
   void set_configs(ConfigSet configs) {
@@ -155,11 +157,16 @@ Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const
                        int stop_fd, const std::function<bool()>& is_exiting) {
   if (!settings.objects.empty()) TRYV(KubernetesClient::in_cluster());
   const std::vector<std::string> selectors = settings.all_config_selectors();
-  auto initial = load_initial_configs(servers, selectors, cache, settings.start_timeout, stop_fd);
+  const auto load = [&](milliseconds timeout) -> Result<InitialConfigs> {
+    TRY(InitialConfigs loaded, load_initial_configs(servers, selectors, cache, timeout, stop_fd));
+    TRYV(check_secrets_are_present(loaded.configs));
+    return loaded;
+  };
+  auto initial = load(settings.start_timeout);
   while (!initial && !run_once && is_retryable(initial.error()) && !is_readable(stop_fd)) {
     log.error("no server responds; files are not updated", {{"reason", initial.error()}});
     wait_readable({stop_fd}, servers.retry_after());
-    initial = load_initial_configs(servers, selectors, cache, kMaxRetryDelay, stop_fd);
+    initial = load(kMaxRetryDelay);
   }
   if (!initial) {
     if (is_readable(stop_fd)) return true;
@@ -183,7 +190,13 @@ Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const
   // The watcher keeps long-polling while a check or command runs, so that this instance is not considered lost.
   ConfigWatcher watcher(servers, reporter, selectors, *std::move(initial));
   do {
-    if (auto latest = watcher.take_update()) outputs.set_configs(*std::move(latest));
+    if (auto latest = watcher.take_update()) {
+      if (const auto complete = check_secrets_are_present(*latest)) {
+        outputs.set_configs(*std::move(latest));
+      } else {
+        log.warn("cannot read the new configs; keeping the current ones", {{"reason", complete.error()}});
+      }
+    }
     TRYV(outputs.run_due_tasks());
     wait_readable({stop_fd, watcher.update_event_fd()}, outputs.time_until_due());
   } while (!is_readable(stop_fd));

@@ -7,12 +7,15 @@
 
 #include <fmt/format.h>
 
+#include "agent/secret_redactor.h"
+
 namespace cc::agent {
 namespace {
 
 // Excludes the revision, so that a rolled-back config hashes as it did before.
 std::size_t hash_config(const FetchedConfig& config) {
-  return std::hash<std::string>()(fmt::format("{} {} {}", to_string(config.format), config.is_secret, config.content));
+  return std::hash<std::string>()(fmt::format("{} {} {}", to_string(config.format), config.is_secret,
+                                              config.missing_secrets ? config.encrypted_content : config.content));
 }
 
 }  // namespace
@@ -24,6 +27,14 @@ void ApplyStatusTracker::set_status(const std::string& destination_id, const std
   std::map<std::string, std::size_t> hashes;
   for (const FetchedConfig* config : used)
     hashes.emplace(config->address, hash_config(*config));
+  std::vector<FetchedConfig> secret_configs;
+  for (const FetchedConfig* config : used) {
+    if (!config->has_secrets()) continue;
+    secret_configs.push_back(*config);
+    if (std::ranges::count(tracked.secret_configs, *config) == 0) tracked.secret_configs.push_back(*config);
+  }
+  if (is_success(status.state) && tracked.secret_configs != secret_configs)
+    tracked.earlier_secret_configs = std::exchange(tracked.secret_configs, std::move(secret_configs));
   if (!status.keeps_old_content) tracked.applied_hashes.clear();
   std::set<std::string> changed;
   for (const auto& [address, hash] : hashes) {
@@ -43,14 +54,36 @@ void ApplyStatusTracker::set_status(const std::string& destination_id, const std
   } else if (!changed.empty()) {  // If nothing differs, the rollback has not succeeded yet.
     tracked.affected_addresses = std::move(changed);
   }
+  const std::string reason =
+      status.details.empty() ? status.reason : fmt::format("{}: {}", status.reason, redact_secrets(status.details));
   tracked.reports.clear();
   for (const FetchedConfig* config : used) {
     ConfigApplyReport& report = tracked.reports.emplace_back(
         ConfigApplyReport{.address = config->address, .revision = config->revision, .state = tracked.last_success});
     if (!tracked.affected_addresses.contains(config->address)) continue;
     report.state = status.state;
-    report.reason = status.details.empty() ? status.reason : fmt::format("{}: {}", status.reason, status.details);
+    report.reason = reason;
   }
+}
+
+void ApplyStatusTracker::remember_secrets(const ConfigSet& configs) {
+  for (const auto& [address, config] : configs.by_address)
+    if (config.has_secrets()) remembered_configs_.push_back(config);
+}
+
+// A command can print the files of all outputs.
+std::string ApplyStatusTracker::redact_secrets(std::string_view text) const {
+  SecretRedactor redactor;
+  const auto add = [&](const std::vector<FetchedConfig>& configs) {
+    for (const FetchedConfig& config : configs)
+      redactor.add(config);
+  };
+  add(remembered_configs_);
+  for (const auto& [name, output] : outputs_) {
+    add(output.secret_configs);
+    add(output.earlier_secret_configs);
+  }
+  return redactor.redact(text);
 }
 
 void ApplyStatusTracker::mark_applying(const std::string& destination_id, const std::vector<std::string>& selectors,

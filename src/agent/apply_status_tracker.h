@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "agent/config_set.h"
@@ -29,7 +30,7 @@ struct ConfigApplyReport {
 struct ApplyStatus {
   ApplyState state = ApplyState::applied;
   std::string reason{};
-  // Appended to the reason. It may quote configs: the node shows it only to those who may read what the agent can.
+  // Appended to the reason, without secrets. Unlike the reason, it may quote configs.
   std::string details{};
   bool keeps_old_content = true;  // If false, even the unchanged configs are not in use.
   // If nothing has changed since, attribute the status to the last applied change.
@@ -48,6 +49,9 @@ class ApplyStatusTracker {
   void mark_applying(const std::string& destination_id, const std::vector<std::string>& selectors,
                      const ConfigSet& configs);
 
+  // Also removes the secrets of `configs` from later reports. Outputs may still have them from an earlier process.
+  void remember_secrets(const ConfigSet& configs);
+
   // Returns one report per config, sorted by address.
   std::vector<ConfigApplyReport> reports() const;
 
@@ -58,7 +62,12 @@ class ApplyStatusTracker {
     std::set<std::string> last_applied_addresses;       // The configs in the last applied change.
     ApplyState last_success = ApplyState::delivered;
     std::vector<ConfigApplyReport> reports;
+    // The configs with secrets since the last success, and before it: a program can still go back to those.
+    std::vector<FetchedConfig> secret_configs, earlier_secret_configs;
   };
+  std::string redact_secrets(std::string_view text) const;
+
+  std::vector<FetchedConfig> remembered_configs_;
   std::map<std::string, OutputState> outputs_;
 };
 

@@ -46,14 +46,23 @@ Result<> write_all(int fd, std::string_view content, const Path& path) {
   return {};
 }
 
+// Returns the mode for the new content of a file that has `existing_mode`.
+unsigned next_file_mode(unsigned existing_mode, const FilePermissions& permissions) {
+  if (permissions.mode) return *permissions.mode;
+  const unsigned mode = existing_mode & kModeBits;
+  if (!permissions.has_secret) return mode;
+  const bool is_group_intended = permissions.gid || (mode & S_IROTH) == 0;
+  return mode & ~static_cast<unsigned>(is_group_intended ? S_IRWXO : S_IRWXG | S_IRWXO);
+}
+
 // Fills in what `permissions` does not set from the file `target`, if it exists. The mode of the result is set.
 FilePermissions effective_permissions(const Path& target, FilePermissions permissions) {
   struct stat existing{};
   if (::stat(target.c_str(), &existing) != 0) {
-    permissions.mode = permissions.mode.value_or(permissions.default_mode);
+    permissions.mode = permissions.mode.value_or(permissions.has_secret ? 0600 : permissions.default_mode);
     return permissions;
   }
-  return {.mode = permissions.mode.value_or(existing.st_mode & kModeBits),
+  return {.mode = next_file_mode(existing.st_mode, permissions),
           .uid = permissions.uid.value_or(existing.st_uid),
           .gid = permissions.gid.value_or(existing.st_gid)};
 }
@@ -175,7 +184,7 @@ Result<> FileBackup::restore() const {
 bool is_file_up_to_date(const Path& path, std::string_view content, const FilePermissions& permissions) {
   struct stat existing{};
   if (::stat(path.c_str(), &existing) != 0 || !S_ISREG(existing.st_mode)) return false;
-  if (permissions.mode && *permissions.mode != (existing.st_mode & kModeBits)) return false;
+  if (next_file_mode(existing.st_mode, permissions) != (existing.st_mode & kModeBits)) return false;
   if ((permissions.uid && *permissions.uid != existing.st_uid) ||
       (permissions.gid && *permissions.gid != existing.st_gid))
     return false;

@@ -20,6 +20,9 @@ struct FilePermissions {
   std::optional<uid_t> uid;
   std::optional<gid_t> gid;
   unsigned default_mode = 0644;
+  // Without `mode`, a new file is only for its owner, and an existing one is closed to others. If they could read it,
+  // it is closed to its group too, unless `gid` is set.
+  bool has_secret = false;
 };
 
 // Parses an octal mode: "0640".

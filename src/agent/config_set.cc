@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "agent/errors.h"
 #include "agent/logger.h"
+#include "agent/value_pairing.h"
 #include "base/text/text.h"
 
 namespace cc::agent {
@@ -30,26 +32,55 @@ std::uint64_t numeric_header(const http::ClientResponse& response, std::string_v
 
 api_client::DeltaBase delta_base(const ConfigSet& known_configs, const std::string& address) {
   const auto it = known_configs.by_address.find(address);
-  if (it == known_configs.by_address.end() || it->second.is_secret) return {};
+  if (it == known_configs.by_address.end() || it->second.has_secrets()) return {};
   return {.release_number = it->second.release_number, .content = it->second.content};
 }
 
-// Reads a config at `revision` or later.
-Result<FetchedConfig> read_config(ServerPool& servers, const std::string& address, Revision revision,
-                                  const ConfigSet& known_configs) {
+// Reads a config at `revision` or later. `is_secret` is set if the response has any secret.
+Result<FetchedConfig> read_config_as(ServerPool& servers, const std::string& address, Revision revision,
+                                     const char* value_mode, api_client::DeltaBase base = {}) {
   const auto request = api_client::with_consistency(
-      api_client::make_request(contract::kReadConfig,
-                               {.address = ConfigAddress::from_parts(split_config_address(address)),
-                                .value_mode = contract::kValueModeDecrypted}),
+      api_client::make_request(
+          contract::kReadConfig,
+          {.address = ConfigAddress::from_parts(split_config_address(address)), .value_mode = value_mode}),
       {.consistency = {}, .min_revision = std::to_string(revision)});
-  TRY(http::ClientResponse response,
-      api_client::read_with_delta(make_sender(servers), request, delta_base(known_configs, address)));
+  TRY(http::ClientResponse response, api_client::read_with_delta(make_sender(servers), request, base));
   return FetchedConfig{.address = address,
                        .format = parse_format(response.header("X-Config-Format")).value_or(ConfigFormat::text),
                        .revision = numeric_header(response, "X-Config-Revision"),
                        .release_number = numeric_header(response, "X-Config-Release"),
                        .is_secret = response.header("X-Config-Secret") == "true",
                        .content = std::move(response.body)};
+}
+
+// Reads what a caller may see who was denied the secrets of a config.
+Result<FetchedConfig> read_without_secrets(ServerPool& servers, const std::string& address, Revision revision,
+                                           Error denial) {
+  auto config = read_config_as(servers, address, revision, contract::kValueModeEncrypted);
+  if (!config) return fail(is_retryable(config.error()) ? std::move(config).error() : std::move(denial));
+  if (!config->is_secret) config->encrypted_content = std::move(config->content);
+  config->content.clear();
+  config->missing_secrets = MissingSecrets{std::move(denial)};
+  return config;
+}
+
+// Reads a config at `revision` or later. One with secrets is read a second time, to learn where they are.
+Result<FetchedConfig> read_config(ServerPool& servers, const std::string& address, Revision revision,
+                                  const ConfigSet& known_configs) {
+  auto config =
+      read_config_as(servers, address, revision, contract::kValueModeDecrypted, delta_base(known_configs, address));
+  if (!config && config.error().code == Code::permission_denied)
+    return read_without_secrets(servers, address, revision, std::move(config).error());
+  if (!config || !config->is_secret) return config;
+  TRY(FetchedConfig stored, read_config_as(servers, address, config->revision, contract::kValueModeEncrypted));
+  if (stored.revision != config->revision) return fail(errors::AgentConfigChangedMeanwhile{.address = address});
+  if (stored.content == config->content) return config;
+  auto values = pair_decrypted_values(config->format, stored.content, config->content);
+  if (!values) return fail(errors::AgentConfigChangedMeanwhile{.address = address});
+  config->is_secret = stored.is_secret;
+  config->encrypted_content = std::move(stored.content);
+  config->decrypted_values = *std::move(values);
+  return config;
 }
 
 // Fetches the changed configs and any published in the meantime, so that configs published together are updated
@@ -88,6 +119,32 @@ Result<ConfigSet> apply_changes(ServerPool& servers, std::span<const std::string
 }
 
 }  // namespace
+
+Result<> check_secrets_are_present(const ConfigSet& configs) {
+  for (const auto& [address, config] : configs.by_address)
+    if (config.missing_secrets) return fail(Error(config.missing_secrets->error));
+  return {};
+}
+
+DecryptedValues collect_decrypted_values(const ConfigSet& configs) {
+  DecryptedValues values;
+  for (const auto& [address, config] : configs.by_address)
+    values.insert(config.decrypted_values.begin(), config.decrypted_values.end());
+  return values;
+}
+
+ConfigSet fill_in_secrets(ConfigSet copy, const ConfigSet& current) {
+  for (auto& [address, config] : copy.by_address) {
+    const auto found = current.by_address.find(address);
+    if (!config.missing_secrets || found == current.by_address.end()) continue;
+    if (found->second.revision == config.revision && current.position.timeline == copy.position.timeline) {
+      config = found->second;
+    } else {
+      config.decrypted_values = found->second.decrypted_values;
+    }
+  }
+  return copy;
+}
 
 bool is_prefix_selector(std::string_view selector) {
   return selector.ends_with('/');

@@ -7,6 +7,7 @@
 #include <random>
 #include <utility>
 
+#include "agent/copy_key.h"
 #include "agent/errors.h"
 #include "agent/logger.h"
 #include "api_client/errors.h"
@@ -117,6 +118,7 @@ void ConfigWatcher::run(const std::stop_token& stop, ConfigSet configs, bool fro
   set_thread_name("cc-watch");
   Backoff backoff;
   SteadyTime resynced_at = steady_now();
+  std::string credential = servers_.options().token_source().value_or("");
   std::string last_rejection;  // the last permanent error that was logged
   for (bool failing = from_disk; !stop.stop_requested();) {
     if (failing) {
@@ -139,7 +141,10 @@ void ConfigWatcher::run(const std::stop_token& stop, ConfigSet configs, bool fro
     from_disk = false;
     last_rejection.clear();
     backoff.reset();
-    const bool changed = next->by_address != configs.by_address ||
+    // The copy on disk must be encrypted again with a new access key.
+    const std::string earlier = std::exchange(credential, servers_.options().token_source().value_or(""));
+    const bool changed = (is_access_key(credential) && credential != earlier) ||
+                         next->by_address != configs.by_address ||
                          next->position.timeline != configs.position.timeline ||
                          next->is_timeline_confirmed != configs.is_timeline_confirmed;
     configs = *std::move(next);

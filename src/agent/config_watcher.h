@@ -23,7 +23,7 @@ struct InitialConfigs {
 };
 
 // Fetches the configs that match `selectors`. Blocks. While all servers are unreachable or older than the cache,
-// retries for `start_timeout` and then falls back to the cache. Never writes the cache.
+// retries for `start_timeout` and then falls back to the cache. Never saves what it has fetched.
 //
 // Fails with the last fetch error if nothing is cached, and with unavailable if `stop_fd` becomes readable (pass -1 for
 // none). Permanent errors, such as an invalid access key, are returned immediately.
@@ -45,7 +45,7 @@ class ConfigWatcher {
 
   // Returns a descriptor, owned by the watcher, that is readable while an update is available.
   int update_event_fd() const { return update_event_fd_.get(); }
-  // Returns the latest configs, or nullopt if they have not changed since the last call.
+  // Returns the latest configs, or nullopt if neither they nor the access key have changed since the last call.
   std::optional<ConfigSet> take_update();
 
  private:

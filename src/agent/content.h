@@ -21,7 +21,12 @@ struct RenderOptions {
 // Returns not_found if a config of `selectors` does not exist, or if they select none.
 Result<> check_configs_exist(const std::vector<std::string>& selectors, const ConfigSet& configs);
 
-Result<std::string> render_content(const ContentSettings& settings, const ConfigSet& configs,
-                                   const RenderOptions& options);
+struct RenderedContent {
+  std::string text;
+  bool has_secret = false;  // It has a decrypted value, or is made from a secret config.
+};
+
+Result<RenderedContent> render_content(const ContentSettings& settings, const ConfigSet& configs,
+                                       const RenderOptions& options);
 
 }  // namespace cc::agent

@@ -1,10 +1,10 @@
 // Keeps the last good configs in a file that only its owner can read, so that a program can start without a server.
-// last_good.h decides what is saved.
+// last_good.h decides what is saved. The file is encrypted with the CopyKey; without one, it has no secrets.
 #pragma once
 
+#include <functional>
 #include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "agent/config_set.h"
@@ -18,8 +18,8 @@ namespace cc::agent {
 class DiskCache {
  public:
   DiskCache() = default;  // Creates a disabled cache, which stores nothing.
-  // `credential` is the access key or token, and may be empty. Only a hash derived from it is stored.
-  DiskCache(Path directory, std::span<const std::string> servers, std::string_view credential,
+  // `credential` returns the current access key or token, or an empty string. Only a hash derived from it is stored.
+  DiskCache(Path directory, std::span<const std::string> servers, std::function<std::string()> credential,
             std::span<const std::string> selectors);
 
   // Returns a separate cache for `run --restart`. What is good for a job that a plain `run` starts before it, such as
@@ -29,17 +29,20 @@ class DiskCache {
   Result<> save(const ConfigSet& configs) const;
   // Returns the latest entry whose server list overlaps ours. Failing that, returns the latest entry fetched with the
   // same access key or workload identity, unless such entries span several timelines and so may belong to another
-  // cluster. Fails with not_found if no entry qualifies.
+  // cluster. Fails with not_found if no entry qualifies. Encrypts the entries of release 2.0.0 if there is a key.
   Result<ConfigSet> load() const;
   const Path& directory() const { return directory_; }  // Empty if the cache is disabled.
+  // Returns the hash of the access key or workload identity, or an empty string for other credentials.
+  std::string identity_hash() const;
 
  private:
   Path file_path() const;
+  void replace_clear_text_entries() const;
 
   Path directory_;
   std::string file_prefix_;               // Shared by all cache files for these selectors and this instance.
   std::vector<std::string> server_urls_;  // Sorted.
-  std::string identity_hash_;             // Hash of the access key or workload identity; empty for other credentials.
+  std::function<std::string()> credential_;
 };
 
 }  // namespace cc::agent

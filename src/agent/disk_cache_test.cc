@@ -10,7 +10,8 @@ namespace {
 class DiskCacheTest : public testing::Test {
  protected:
   DiskCache copy_for(const std::vector<std::string>& servers, std::string_view credential) const {
-    return {directory.path(), servers, credential, std::vector<std::string>{"dev/shop/"}};
+    return {directory.path(), servers, [text = std::string(credential)] { return text; },
+            std::vector<std::string>{"dev/shop/"}};
   }
   void save(const std::vector<std::string>& servers, std::string_view credential, const std::string& timeline) const {
     ASSERT_TRUE(
@@ -26,8 +27,14 @@ class DiskCacheTest : public testing::Test {
 
 TEST_F(DiskCacheTest, IsFoundWithAnyListOfServers) {
   save({"a"}, "ck_1", "one");
-  EXPECT_EQ(loaded({"b", "a"}, "ck_2"), "one");
+  EXPECT_EQ(loaded({"b", "a"}, "ck_1"), "one");
   EXPECT_EQ(loaded({"renamed"}, "ck_1"), "one");
+}
+
+TEST_F(DiskCacheTest, OpensOnlyWithItsAccessKey) {
+  save({"a"}, "ck_1", "one");
+  EXPECT_EQ(loaded({"a"}, "ck_2"), "none");
+  EXPECT_EQ(loaded({"a"}, ""), "none");
 }
 
 std::string make_token(std::string_view claims) {

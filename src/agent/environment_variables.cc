@@ -122,7 +122,7 @@ RenderedEnvVariables to_env_variables(const FlatKeyValues& key_values, const Env
           "{} is not set: a name can have only letters, digits, \"_\", \".\" and \"-\"", escape_unprintable(name)));
       continue;
     }
-    if (name.starts_with("LD_")) {
+    if (name.starts_with("LD_") && !naming.allows_linker_names) {
       variables.warnings.push_back(fmt::format("{} is not set: names that begin with LD_ are not allowed", name));
       continue;
     }

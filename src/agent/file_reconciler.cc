@@ -11,7 +11,6 @@
 
 #include <fmt/format.h>
 
-#include "agent/content.h"
 #include "agent/environment_variables.h"
 #include "agent/errors.h"
 #include "agent/logger.h"
@@ -87,10 +86,11 @@ FileReconciler::FileReconciler(const AgentSettings& settings, const DiskCache& c
   for (const FileSettings& file : settings_.files) {
     if (!std::filesystem::exists(marker_path(file), error)) continue;
     pending_hook_paths_.insert(file.path.string());
-    auto on_disk = read_file(file.path), good = render(file, last_good_.configs());
+    auto on_disk = read_file(file.path);
+    auto good = render(file, last_good_.configs());
     auto backup = FileBackup::capture(file.path);
     if (!on_disk || !good || !backup) continue;
-    backup->set_content(*std::move(good));
+    backup->set_content(std::move(good->text));
     begin_trial(
         {.contents = {{file.path.string(), *std::move(on_disk)}}, .last_good = {{file.path, *std::move(backup)}}});
   }
@@ -144,7 +144,7 @@ ApplyStatus FileReconciler::file_status(const FileSettings& file) const {
   return success;
 }
 
-Result<std::string> FileReconciler::render(const FileSettings& file, const ConfigSet& configs) {
+Result<RenderedContent> FileReconciler::render(const FileSettings& file, const ConfigSet& configs) {
   const auto resolve = [&](const FlatKeyValues& keys) {
     auto resolved = resolve_placeholders_with_env(keys, {});
     const auto plain = resolve_placeholders(keys);
@@ -167,11 +167,11 @@ std::optional<FileReconciler::PendingUpdate> FileReconciler::prepare_update(cons
     return PendingUpdate{&file, fail(std::move(content).error())};
   }
   FilePermissions permissions = file.permissions;
-  const auto used = select_configs(configs, file.selectors);
-  permissions.default_mode = std::ranges::any_of(used, &FetchedConfig::is_secret) ? 0600 : default_mode_;
-  if (is_file_up_to_date(file.path, *content, permissions)) return std::nullopt;
+  permissions.default_mode = default_mode_;
+  permissions.has_secret = content->has_secret;
+  if (is_file_up_to_date(file.path, content->text, permissions)) return std::nullopt;
   if (!file.check_hook.empty()) {
-    auto preview = PreviewDirectory::create(file.path, *content);
+    auto preview = PreviewDirectory::create(file.path, content->text);
     if (!preview) return PendingUpdate{&file, fail(std::move(preview).error())};
     const auto check_result =
         run_hook(file.check_hook, settings_.command_timeout, {{"CONFIG_CENTER_FILE", preview->file().string()}});
@@ -182,7 +182,7 @@ std::optional<FileReconciler::PendingUpdate> FileReconciler::prepare_update(cons
           &file, fail(errors::AgentCheckRejected{.check = file.check_hook.describe(), .cause = check_result.error()})};
     }
   }
-  return PendingUpdate{&file, std::move(content), permissions};
+  return PendingUpdate{&file, std::move(content->text), permissions};
 }
 
 // Requires that at least one of `updates` has failed.
@@ -493,7 +493,7 @@ bool FileReconciler::sync_files(const ConfigSet& configs) {
 }
 
 bool FileReconciler::create_from_last_good(const ConfigSet& configs) {
-  ConfigSet good = last_good_.configs();
+  ConfigSet good = fill_in_secrets(last_good_.configs(), configs);
   std::erase_if(good.by_address, [&](const auto& entry) { return !configs.by_address.contains(entry.first); });
   const auto refusals = failed_updates_;
   std::vector<PendingUpdate> updates;
@@ -502,13 +502,14 @@ bool FileReconciler::create_from_last_good(const ConfigSet& configs) {
   for (const FileSettings& file : settings_.files) {
     if (!ok || !refusals.contains(file.path.string())) continue;
     if (std::filesystem::exists(file.path, error)) {
-      const auto on_disk = read_file(file.path), content = render(file, good);
-      ok = on_disk && content && *on_disk == *content;
+      const auto on_disk = read_file(file.path);
+      const auto content = render(file, good);
+      ok = on_disk && content && *on_disk == content->text;
     } else if (auto update = prepare_update(file, good)) {
       ok = update->content.has_value();
-      // The file keeps this mode when it gets the later configs.
-      if (std::ranges::any_of(select_configs(configs, file.selectors), &FetchedConfig::is_secret))
-        update->permissions.default_mode = 0600;
+      // The earlier releases of a secret config are secret, too.
+      update->permissions.has_secret |=
+          std::ranges::any_of(select_configs(configs, file.selectors), &FetchedConfig::is_secret);
       updates.push_back(*std::move(update));
     }
   }

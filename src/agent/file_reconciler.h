@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/content.h"
 #include "agent/failure_log.h"
 #include "agent/last_good.h"
 #include "agent/settings.h"
@@ -43,6 +44,7 @@ class FileReconciler {
 
   // Returns the outcome of the file's last update and command. `file` must be an element of `settings.files`.
   ApplyStatus file_status(const FileSettings& file) const;
+  const ConfigSet& last_good_configs() const { return last_good_.configs(); }
 
  private:
   // A file that is not up to date.
@@ -69,7 +71,7 @@ class FileReconciler {
     bool must_survive = false, has_exited = false;
   };
 
-  Result<std::string> render(const FileSettings& file, const ConfigSet& configs);
+  Result<RenderedContent> render(const FileSettings& file, const ConfigSet& configs);
   std::optional<PendingUpdate> prepare_update(const FileSettings& file, const ConfigSet& configs);
   bool run_hooks(const std::set<std::string>& paths);
   Result<> run_logged(const Hook& action);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -29,9 +30,10 @@ class LastGood {
     for (const FetchedConfig* config : select_configs(configs_, held_back))
       good.by_address.emplace(config->address, *config);
     const bool is_same = good.by_address == configs_.by_address && good.position.timeline == configs_.position.timeline;
-    if (is_same && (is_saved_ || !good.is_timeline_confirmed)) return;
+    std::string reader = cache_.identity_hash();
+    if (is_same && (saved_for_ == reader || !good.is_timeline_confirmed)) return;
     configs_ = std::move(good);
-    is_saved_ = true;
+    saved_for_ = std::move(reader);
     if (const auto saved = cache_.save(configs_); !saved)
       log.warn("cannot save a copy of the configs; a start without a server will fail", {{"reason", saved.error()}});
   }
@@ -49,7 +51,8 @@ class LastGood {
  private:
   const DiskCache cache_;
   ConfigSet configs_;
-  bool is_saved_ = false;  // The copy that was loaded can be that of another list of servers.
+  // The identity hash at the last save. The copy that was loaded can be that of another list of servers.
+  std::optional<std::string> saved_for_;
   std::map<Contents, ApplyStatus> refusals_;
 };
 

@@ -86,7 +86,11 @@ class DocumentSelector {
     if (const auto known = flattened_.find(address); known != flattened_.end()) return &known->second;
     const auto config = configs_.by_address.find(address);
     if (config == configs_.by_address.end() || !can_flatten(config->second.format)) return nullptr;
-    auto documents = flatten_config(config->second.format, config->second.content);
+    if (config->second.is_secret && config->second.missing_secrets) {
+      error_ = config->second.missing_secrets->error;
+      return nullptr;
+    }
+    auto documents = flatten_config(config->second.format, config->second.content_with_markers());
     if (documents) return &flattened_.emplace(address, *std::move(documents)).first->second;
     error_ = std::move(documents).error().with_context(address);
     return nullptr;
@@ -95,8 +99,9 @@ class DocumentSelector {
   // Profiles that the configs add stay active for later calls.
   Result<SelectedDocuments> run_query(PropertySourceQuery query, const DocumentLookup& find) {
     query.profiles = profiles_;
-    TRY(PropertySourceSelection selection, select_property_sources(query, find));
+    auto selected = select_property_sources(query, find);
     if (error_) return fail(*error_);
+    TRY(PropertySourceSelection selection, std::move(selected));
     profiles_ = std::move(selection.profiles);
     for (const LeftOutConfig& config : selection.left_out) {
       if (config.reason != LeftOutConfig::Reason::other_profile || selection.declaration ||
@@ -138,12 +143,14 @@ Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const st
     selectors = selectors.subspan(std::max<std::size_t>(prefixes, 1));
   }
   std::vector<MergeInput> documents;
+  bool has_secret_config = false;
   for (const SelectedDocument& entry : selected) {
     const FetchedConfig& config = configs.by_address.at(entry.address);
-    documents.push_back({config.format, config.content, entry.document_index, entry.peer_group});
+    documents.push_back({config.format, config.content_with_markers(), entry.document_index, entry.peer_group});
+    has_secret_config |= config.is_secret;
   }
   TRY(MergedKeys keys, merge_keys(documents, std::move(environment)));
-  return MergedConfigs{std::move(keys), std::move(documents), std::move(selector.warnings)};
+  return MergedConfigs{std::move(keys), std::move(documents), std::move(selector.warnings), has_secret_config};
 }
 
 Result<FlatKeyValues> resolve_merged_placeholders(const MergedConfigs& merged, const PlaceholderResolver& resolve) {

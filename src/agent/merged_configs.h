@@ -13,10 +13,11 @@
 
 namespace cc::agent {
 
-// Refers to the ConfigSet that it was merged from, which must outlive it.
+// Refers to the ConfigSet that it was merged from, which must outlive it. Encrypted values are still markers.
 struct MergedConfigs : MergedKeys {
   std::vector<MergeInput> documents{};  // the first wins
   std::vector<std::string> warnings{};  // Messages about skipped configs.
+  bool has_secret_config = false;
 };
 
 using PlaceholderResolver = std::function<Result<FlatKeyValues>(const FlatKeyValues&)>;

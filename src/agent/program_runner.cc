@@ -12,6 +12,7 @@
 #include <random>
 #include <utility>
 
+#include "agent/code_loading_variables.h"
 #include "agent/config_watcher.h"
 #include "agent/environment_variables.h"
 #include "agent/errors.h"
@@ -24,6 +25,7 @@
 #include "agent/status_reporter.h"
 #include "base/clock.h"
 #include "base/system/exec_arguments.h"
+#include "model/encrypted_content.h"
 
 namespace cc::agent {
 namespace {
@@ -54,6 +56,41 @@ struct VariableSources {
   EnvMap hidden;       // The values of the latest configs that an inherited variable with another value hides.
 };
 
+// Puts the decrypted values into `keys`. In place of a missing one, the program can get its inherited variable.
+Result<> decrypt_variable_values(FlatKeyValues& keys, const ConfigSet& configs, const EnvNamingRules& naming,
+                                 bool keeps_inherited) {
+  DecryptedValues values = collect_decrypted_values(configs);
+  if (const auto complete = check_secrets_are_present(configs); !complete) {
+    const auto find_inherited = [&](const std::string& name) {
+      return keeps_inherited ? std::getenv(name.c_str()) : nullptr;
+    };
+    // Other values can refer to such a key.
+    for (const FlatKeyValue& entry : keys) {
+      const char* const inherited = find_inherited(naming.to_env_name(entry.key));
+      if (inherited != nullptr && find_encrypted_value(entry.value) == entry.value)
+        values.try_emplace(entry.value, inherited);
+    }
+    for (const FlatKeyValue& entry : keys) {
+      const std::string name = naming.to_env_name(entry.key);
+      const std::string value = insert_decrypted_values(entry.value, values).value_or(entry.value);
+      if (!find_encrypted_value(value).empty() && find_inherited(name) == nullptr) {
+        if (!keeps_inherited) return complete;
+        return fail(Error(complete.error()).with_advice(errors::AgentSetVariableInstead{.name = name}));
+      }
+    }
+  }
+  insert_decrypted_values(keys, values);
+  return {};
+}
+
+Result<> check_variables_load_no_code(const ChildProcessSettings& settings, const RenderedEnvVariables& variables) {
+  for (const auto& [name, value] : variables.values) {
+    if (can_load_code(name, value) && std::ranges::count(settings.allowed_variables, name) == 0)
+      return fail(errors::AgentVariableLoadsCode{.name = name, .key = variables.key_by_name.at(name)});
+  }
+  return {};
+}
+
 // Returns the variables to add to the inherited environment, and updates `sources`. Fails with not_found if a config
 // does not exist.
 Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const ConfigSet& configs,
@@ -70,11 +107,13 @@ Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const Confi
   PlaceholderOptions options{.use_relaxed_binding = true};
   const EnvNamingRules naming{.prefix = settings.variable_prefix,
                               .style = settings.key_options.variable_style,
-                              .verbatim_keys = merged.variable_names};
+                              .verbatim_keys = merged.variable_names,
+                              .allows_linker_names = true};
   if (!settings.override_existing_env) options.env_override_naming = naming;
   const auto resolve = [&](const FlatKeyValues& written) { return resolve_placeholders_with_env(written, options); };
-  TRY(const FlatKeyValues keys,
+  TRY(FlatKeyValues keys,
       settings.key_options.keep_placeholders ? merged.keys : resolve_merged_placeholders(merged, resolve));
+  TRYV(decrypt_variable_values(keys, configs, naming, !settings.override_existing_env));
   RenderedEnvVariables variables = to_env_variables(keys, naming);
   for (const std::string& warning : variables.warnings)
     log.warn(warning);
@@ -92,6 +131,7 @@ Result<EnvMap> build_child_env(const ChildProcessSettings& settings, const Confi
     });
     if (!preserved.empty()) log.info("existing variables are not replaced", {{"variables", preserved}});
   }
+  TRYV(check_variables_load_no_code(settings, variables));
   return std::move(variables.values);
 }
 
@@ -281,6 +321,7 @@ class Supervisor {
     auto variables = build_child_env(settings_, configs, sources_);
     if (!variables)
       log.error("cannot use the new configs; the program keeps its variables", {{"reason", variables.error()}});
+    if (!variables && variables.error().code == Code::permission_denied) return;  // The content is not to blame.
     trial_.submit_candidate(std::move(configs), std::move(variables));
     report();
     if (!trial_.has_pending_change() || is_restarting_ || is_shutting_down_)
@@ -321,6 +362,7 @@ class Supervisor {
 Error refuse_initial_configs(const ChildProcessSettings& settings, const ServerPool& servers,
                              const InitialConfigs& initial, Error error) {
   if (initial.is_from_disk_cache) return std::move(error).with_advice(errors::AgentFromLastCopy{});
+  if (error.code == Code::permission_denied) return error;  // The content is not to blame.
   LastGood none(DiskCache{});
   ProgramTrial trial(settings.selectors, none, fail(error));
   trial.submit_candidate(initial.configs, fail(error));
@@ -365,13 +407,14 @@ Result<int> supervise_child_process(const ChildProcessSettings& settings, Server
   auto variables = build_child_env(settings, initial->configs, sources);
   EnvMap hidden = sources.hidden;
   LastGood last_good(good_cache);
-  const ConfigSet& good = last_good.configs();
+  const ConfigSet good = fill_in_secrets(last_good.configs(), initial->configs);
   // The same configs are not rendered twice, which would repeat their warnings.
   auto good_variables =
       good.by_address == initial->configs.by_address ? variables : build_child_env(settings, good, sources);
   sources.hidden = std::move(hidden);
   if (!variables) {
-    if (!good_variables || variables.error().code == Code::not_found)
+    const Code code = variables.error().code;
+    if (!good_variables || code == Code::not_found || code == Code::permission_denied)
       return fail(refuse_initial_configs(settings, servers, *initial, variables.error()));
     log.error("cannot use the new configs; starting with the last good ones", {{"reason", variables.error()}});
   }

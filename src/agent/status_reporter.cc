@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <ranges>
 #include <span>
 #include <string_view>
@@ -9,11 +10,13 @@
 
 #include <fmt/format.h>
 
+#include "agent/copy_key.h"
 #include "agent/logger.h"
 #include "api_client/call.h"
 #include "base/crypto/crypto.h"
 #include "base/mutex.h"
 #include "base/system/thread_name.h"
+#include "base/text/replace_all.h"
 
 namespace cc::agent {
 namespace {
@@ -43,6 +46,14 @@ ReportedApplyState to_report_state(ApplyState state) {
   if (state == ApplyState::applying) return ReportedApplyState::applying;
   if (state == ApplyState::delivered) return ReportedApplyState::delivered;
   return state == ApplyState::applied ? ReportedApplyState::applied : ReportedApplyState::refused;
+}
+
+// Commands inherit the credential and the key of the copies, and so can print them.
+std::string redact_credentials(std::string_view reason, const ServerPoolOptions& options) {
+  if (reason.empty()) return "";
+  const char* const copy_key = std::getenv(kCopyKeyVariable);
+  return replace_all(replace_all(reason, options.token_source().value_or(""), "***"),
+                     copy_key != nullptr ? copy_key : "", "***");
 }
 
 // Cuts out the middle. The node would truncate the end, where a command's output usually has the error.
@@ -161,7 +172,8 @@ Result<> StatusReporter::send(const std::vector<ConfigApplyReport>& reports, con
     for (std::size_t first = 0; first < configs.size(); first += kBatchSize) {
       const auto batch = std::span(configs).subspan(first, std::min(kBatchSize, configs.size() - first));
       body.state = to_report_state(status.first);
-      body.reason = truncate_reason(status.second);
+      body.reason = truncate_reason(redact_credentials(status.second, servers_.options()));
+      body.is_redacted = !body.reason.empty();
       body.configs.assign(batch.begin(), batch.end());
       TRYV(servers_.send(api_client::make_request(contract::kReportInstanceState, body)));
     }

@@ -153,15 +153,43 @@ def test_placeholders_and_names_can_be_left_alone(reader, admin, address):
 
 
 def test_run_keeps_existing_variables_unless_requested(reader, admin, address):
-    admin.publish(address, b"home: /shop\npath: /bin\nld.preload: /tmp/x.so\n")
+    admin.publish(address, b"home: /shop\npath: /bin\n")
     retained = reader("run", "--from", address, "--", "env")
-    assert parse_variables(retained.stdout)["HOME"] == str(reader.home)
-    assert (
-        "HOME, PATH" in retained.stderr
-        and "LD_PRELOAD is not set" in retained.stderr
-        and "LD_PRELOAD" not in retained.stdout
-    )
-    assert parse_variables(reader("run", "--override", "--from", address, "--", "env").stdout)["HOME"] == "/shop"
+    assert parse_variables(retained.stdout)["HOME"] == str(reader.home) and "HOME, PATH" in retained.stderr
+    override = ["--override", "--allow-variable", "HOME", "--allow-variable", "PATH"]
+    assert parse_variables(reader("run", *override, "--from", address, "--", "env").stdout)["HOME"] == "/shop"
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        *("BASH_ENV", "ENV", "LD_PRELOAD", "NODE_OPTIONS", "PYTHONPATH", "PYTHONSTARTUP", "JAVA_TOOL_OPTIONS"),
+        *("RUBYOPT", "PERL5OPT", "DOTNET_STARTUP_HOOKS", "npm_config_script_shell", "PATH"),
+    ],
+)
+def test_run_refuses_a_variable_that_loads_code_unless_it_is_allowed(reader, admin, app, name):
+    address = f"dev/{app}/default/shop.env"
+    admin.publish(address, f"{name}=/nowhere\n")
+    run, program = ["run", "--override", "--from", address], ["--", "/usr/bin/env"]
+    refused = reader(*run, "--allow-variable", "OTHER", *program, expect=1)
+    assert has_reason(refused.stderr, "agent_variable_loads_code", name=name) and refused.stdout == ""
+    assert parse_variables(reader(*run, "--allow-variable", name, *program).stdout)[name] == "/nowhere"
+
+
+def test_run_sets_variables_that_only_resemble_those_that_load_code(reader, admin, address):
+    admin.publish(address, b"env: production\nnode.env: production\ndata.path: /data\n")
+    seen = parse_variables(reader("run", "--from", address, "--", "env").stdout)
+    assert (seen["ENV"], seen["NODE_ENV"], seen["DATA_PATH"]) == ("production", "production", "/data")
+
+
+def test_run_reports_a_change_that_would_load_code_as_refused(start, admin, address):
+    admin.publish(address, b"pool: 4\n")
+    program = start("run", "--restart", "--from", address, "--", "sh", "-c", "echo started; exec sleep 600")
+    program.wait_for(program.output, "the program has started")
+    admin.publish(address, b"pool: 4\nnode.options: --inspect\n")
+    assert "NODE_OPTIONS" in wait_for_state(program, admin, address, "refused")["refusal"]["reason"]
+    program.end()
+    assert program.output() == "started\n"
 
 
 def test_run_reports_unreadable_configs(reader, admin, address, app):
@@ -623,13 +651,13 @@ files:
     wait_for_state(agent, admin, other, "delivered")
     wait_for_state(agent, admin, address, "delivered", admin.publish(address, b"a: 2\n")["revision"])
 
-    # The output could quote the secret, which the readers of `address` need not know.
+    # The agent removes its secrets from the output, so the readers of `address` see it.
     wait_for_state(agent, admin, other, "delivered", admin.publish(other, b"b: 2\n", secret="true")["revision"])
     admin.publish(address, b"a: fatal\n")
     reason = wait_for_state(agent, admin, address, "refused")["refusal"]["reason"]
     assert "the reload of" in reason and "a=fatal" in reason
     (seen,) = make_user("developer", application=app).items("/v1/instances", address=address)
-    assert "reason" not in seen["refusal"]
+    assert seen["refusal"]["reason"] == reason
 
 
 @pytest.mark.parametrize("hook", ["command", "confirm"])

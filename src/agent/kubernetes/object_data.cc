@@ -25,9 +25,10 @@ Result<> add_variables(KubeObjectData& data, const KubeObjectSettings& object, c
                        const RenderOptions& options) {
   TRYV(check_configs_exist(object.variable_selectors, configs));
   TRY(const MergedConfigs merged, merge_configs(configs, object.variable_selectors, options.profiles));
-  TRY(const FlatKeyValues keys, object.key_options.keep_placeholders
-                                    ? merged.keys
-                                    : resolve_merged_placeholders(merged, options.resolve_placeholders));
+  TRY(FlatKeyValues keys, object.key_options.keep_placeholders
+                              ? merged.keys
+                              : resolve_merged_placeholders(merged, options.resolve_placeholders));
+  insert_decrypted_values(keys, collect_decrypted_values(configs));
   const RenderedEnvVariables variables = to_env_variables(keys, {.prefix = object.variable_prefix,
                                                                  .style = object.key_options.variable_style,
                                                                  .verbatim_keys = merged.variable_names});
@@ -42,8 +43,8 @@ Result<> add_variables(KubeObjectData& data, const KubeObjectSettings& object, c
 Result<> add_file(KubeObjectData& data, const KubeObjectFileSettings& file, const ConfigSet& configs,
                   const RenderOptions& options) {
   if (!file.data_key.empty()) {
-    TRY(std::string content, render_content(file, configs, options));
-    return add_value(data, file.data_key, std::move(content));
+    TRY(RenderedContent content, render_content(file, configs, options));
+    return add_value(data, file.data_key, std::move(content.text));
   }
   TRYV(check_configs_exist(file.selectors, configs));
   for (const FetchedConfig* config : select_configs(configs, file.selectors)) {
@@ -62,7 +63,8 @@ Result<KubeObjectData> render_object_data(const KubeObjectSettings& object_setti
   // Only these are passed on, so that no import can reach a secret config of another object.
   ConfigSet selected;
   for (const FetchedConfig* config : select_configs(configs, object_settings.all_config_selectors())) {
-    if (is_config_map && config->is_secret) return fail(errors::KubernetesSecretInConfigMap{.key = config->address});
+    if (is_config_map && config->has_secrets())
+      return fail(errors::KubernetesSecretInConfigMap{.key = config->address});
     selected.by_address.emplace(config->address, *config);
   }
   const RenderOptions options{

@@ -92,7 +92,7 @@ agent::DiskCache make_config_cache(const AgentOptions& options, const agent::Ser
   const std::string directory = options.cache_dir.empty() ? getenv_or_empty("CONFIG_CENTER_COPIES") : options.cache_dir;
   if (options.no_cache || (options.cache_dir.empty() && directory == "none")) return {};
   return {directory.empty() ? user_directory("XDG_CACHE_HOME", ".cache") : Path(directory), pool_options.urls,
-          pool_options.token_source().value_or(""), selectors};
+          [source = pool_options.token_source] { return source().value_or(""); }, selectors};
 }
 
 Result<> apply_agent_options(const AgentOptions& options, std::chrono::milliseconds& start_timeout,
