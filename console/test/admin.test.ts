@@ -138,6 +138,9 @@ test("an access key is shown once", async () => {
   await page.getByRole("button", { name: "New access key" }).click();
   await page.getByRole("combobox", { name: "Application" }).click();
   await page.getByRole("option", { name: "shop" }).click();
+  assert.ok(await page.getByRole("button", { name: "Create", exact: true }).isDisabled());
+  await page.getByRole("dialog").getByRole("combobox", { name: "Environment" }).click();
+  await page.getByRole("option", { name: "All environments" }).click();
   await page.getByRole("button", { name: "Create", exact: true }).click();
   const key = (await page.getByRole("status").locator(".mono").filter({ hasText: "ck_" }).textContent()) ?? "";
   assert.equal(

@@ -265,6 +265,8 @@ test("the name of a config opens it, and a missing one can be created in its cel
 test("a new access key is not lost by leaving the page", async () => {
   const page = await console.open("/apps/shop?tab=keys");
   await page.getByRole("button", { name: "New access key" }).click();
+  await page.getByRole("dialog").getByRole("combobox", { name: "Environment" }).click();
+  await page.getByRole("option", { name: "dev", exact: true }).click();
   await page.getByRole("button", { name: "Create", exact: true }).click();
   await page.getByText("It will not be shown again").waitFor();
   page.once("dialog", (question) => void question.dismiss());

@@ -217,6 +217,8 @@ test("a subscription and an access key are for all applications of a team", asyn
   await opened.goto(`${console.url}/console/access?tab=keys`);
   await opened.getByRole("button", { name: "New access key" }).click();
   await selectTeam();
+  await dialog.getByRole("combobox", { name: "Environment" }).click();
+  await opened.getByRole("option", { name: "dev", exact: true }).click();
   await dialog.locator("[type=submit]").click();
   await opened.getByRole("row", { name: /All of team retail/ }).waitFor();
 });

@@ -158,7 +158,7 @@ def test_secrets_are_not_in_files_logs_databases_or_network_traffic(start_playgr
         value = use("secret", "encrypt", "dev/shop", input=secrets["sealed"]).strip()
         use("publish", ADDRESS, "--file", "-", input=f"password: {value}\n")
         use("user", "add", "ann", "--password-stdin", input=secrets["password"] + "\n")
-        secrets["access key"] = json.loads(use("key", "create", "shop", "-o", "json"))["key"]
+        secrets["access key"] = json.loads(use("key", "create", "shop", "--all-environments", "-o", "json"))["key"]
         for node in full.info["nodes"]:  # the load balancer may choose any: each must have the key
             full.log_in(node)
             full.command("get", ADDRESS, "--consistency", "strong", server=node)

@@ -108,7 +108,9 @@ def test_agent_finds_the_server_of_its_file_by_name(example, tmp_path):
     directory = tmp_path / "agent"
     directory.mkdir()
     directory.chmod(0o777)
-    (directory / "key").write_text(json.loads(example("key", "create", "shop", "-o", "json"))["key"])
+    (directory / "key").write_text(
+        json.loads(example("key", "create", "shop", "--all-environments", "-o", "json"))["key"]
+    )
     (directory / "agent.yaml").write_text(
         f"servers: [http://config-center:8848]\ntoken_file: /work/key\nfiles: [{{config: {ADDRESS}, path: /work/shop.yaml}}]\n"
     )

@@ -45,7 +45,7 @@ def test_missing_and_unknown_commands_are_usage_errors(command):
     "arguments",
     [
         ("user", "grant", "li", "publisher", "--environment", ""),
-        ("key", "create", "shop", "--expires", ""),
+        ("key", "create", "shop", "--environment", "dev", "--expires", ""),
         ("key", "create", "", "--role", "publisher", "--environment", "dev"),
         ("apply", ".", "--to", "dev/shop", "--change-request", "", "--yes"),
         ("change", "publish", "1", "--at", "", "--yes"),

@@ -56,7 +56,7 @@ def test_the_shared_application_is_marked(make_node, tmp_path):
     run("login", "--username", "admin", "--password-stdin", input=ADMIN_PASSWORD)
     for application in ("application", "shop"):
         run("publish", f"dev/{application}/default/a.yaml", "--file", "-", "--yes", input="a: 1\n")
-        run("key", "add", application)
+        run("key", "add", application, "--environment", "dev")
     for table in (("app", "list"), ("app", "cluster", "list", "dev"), ("key", "list")):
         printed = run(*table).stdout
         assert "application (shared)" in printed and printed.count("(shared)") == 1, table
@@ -197,7 +197,7 @@ def test_access_keys(cli, command, admin, address, app, tmp_path):
         ("app", "cluster", "add", "dev", "nosuch", "beijing"),
         ("app", "cluster", "set", "dev", "APP", "typo", "--description", "x"),
         ("app", "cluster", "delete", "dev", "nosuch", "nosuch"),
-        ("key", "add", "APP", "--expires", "2020-01-01"),
+        ("key", "add", "APP", "--environment", "dev", "--expires", "2020-01-01"),
         ("key", "add", "APP", "--environment", "nosuch"),
         ("key", "delete", "ck_nosuch"),
         ("user", "add", "admin", "--generate"),
@@ -215,7 +215,7 @@ def test_access_keys(cli, command, admin, address, app, tmp_path):
         ("user", "revoke", "admin", "admin"),
         ("env", "set", "dev", "--freeze", "2020-01-01T00:00/2020-01-02T00:00"),
         ("app", "set", "APP", "--parser", "nosuch"),
-        ("key", "add", "APP", "--address", "nowhere"),
+        ("key", "add", "APP", "--environment", "dev", "--address", "nowhere"),
         ("notify", "add", "x", "--environment", "nosuch", "--address", "http://localhost:9/"),
         ("env", "keys", "add", "x", "--app", "nosuch"),
         ("apply", "FOLDER", "--to", "nosuchenv/a/default"),
@@ -241,7 +241,7 @@ def test_dry_run_needs_a_token_like_the_change(command, app):
         ("env", "add", app),
         ("app", "add", app),
         ("app", "cluster", "add", "dev", app, "x"),
-        ("key", "add", app),
+        ("key", "add", app, "--environment", "dev"),
         ("user", "add", app, "--generate"),
         ("draft", "save", f"dev/{app}/default/x", "--file", "-"),
         ("publish", f"dev/{app}/default/x", "--file", "-"),

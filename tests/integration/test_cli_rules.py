@@ -247,7 +247,7 @@ def test_other_verbs_run_the_command(run):
     run("user", "create", "remove", "--generate")
     assert run.json("user", "get", "remove")["name"] == "remove"
     run("user", "rm", "remove", "--yes")
-    run("key", "revoke", run.json("key", "create", "shop")["id"], "--yes")
+    run("key", "revoke", run.json("key", "create", "shop", "--environment", "dev")["id"], "--yes")
     assert run("ls", "prod/shop").stdout == run("list", "prod/shop").stdout
     assert "--expires" in run("__complete", "key", "create", "--ex").stdout
 
@@ -261,7 +261,7 @@ WITH_TIME = {
     ("diff",): ["prod/shop"],
     ("rollback",): ["prod/shop", "--dry-run"],
     ("change", "publish"): ["999", "--yes"],
-    ("key", "add"): ["shop", "--dry-run"],
+    ("key", "add"): ["shop", "--environment", "dev", "--dry-run"],
 }
 TIMES = ["2999-01-02", "2999-01-02T03:04", "2999-01-02 03:04:05", "2999-01-02T03:04:05.678Z", "2999-01-02T03:04+08:00"]
 
@@ -282,11 +282,14 @@ def test_every_option_with_a_time_accepts_the_same_forms(run, all_commands):
     "time", ["2099-01-02", "2099-01-02T00:00", "2099-01-01T16:00Z", "2099-01-01 17:00 Europe/Berlin"]
 )
 def test_a_time_without_a_zone_is_local(run, time):
-    assert run.json("key", "add", "shop", "--expires", time)["expires_at"] == "2099-01-01T16:00:00.000Z"
+    assert (
+        run.json("key", "add", "shop", "--all-environments", "--expires", time)["expires_at"]
+        == "2099-01-01T16:00:00.000Z"
+    )
 
 
 def test_a_duration_of_a_future_time_counts_from_now(run):
-    key = run.json("key", "add", "shop", "--expires", "2h")
+    key = run.json("key", "add", "shop", "--all-environments", "--expires", "2h")
     left = datetime.datetime.fromisoformat(key["expires_at"]) - datetime.datetime.fromisoformat(key["created"])
     assert abs(left.total_seconds() - 7200) < 600
 
@@ -388,7 +391,7 @@ def test_names_that_may_exist_later_get_a_warning(run):
     for words in (
         "user grant admin viewer --application shpo --dry-run",
         "watch prod/shpo --timeout 1ms",
-        "key add shpo",
+        "key add shpo --environment dev",
     ):
         assert re.search(r'warning: .*"shpo".*; did you mean "(prod/)?shop"\?', run(*words.split()).stderr)
     run("app", "delete", "shpo", "--yes")  # the access key has created it
@@ -479,8 +482,6 @@ def test_set_removes_the_last_key_only_with_empty(run, admin, address):
 
 def test_warns_of_what_has_another_effect_than_expected(run, tmp_path, node):
     assert 'did you mean "shop"' in run("secret", "encrypt", "prod/shpo", input="x").stderr.lower()
-    assert "all environments" in run("key", "add", "shop").stderr
-    assert "all environments" not in run("key", "add", "shop", "--environment", "prod").stderr
     log_in = ("login", "--username", "admin", "--password-stdin")
     assert run(*log_in, input=ADMIN_PASSWORD).stderr == ""
     with_token = Command(tmp_path, node, CONFIG_CENTER_TOKEN="another")

@@ -291,7 +291,7 @@ def test_reports_an_unexpected_response_as_an_error(tmp_path, body):
             ("audit",),
             ("audit", "--export", "-"),
             ("user", "revoke", "a", "viewer", "--dry-run"),
-            ("key", "create", "shop"),
+            ("key", "create", "shop", "--environment", "dev"),
             ("publish", address, "--file", "-"),
             ("export", "dev", tmp_path / "out"),
             ("user", "whoami"),

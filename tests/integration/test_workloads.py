@@ -372,12 +372,11 @@ def test_reports_clusters_with_the_same_issuer_apart_by_their_key_files(make_nod
 
 
 def test_the_command_line_creates_a_key_and_sends_only_tokens_for_this_server(node, cli, issuer, app, tmp_path):
-    created = cli(
-        "key", "create", app, "--issuer", "ci", "--claim", f"project_path={app}", "--claim", "project_path=a/*"
-    )
+    create = ("key", "create", app, "--all-environments")
+    created = cli(*create, "--issuer", "ci", "--claim", f"project_path={app}", "--claim", "project_path=a/*")
     assert "no secret" in created.stdout and f"ci project_path={app}|a/*" in cli("key", "list").stdout
-    cli("key", "create", app, "--issuer", "ci", expect=2)
-    cli("key", "create", app, "--claim", "sub=a", expect=2)
+    cli(*create, "--issuer", "ci", expect=2)
+    cli(*create, "--claim", "sub=a", expect=2)
     job = Command(tmp_path / "job", node, CONFIG_CENTER_TOKEN=issuer.token(project_path=app, job_id="7", aud=node.url))
     assert "workload ci job_id=7" in job("user", "whoami").stdout
     (tmp_path / "token").write_text(issuer.token(project_path=app, aud=["https://kubernetes.default.svc", "k3s"]))

@@ -30,7 +30,9 @@ def key_id(release, namespace):
     namespace.kubectl("create", "serviceaccount", "web")
     release.admin.publish(ADDRESS, "color: green\n")
     claim = f"sub=system:serviceaccount:{namespace.name}:web"
-    created = release.cli("key", "create", "shop", "--issuer", "kubernetes", "--claim", claim, "-o", "json")
+    created = release.cli(
+        "key", "create", "shop", "--all-environments", "--issuer", "kubernetes", "--claim", claim, "-o", "json"
+    )
     return json.loads(created)["id"]
 
 

@@ -309,7 +309,7 @@ def test_alerts_fire_and_resolve(start_playground, request, tmp_path):
     playground.log_in()
     eventually(playground.log_in, balancers)
     playground.command("app", "add", "shop")
-    key = json.loads(playground.command("key", "add", "shop", "-o", "json"))["key"]
+    key = json.loads(playground.command("key", "add", "shop", "--all-environments", "-o", "json"))["key"]
     published, watched = ["fault: none\n"], tmp_path / "watched"
     playground.publish(published[-1])
     watcher = start_watcher(playground, balancers, watched)

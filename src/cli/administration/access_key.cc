@@ -22,7 +22,7 @@ struct AccessKeyOptions {
   contract::CreateAccessKeyRequest request;  // with the options that need no conversion
   std::string id, expires, role, issuer;
   std::vector<std::string> claims;  // NAME=VALUE
-  bool no_secrets = false, only_needing_rotation = false;
+  bool all_environments = false, no_secrets = false, only_needing_rotation = false;
   ListOptions page;
 };
 
@@ -122,6 +122,8 @@ Result<> create_access_key(Session& session, const AccessKeyOptions& options) {
         "specify the applications that the access key can read, or for all of them: --environment ENV --role viewer"));
   if (all_applications && request.environment.empty())
     return usage_error(tr("specify the scope of the role: --environment ENV, an application, or both"));
+  if (request.environment.empty() && !options.all_environments)
+    return usage_error(tr("specify the environment of the access key: --environment ENV, or --all-environments"));
   if (options.no_secrets) request.can_read_secrets = false;
   if (!options.role.empty()) {
     TRY(request.role, parse_role(options.role));
@@ -146,8 +148,6 @@ Result<> create_access_key(Session& session, const AccessKeyOptions& options) {
                                                                : tr("would create an access key for {}", applications));
   }
   TRY(const auto created, session.call(contract::kCreateAccessKey, request));
-  if (request.environment.empty())
-    session.add_notice(tr("this access key works in all environments; --environment ENV limits it to one"));
   if (created.key.delegated) {
     session.add_notice(
         tr("this access key works only while you have its permissions and the keys role; those that "
@@ -234,6 +234,8 @@ void add_access_key_command(CLI::App& root, Session& session) {
       ->type_name("ROLE")
       ->check(one_of({"viewer", "developer", "publisher", "operator"}));
   command->add_option("--environment", options->request.environment, "Only in this environment")->type_name("ENV");
+  command->add_flag("--all-environments", options->all_environments, "In all environments, including production")
+      ->excludes("--environment");
   command->add_flag("--no-secrets", options->no_secrets, "Deny access to secret configs and encrypted values");
   command
       ->add_option("--name", options->request.name, "Name of the access key, shown in the history, audit log and lists")
@@ -262,10 +264,11 @@ void add_access_key_command(CLI::App& root, Session& session) {
       {"config-center key add shop --environment prod --expires 90d",
        "config-center key add shop DEFAULT_GROUP SENTINEL_GROUP --environment prod",
        "config-center key add --environment prod --role viewer --no-secrets",
-       "config-center key add shop --address 10.0.0.0/8 --address 192.168.1.7",
+       "config-center key add shop --all-environments --address 10.0.0.0/8 --address 192.168.1.7",
        "config-center key add shop --environment prod --role publisher --name shop-ci    for a pipeline",
        "config-center key add --team retail --environment prod --role publisher --name retail-ci",
-       "config-center key add shop --issuer kubernetes --claim sub=system:serviceaccount:shop:web"}));
+       "config-center key add shop --environment prod --issuer kubernetes --claim "
+       "sub=system:serviceaccount:shop:web"}));
   set_handler(*command, session, [&session, options] { return create_access_key(session, *options); });
 
   command = add_command(*group, "delete", "Revoke an access key");

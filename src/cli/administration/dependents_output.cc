@@ -45,7 +45,7 @@ std::string format_dependents(const std::vector<contract::DependentResource>& de
         "config-center key delete ID\n");
   }
   if (has("access_key", "ended") || has("access_key", "paused"))
-    text += tr("Pipelines need new access keys: config-center key add APP --role ROLE\n");
+    text += tr("Pipelines need new access keys: config-center key add APP --environment ENV --role ROLE\n");
   if (has("subscription", "paused"))
     text += tr("Check the receiver of each paused subscription, then run: config-center notify set NAME --resume\n");
   return text;

@@ -118,7 +118,7 @@ class Operator:
             if echo wrong | config-center login --username lilei --password-stdin; then false; fi
             config-center login --username lilei --password-file password
             if config-center user list; then false; fi""")
-        self.values["ID"] = self.json("key add runbooks")["id"]
+        self.values["ID"] = self.json("key add runbooks --all-environments")["id"]
         wait_until(lambda: self.query("config_center_backup_success_total > 0"), "a backup was made")
         wait_until(lambda: self.query("config_center_maintenance_success_total > 0"), "a node was maintained")
         wait_until(lambda: self.query("job:config_center_http_slow:ratio_rate1h"), "there are rates")

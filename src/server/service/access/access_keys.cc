@@ -43,7 +43,8 @@ bool administers_all(const identity::Caller& caller, const std::vector<AccessSco
 
 bool can_reveal_shared_secrets(const identity::Caller& caller, const std::string& environment) {
   return caller.shared_application.empty() ||
-         caller.has_permission(Permission::reveal, environment, caller.shared_application);
+         caller.has_permission_in_entire_scope(Permission::reveal,
+                                               {.environment = environment, .application = caller.shared_application});
 }
 
 // The role `keys` gives no power over other users' keys, since revoking one stops an application.

@@ -11,6 +11,8 @@ import { ScopeSelect } from "../../../components/ScopeSelect";
 import { useMessages } from "../../../i18n";
 import { messages } from "./messages";
 
+const ALL_ENVIRONMENTS = "*"; // not a valid name
+
 export function NewKeyDialog({
   app: fixed,
   onClose,
@@ -32,7 +34,9 @@ export function NewKeyDialog({
     ({ role, environment }) => !environment && (role === "admin" || role === "keys"),
   );
   const allowed = environments.filter((environment) => can("manage_keys", { environment, application: app }));
-  const environment = selected ?? (isForAll ? null : (allowed[0] ?? null));
+  // There is no default unless there is no choice: the first environment may be production.
+  const choice = selected ?? (!isForAll && allowed.length === 1 ? allowed[0] : null) ?? null;
+  const environment = choice === ALL_ENVIRONMENTS ? null : choice;
   const [name, setName] = useState("");
   const [description, setDescription] = useState("");
   const [addresses, setAddresses] = useState<string[]>([]);
@@ -65,7 +69,7 @@ export function NewKeyDialog({
   });
   const handleSubmit = (event: FormEvent) => {
     event.preventDefault();
-    create.mutate();
+    if (choice !== null) create.mutate();
   };
 
   return (
@@ -84,11 +88,12 @@ export function NewKeyDialog({
           )}
           <Select
             label={t("environment")}
-            data={allowed}
-            value={environment}
+            data={isForAll ? [...allowed, { value: ALL_ENVIRONMENTS, label: t("every") }] : allowed}
+            value={choice}
             onChange={setEnvironment}
-            placeholder={t("every")}
-            clearable={isForAll}
+            placeholder={t("choose_environment")}
+            allowDeselect={false}
+            required
             data-autofocus={fixed !== undefined || undefined}
           />
           <TagsInput
@@ -144,7 +149,7 @@ export function NewKeyDialog({
             <Button variant="default" onClick={onClose}>
               {t("cancel")}
             </Button>
-            <Button type="submit" loading={create.isPending}>
+            <Button type="submit" disabled={choice === null} loading={create.isPending}>
               {t("create")}
             </Button>
           </Group>
