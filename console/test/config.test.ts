@@ -222,6 +222,26 @@ test("what was typed is still there after a look at another tab, and can be undo
   await page.locator(".cm-line", { hasText: /port: 8080$/ }).waitFor();
 });
 
+test("a config stays secret until the question that names its new readers is confirmed", async () => {
+  const key = "dev/shop/default/opened.properties";
+  await node.publish(key, "password=hunter2\n", "secret=true");
+  const admins = await console.open(pagePath(key));
+  const dialog = admins.getByRole("dialog", { name: "Mark as not secret" });
+  const ask = async () => {
+    await admins.getByRole("button", { name: "More actions" }).click();
+    await admins.getByRole("menuitem", { name: "Mark as not secret" }).click();
+    await dialog.getByRole("listitem").filter({ hasText: "vera" }).waitFor();
+  };
+  await ask();
+  await dialog.getByRole("button", { name: "Keep it secret" }).click();
+  await dialog.waitFor({ state: "hidden" });
+  await ask();
+  await dialog.getByRole("button", { name: "Mark as not secret" }).click();
+  await dialog.waitFor({ state: "hidden" });
+  await admins.getByRole("button", { name: "More actions" }).click();
+  await admins.getByRole("menuitem", { name: "Mark as secret" }).waitFor();
+});
+
 test("without permission, the text of a secret config is hidden, and can be replaced", async () => {
   const key = "dev/shop/default/hidden.properties";
   await node.publish(key, "password=hunter2\n", "secret=true");

@@ -1,3 +1,4 @@
+import { useState } from "react";
 import { ActionIcon, Button, Menu } from "@mantine/core";
 import {
   IconArrowBackUp,
@@ -22,6 +23,7 @@ import { useMessages } from "../../i18n";
 import { usePromote } from "../../promote/usePromote";
 import type { Release } from "./queries";
 import { download } from "./download";
+import { MakePlainDialog } from "./MakePlainDialog";
 import { messages } from "./messages";
 import type { usePanel } from "./usePanel";
 import type { EditorBuffer } from "./useBuffer";
@@ -47,6 +49,7 @@ export function ConfigActions({ address, latest, buffer, canEdit, canPublish, pa
   const { isBlocked } = usePublishRules()(env, qualifiedConfigName(address));
   const isSame = isLive ? !buffer.isUnsaved && !buffer.draft : buffer.text.trim() === "";
   const promote = usePromote(address);
+  const [isMakingPlain, setMakingPlain] = useState(false);
 
   return (
     <>
@@ -101,7 +104,7 @@ export function ConfigActions({ address, latest, buffer, canEdit, canPublish, pa
           {isLive && canPublish && (!latest.secret || can("reveal", { environment: env, application: app })) && (
             <Menu.Item
               leftSection={latest.secret ? <IconLockOpen size={15} /> : <IconLock size={15} />}
-              onClick={() => void setSecret(!latest.secret).catch(notifyError)}
+              onClick={() => (latest.secret ? setMakingPlain(true) : void setSecret(true).catch(notifyError))}
             >
               {latest.secret ? t("make_plain") : t("make_secret")}
             </Menu.Item>
@@ -121,6 +124,9 @@ export function ConfigActions({ address, latest, buffer, canEdit, canPublish, pa
         </Menu.Dropdown>
       </Menu>
       {promote.dialog}
+      {isMakingPlain && (
+        <MakePlainDialog address={address} onConfirm={() => setSecret(false)} onClose={() => setMakingPlain(false)} />
+      )}
     </>
   );
 }

@@ -66,6 +66,11 @@ export const messages = defineMessages("config", {
     promote_to: "Promote to {{env}}",
     make_secret: "Mark as secret",
     make_plain: "Mark as not secret",
+    make_plain_question:
+      "Everyone who can read {{app}} in {{env}} will be able to read {{address}}, including viewers and access keys without secrets. Encrypted values stay hidden.",
+    make_plain_readers: "These cannot read it now, and will be able to:",
+    make_plain_anonymous: "Anyone, without logging in",
+    make_plain_cancel: "Keep it secret",
     delete: "Delete",
     delete_from: "Delete from {{env}}",
     delete_help: "Its history is kept, and any release can be restored.",
@@ -181,6 +186,11 @@ export const messages = defineMessages("config", {
     promote_to: "同步到 {{env}}",
     make_secret: "设为机密",
     make_plain: "取消机密",
+    make_plain_question:
+      "所有能读取 {{env}} 中 {{app}} 的人都将能读取 {{address}}，包括只读用户和不含机密的访问密钥。加密的值仍然不可见。",
+    make_plain_readers: "以下用户和访问密钥现在无法读取，之后将可以读取：",
+    make_plain_anonymous: "任何人，无需登录",
+    make_plain_cancel: "保持机密",
     delete: "删除",
     delete_from: "从 {{env}} 删除",
     delete_help: "发布历史会保留，任何版本都可以恢复。",

@@ -7,6 +7,7 @@ import {
   IconDownload,
   IconArrowUpRight,
   IconHistory,
+  IconLockOpen,
   IconPencil,
   IconPlus,
   IconTrash,
@@ -41,6 +42,11 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: ConfigMatr
   const close = () => setDialog(undefined);
 
   const filled = environments.filter((environment) => rows.some((row) => row.cells[environment]?.config));
+  const revealable = filled.filter(
+    (environment) =>
+      can("reveal", { environment, application: app }) && rows.some((row) => row.cells[environment]?.config?.secret),
+  );
+  const exportPath = (environment: string) => `${basePath}/v1/export/${encodePath(environment)}/${encodePath(app)}`;
   const [from, to] = filled.slice(-2);
   const canDelete = can("manage_applications", { environment: "", application: app });
 
@@ -90,11 +96,22 @@ export function ConfigActions({ app, matrix }: { app: string; matrix: ConfigMatr
               <Menu.Item
                 key={environment}
                 component="a"
-                href={`${basePath}/v1/export/${encodePath(environment)}/${encodePath(app)}`}
+                href={exportPath(environment)}
                 download
                 leftSection={<IconDownload size={15} />}
               >
                 {t("export", { environment })}
+              </Menu.Item>
+            ))}
+            {revealable.map((environment) => (
+              <Menu.Item
+                key={environment}
+                component="a"
+                href={`${exportPath(environment)}?reveal=true`}
+                download
+                leftSection={<IconLockOpen size={15} />}
+              >
+                {t("export_with_secrets", { environment })}
               </Menu.Item>
             ))}
             {canDelete && (

@@ -21,6 +21,7 @@ export const messages = defineMessages("matrix", {
     promote: "Promote to environment",
     compare: "Compare environments",
     export: "Export {{environment}}",
+    export_with_secrets: "Export {{environment}} with secrets in clear text",
     drafts_one: "{{count}} draft",
     drafts_other: "{{count}} drafts",
 
@@ -49,6 +50,7 @@ export const messages = defineMessages("matrix", {
     promote: "同步到其他环境",
     compare: "比较环境",
     export: "导出 {{environment}}",
+    export_with_secrets: "导出 {{environment}}（含明文机密）",
     drafts_other: "{{count}} 个草稿",
 
     selected_other: "已选择 {{count}} 项",
