@@ -124,7 +124,7 @@ def expensive_changes(admin):
     in_set = aliases(5) + "set: !!set\n  ? [" + ",".join(["*l4"] * 9) + "]\n"
     small = "".join(f"k{number}: 1\n" for number in range(90))
     large = "".join(f"key{number}: value\n" for number in range(55_000))
-    too_large = f"password: {encrypted}\n{large}"
+    large_with_value = f"password: {encrypted}\n{large}"
     return {
         "publish of small YAML": ("PUT", f"/v1/configs/{PREFIX}published.yaml", small),
         "publish with many warnings": ("PUT", f"/v1/configs/{PREFIX}warned.yaml", "[" + "no," * 600 + "1]"),
@@ -132,7 +132,7 @@ def expensive_changes(admin):
         "publish of aliases in a set": ("PUT", f"/v1/configs/{PREFIX}published.yaml", in_set),
         "publish with an encrypted value": ("PUT", f"/v1/configs/{PREFIX}sealed.yaml", with_value + "n: {n}\n"),
         "publish over an encrypted value": ("PUT", f"/v1/configs/{PREFIX}kept.yaml", "password: other\n"),
-        "publish of 1 MB with an encrypted value": ("PUT", f"/v1/configs/{PREFIX}kept.yaml", too_large),
+        "publish of 1 MB with an encrypted value": ("PUT", f"/v1/configs/{PREFIX}sealed.yaml", large_with_value),
         "check of aliases": ("POST", "/v1/check", json.dumps({"address": PREFIX + "a.yaml", "content": aliases(5)})),
         "entries of aliases": (
             "POST",

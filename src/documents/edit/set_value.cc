@@ -417,8 +417,12 @@ Result<std::string> transform_string_values(ConfigFormat format, std::string_vie
     } else if (const auto changed = transform(node.text)) {
       if (format == ConfigFormat::yaml && node.style != NodeStyle::quoted && literal != node.text && !error)
         error = errors::TextOnSeparateLines{.start = node.text.substr(0, node.text.find_first_of("\r\n"))};
-      edits.push_back({node.range, format == ConfigFormat::properties ? escape_string_value(format, *changed)
-                                                                      : quote_string(*changed)});
+      std::string written =
+          format == ConfigFormat::properties ? escape_string_value(format, *changed) : quote_string(*changed);
+      // A comma would end an item of `list[]=a,b`.
+      if (format == ConfigFormat::properties && position.path.ends_with(']'))
+        written = replace_all(written, ",", "\\,");
+      edits.push_back({node.range, std::move(written)});
     }
   });
   if (error) return fail(*std::move(error));

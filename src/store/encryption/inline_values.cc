@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -14,9 +15,11 @@
 #include "base/text/replace_all.h"
 #include "base/text/text.h"
 #include "documents/edit/set_value.h"
+#include "documents/edit/transform_near.h"
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
 #include "store/encryption/errors.h"
+#include "store/encryption/escaped_values.h"
 
 namespace cc::encryption {
 namespace {
@@ -101,11 +104,33 @@ std::string escape_for_format(ConfigFormat format, std::string_view value) {
   return escape_string_value(format, value);
 }
 
-// Returns true if offset `at` of an XML document lies between the delimiters `begin` and `end`.
-bool is_within(std::string_view content, std::size_t at, std::string_view begin, std::string_view end) {
-  const std::size_t start = content.rfind(begin, at);
-  return start != std::string_view::npos && content.find(end, start) > at;
-}
+// Tells which tokens of an XML document are in a comment or in CDATA, in one pass over it.
+class XmlSections {
+ public:
+  enum class Kind { markup, comment, cdata };
+  explicit XmlSections(std::string_view content) : content_(content) {}
+
+  // REQUIRES: `token` is a view of the content that follows that of the previous call.
+  Kind find_kind(std::string_view token) {
+    const auto offset = static_cast<std::size_t>(token.data() - content_.data());
+    while (end_ <= offset) {
+      const std::size_t begin = content_.substr(0, offset).find("<!", end_);
+      if (begin == std::string_view::npos) {
+        end_ = offset;
+        return Kind::markup;
+      }
+      const std::string_view rest = content_.substr(begin);
+      kind_ = rest.starts_with("<!--") ? Kind::comment : rest.starts_with("<![CDATA[") ? Kind::cdata : Kind::markup;
+      end_ = kind_ == Kind::markup ? begin + 1 : content_.find(kind_ == Kind::comment ? "-->" : "]]>", begin);
+    }
+    return kind_;
+  }
+
+ private:
+  std::string_view content_;
+  Kind kind_ = Kind::markup;  // of the latest section
+  std::size_t end_ = 0;
+};
 
 std::size_t line_number_at(std::string_view content, std::string_view part) {
   return 1 +
@@ -133,15 +158,16 @@ FlatKeyValues flatten_keys(ConfigFormat format, std::string_view content) {
 Result<> validate_positions(ConfigFormat format, std::string_view content) {
   if (format == ConfigFormat::text) return {};
   if (format == ConfigFormat::xml) {
+    XmlSections sections(content);
     for (const std::string_view token : find_all_values(content)) {
-      if (is_within(content, static_cast<std::size_t>(token.data() - content.data()), "<![CDATA[", "]]>"))
+      if (sections.find_kind(token) == XmlSections::Kind::cdata)
         return line_error(errors::EncryptedValueInCdata{.line = line_number_at(content, token)});
     }
     return {};
   }
   const auto placeholder = [](std::string_view) { return std::optional<std::string>("x: \"#'"); };
-  const auto decrypted = transform_string_values(
-      format, content, [&](std::string_view text) { return replace_values(text, placeholder); });
+  const StringTransform transform = [&](std::string_view text) { return replace_values(text, placeholder); };
+  const auto decrypted = transform_string_values(format, content, transform);
   if (!decrypted) return fail(errors::EncryptedValueMisplaced{});
   FlatKeyValues expected = flatten_keys(format, content);
   for (FlatKeyValue& entry : expected) {
@@ -149,6 +175,9 @@ Result<> validate_positions(ConfigFormat format, std::string_view content) {
     if (auto updated = replace_values(entry.value, placeholder)) entry.value = *std::move(updated);
   }
   if (flatten_keys(format, *decrypted) != expected) return fail(errors::EncryptedValueMisplaced{});
+  if (content.size() > kMaxParsedBytes &&
+      transform_string_values_near(format, content, find_all_values(content), kMaxParsedBytes, transform) != *decrypted)
+    return fail(errors::EncryptedValueNotOnOneLine{.size = format_byte_size(kMaxParsedBytes)});
   return {};
 }
 
@@ -222,18 +251,30 @@ template <class Substitute>
 std::optional<std::string> substitute_values(ConfigFormat format, std::string_view content,
                                              const Substitute& substitute) {
   if (can_flatten(format)) {
-    auto result = transform_string_values(format, content,
-                                          [&](std::string_view text) { return replace_values(text, substitute); });
+    const StringTransform transform = [&](std::string_view text) { return replace_values(text, substitute); };
+    // For content that passes validate_encrypted_values(), the first way succeeds, with the result of the second.
+    if (content.size() > kMaxParsedBytes && !has_escaped_values(content)) {
+      if (auto result =
+              transform_string_values_near(format, content, find_all_values(content), kMaxParsedBytes, transform))
+        return result;
+    }
+    auto result = transform_string_values(format, content, transform);
     return result ? std::optional(*std::move(result)) : std::nullopt;
   }
   if (format == ConfigFormat::text) return replace_values(content, substitute).value_or(std::string(content));
+  XmlSections sections(content);
   const auto as_xml = [&](std::string_view token) -> std::optional<std::string> {
-    const auto at = static_cast<std::size_t>(token.data() - content.data());
-    if (is_within(content, at, "<!--", "-->") || is_within(content, at, "<![CDATA[", "]]>")) return std::nullopt;
+    if (sections.find_kind(token) != XmlSections::Kind::markup) return std::nullopt;
     const auto value = substitute(token);
     return value ? std::optional(escape_xml_text(*value)) : std::nullopt;
   };
   return replace_values(content, as_xml).value_or(std::string(content));
+}
+
+bool needs_missing_key(const Keyring& keyring, std::string_view token) {
+  const std::string bytes = decode_token(token);
+  return std::ranges::none_of(std::views::iota(std::size_t{0}, keyring.key_count()),
+                              [&](std::size_t index) { return bytes.starts_with(keyring.key_id(index)); });
 }
 
 // Called between passes over a document.
@@ -245,7 +286,8 @@ Result<> check_encryption_deadline(const Deadline& deadline) {
 }  // namespace
 
 bool has_encrypted_values(std::string_view content) {
-  return !find_encrypted_value(content, 0).empty() || !find_truncated_value(content).empty();
+  return !find_encrypted_value(content, 0).empty() || !find_truncated_value(content).empty() ||
+         has_escaped_values(content);
 }
 
 std::string encrypt_value(const Keyring& keyring, const ConfigAddress& address, std::string_view value) {
@@ -260,6 +302,27 @@ std::optional<std::string> reencrypt_values(const Keyring& keyring, std::string_
   });
 }
 
+bool has_retired_values(const Keyring& keyring, std::string_view content) {
+  return keyring.has_retired_keys() && std::ranges::any_of(find_all_values(content), [&](std::string_view token) {
+           return needs_missing_key(keyring, token);
+         });
+}
+
+std::string replace_retired_values(const Keyring& keyring, const ConfigAddress& address, std::string_view content,
+                                   std::string_view current) {
+  std::map<std::string, std::string_view> by_identity;
+  for (const std::string_view token : find_all_values(current)) {
+    if (decrypt_value(keyring, address, token)) by_identity.emplace(value_identity(decode_token(token)), token);
+  }
+  const auto find_successor = [&](std::string_view token) -> std::optional<std::string> {
+    const auto found = by_identity.find(value_identity(decode_token(token)));
+    if (found == by_identity.end() || found->second.size() != token.size() || !needs_missing_key(keyring, token))
+      return std::nullopt;
+    return std::string(found->second);
+  };
+  return replace_values(content, find_successor).value_or(std::string(content));
+}
+
 std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_view application_scope,
                                          std::string_view content) {
   std::vector<std::string> ids;
@@ -270,10 +333,41 @@ std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_vie
   return ids;
 }
 
+DecryptedDocument decrypt_document(const Keyring& keyring, const ConfigAddress& address, ConfigFormat format,
+                                   std::string_view content) {
+  // Earlier versions have stored escaped tokens. They are not decrypted, because that would end at a key rotation.
+  const bool has_escaped = format != ConfigFormat::text && has_escaped_values(content);
+  bool has_tokens_left = has_escaped && format == ConfigFormat::xml;
+  const auto decrypt_token = [&](std::string_view token) {
+    auto value = has_escaped && !content.contains(token) ? std::nullopt : decrypt_value(keyring, address, token);
+    has_tokens_left = has_tokens_left || !value || !find_encrypted_value(*value).empty();
+    return value;
+  };
+  if (auto decrypted = substitute_values(format, content, decrypt_token))
+    return {.content = *std::move(decrypted), .has_undecryptable_values = has_tokens_left};
+  return {.content = std::string(content),
+          .has_undecryptable_values = has_escaped || !find_encrypted_value(content).empty()};
+}
+
 std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address, ConfigFormat format,
                            std::string_view content) {
-  const auto decrypt_token = [&](std::string_view token) { return decrypt_value(keyring, address, token); };
-  return substitute_values(format, content, decrypt_token).value_or(std::string(content));
+  return decrypt_document(keyring, address, format, content).content;
+}
+
+std::string insert_decrypted_values(ConfigFormat format, std::string_view content, const DecryptedValues& values) {
+  const auto find_value = [&](std::string_view token) {
+    const auto found = values.find(token);
+    return found == values.end() ? std::nullopt : std::optional(found->second);
+  };
+  if (values.empty()) return std::string(content);
+  if (can_flatten(format)) {
+    // The content has not passed validate_encrypted_values(), so it is parsed whatever its size is.
+    auto result = transform_string_values(format, content,
+                                          [&](std::string_view text) { return replace_values(text, find_value); });
+    if (result) return *std::move(result);
+    format = ConfigFormat::text;
+  }
+  return substitute_values(format, content, find_value).value_or(std::string(content));
 }
 
 DecryptedValues collect_decrypted_values(const Keyring& keyring, const ConfigAddress& address,
@@ -283,16 +377,6 @@ DecryptedValues collect_decrypted_values(const Keyring& keyring, const ConfigAdd
     if (auto value = decrypt_value(keyring, address, token)) values.emplace(token, *std::move(value));
   }
   return values;
-}
-
-bool has_encrypted_values_outside_comments(ConfigFormat format, std::string_view content) {
-  if (find_encrypted_value(content).empty()) return false;
-  bool found = false;
-  const auto note_token = [&](std::string_view) {
-    found = true;
-    return std::optional<std::string>();
-  };
-  return !substitute_values(format, content, note_token) || found;
 }
 
 Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& address, ConfigFormat format,
@@ -308,9 +392,7 @@ Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& 
     return line_error(
         errors::EncryptedValueOutOfScope{.line = line_number_at(content, token), .scope = value_scope(address)});
   }
-  if (format != ConfigFormat::text &&
-      estimate_parse_cost(format, content, kMaxDocumentParseCost) > kMaxDocumentParseCost)
-    return fail(errors::TooLargeForEncryptedValues{.limit = format_byte_size(kMaxDocumentParseCost)});
+  if (format != ConfigFormat::text && has_escaped_values(content)) return fail(errors::EncryptedValueEscaped{});
   return validate_positions(format, content);
 }
 

@@ -22,19 +22,25 @@
 namespace cc::encryption {
 
 inline constexpr std::size_t kMaxEncryptedValuesPerConfig = 100;
-// The maximum estimate_parse_cost() of a document with encrypted values. Every node parses such a document on its log
-// thread, which delays all other changes.
-inline constexpr std::size_t kMaxDocumentParseCost = 64u << 10;
+// Every node decrypts a release on its log thread, which delays all other changes. So it parses at most this much of a
+// document: of a larger one, only the lines with tokens.
+inline constexpr std::size_t kMaxParsedBytes = 64u << 10;
 
-// Returns true if `content` contains a token, even a truncated one.
+// Returns true if `content` contains a token, even a truncated or escaped one.
 bool has_encrypted_values(std::string_view content);
-// Returns true if a program that parses `content` would get a token as a value, or as part of one.
-bool has_encrypted_values_outside_comments(ConfigFormat format, std::string_view content);
 
 // Returns a token for `value` in the scope of `address`. The nonce is random, so every call yields a different token.
 std::string encrypt_value(const Keyring& keyring, const ConfigAddress& address, std::string_view value);
 
-// Returns `content` with its tokens decrypted. Tokens in comments, and those that fail to decrypt, are left unchanged.
+struct DecryptedDocument {
+  std::string content;
+  // True if a program that parses `content` would get a token as a value, or as part of one.
+  bool has_undecryptable_values = false;
+};
+// Decrypts the tokens in `content`. Tokens in comments, and those that fail to decrypt, are left unchanged.
+DecryptedDocument decrypt_document(const Keyring& keyring, const ConfigAddress& address, ConfigFormat format,
+                                   std::string_view content);
+// Returns only the content of decrypt_document().
 std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address, ConfigFormat format,
                            std::string_view content);
 
@@ -42,8 +48,12 @@ std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address,
 DecryptedValues collect_decrypted_values(const Keyring& keyring, const ConfigAddress& address,
                                          std::string_view content);
 
-// Fails with invalid_argument if a token is truncated, belongs to another scope, or is somewhere decrypt_values()
-// cannot substitute it, or if the document exceeds one of the limits above.
+// Returns `content` with the tokens of `values` decrypted, and quoted as the format requires. If it cannot be parsed,
+// they are inserted as they are.
+std::string insert_decrypted_values(ConfigFormat format, std::string_view content, const DecryptedValues& values);
+
+// Fails with invalid_argument if a token is truncated or escaped, belongs to another scope, or is somewhere
+// decrypt_values() cannot substitute it, or if there are more than kMaxEncryptedValuesPerConfig.
 // REQUIRES: `content` passes validate_syntax().
 Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& address, ConfigFormat format,
                                    std::string_view content);
@@ -58,6 +68,14 @@ std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddr
 // Applies Keyring::reencrypt_value() to every token. Returns nullopt if none changed.
 std::optional<std::string> reencrypt_values(const Keyring& keyring, std::string_view application_scope,
                                             std::string_view content);
+// Returns the first half of the nonce of a decoded token. Keyring::reencrypt_value() keeps it, so that a token can be
+// recognized after its key is retired.
+std::string value_identity(std::string_view ciphertext);
+// Returns true if a token in `content` needs a key that the keyring does not have, which may have been retired.
+bool has_retired_values(const Keyring& keyring, std::string_view content);
+// Replaces each token of a retired key with the one in `current` that rotations have made of it, if there is one.
+std::string replace_retired_values(const Keyring& keyring, const ConfigAddress& address, std::string_view content,
+                                   std::string_view current);
 // Returns the key ID of each token that decrypts in `application_scope`.
 std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_view application_scope,
                                          std::string_view content);

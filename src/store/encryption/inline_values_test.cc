@@ -30,12 +30,39 @@ std::string read(ConfigFormat format, const std::string& content, std::string_vi
   return "there is no such key";
 }
 
-TEST(SealedValues, InCommentsDoNotReachAProgram) {
+TEST(SealedValues, ThatCannotBeDecryptedMatterOnlyOutsideComments) {
   const std::string token = encrypted("x");
-  EXPECT_TRUE(has_encrypted_values_outside_comments(ConfigFormat::yaml, "a: " + token));
-  EXPECT_FALSE(has_encrypted_values_outside_comments(ConfigFormat::yaml, "a: 1 # " + token));
-  EXPECT_FALSE(has_encrypted_values_outside_comments(ConfigFormat::xml, "<a><!-- " + token + " --></a>"));
-  EXPECT_TRUE(has_encrypted_values_outside_comments(ConfigFormat::text, "# " + token));
+  const auto is_left = [](ConfigFormat format, const std::string& content) {
+    return decrypt_document(Keyring(), kAddress, format, content).has_undecryptable_values;
+  };
+  EXPECT_TRUE(is_left(ConfigFormat::yaml, "a: " + token));
+  EXPECT_FALSE(is_left(ConfigFormat::yaml, "a: 1 # " + token));
+  EXPECT_FALSE(is_left(ConfigFormat::xml, "<a><!-- " + token + " --></a>"));
+  EXPECT_TRUE(is_left(ConfigFormat::xml, "<a><!-- b -->" + token + "</a>"));
+  EXPECT_TRUE(is_left(ConfigFormat::text, "# " + token));
+}
+
+// Earlier versions have accepted them.
+TEST(SealedValues, WithEscapesAreNeverServedAsCiphertext) {
+  const auto is_left = [](ConfigFormat format, const std::string& content) {
+    return has_encrypted_values(content) && decrypt_document(kKeys, kAddress, format, content).has_undecryptable_values;
+  };
+  const std::string payload = encrypted("x").substr(kEncryptedValuePrefix.size());
+  EXPECT_TRUE(is_left(ConfigFormat::json, R"({"a": "SEALED\u0028)" + payload + "\"}"));
+  EXPECT_TRUE(is_left(ConfigFormat::xml, "<a>SEALED&#40;" + payload + "</a>"));
+  EXPECT_FALSE(is_left(ConfigFormat::properties, "# SEALED\\(" + payload + "\na=SEALED(" + payload));
+}
+
+TEST(SealedValues, OfARetiredKeyAreReplacedByTheirSuccessors) {
+  const std::string old = encrypted("correct-horse"), unused = encrypted("correct-horse");
+  const Keyring second = kKeys.with_new_key(), third = second.without_old_keys().with_new_key();
+  const std::string current =
+      reencrypt_values(third, "dev/shop", reencrypt_values(second, "dev/shop", old).value()).value();
+  const Keyring keys = third.without_old_keys();
+  EXPECT_TRUE(has_retired_values(keys, old));
+  EXPECT_FALSE(has_retired_values(keys, current));
+  EXPECT_EQ(replace_retired_values(keys, kAddress, old + unused, current), current + unused);
+  EXPECT_EQ(replace_retired_values(keys, {.environment = "dev", .application = "billing"}, old, current), old);
 }
 
 TEST(SealedValues, RoundTripAnyText) {
@@ -83,19 +110,21 @@ TEST(SealedValues, AreRejectedByPositionAndNeverByValue) {
   EXPECT_THAT(refused(ConfigFormat::properties, many), HasReason("too_many_encrypted_values"));
 }
 
-TEST(SealedValues, AreRefusedInADocumentThatIsSlowToParse) {
-  const std::string line = "password: " + encrypted("x") + "\n";
-  const std::string at_limit = line + std::string(kMaxDocumentParseCost - line.size(), '#');
-  EXPECT_TRUE(validate_encrypted_values(kKeys, kAddress, ConfigFormat::yaml, at_limit));
-  EXPECT_TRUE(validate_encrypted_values(kKeys, kAddress, ConfigFormat::text, at_limit + "#"));
-  std::string aliases = line + "l0: &l0 [1, 1]\n";
-  for (int level = 1; level < 14; ++level)
-    aliases += fmt::format("l{0}: &l{0} [*l{1}, *l{1}]\n", level, level - 1);
-  for (const std::string& content : {at_limit + "#", aliases}) {
-    const Result<> checked = validate_encrypted_values(kKeys, kAddress, ConfigFormat::yaml, content);
-    ASSERT_FALSE(checked);
-    EXPECT_THAT(checked.error(), HasReason("too_large_for_encrypted_values", {{"limit", "64 KiB"}}));
+TEST(SealedValues, AreDecryptedLineByLineInALargeDocument) {
+  const std::string padding = "#" + std::string(kMaxParsedBytes, ' ') + "\n", token = encrypted(kHard);
+  for (const std::string& lines : {"a: " + token + " # b\r\n", "b: {c: 1}\na: &x !!str '" + token + "'\nd: *x\n",
+                                   "{\n b: 1,\n a: \"" + token + "\",\n}\n", "b: &b 1\nc: [*b, \"" + token + "\"]\n"}) {
+    ASSERT_TRUE(validate_encrypted_values(kKeys, kAddress, ConfigFormat::yaml, padding + lines)) << lines;
+    EXPECT_EQ(decrypt_values(kKeys, kAddress, ConfigFormat::yaml, padding + lines),
+              padding + decrypt_values(kKeys, kAddress, ConfigFormat::yaml, lines));
   }
+  // The rest is not parsed.
+  EXPECT_EQ(decrypt_values(kKeys, kAddress, ConfigFormat::yaml, padding + "]\na: " + encrypted("x")),
+            padding + "]\na: \"x\"");
+  const std::string wrapped = "a: \"b\n  " + token + "\n  c\"\n";
+  EXPECT_TRUE(validate_encrypted_values(kKeys, kAddress, ConfigFormat::yaml, wrapped));
+  EXPECT_THAT(validate_encrypted_values(kKeys, kAddress, ConfigFormat::yaml, padding + wrapped).error(),
+              HasReason("encrypted_value_not_on_one_line"));
 }
 
 TEST(SealedValues, AreNotEncryptedAgainAfterTheDeadline) {

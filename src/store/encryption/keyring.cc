@@ -25,6 +25,7 @@ constexpr std::size_t kMd5Bytes = 16, kSha256Bytes = 32, kChecksumBytes = kMd5By
 constexpr std::size_t kPadding = 256;  // because the size of a short secret helps to guess it
 
 constexpr std::size_t kValuePadding = 32;
+constexpr std::size_t kValueIdentityBytes = kNonceBytes / 2;
 
 static_assert(kEncryptionKeyIdBytes == kLengthBytes);
 
@@ -420,7 +421,14 @@ std::optional<std::string> Keyring::reencrypt_value(std::string_view application
   const auto value = decrypt_value(application_scope, ciphertext);
   if (!value) return std::nullopt;
   const std::string nonce_key = hmac_sha256(keys_.back().data_key(application_scope), "config-center nonce of a value");
-  return encrypt_value(application_scope, *value, hmac_sha256(nonce_key, ciphertext).substr(0, kNonceBytes));
+  // The second half depends on the value, so not even a forged token of the old key makes two values share a nonce.
+  const std::string identity = value_identity(ciphertext);
+  const std::string digest = hmac_sha256(nonce_key, fmt::format("{}{}\n{}", identity, application_scope, *value));
+  return encrypt_value(application_scope, *value, (identity + digest).substr(0, kNonceBytes));
+}
+
+std::string value_identity(std::string_view ciphertext) {
+  return std::string(ciphertext.substr(std::min(ciphertext.size(), kEncryptionKeyIdBytes), kValueIdentityBytes));
 }
 
 Result<std::optional<std::string>> Keyring::reencrypt(const EncryptedItem& item) const {
@@ -497,10 +505,11 @@ Result<ReleasePtr> decrypt_release(const Keyring* keyring, ReleasePtr release) {
   }
   if (!release || !has_encrypted_values(release->content.unchecked_bytes())) return release;
   const std::string& stored = release->content.unchecked_bytes();
-  std::string content =
-      keyring != nullptr ? decrypt_values(*keyring, release->address, release->format, stored) : stored;
+  const Keyring no_keys;
+  auto [content, has_undecryptable_values] =
+      decrypt_document(keyring != nullptr ? *keyring : no_keys, release->address, release->format, stored);
   auto result = std::make_shared<Release>(*release);
-  result->has_undecryptable_values = has_encrypted_values_outside_comments(release->format, content);
+  result->has_undecryptable_values = has_undecryptable_values;
   if (content == stored) return result;
   std::string md5 = md5_hex(content), sha256 = sha256_hex(content);
   result->revealed_copy =

@@ -26,6 +26,7 @@
 #include "server/service/response_queue.h"
 #include "server/service/scopes/mappings.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "store/encryption/inline_values.h"
 
 namespace cc::api::spring {
 namespace {
@@ -184,13 +185,15 @@ void infer_resolved_types(FlatKeyValues& resolved, const FlatKeyValues& unresolv
   }
 }
 
-Result<std::string> render_merged_file(const PropertySources& sources, std::string_view format, bool resolve) {
-  FlatKeyValues keys = service::merge_spring_sources(sources);
+Result<std::string> render_merged_file(const service::RequestContext& ctx, const PropertySources& sources,
+                                       std::string_view format, bool resolve) {
+  TRY(FlatKeyValues keys, service::merge_encrypted_spring_sources(ctx, sources));
   if (resolve) {
     TRY(FlatKeyValues resolved, resolve_placeholders(keys));
     if (format != "json") infer_resolved_types(resolved, keys);
     keys = std::move(resolved);
   }
+  insert_decrypted_values(keys, service::reveal_encrypted_values(ctx, sources));
   if (format == "json") return to_nested_json(keys);
   return format == "properties" ? format_properties(keys) : to_nested_yaml(keys);
 }
@@ -199,10 +202,13 @@ Task<Result<http::Response>> read_merged(service::ServiceContext& services, cons
                                          http::Request& request, const service::ResolvedPropertySources& found,
                                          std::string_view format) {
   CO_TRY(const bool resolve, should_resolve_placeholders(request));
-  CachedBodySpec body{.cache_key = service::ResponseCacheKey("spring merged"),
-                      .quota_owner = ctx.quota_owner(),
-                      .estimated_bytes = service::estimate_merge_bytes(found, resolve),
-                      .build_body = [&] { return render_merged_file(found.sources, format, resolve); }};
+  const bool parses_again =
+      std::ranges::any_of(found.sources, [](const PropertySource& source) { return source.encrypted != nullptr; });
+  CachedBodySpec body{
+      .cache_key = service::ResponseCacheKey("spring merged"),
+      .quota_owner = ctx.quota_owner(),
+      .estimated_bytes = (parses_again ? service::kMergeCostFactor : 1) * service::estimate_merge_bytes(found, resolve),
+      .build_body = [&] { return render_merged_file(ctx, found.sources, format, resolve); }};
   body.cache_key.add_parameter(format).add_parameter(resolve ? "resolved" : "").append_key(found.cache_key);
   http::Response response = format == "json" ? http::Response::json(200, {}) : http::Response::text(200, {});
   co_return co_await make_cached_response(services, request, std::move(response), std::move(body));
@@ -241,19 +247,33 @@ ReleasePtr find_file(const service::ServiceContext& services, const service::Req
   return nullptr;
 }
 
+// `encrypted` is null unless `release` has decrypted values.
+Result<std::string> resolve_file_placeholders(const service::RequestContext& ctx, const Release& release,
+                                              const service::EncryptedSource* encrypted,
+                                              const PropertySources& sources) {
+  TRY(const FlatKeyValues keys, service::merge_encrypted_spring_sources(ctx, sources));
+  TRY(const std::string text,
+      resolve_text_placeholders(service::reveal_content(ctx, encrypted != nullptr ? *encrypted->release : release),
+                                keys));
+  DecryptedValues values = service::reveal_encrypted_values(ctx, sources);
+  if (encrypted != nullptr) values.insert(encrypted->values.begin(), encrypted->values.end());
+  return encryption::insert_decrypted_values(release.format, text, values);
+}
+
 Task<Result<http::Response>> read_file(service::ServiceContext& services, const service::RequestContext& ctx,
                                        http::Request& request, const PropertySourcesRequest& query,
                                        const service::RequestedScopeNames& names) {
   const std::string& file = request.path_params.back();
   CO_TRY(const bool resolve, should_resolve_placeholders(request));
-  ReleasePtr release = find_file(services, ctx, query, file);
+  const ReleasePtr stored = find_file(services, ctx, query, file);
+  const encryption::KeyringPtr keyring = services.keyring;
   if (!service::is_fully_propagated(services))
     co_await service::await_applications_propagated(services, query.environment, query.applications);
-  if (!release) {
+  if (!stored) {
     co_return fail(Code::not_found,
                    fmt::format("No config {} in {}/{}", file, query.environment, query.applications.front()));
   }
-  CO_TRY(release, service::reveal_release(services, ctx, std::move(release), service::Recipient::program));
+  CO_TRY(const ReleasePtr release, service::reveal_release(services, ctx, stored, service::Recipient::program));
   services.read_counts->add(query.environment);
   record_instance_read(services, request, ctx, *release, kProtocol.name, names);
   const std::string& content = service::reveal_content(ctx, *release);
@@ -262,11 +282,14 @@ Task<Result<http::Response>> read_file(service::ServiceContext& services, const 
   CO_TRY(const service::ResolvedPropertySourcesPtr found,
          co_await service::resolve_property_sources(services, ctx, query));
   record_instance_read(services, request, ctx, *found, kProtocol.name, names);
-  CachedBodySpec body{
-      .cache_key = service::ResponseCacheKey("spring file"),
-      .quota_owner = ctx.quota_owner(),
-      .estimated_bytes = service::kLargeResponseThresholdBytes,
-      .build_body = [&] { return resolve_text_placeholders(content, service::merge_spring_sources(found->sources)); }};
+  CachedBodySpec body{.cache_key = service::ResponseCacheKey("spring file"),
+                      .quota_owner = ctx.quota_owner(),
+                      .estimated_bytes = service::kLargeResponseThresholdBytes,
+                      .build_body = [&] {
+                        const auto encrypted =
+                            release->is_revealed ? service::make_encrypted_source(*keyring, ctx, stored) : nullptr;
+                        return resolve_file_placeholders(ctx, *release, encrypted.get(), found->sources);
+                      }};
   body.cache_key.add_release(release.get()).append_key(found->cache_key);
   co_return co_await make_cached_response(services, request, make_empty_content_response(release->format),
                                           std::move(body));

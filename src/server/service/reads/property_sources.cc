@@ -218,6 +218,14 @@ Task<Result<FlatConfigPtr>> load_for_client(ServiceContext& services, const Requ
   co_return co_await services.flat_config_cache.get_or_parse(services, ctx, std::move(release));
 }
 
+Task<Result<FlatConfigPtr>> load_unless_masked(ServiceContext& services, const RequestContext& ctx, ReleasePtr found) {
+  CO_TRY(ReleasePtr release, reveal_release(services, ctx, std::move(found), Recipient::person));
+  if (!is_content_masked(*release))
+    co_return co_await services.flat_config_cache.get_or_parse(services, ctx, std::move(release), WorkKind::parse);
+  co_return std::make_shared<const FlatConfig>(
+      FlatConfig{.release = std::move(release), .documents = FlatDocuments(1)});
+}
+
 using LoadConfig = Task<Result<FlatConfigPtr>> (*)(ServiceContext&, const RequestContext&, ReleasePtr);
 
 // One search for the sources of a request, among the releases that the view has when it is constructed. A config can
@@ -309,10 +317,7 @@ class SourceSearch {
   Task<Result<>> load_missing() {
     for (const auto& [address, release] : missing_) {
       CO_TRY(FlatConfigPtr config, co_await load_(services_, ctx_, release));
-      if (config->release->is_revealed) {
-        encrypted_[config.get()] = std::make_shared<const EncryptedSource>(
-            release, encryption::collect_decrypted_values(*keyring_, release->address, reveal_content(ctx_, *release)));
-      }
+      if (config->release->is_revealed) encrypted_[config.get()] = make_encrypted_source(*keyring_, ctx_, release);
       loaded_.emplace(address, std::move(config));
     }
     co_return Result<>{};
@@ -330,6 +335,16 @@ class SourceSearch {
   std::map<std::string, ReleasePtr> missing_;                   // those that the last selection has lacked
   std::optional<Result<ResolvedPropertySourcesPtr>> selected_;  // nothing if it gave up; null while configs are missing
 };
+
+Task<Result<ResolvedPropertySourcesPtr>> search_without_cache(ServiceContext& services, const RequestContext& ctx,
+                                                              const PropertySourcesRequest& request, LoadConfig load) {
+  SourceSearch search(services, ctx, request, load);
+  CO_TRY(ResolvedPropertySourcesPtr selected, co_await search.run_inline());
+  if (!selected) {
+    CO_TRY(selected, co_await search.run_on_workers(nullptr));
+  }
+  co_return selected;
+}
 
 ResponseCacheKey selection_cache_key(const PropertySourcesRequest& request, std::string_view shared) {
   ResponseCacheKey name(request.environment);
@@ -410,6 +425,12 @@ std::shared_ptr<const ApplicationConfigs> find_application_configs(ServiceContex
 }
 
 }  // namespace
+
+EncryptedSourcePtr make_encrypted_source(const encryption::Keyring& keyring, const RequestContext& ctx,
+                                         const ReleasePtr& release) {
+  return std::make_shared<const EncryptedSource>(
+      release, encryption::collect_decrypted_values(keyring, release->address, reveal_content(ctx, *release)));
+}
 
 std::string_view readable_shared_application(const ServiceContext& services, const RequestContext& ctx,
                                              std::string_view environment) {
@@ -551,6 +572,24 @@ Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources(ServiceContext
   co_return selected;
 }
 
+bool can_reveal_property_sources(const ServiceContext& services, const RequestContext& ctx,
+                                 const PropertySourcesRequest& request) {
+  const auto can_reveal = [&](std::string_view application) {
+    return ctx.caller->has_permission(Permission::reveal, request.environment, application);
+  };
+  const std::string_view shared = readable_shared_application(services, ctx, request.environment);
+  return std::ranges::all_of(request.applications, can_reveal) && (shared.empty() || can_reveal(shared));
+}
+
+Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources_for_person(ServiceContext& services,
+                                                                             const RequestContext& ctx,
+                                                                             const PropertySourcesRequest& request) {
+  CO_TRY(ResolvedPropertySourcesPtr selected,
+         co_await search_without_cache(services, ctx, request, load_unless_masked));
+  if (!selected->sources.empty()) services.read_counts->add(request.environment);
+  co_return selected;
+}
+
 Task<Result<FlatConfigPtr>> load_config_for_display(ServiceContext& services, const RequestContext& ctx,
                                                     ReleasePtr release) {
   ReleasePtr visible = inherit_secret_flag(services, release);
@@ -566,12 +605,7 @@ Task<Result<FlatConfigPtr>> load_config_for_display(ServiceContext& services, co
 Task<Result<ResolvedPropertySourcesPtr>> load_property_sources_for_display(ServiceContext& services,
                                                                            const RequestContext& ctx,
                                                                            const PropertySourcesRequest& request) {
-  SourceSearch search(services, ctx, request, load_config_for_display);
-  CO_TRY(ResolvedPropertySourcesPtr selected, co_await search.run_inline());
-  if (!selected) {
-    CO_TRY(selected, co_await search.run_on_workers(nullptr));
-  }
-  co_return selected;
+  return search_without_cache(services, ctx, request, load_config_for_display);
 }
 
 std::uint64_t estimate_merge_bytes(const ResolvedPropertySources& resolved, bool expand_placeholders) {

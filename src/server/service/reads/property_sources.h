@@ -66,6 +66,9 @@ struct EncryptedSource {
   DecryptedValues values;
 };
 using EncryptedSourcePtr = std::shared_ptr<const EncryptedSource>;
+// REQUIRES: reveal_release() has given the caller the `revealed_copy` of `release`.
+EncryptedSourcePtr make_encrypted_source(const encryption::Keyring& keyring, const RequestContext& ctx,
+                                         const ReleasePtr& release);
 
 // One document of a config.
 struct PropertySource {
@@ -120,6 +123,15 @@ using ResolvedPropertySourcesPtr = std::shared_ptr<const ResolvedPropertySources
 // because an application must not start without it. Call authorize_property_sources() first.
 Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources(ServiceContext& services, const RequestContext& ctx,
                                                                   const PropertySourcesRequest& request);
+
+// Returns true if the caller may see the secrets of all applications that the request merges.
+bool can_reveal_property_sources(const ServiceContext& services, const RequestContext& ctx,
+                                 const PropertySourcesRequest& request);
+// Like resolve_property_sources(), for a person. The values that the caller may not see stay encrypted, and such a
+// secret config is masked and has one empty document. Caches no selection.
+Task<Result<ResolvedPropertySourcesPtr>> resolve_property_sources_for_person(ServiceContext& services,
+                                                                             const RequestContext& ctx,
+                                                                             const PropertySourcesRequest& request);
 
 // Flattens a release for a user who is inspecting what a client receives. Does not count as a read, and leaves values
 // encrypted. A secret config that the caller may not see is masked (see is_masked()) and has one empty document. The
