@@ -235,7 +235,8 @@ func (c *Client[T]) store(v *version[T]) []*listener[T] {
 func (c *Client[T]) decodeAndCheck(snapshot *rawSnapshot) (value *T, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			c.log.ErrorContext(ownRecord, "config-center: the check panicked", "panic", p, "stack", string(debug.Stack()))
+			// The value of the panic is logged with the refusal, which has no secrets.
+			c.log.ErrorContext(ownRecord, "config-center: the check panicked", "stack", string(debug.Stack()))
 			err = fmt.Errorf("the check panicked: %v", p)
 		}
 	}()
