@@ -178,6 +178,7 @@ final class ApolloGuard {
         pass(namespace, release.getReleaseKey(), change);
         return true;
       }
+      refusal = Reasons.withoutValues(refusal, change);
     } catch (RuntimeException e) {
       refusal = Failures.asUnreadable(e);
       if (refusal == null) {

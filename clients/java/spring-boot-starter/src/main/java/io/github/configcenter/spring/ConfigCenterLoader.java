@@ -28,7 +28,10 @@ public final class ConfigCenterLoader implements ConfigDataLoader<ConfigCenterRe
           ConfigData.Option.IGNORE_IMPORTS,
           ConfigData.Option.IGNORE_PROFILES);
     } catch (UnavailableException | RejectedException e) {
-      if (!resource.optional) {
+      // Without its copy, the application would take its defaults for the passwords.
+      boolean needsSecrets =
+          e instanceof UnavailableException && ((UnavailableException) e).copyLacksSecrets();
+      if (!resource.optional || needsSecrets) {
         throw e;
       }
       log.warn("Starting without " + resource + ", and not following it. " + e.getMessage());

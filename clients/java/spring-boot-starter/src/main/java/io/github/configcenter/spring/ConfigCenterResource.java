@@ -35,6 +35,7 @@ public final class ConfigCenterResource extends ConfigDataResource {
             .instance(text(binder, "instance"))
             .labels(list(binder, "labels"))
             .copies(text(binder, "copies"))
+            .copyKey(text(binder, "copy-key"))
             .configs(list(binder, "configs"))
             .startTimeout(binder.bind("config-center.start-timeout", Duration.class).orElse(null))
             .profiles(profiles.toArray(new String[0]))

@@ -349,7 +349,7 @@ final class PropertiesCheck extends AbstractBindHandler {
     String code = String.valueOf(error.getCode());
     verdict.problem(
         name,
-        code.matches("[\\w.-]+")
+        code.matches("[\\w.-]+") && (standard || !Reasons.quotesValue(code, environment, owner))
             ? "violates " + (standard ? "@" : "") + code + limit
             : "is refused by a validator");
   }

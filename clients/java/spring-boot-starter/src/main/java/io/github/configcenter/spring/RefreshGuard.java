@@ -157,7 +157,7 @@ final class RefreshGuard implements BeanPostProcessor {
       }
     }
     heldBack = refused;
-    String reason = refusal;
+    String reason = refusal == null ? null : Reasons.withoutValues(refusal, change);
     if (reason != null) {
       OwnErrors.log("The change of " + refused.keySet() + " is held back: " + reason, null);
     }

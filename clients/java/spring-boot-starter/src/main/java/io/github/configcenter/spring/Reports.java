@@ -121,6 +121,7 @@ final class Reports {
     Report report = byAddress.computeIfAbsent(config.address, address -> new Report());
     if (report.reporter == null) {
       report.reporter = new Reporter(config.server, saysGoodbye);
+      report.reporter.promiseRedactedReasons(); // See Reasons.
       if (guard != null) {
         addSignals(report.reporter);
       }

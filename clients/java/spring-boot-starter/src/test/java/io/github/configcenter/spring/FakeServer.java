@@ -20,11 +20,15 @@ final class FakeServer implements AutoCloseable {
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<String> reports = new ArrayList<>();
+  volatile boolean isDown;
   volatile boolean takesReports = true;
   volatile int queryStatus = 200;
 
   /** What each snapshot and each response to a query says. */
   volatile boolean isRollback;
+
+  /** The JSON Pointer of each snapshot's secret, or null. */
+  volatile String secret;
 
   private String values;
   private int revision;
@@ -76,7 +80,7 @@ final class FakeServer implements AutoCloseable {
   }
 
   private void answer(HttpExchange exchange) throws IOException {
-    respond(exchange, 200, snapshot(bodyOf(exchange)));
+    respond(exchange, isDown ? 503 : 200, snapshot(bodyOf(exchange)));
   }
 
   private void takeReport(HttpExchange exchange) throws IOException {
@@ -115,6 +119,7 @@ final class FakeServer implements AutoCloseable {
         + "','revision':"
         + revision
         + (isRollback ? ",'rollback':true" : "")
+        + (secret != null ? ",'secret':true,'secrets':['" + secret + "']" : "")
         + ",'values':"
         + values
         + ",'formats':{'':'yaml'},'literals':{'/big':'10_000'}}";

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.BindException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import java.util.TreeMap;
 import org.apache.commons.logging.LogFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.BeansException;
@@ -132,6 +134,7 @@ class ImportTest {
 
   private static final String FIRST = "{'shop':{'banner':'hello','limits':{'gold':9}}}";
 
+  private String copies = "none";
   private FakeServer server;
   private ConfigurableApplicationContext context;
 
@@ -250,6 +253,36 @@ class ImportTest {
   }
 
   @Test
+  void aSecretThatHasBecomeAKeyIsRemovedFromTheReason() throws Exception {
+    server = new FakeServer("{'shop':{'banner':'Correct4Horse'}}");
+    server.secret = "/shop/banner";
+    run("--spring.config.import=config-center:prod/shop");
+    assertThat(server.publish("{'shop':{'Correct4Horse':''}}"))
+        .contains("no field takes the new key shop.***'", "'redacted':true");
+  }
+
+  @Test
+  void startsWithoutAServerOnlyIfTheCopyHasItsSecrets(@TempDir Path directory) throws Exception {
+    String optional = "--spring.config.import=optional:config-center:prod/shop";
+    String key = "--config-center.copy-key=a long random text";
+    String timeout = "--config-center.start-timeout=1s";
+    server = new FakeServer(FIRST);
+    server.secret = "/shop/banner";
+    copies = directory.resolve("with-key").toString();
+    run(optional, key);
+    context.close();
+    copies = directory.resolve("without-key").toString();
+    run(optional);
+    context.close();
+    server.isDown = true;
+
+    assertThatThrownBy(() -> run(optional, timeout)).hasMessageContaining("CONFIG_CENTER_COPY_KEY");
+    copies = directory.resolve("with-key").toString();
+    run(optional, timeout, key);
+    assertThat(context.getBean(Shop.class).getBanner()).isEqualTo("hello");
+  }
+
+  @Test
   void doesNothingWithoutAnImport() throws Exception {
     server = new FakeServer(FIRST);
     run();
@@ -273,7 +306,7 @@ class ImportTest {
   private void run(String... options) {
     String[] common = {
       "--config-center.server=" + server.url(),
-      "--config-center.copies=none",
+      "--config-center.copies=" + copies,
       "--management.endpoints.web.exposure.include=health"
     };
     context =

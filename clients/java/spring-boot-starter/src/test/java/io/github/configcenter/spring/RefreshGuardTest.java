@@ -89,6 +89,17 @@ class RefreshGuardTest {
   }
 
   @Test
+  void saysThatAReasonHasNoValueAndKeepsItsKeysReadable() throws Exception {
+    FakeNacos.CONTENTS.put("a", "{name: shop, shop: {banner: Correct4Horse}}");
+    start(IMPORT);
+    publish("a", "{name: shop, shop: {banner: Correct4Horse, retries: many}}");
+    awaitReport("'refusal':'shop.retries is not a valid int','redacted':true");
+
+    publish("a", "{name: shop, shop: {Correct4Horse: ''}}");
+    awaitReport("shop.banner is gone, and no field takes the new key shop.***','redacted':true");
+  }
+
+  @Test
   void appliesWhatItHasChecked() {
     start(IMPORT);
     FakeNacos.afterLoad = () -> FakeNacos.CONTENTS.put("a", BAD);
