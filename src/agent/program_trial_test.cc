@@ -27,7 +27,7 @@ class ProgramTrialTest : public testing::Test {
   const SteadyTime now{};
   Revision revision = 0;
   TempDirectory directory;
-  const DiskCache copy{directory.path(), servers, "", names};
+  const DiskCache copy{directory.path(), servers, [] { return std::string(); }, names};
   LastGood last_good{copy};
   std::optional<ProgramTrial> trial{std::in_place, names, last_good, fail(Code::not_found, "no copy")};
 };
