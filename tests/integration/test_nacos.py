@@ -504,7 +504,7 @@ def test_a_data_key_stays_with_its_content(admin, command, nacos, grpc, app):
     assert has_reason(
         command("promote", f"dev/{app}", "staging", "--dry-run", expect=1).stderr, "data_key_would_be_lost"
     )
-    export = admin.get(f"/v1/export/dev/{app}", expect=200).body
+    export = admin.get(f"/v1/export/dev/{app}?reveal=true", expect=200).body
     admin.post(f"/v1/import/staging/{app}", export, expect=200)
     assert read("staging") == read()
     for invalid in ({"betaIps": "10.0.0.7"}, {"encryptedDataKey": "k\r\nSet-Cookie:a"}):

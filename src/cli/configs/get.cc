@@ -72,11 +72,13 @@ Result<FlatKeyValues> parse_config_keys(const GetOptions& options, const http::C
 // plain key needs no permission to reveal secrets. A value is for a program, which must never get a placeholder.
 Result<> print_config_value(Session& session, const GetOptions& options, contract::ReadConfigRequest request,
                             const http::ClientResponse& config) {
-  TRY(FlatKeyValues keys, parse_config_keys(options, config));
+  // The node's refusal names the missing role, and is audited.
+  const bool is_masked = is_secret_masked(config) && !options.encrypted;
+  TRY(FlatKeyValues keys, is_masked ? FlatKeyValues() : parse_config_keys(options, config));
   const auto is_withheld = [&](const FlatKeyValue& entry) {
     return is_key_at_or_below(entry.key, options.key) && entry.value.contains(kEncryptedValuePrefix);
   };
-  if (!options.encrypted && std::ranges::any_of(keys, is_withheld)) {
+  if (is_masked || (!options.encrypted && std::ranges::any_of(keys, is_withheld))) {
     request.if_none_match = {};
     request.value_mode = contract::kValueModeDecrypted;
     TRY(const auto decrypted, session.call_raw(contract::kReadConfig, request, options.read_consistency));
