@@ -10,6 +10,7 @@ import yaml
 
 from harness.accounts import make_key
 from harness.client import Client, config_path
+from harness.command import Command
 from harness.errors import has_reason
 
 MEBIBYTE = 1 << 20
@@ -159,3 +160,41 @@ def test_a_large_config_is_refused_if_a_line_alone_would_be_misread(admin, app, 
     assert has_reason(refused, "encrypted_value_not_on_one_line")
     publish("a.yaml", f'{padding}# {token}\nv: [\n  "{token}",\n  c\n]\n')
     assert yaml.safe_load(program.read(address).text) == {"v": ["a, b", "c"]}
+
+
+def test_a_person_sees_the_plain_keys_of_the_merged_view(node, admin, app, make_user, encrypt, publish, merged):
+    token, viewer = encrypt("correct-horse"), make_user("viewer", application=app)
+    publish("plain.yaml", f"port: 80\npassword: {token}\nurl: x:${{port}}/${{password}}\nheader: ${{hidden}}\n")
+    publish("tokens.yaml", "hidden: battery\n", secret="true")
+    query = {"resolve": "true", "as": "yaml"}
+    # The second round gets cached responses.
+    for _ in range(2):
+        full = admin.get(merged, query=query, expect=200).json()
+        assert full["keys"]["url"] == "x:80/correct-horse" and "masked" not in full
+        seen = viewer.get(merged, query=query, expect=200)
+        assert seen.json()["keys"] == {"port": "80", "password": token, "url": f"x:80/{token}", "header": "${hidden}"}
+        assert seen.json()["masked"] == [f"dev/{app}/default/tokens.yaml"]
+        assert "correct-horse" not in seen.text and "battery" not in seen.text
+        only_secret = {"configs": "tokens.yaml"}
+        assert admin.get(merged, query=only_secret, expect=200).json()["keys"] == {"hidden": "battery"}
+        assert viewer.get(merged, query=only_secret, expect=200).json()["keys"] == {}
+    viewer.get(merged, headers={"X-Config-Values": "decrypted"}, expect=403)
+    viewer.get(merged, headers={"X-Config-Instance": "shop-1"}, expect=403)
+    viewer.post(merged, {}, expect=403)
+    Client(node, make_key(admin, app, secrets=False)["key"]).get(merged, expect=403)
+
+
+def test_get_prints_the_plain_keys_of_the_merged_view(node, app, make_user, encrypt, publish, tmp_path):
+    token, scope = encrypt("correct-horse"), f"dev/{app}"
+    cli = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=make_user("viewer", application=app).token)
+    publish("plain.yaml", f"port: 80\ndb: {{password: {token}}}\n")
+    assert cli("get", scope, "--merged").stdout == f"port=80\ndb.password={token}\n"
+    publish("tokens.yaml", "hidden: battery\n", secret="true")
+    result = cli("get", scope, "--merged", "port")
+    assert result.stdout == "80\n" and f"{scope}/default/tokens.yaml" in result.stderr
+    # These are for programs.
+    file = tmp_path / "merged"
+    for words in (["db"], ["db.password"], ["hidden"], ["--output-file", file]):
+        result = cli("get", scope, "--merged", *words, expect=1)
+        assert not result.stdout and "reveal" in result.stderr
+    assert not file.exists()

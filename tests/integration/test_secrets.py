@@ -236,7 +236,7 @@ def test_clients_of_other_protocols_see_only_permitted_content(node, admin, view
         assert rejected.status == 403, path
         response = plain.get(path, headers={"Authorization": f"Bearer {access_key}"}, expect=200)
         assert "correct-horse" in response.text, path
-    viewer.get(f"/v1/merged/dev/{app}/default", expect=403)
+    assert viewer.get(f"/v1/merged/dev/{app}/default", expect=200).json()["keys"] == {}
     assert admin.get(f"/v1/merged/dev/{app}/default", expect=200).json()["secret"]
 
 

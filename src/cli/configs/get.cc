@@ -110,6 +110,22 @@ Result<> get_merged(Session& session, const GetOptions& options) {
   if (!merged.omitted_configs.empty())
     session.add_notice(tr("left out: {} (for other profiles, not declared, samples, or stored as text)",
                           escape_for_terminal(format_list(merged.omitted_configs))));
+  // A file or a single value is for a program, which must never get a placeholder.
+  const bool to_file = !options.output_file.empty() && options.output_file != "-";
+  const auto is_withheld = [&](const FlatKeyValue& entry) {
+    return (to_file || (!options.key.empty() && is_key_at_or_below(entry.key, options.key))) &&
+           !find_encrypted_value(entry.value).empty();
+  };
+  if (const auto withheld = std::ranges::find_if(keys, is_withheld); withheld != keys.end())
+    return fail(reveal_required_error(escape_for_terminal(withheld->key)));
+  if (!merged.masked_configs.empty()) {
+    const bool has_key = std::ranges::any_of(
+        keys, [&](const FlatKeyValue& entry) { return is_key_at_or_below(entry.key, options.key); });
+    if (to_file || (!options.key.empty() && !has_key))
+      return fail(reveal_required_error(merged.masked_configs.front()));
+    session.add_notice(tr("not shown: {} (secret; programs also get its keys, which can override these)",
+                          escape_for_terminal(format_list(merged.masked_configs))));
+  }
   if (!options.key.empty()) return print_value(session, options, keys);
   const std::string text = merged.document ? *merged.document : format_properties(keys);
   if (!options.output_file.empty() && options.output_file != "-")

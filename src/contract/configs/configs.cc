@@ -253,6 +253,10 @@ RecordDescriptor describe(TypeTag<ReadMergedConfigResponse> tag) {
           "sources",
           "The configs and their documents, in order of priority: the first one with a key provides its value"),
       member<&T::keys>("keys"), member<&T::document>("document", "Only with the parameter as"),
+      member<&T::masked_configs>("masked",
+                                 "The secret configs among the sources that this user may not see. Their keys are "
+                                 "missing, and can override others. Encrypted values are then SEALED(…)")
+          .omit_empty(),
       member<&T::omitted_configs>(
           "skipped",
           "Without the parameter configs: the overlays for other profiles, the samples, and the files stored as "

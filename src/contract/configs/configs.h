@@ -224,7 +224,7 @@ struct ReadMergedConfigResponse {
   std::vector<std::string> sources{};
   OrderedEntries<std::string> keys{};
   std::optional<std::string> document{};
-  std::vector<std::string> omitted_configs{};
+  std::vector<std::string> omitted_configs{}, masked_configs{};
 };
 RecordDescriptor describe(TypeTag<ReadMergedConfigResponse>);
 

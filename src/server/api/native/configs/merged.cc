@@ -11,6 +11,7 @@
 #include "server/api/native/routes.h"
 #include "server/service/reads/property_sources.h"
 #include "server/service/response_queue.h"
+#include "server/service/secrets/secret_access.h"
 
 namespace cc::api::native {
 namespace {
@@ -20,6 +21,15 @@ Result<std::optional<ConfigFormat>> document_format(const std::optional<std::str
   if (*name == "json") return ConfigFormat::json;
   if (*name == "yaml") return ConfigFormat::yaml;
   return fail(errors::MergedFormatInvalid{});
+}
+
+std::vector<std::string> list_masked_configs(const service::PropertySources& sources) {
+  std::vector<std::string> addresses;
+  for (const service::PropertySource& source : sources) {
+    const Release& release = *source.config->release;
+    if (service::is_content_masked(release)) addresses.push_back(release.address_text);
+  }
+  return addresses;
 }
 
 Result<std::string> merged_json(const service::RequestContext& ctx, const service::PropertySources& sources,
@@ -33,7 +43,8 @@ Result<std::string> merged_json(const service::RequestContext& ctx, const servic
   FlatKeyValues& unresolved = written.keys;
   FlatKeyValues& keys = resolve ? resolved : unresolved;
   contract::ReadMergedConfigResponse merged{.revision = service::max_source_revision(sources),
-                                            .omitted_configs = omitted};
+                                            .omitted_configs = omitted,
+                                            .masked_configs = list_masked_configs(sources)};
   merged.secret = service::has_secrets(sources);
   for (const service::PropertySource& source : sources)
     merged.sources.emplace_back(source.name);
@@ -61,8 +72,10 @@ Task<Result<http::Response>> read_merged(service::ServiceContext& services, cons
     co_return http::Response();
   CO_TRYV(validate_name(sources_request.cluster, "cluster", services.limits.max_name_bytes));
   CO_TRYV(service::authorize_property_sources(services, ctx, sources_request));
-  CO_TRY(const service::ResolvedPropertySourcesPtr found,
-         co_await service::resolve_property_sources(services, ctx, sources_request));
+  const bool may_mask = identify_recipient(request, ctx.instance) != service::Recipient::program &&
+                        !service::can_reveal_property_sources(services, ctx, sources_request);
+  const auto resolve = may_mask ? service::resolve_property_sources_for_person : service::resolve_property_sources;
+  CO_TRY(const service::ResolvedPropertySourcesPtr found, co_await resolve(services, ctx, sources_request));
   record_instance_read(services, request, ctx, *found, kNativeProtocolName);
   const std::vector<std::string> omitted = service::visible_left_out_names(ctx, *found);
   CachedBodySpec body{.cache_key = service::ResponseCacheKey("merged"),
@@ -80,6 +93,9 @@ Task<Result<http::Response>> read_merged(service::ServiceContext& services, cons
       .append_key(found->cache_key);
   for (const std::string& name : omitted)
     body.cache_key.add_parameter(name);
+  // The key of a masked release is that of the real one.
+  for (const std::string& address : list_masked_configs(found->sources))
+    body.cache_key.add_parameter("/masked/" + address);
   co_return co_await make_cached_response(services, request, http::Response::json(200, {}), std::move(body));
 }
 
