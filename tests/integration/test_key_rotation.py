@@ -9,7 +9,6 @@ from harness.apollo import signature
 from harness.client import Client, config_path, draft_path, log_in
 from harness.command import Command
 from harness.encryption import MAGIC, query_state, read_data_bytes, read_wrapped_keys, wait_until_keys_retired
-from harness.errors import has_reason
 
 OLD, NEW = "the first encryption key, long enough for it", "the second encryption key, which is as long"
 SECRET, VALUES = "dev/shop/default/password.txt", "dev/shop/default/application.properties"
@@ -73,9 +72,7 @@ def test_nothing_needs_the_old_key_after_a_rotation(make_node, tmp_path):
     old_id = bytes.fromhex(before["id"])
     marks = (MAGIC + old_id, base64.urlsafe_b64encode(MAGIC + old_id), value.encode())
     assert not [cell for cell in stored_cells(node) if any(mark in cell for mark in marks)], "also in future tables"
-    assert has_reason(
-        admin.put(config_path(VALUES), f"password={value}\n".encode(), expect=400), "encrypted_value_out_of_scope"
-    )
+    admin.post("/v1/decrypt/dev/shop", {"encrypted": value}, expect=400)
     (renewed,) = re.findall(
         r"SEALED\(.*\)", admin.get(config_path(VALUES), headers={"X-Config-Values": "encrypted"}).text
     )

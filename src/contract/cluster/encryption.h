@@ -51,7 +51,7 @@ inline constexpr Operation<Empty, EncryptionStatus> kRotateEncryptionKey{
      .description = "From now on, a new encryption key is used, and only this node's security.encryption_key can "
                     "decrypt the keyring. Before this, set it on all voters, and the previous one as "
                     "security.previous_encryption_key. The leader then encrypts everything again, and deletes the old "
-                    "keys. Copies of SEALED(…) values outside config-center become invalid. Requires `operate`.",
+                    "keys. SEALED(…) values in no config, draft or change become invalid. Requires `operate`.",
      .features = kAcceptsIdempotencyKey,
      .responses = {{{200, "The encryption of secret configs"}}},
      .extra_statuses = {408, 413}}};

@@ -66,8 +66,8 @@ void add_encryption_command(CLI::App& parent, Session& session) {
   rotate->footer(format_examples({"config-center cluster encryption rotate"}));
   set_handler(*rotate, session, [&session]() -> Result<> {
     TRYV(
-        session.confirm(tr("Really encrypt everything with a new key? Copies of SEALED(…) values outside "
-                           "config-center, such as in Git, become invalid.")));
+        session.confirm(tr("Really encrypt everything with a new key? SEALED(…) values that are in no config, "
+                           "draft or change become invalid.")));
     TRY(auto response, session.call(contract::kRotateEncryptionKey));
     const auto deadline = std::chrono::steady_clock::now() + kKeyRetirementTimeout;
     while (!response.old_keys_retired && std::chrono::steady_clock::now() < deadline) {

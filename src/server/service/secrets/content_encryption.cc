@@ -4,8 +4,24 @@
 #include "model/encrypted_content.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/secrets/secret_visibility.h"
+#include "store/state/command_version.h"
 
 namespace cc::service {
+namespace {
+
+// During a rotation, a command has the new tokens while the published release may still have the old ones.
+void mark_same_as_before_rotation(const ServiceContext& services, const ConfigAddress& address,
+                                  log::PublishConfigs::Item& item) {
+  if (!services.keyring || services.keyring->key_count() == 1 || services.command_version < state::kCommandVersion21)
+    return;
+  const ReleasePtr published = services.view.find(address.to_string());
+  if (published && !published->is_secret && published->revealed_copy &&
+      encryption::reencrypt_values(*services.keyring, address.environment + "/" + address.application,
+                                   published->content.unchecked_bytes()) == item.content())
+    item.set_same_content_revision(published->revision);
+}
+
+}  // namespace
 
 void set_command_warnings(bool is_secret, const std::vector<lint::Problem>& warnings, log::PublishConfigs::Item& out) {
   if (!is_secret && !warnings.empty()) out.set_warnings(serialize_warnings(warnings));
@@ -39,6 +55,8 @@ void enable_skip_unchanged(const ServiceContext& services, const RequestContext&
     } else if (item.same_content_revision() != 0 && is_secret(services, config)) {  // the response confirms a guess
       const std::string text = config.to_string();
       authorize_secret_reveal(ctx, text, services.view.find_packed(text)->number());
+    } else {
+      mark_same_as_before_rotation(services, config, item);
     }
   }
   command.set_skip_unchanged(true);
@@ -91,6 +109,31 @@ Result<std::string> preserve_encrypted_values(const encryption::Keyring* keyring
   if (encryption::has_encrypted_values(content))
     TRYV(encryption::validate_encrypted_values(*keyring, address, format, content));
   return content;
+}
+
+Result<std::string> renew_encrypted_values(const encryption::Keyring& keyring, const state::Queries& queries,
+                                           const view::PackedRelease* published, const ConfigAddress& address,
+                                           std::string content) {
+  bool has_retired = encryption::has_retired_values(keyring, content);
+  if (!has_retired && keyring.key_count() == 1) return content;
+  const auto take_values_from = [&](std::string_view current) {
+    if (!has_retired || find_encrypted_value(current).empty()) return;
+    content = encryption::replace_retired_values(keyring, address, content, current);
+    has_retired = encryption::has_retired_values(keyring, content);
+  };
+  const ReleasePtr release = published != nullptr ? published->unpack() : nullptr;
+  if (release) take_values_from(release->content.unchecked_bytes());
+  const std::string scope = address.environment + "/" + address.application;
+  if (has_retired) {
+    TRYV(queries.for_each_encrypted_item([&, prefix = scope + "/"](const EncryptedItem& item) {
+      if (has_retired && item.kind <= EncryptedItem::Kind::edit && item.encryption_context.starts_with(prefix))
+        take_values_from(decrypt_without_access_check(&keyring, item.encryption_context, item.bytes).value_or(""));
+      return Result<>();
+    }));
+  }
+  // During a rotation, the published release has either the old or the new tokens. An equal content must stay equal.
+  if (release && release->content.unchecked_bytes() == content) return content;
+  return encryption::reencrypt_values(keyring, scope, content).value_or(std::move(content));
 }
 
 Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored_draft,

@@ -51,6 +51,13 @@ Result<std::string> preserve_encrypted_values(const encryption::Keyring* keyring
                                               ConfigFormat format, std::string content,
                                               encryption::PlaintextPolicy plaintext_policy, const Deadline& deadline);
 
+// Returns `content` with the current tokens in place of those from before a key rotation, so that a file in Git stays
+// valid. They are taken from `published`, which may be null, or else from any stored release, draft or edit of the
+// application. Tokens that none of these has are left to preserve_encrypted_values(), which refuses them. Blocks.
+Result<std::string> renew_encrypted_values(const encryption::Keyring& keyring, const state::Queries& queries,
+                                           const view::PackedRelease* published, const ConfigAddress& address,
+                                           std::string content);
+
 // Drafts, proposed contents and comments on secrets are stored encrypted. The functions below are their equivalents of
 // reveal_content() and read_content_for_validation(). Authors may always see their own text.
 

@@ -69,6 +69,10 @@ class EditPreparer {
     PreparedEdit& edit = loaded.edit;
     const ProposedEdit& proposed = *edit.proposed;
     if (edit.is_secret) TRYV(check_not_masked(edit.content, proposed.address.name));
+    if (proposed.is<NewContent>() && has_encrypted_values(loaded)) {
+      TRY(edit.content, renew_encrypted_values(*keyring_, history->local_queries(), loaded.published.get(),
+                                               proposed.address, std::move(edit.content)));
+    }
     if (loaded.outdated_base) TRYV(merge_since_base(loaded, *history));
     if (!loaded.has_content) return {};
     loaded.policy.is_secret = edit.is_secret;
@@ -230,14 +234,16 @@ class EditPreparer {
 };
 
 // Short jobs have a pool of their own, so that they do not wait behind imports.
-WorkKind select_work_kind(const LoadedEdits& edits) {
+WorkKind select_work_kind(const LoadedEdits& edits, const encryption::Keyring* keyring) {
   constexpr std::size_t kMaxShortJobEdits = 64;
-  const auto is_short = [](const Result<LoadedEdit>& loaded) {
+  const auto is_short = [&](const Result<LoadedEdit>& loaded) {
     if (!loaded) return true;
     const bool parses_published = loaded->published && loaded->published->has_encrypted_values();
     return !loaded->outdated_base && !loaded->edit.proposed->is<CopiedRelease>() &&
            select_check_work_kind(loaded->policy, loaded->edit.content) == WorkKind::validate &&
-           (!parses_published || is_cheap_to_parse(loaded->edit.content));
+           (!parses_published || (is_cheap_to_parse(loaded->edit.content) &&
+                                  loaded->published->content_size() <= encryption::kMaxParsedBytes)) &&
+           (keyring == nullptr || !encryption::has_retired_values(*keyring, loaded->edit.content));
   };
   return edits.size() <= kMaxShortJobEdits && std::ranges::all_of(edits, is_short) ? WorkKind::validate
                                                                                    : WorkKind::parse;
@@ -250,7 +256,7 @@ Task<Result<>> run_preparer(ServiceContext& services, const RequestContext& ctx,
   const auto is_outdated = [](const Result<LoadedEdit>& loaded) { return loaded && loaded->outdated_base; };
   archive::Archive* const archive = std::ranges::any_of(edits, is_outdated) ? services.archive : nullptr;
   co_return co_await run_on_worker(
-      services, ctx, archive != nullptr ? WorkKind::archive_query : select_work_kind(edits),
+      services, ctx, archive != nullptr ? WorkKind::archive_query : select_work_kind(edits, services.keyring.get()),
       [&, keyring = services.keyring](const Deadline& deadline) {
         const state::Queries queries = services.queries.with_deadline(deadline);
         const HistorySource history(*ctx.caller, queries, archive, keyring.get(), deadline);

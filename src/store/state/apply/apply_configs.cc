@@ -57,12 +57,11 @@ void make_tombstone(const LatestRelease& current, Release& release) {
   release.is_secret = current.is_secret;
 }
 
-// Returns true if the same content is already published. `same_content_revision` identifies a secret release with the
+// Returns true if the same content is already published. `same_content_revision` identifies a release with the
 // same plaintext, whose ciphertext can differ after a key rotation.
 bool is_already_published(const std::optional<LatestRelease>& current, const Release& release,
                           Revision same_content_revision = 0) {
-  return is_published(current) &&
-         (current->sha256 == release.sha256 || (release.is_secret && current->revision == same_content_revision)) &&
+  return is_published(current) && (current->sha256 == release.sha256 || current->revision == same_content_revision) &&
          current->format == to_string(release.format) && current->is_secret == release.is_secret;
 }
 
