@@ -12,7 +12,7 @@ import pytest
 from harness.accounts import make_key
 from harness.apollo import signature
 from harness.changes import read, start_gray
-from harness.client import Client
+from harness.client import Client, releases_path
 from harness.node import Node, wait_until
 
 NAME = "application.properties"
@@ -104,6 +104,22 @@ def key(admin, app, address):
 @pytest.fixture(params=[Apollo, Nacos, Consul, Spring])
 def reader(request, node, app, key):
     return request.param(node, app, key)
+
+
+def test_a_query_tells_a_rollback_from_a_publish(admin, address, reader):
+    def is_rollback(applied):
+        return reader.report(members={"query": True}, received=reader.read(), applied=applied).json()["rollback"]
+
+    first = reader.read()
+    admin.publish(address, "retries=2\n")
+    assert not is_rollback(first)
+    second = reader.read()
+    admin.post(releases_path(address), query={"rollback": 1}, expect=200)
+    assert is_rollback(second)
+    restored = reader.read()
+    admin.publish(address, "retries=3\n")
+    assert not is_rollback(restored)
+    assert is_rollback(second) == isinstance(reader, (Consul, Spring))
 
 
 def find_instance(admin, address):

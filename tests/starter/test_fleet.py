@@ -118,7 +118,6 @@ def test_harmless_change_is_published_with_its_restart_keys(fleet):
     fleet.wait_for_orders(ORDER | {"banner": "sale"})
 
 
-@pytest.mark.parametrize("fleet", ["ours"], indirect=True)
 def test_misspelled_key_is_refused_but_the_rollback_of_its_correction_is_not(fleet):
     def wait_for_states(state):
         eventually(lambda: [each["state"] for each in fleet.admin.items("/v1/instances", address=MAIN)], [state] * 2)

@@ -271,7 +271,7 @@ RecordDescriptor describe(TypeTag<ClientReport> tag) {
   return with_validator<T, validate_report<T>>(make_descriptor(
       tag, {}, member<&T::configs>("configs"), member<&T::refusal>("refusal").omit_empty(),
       member<&T::is_redacted>("redacted").omit_empty(), member<&T::restart_keys>("restart_keys").omit_empty(),
-      member<&T::process>("process").omit_empty()));
+      member<&T::process>("process").omit_empty(), member<&T::is_query>("query").omit_empty()));
 }
 
 RecordDescriptor describe(TypeTag<ListInstancesRequest> tag) {

@@ -1,11 +1,13 @@
 #include "server/api/client_report.h"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "server/api/authentication.h"
 #include "server/api/json_body.h"
+#include "server/service/reads/taken_back.h"
 
 namespace cc::api {
 
@@ -26,6 +28,12 @@ http::Response accept_client_report(service::ServiceContext& services, const htt
                                     const service::RequestContext& ctx, std::string_view protocol,
                                     const contract::ClientReport& report,
                                     std::span<const service::FollowedConfigs> followed) {
+  if (report.is_query) {
+    const bool is_rollback = std::ranges::any_of(followed, [&](const service::FollowedConfigs& group) {
+      return service::includes_rollback(services, ctx, group);
+    });
+    return http::Response::json(200, fmt::format(R"({{"rollback":{}}})", is_rollback));
+  }
   const auto interval = service::record_client_report(
       services, make_requester(request, *ctx.caller, protocol, ctx.instance), report, followed);
   return http::Response::json(200, fmt::format(R"({{"interval":{}}})", interval.count()));

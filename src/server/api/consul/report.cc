@@ -30,6 +30,7 @@ service::FollowedConfigs resolve_key(const service::ServiceContext& services, co
     // Spring keeps no index from a 404.
     return index.empty() && is_missing ? services.view.revision() : parse_uint(index, "index").value_or(0);
   });
+  followed.is_applied_exact = followed.applied != 0;
   if (!is_config && key.ends_with('/')) followed.prefixes = {key};
   return followed;
 }

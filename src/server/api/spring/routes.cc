@@ -321,6 +321,7 @@ Task<Result<http::Response>> take_report(service::ServiceContext& services, http
     followed.push_back(resolve_versions(config, std::move(addresses), [](std::string_view version) {
       return parse_uint(version, "version").value_or(0);
     }));
+    followed.back().is_applied_exact = followed.back().applied != 0;
     followed.back().prefixes = found->directories;
     followed.back().selection = found->selection;
   }

@@ -147,6 +147,8 @@ struct FollowedConfigs {
   // The instance would read a new config with one of these prefixes, if `selection` has it.
   std::vector<std::string> prefixes{};
   MergeSelectionPtr selection{};
+  // Otherwise the protocol's version names a content, and the instance may have seen changes after `applied`.
+  bool is_applied_exact = false;
 };
 // Records the state of each of the `followed` configs whose current content the instance has read, and its process for
 // all of them. Ignores those that the caller may not read. Returns when the instance should report again.

@@ -14,6 +14,7 @@
 #include "documents/keys/nested_keys.h"
 #include "model/changes/overlay.h"
 #include "server/service/configs/errors.h"
+#include "server/service/reads/taken_back.h"
 
 namespace cc::service {
 namespace {
@@ -128,12 +129,6 @@ SnapshotCursor make_snapshot_cursor(const InstanceIdentity& instance, const Reso
   return cursor;
 }
 
-// After a stop, the reader gets the published release at a later revision than its own.
-bool takes_something_back(const Release& served, Revision published_revision) {
-  if (served.is_candidate) return served.change_number == 0;
-  return view::is_rollback(served) || (has_overlay_etag(served) && published_revision < served.revision);
-}
-
 }  // namespace
 
 std::string SnapshotCursor::to_string() const {
@@ -181,18 +176,12 @@ bool includes_rollback(const ServiceContext& services, const RequestContext& ctx
                        std::string_view applied_cursor) {
   const auto applied = parse_snapshot_cursor(services, applied_cursor);
   const Revision last = snapshot.cursor.revision, first = applied ? std::min(applied->revision + 1, last) : last;
-  const auto counts = [&](const Release& served, Revision published_revision) {
-    return served.revision >= first && served.revision <= last && takes_something_back(served, published_revision);
-  };
   const auto& searched = snapshot.property_sources->searched_releases;
   return std::ranges::any_of(snapshot.releases, [&](const ReleasePtr& release) {
     if (release->revision < first) return false;
     const auto published = std::ranges::find(searched, release->address_text, &view::PackedRelease::address);
-    return counts(*release, published == searched.end() ? release->revision : (*published)->revision()) ||
-           std::ranges::any_of(services.view.find_replaced(release->address_text, ctx.instance),
-                               [&](const view::ReplacedRelease& skipped) {
-                                 return counts(*skipped.served, skipped.published_revision);
-                               });
+    return was_taken_back(services, ctx.instance, *release,
+                          published == searched.end() ? release->revision : (*published)->revision(), first, last);
   });
 }
 

@@ -33,4 +33,9 @@ public final class Snapshot<T> {
   public boolean isSecret() {
     return raw.secret;
   }
+
+  /** Returns whether a rollback or a stop has come since the snapshot that the program ran before. */
+  public boolean isRollback() {
+    return raw.rollback;
+  }
 }

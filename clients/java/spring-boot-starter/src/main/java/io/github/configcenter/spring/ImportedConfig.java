@@ -6,7 +6,6 @@ import io.github.configcenter.Values;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
@@ -48,7 +47,7 @@ final class ImportedConfig {
     if (next.getSource().equals(current.getSource())) {
       return;
     }
-    refuseWith(guard.check(changeTo(next), this::isRollback));
+    refuseWith(guard.check(changeTo(next), client.snapshot()::isRollback));
     synchronized (guard.refreshLock()) {
       MapPropertySource earlier = current;
       SourceChange change = changeTo(next);
@@ -62,12 +61,6 @@ final class ImportedConfig {
               });
       refuseWith(refusal);
     }
-  }
-
-  /** The library, which is released together with the starter, has no public way to tell. */
-  private boolean isRollback() {
-    Object raw = new DirectFieldAccessor(client.snapshot()).getPropertyValue("raw");
-    return Boolean.TRUE.equals(new DirectFieldAccessor(raw).getPropertyValue("rollback"));
   }
 
   private static void refuseWith(String refusal) {
