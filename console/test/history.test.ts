@@ -61,12 +61,14 @@ sys.stdout.buffer.write(packed.getvalue())`;
   assert.equal(await node.request("GET", "configs/dev/moved/default/a.yaml"), "a: 1");
 });
 
-test("a rollback warns of an old password, and shows the result with the current one", async () => {
+test("a rollback keeps the current password, and warns before it restores the old one", async () => {
   const key = "dev/pay/default/a.yaml";
   await node.publish(key, "timeout: 3000\npassword: old-hunter2\n");
   await node.publish(key, "timeout: 30\npassword: new-hunter3\n");
   const page = await console.open("/apps/pay/dev/default/a.yaml");
   await page.getByRole("button", { name: "Roll back", exact: true }).click();
+  await page.getByText("keeps the current value of password").waitFor();
+  await page.getByLabel("Keep the current passwords").uncheck();
   await page.getByText("restores an earlier value of password").waitFor();
   await page.getByLabel("Keep the current passwords").check();
   const changes = page.getByRole("region", { name: /^Changes \(now/ });

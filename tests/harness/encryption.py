@@ -29,6 +29,21 @@ def read_data_bytes(node):
     return b"".join(file.read_bytes() for file in node.data.rglob("*") if file.is_file())
 
 
+def wait_until_files_lack(node, *texts):
+    """Waits until no file in the data directory has one of the texts."""
+
+    def is_clean():
+        with contextlib.suppress(FileNotFoundError):  # A snapshot has replaced the file.
+            files = read_data_bytes(node)
+            return not any(text.encode() in files for text in texts)
+
+    wait_until(is_clean, "the node's files have no secret", 180)
+
+
+def encrypt(client, scope, value):
+    return client.post(f"/v1/encrypt/{scope}", value.encode(), expect=200).json()["encrypted"]
+
+
 def _split_fields(data):
     while data:
         end = 4 + int.from_bytes(data[:4], "little")

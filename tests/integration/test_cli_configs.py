@@ -134,7 +134,8 @@ def test_config_remains_secret_until_stated_otherwise(cli, address, file, tmp_pa
     cli("export", "/".join(address.split("/")[:2]), tmp_path / "out", "--reveal")
     cli("apply", tmp_path / "out", "--to", "/".join(existing.split("/")[:2]))
     assert cli.json("get", existing)["secret"]
-    cli("publish", address, "--file", file, "--not-secret")
+    assert "--yes" in cli("publish", address, "--file", file, "--not-secret", expect=2).stderr
+    cli("publish", address, "--file", file, "--not-secret", "--yes")
     assert not is_secret()
     cli("publish", address, "--file", file, "--secret", "--not-secret", expect=2)
 

@@ -165,19 +165,36 @@ def test_stops_a_change_that_creates_a_config(admin, cli, app, address):
     admin.get(config_path(new), expect=404)
 
 
-def test_warns_of_old_passwords_and_keeps_the_current_ones(admin, cli, make_user, app):
-    address = f"dev/{app}/default/a.yaml"
+@pytest.mark.parametrize("words", ["{address}", "{address} 1", "--revision {revision}", "{scope} --to {first}"])
+def test_keeps_the_current_passwords_unless_asked_for_the_old_ones(admin, cli, app, words):
+    scope, address = f"dev/{app}", f"dev/{app}/default/a.yaml"
     encrypted = admin.post(f"/v1/encrypt/dev/{app}", b"the-new-one", expect=200).json()["encrypted"]
-    admin.publish(address, b"pool: 5\npassword: the-old-one\napi-token: first-token\n")
-    admin.publish(address, f"pool: 1\npassword: {encrypted}\napi-token: second-token\n".encode())
-    output = cli("rollback", address, expect=2).stderr
-    assert has_reason(output, "rollback_restores_clear_password", names="password") and "value of api-token" in output
-    assert "the-old-one" not in output and len(admin.items(releases_path(address))) == 2
-    cli("rollback", address, "--keep-passwords")
+    first = admin.publish(address, b"pool: 5\npassword: the-old-one\napi-token: first-token\n")["revision"]
+    revision = admin.publish(address, f"pool: 1\npassword: {encrypted}\napi-token: second-token\n")["revision"]
+    output = cli("rollback", *words.format(address=address, scope=scope, first=first, revision=revision).split(), "-y")
+    assert has_reason(output.stderr, "rollback_keeps_passwords", names="password, api-token")
     assert cli("get", address, "--encrypted").stdout == f"pool: 5\npassword: {encrypted}\napi-token: second-token\n"
 
-    admin.publish(address, b"password: a-guess\n", secret="true", force="true")
-    assert "old_passwords" not in preview(make_user("publisher"), scope=address, release=1)
+    # Nothing else is left to undo, which must not pass for a rollback.
+    for target in (["1"], ["1", "--keep-passwords"]):
+        refusal = cli("rollback", address, *target, expect=1).stderr
+        assert has_reason(refusal, "rollback_only_passwords") and "--old-passwords" in refusal
+    assert has_reason(cli("rollback", scope, "--to", first, "-y", expect=1).stderr, "rollback_only_passwords")
+    output = cli("rollback", address, 1, "--old-passwords").stderr
+    assert has_reason(output, "rollback_restores_password", names="password, api-token") and "the-old" not in output
+    assert "the-old-one" not in cli("get", address, "--encrypted").stdout
+    assert [cli("get", address, key).stdout for key in ("password", "api-token")] == ["the-old-one\n", "first-token\n"]
+
+
+def test_keeps_the_passwords_for_a_publisher_who_may_not_see_them(admin, make_user, address):
+    admin.publish(address, b"pool: 5\npassword: the-old-one\n", secret="true")
+    admin.publish(address, b"pool: 1\npassword: the-new-one\n")
+    publisher = make_user("publisher")
+    previewed = preview(publisher, scope=address, release=1)
+    assert "old_passwords" not in previewed
+    assert [note["reason"] for note in previewed["kept_passwords"]] == ["rollback_keeps_hidden_passwords"]
+    publisher.post(releases_path(address), query={"rollback": 1}, expect=200)
+    assert admin.read(address).text == "pool: 5\npassword: the-new-one\n"
 
 
 # The name of a config, and its content with a place for a password and for another value.
@@ -206,10 +223,11 @@ def test_finds_and_keeps_a_password_wherever_it_is(admin, app, name, text):
     address = f"dev/{app}/default/{name}"
     for password, other in (("hunter2old", "good"), ("s3cr3tnew", "good"), ("s3cr3tnew", "fine"), ("s3cr3tnew", "bad")):
         admin.publish(address, content(password, other))
-    assert "old_passwords" not in preview(admin, scope=address, release=3)
-    [warning] = preview(admin, scope=address, release=1)["old_passwords"]
-    assert "hunter2old" not in str(warning)
-    admin.post("/v1/rollback", query={"scope": address, "release": 1, "keep_passwords": "true"}, expect=200)
+    assert not {"old_passwords", "kept_passwords"} & preview(admin, scope=address, release=3).keys()
+    [warning] = preview(admin, scope=address, release=1, keep_passwords="false")["old_passwords"]
+    [note] = preview(admin, scope=address, release=1)["kept_passwords"]
+    assert "hunter2old" not in str([warning, note])
+    admin.post("/v1/rollback", query={"scope": address, "release": 1}, expect=200)
     assert admin.read(address).body.replace(b'"', b"") == content("s3cr3tnew", "good").replace(b'"', b"")
 
 
@@ -217,8 +235,10 @@ def test_names_the_passwords_that_it_cannot_keep(admin, app):
     address = f"dev/{app}/default/a.xml"
     admin.publish(address, b"<a><password>first-old</password><password>second-old</password></a>")
     admin.publish(address, b"<a><password>the-new-one</password></a>")
-    assert has_reason(preview(admin, scope=address, release=1)["old_passwords"][0], "rollback_password_ambiguous")
-    admin.post("/v1/rollback", query={"scope": address, "release": 1, "keep_passwords": "true"}, expect=412)
+    [warning] = preview(admin, scope=address, release=1, keep_passwords="false")["old_passwords"]
+    assert has_reason(warning, "rollback_password_ambiguous")
+    admin.post("/v1/rollback", query={"scope": address, "release": 1}, expect=412)
+    admin.post(releases_path(address), query={"rollback": 1}, expect=412)
     admin.publish(address, b"<a/>")
     assert preview(admin, scope=address, release=2)["old_passwords"][0]["reason"] == "rollback_adds_password"
 
@@ -242,12 +262,13 @@ def test_a_reviewed_rollback_stops_the_same_gray_releases(admin, cli, app):
 
 @pytest.mark.parametrize("guess", ["the-real-one", "another-one"])
 def test_keeping_the_passwords_confirms_no_guess(admin, make_user, address, guess):
-    admin.publish(address, b"password: the-real-one\n", secret="true")
+    admin.publish(address, b"password = the-real-one\n", secret="true", format="text")
     publisher = make_user("publisher")
-    publisher.publish(address, f'{{"password": "{guess}"}}'.encode(), format="json")
-    query = {"scope": address, "release": 1, "keep_passwords": "true"}
-    publisher.get("/v1/rollback", query=query, expect=403)
-    admin.get("/v1/rollback", query=query, expect=200)
+    publisher.publish(address, f"password = other-one\npassword = {guess}\n")
+    query = {"scope": address, "release": 1}
+    previewed = publisher.get("/v1/rollback", query=query, expect=200).json()
+    assert ("refusal" in previewed, previewed["config_count"], len(previewed["kept_passwords"])) == (False, 1, 1)
+    admin.get("/v1/rollback", query=query, expect=200 if guess == "the-real-one" else 412)
 
 
 def test_a_revision_that_has_started_a_gray_release_is_undone(admin, cli, address):

@@ -493,7 +493,7 @@ def test_the_warnings_of_a_dry_run_quote_no_secret(admin, cli, app, secret):
     admin.publish(with_pin, f"pin: {cli('secret', 'encrypt', f'dev/{app}', input='01234567').stdout}".encode())
     for words in (
         ("publish", secret, "--from-draft"),
-        ("publish", secret, "--from-draft", "--not-secret"),
+        ("publish", secret, "--from-draft", "--not-secret", "--yes"),
         ("publish", with_pin, "--file", "-", "--force"),
         ("change", "open", with_pin, "--name", "canary", "--percent", 1, "--file", "-", "--force"),
     ):

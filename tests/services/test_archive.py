@@ -11,7 +11,7 @@ from harness.archive import ADDRESS, SHORT_RETENTION, publish, wait_until_archiv
 from harness.changes import open_change, start_gray, stop
 from harness.client import config_path, log_in, releases_path
 from harness.command import Command
-from harness.encryption import wait_until_keys_retired
+from harness.encryption import encrypt, wait_until_keys_retired
 from harness.errors import has_reason
 from harness.migrations import day, make_history, migrate
 from harness.node import wait_until
@@ -637,3 +637,26 @@ def test_connect_tests_the_login_at_postgresql(command, make_postgres, tmp_path)
     settings.write_text(yaml.safe_dump({"database": {**database, "password": "wrong"}}))
     rejected = command("node", "settings", "connect", settings, expect=1)
     assert "password" in rejected.stdout + rejected.stderr
+
+
+def test_earlier_releases_of_a_secret_are_encrypted_in_the_archive_too(make_archiving_node, tmp_path):
+    postgres, _, admin = make_archiving_node(**SHORT_RETENTION)
+    mark = "Archived5Marker"
+    for address in (ADDRESS, OTHER):
+        admin.publish(address, f"login: {mark}\npool: 0\n")
+    stop(admin, start_gray(admin, OTHER, f"login: {mark}\npool: 9\n", members=["shop-1"]))
+    for pool in (1, 2, 3):
+        admin.publish(ADDRESS, f"login: {mark}\npool: {pool}\n")
+    wait_until_purged(admin, 1)
+    encrypted = encrypt(admin, "dev/shop", mark)
+    admin.publish(ADDRESS, f"login: {encrypted}\npool: 4\n")
+    admin.publish(OTHER, f"login: {mark}\n", secret="true")
+    assert admin.read(ADDRESS, release=1).text == f"login: {encrypted}\npool: 0\n"
+
+    rows = "SELECT content FROM config_center.release UNION ALL SELECT content FROM config_center.stopped_edit"
+    count = f"SELECT count(*) FROM ({rows}) r WHERE position('{mark}'::bytea IN content) > 0"
+    wait_until(lambda: int(postgres.sql(count)[0][0]) == 0, "no row has the secret", 60)
+    assert admin.read(ADDRESS, release=1).text == f"login: {encrypted}\npool: 0\n"
+    assert admin.read(OTHER, release=1).text == f"login: {mark}\npool: 0\n"
+    wait_until_archived(admin)
+    assert verify_archive(admin, tmp_path)["equal"]

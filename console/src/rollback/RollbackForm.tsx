@@ -43,12 +43,12 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
   const client = useQueryClient();
   const followChanges = useFollowChanges();
   const [force, setForce] = useState(false);
-  const [keepPasswords, setKeepPasswords] = useState(false);
+  const [keepPasswords, setKeepPasswords] = useState(true);
   const [stopGray, setStopGray] = useState(false);
   const target = {
     ...requested,
     ...(force && { force }),
-    keep_passwords: keepPasswords || undefined,
+    keep_passwords: keepPasswords,
     stop_gray: stopGray || undefined,
   };
   const {
@@ -83,7 +83,7 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
   });
 
   const warnings = (
-    <RollbackWarnings preview={preview} keepPasswords={keepPasswords} setKeepPasswords={setKeepPasswords} />
+    <RollbackWarnings preview={preview} error={error} keepPasswords={keepPasswords} setKeepPasswords={setKeepPasswords} />
   );
   if (error) {
     return (
@@ -100,7 +100,7 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
         <Text size="sm">
           {preview.already_undone
             ? formatError(preview.already_undone)
-            : t(preview.not_undone ? "no_configs" : "nothing")}
+            : t(preview.not_undone || preview.kept_passwords ? "no_configs" : "nothing")}
         </Text>
         {warnings}
       </Stack>

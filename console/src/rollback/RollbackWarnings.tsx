@@ -1,6 +1,6 @@
 import { Alert, Checkbox, List } from "@mantine/core";
 
-import { formatError } from "../api/errors";
+import { ApiError, formatError } from "../api/errors";
 import type { RollbackPreview } from "../api/rollback";
 import { useMessages } from "../i18n";
 import { messages } from "./messages";
@@ -17,13 +17,16 @@ function Messages({ messages = [] }: { messages: RollbackPreview["not_undone"] }
 
 interface Props {
   preview: RollbackPreview | undefined;
+  // Why there is no preview. If the passwords cannot be kept, the user must be able to ask for the old ones.
+  error: unknown;
   keepPasswords: boolean;
   setKeepPasswords: (keepPasswords: boolean) => void;
 }
 
-// Warns about old passwords that a rollback would restore, about changes that it stops, and about what it cannot undo.
-export function RollbackWarnings({ preview, keepPasswords, setKeepPasswords }: Props) {
+// Tells which passwords a rollback keeps or restores, which changes it stops, and what it cannot undo.
+export function RollbackWarnings({ preview, error, keepPasswords, setKeepPasswords }: Props) {
   const t = useMessages(messages);
+  const hasFailed = error instanceof ApiError && error.reason === "rollback_cannot_keep_passwords";
   const format = (numbers: number[]) => [...new Set(numbers)].map((number) => `#${number}`).join(", ");
   const stopped = format(preview?.stops?.map(({ number }) => number) ?? []);
   const kept = format(preview?.configs.flatMap(({ overlays }) => overlays ?? []) ?? []);
@@ -39,9 +42,13 @@ export function RollbackWarnings({ preview, keepPasswords, setKeepPasswords }: P
           {t("gray", { numbers: kept })}
         </Alert>
       )}
-      {(keepPasswords || preview?.old_passwords) && (
-        <Alert color="caution" title={t(keepPasswords ? "passwords_stay" : "old_passwords")} py="xs">
-          {preview?.old_passwords && <Messages messages={preview.old_passwords} />}
+      {(!keepPasswords || hasFailed || preview?.kept_passwords || preview?.old_passwords) && (
+        <Alert
+          color={preview?.old_passwords ? "caution" : "blue"}
+          title={t(keepPasswords && !preview?.old_passwords ? "passwords_stay" : "old_passwords")}
+          py="xs"
+        >
+          <Messages messages={[...(preview?.kept_passwords ?? []), ...(preview?.old_passwords ?? [])]} />
           <Checkbox
             mt={6}
             label={t("keep_passwords")}

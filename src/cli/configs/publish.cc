@@ -158,6 +158,12 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
   }
   session.pipeline_header = make_ci_pipeline_header(options.file, options.force);
   TRYV(confirm_new_application(session, address));
+  if (options.not_secret) {
+    TRY(const bool is_secret, is_secret_config(session, address));
+    if (is_secret)
+      TRYV(session.confirm(tr("Really let everyone who can read {}/{} see {}?", address.environment,
+                              address.application, address.to_string())));
+  }
 
   FileBase base;
   if (options.base_release && !options.force) {

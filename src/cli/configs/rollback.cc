@@ -32,7 +32,7 @@ struct RollbackOptions {
   ReviewOptions review;
   std::uint64_t release_number = 0, revision = 0, change = 0;
   std::optional<std::uint64_t> if_match;
-  bool force = false, stop_gray = false, keep_passwords = false;
+  bool force = false, stop_gray = false, keep_passwords = true;
 };
 
 std::string format_warning_lines(const std::vector<Error>& warnings) {
@@ -42,20 +42,12 @@ std::string format_warning_lines(const std::vector<Error>& warnings) {
   return text;
 }
 
-// Warns before a rollback puts old passwords back. Returns whether the user wants to keep the current ones.
-Result<bool> prompt_keep_passwords(Session& session, const contract::RollbackPreview& preview) {
-  if (preview.reverted_password_warnings.empty()) return false;
+void print_password_notes(const contract::RollbackPreview& preview) {
   fmt::print(stderr, "{}", format_warning_lines(preview.reverted_password_warnings));
-  if (session.assume_yes || session.dry_run) {
-    fmt::print(stderr, "{}", tr("to keep the current passwords: --keep-passwords\n"));
-    return false;
-  }
-  if (!is_stdin_tty()) {
-    return usage_error(tr(
-        "nothing was changed: add --keep-passwords to keep the current passwords, or --yes to restore the old ones"));
-  }
-  TRY(const std::string reply, prompt_line(tr("Keep the current passwords? [Y/n] "), false));
-  return !equals_ignore_case(trim(reply), "n") && !equals_ignore_case(trim(reply), "no");
+  if (preview.kept_password_notes.empty()) return;
+  for (const Error& note : preview.kept_password_notes)
+    fmt::print(stderr, "{}\n", escape_lines_for_terminal(localize_error(note)));
+  fmt::print(stderr, "{}", tr("to restore the old passwords too: --old-passwords\n"));
 }
 
 // Offers to stop the gray releases that keep a rollback from instances. `release` and its `json` come from the response
@@ -188,7 +180,7 @@ std::string format_rollback_preview(const contract::RollbackPreview& preview) {
 Result<> print_rollback_dry_run(Session& session, const api_client::ParsedResponse<contract::RollbackPreview>& preview,
                                 const std::string& dry_run_message) {
   boost::json::object output{{"dry_run", true}, {"would", format_would_field(dry_run_message)}};
-  for (const char* name : {"change", "configs", "stops", "not_undone", "old_passwords"}) {
+  for (const char* name : {"change", "configs", "stops", "not_undone", "old_passwords", "kept_passwords"}) {
     if (const auto* value = preview.json.as_object().if_contains(name)) output[name] = *value;
   }
   return session.print(output, format_dry_run(dry_run_message));
@@ -248,15 +240,9 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
     target.change = preview.change->number;
     target.scope.clear();
   }
-  if (target.keep_passwords) {
-    // Those without a current value.
-    fmt::print(stderr, "{}", format_warning_lines(preview.reverted_password_warnings));
-  } else {
-    TRY(target.keep_passwords, prompt_keep_passwords(session, preview));
-    if (target.keep_passwords) {
-      TRY(preview, session.call(contract::kPreviewRollback, target));
-    }
-  }
+  if (preview.config_count == 0 && preview.rejection && !preview.kept_password_notes.empty())
+    return fail(*preview.rejection);
+  print_password_notes(preview);
   // After the preview, which guards against later changes.
   if (options.if_match) {
     TRY(const ConfigAddress address, parse_config_address(options.scope));
@@ -314,17 +300,17 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
   return print_rollback(session, options, commit, text);
 }
 
-// For the forms that show no preview. Returns true if the rollback needs one after all, because it keeps the current
+// For the forms that show no preview. Returns true if the rollback needs one after all, because it restores old
 // passwords or stops a change. Otherwise prints what it cannot undo.
-Result<bool> needs_preview(Session& session, RollbackOptions& options) {
-  if (options.keep_passwords || options.stop_gray) return true;
+Result<bool> needs_preview(Session& session, const RollbackOptions& options) {
+  if (!options.keep_passwords || options.stop_gray) return true;
   TRY(const contract::RollbackTarget target, build_rollback_target(options));
   const auto preview = session.call(contract::kPreviewRollback, target);
   if (preview) {
     if (!preview->stops.empty()) return true;
-    TRY(options.keep_passwords, prompt_keep_passwords(session, *preview));
-    if (!options.keep_passwords) fmt::print(stderr, "{}", format_warning_lines(preview->unreverted_change_warnings));
-    return options.keep_passwords;
+    if (!preview->rejection) print_password_notes(*preview);
+    fmt::print(stderr, "{}", format_warning_lines(preview->unreverted_change_warnings));
+    return false;
   }
   const Code code = preview.error().code;
   // The rollback gets these too, and explains them better.
@@ -332,7 +318,7 @@ Result<bool> needs_preview(Session& session, RollbackOptions& options) {
   return fail(preview.error());
 }
 
-Result<> run_rollback(Session& session, RollbackOptions options) {
+Result<> run_rollback(Session& session, const RollbackOptions& options) {
   // People mean a release number here. As a revision, the number would usually delete the config, which did not exist
   // then.
   if (parse_config_address(options.scope) && parse_uint(options.to, "revision")) {
@@ -390,8 +376,13 @@ void add_rollback_command(CLI::App& root, Session& session) {
                     "Include configs that have changed again since; lets an access key undo a person's rollback");
   command->add_flag("--stop-gray", options->stop_gray,
                     "Also stop the gray releases of these configs, so that all instances get the rollback");
-  command->add_flag("--keep-passwords", options->keep_passwords,
-                    "Keep the current passwords and encrypted values, and roll back the rest");
+  CLI::Option* keep = command->add_flag("--keep-passwords")
+                          ->description("Keep the current passwords and encrypted values; the default");
+  command
+      ->add_flag_callback(
+          "--old-passwords", [options] { options->keep_passwords = false; },
+          "Also restore the old passwords and encrypted values")
+      ->excludes(keep);
   command->add_option("-m,--message", options->message, "Reason for the change, recorded in the history")
       ->type_name("TEXT");
   add_if_match_option(*command, options->if_match, "Only if the config is still at this revision");

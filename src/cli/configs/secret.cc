@@ -1,3 +1,6 @@
+#include <map>
+#include <string>
+
 #include <CLI/CLI.hpp>
 
 #include "base/text/table.h"
@@ -43,6 +46,28 @@ Result<> run_decrypt(Session& session, const SecretOptions& options) {
   return session.print(response.json, [&] { return escape_control_chars_if_tty(response.value + "\n"); });
 }
 
+// A config can be published in clear text although a variant in another cluster is secret.
+Result<> report_plain_variants(Session& session, const AddressFilter& scope) {
+  TRY(const auto configs, session.list_all(contract::kListConfigs, {.filter = {.environment = scope.environment,
+                                                                               .application = scope.application}}));
+  const auto name_of = [](const contract::ConfigInfo& config) {
+    return ConfigAddress{config.environment, config.application, "", config.name};
+  };
+  std::map<ConfigAddress, std::string> secret_variants;
+  for (const contract::ConfigInfo& config : configs) {
+    if (config.secret) secret_variants.emplace(name_of(config), config.address);
+  }
+  for (const contract::ConfigInfo& config : configs) {
+    const auto variant = secret_variants.find(name_of(config));
+    if (config.secret || variant == secret_variants.end() || !config.name.starts_with(scope.name_prefix) ||
+        (!scope.cluster.empty() && config.cluster != scope.cluster))
+      continue;
+    session.add_notice(tr("{} is in clear text, although {} is secret. Its next change makes it secret too",
+                          escape_for_terminal(config.address), escape_for_terminal(variant->second)));
+  }
+  return {};
+}
+
 Result<> find_secrets(Session& session, const SecretOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.scope));
   TRY(const auto configs,
@@ -52,6 +77,7 @@ Result<> find_secrets(Session& session, const SecretOptions& options) {
     for (const TextMatch& match : config.matches)
       table.add_row(make_row(config.address, match.line, match.key));
   }
+  TRYV(report_plain_variants(session, scope));
   return session.print_table(configs.json, table, tr("no passwords in clear text were found"));
 }
 

@@ -16,8 +16,8 @@ RecordDescriptor describe(TypeTag<RollbackTarget> tag) {
           "force",
           "Also configs that have changed since the change or revision; lets an access key undo a person's rollback",
           "false"),
-      query_param<&T::keep_passwords>("keep_passwords", "Keep the current values of passwords and encrypted values",
-                                      "false"),
+      query_param<&T::keep_passwords>(
+          "keep_passwords", "false: also restore the old passwords and encrypted values. Default: true", "false"),
       query_param<&T::stop_gray>("stop_gray", "Also stop the gray releases of these configs", "false"));
 }
 
@@ -47,7 +47,8 @@ RecordDescriptor describe(TypeTag<RollbackPreview> tag) {
       member<&T::unreverted_change_warnings>("not_undone", "What stays different for instances, and what to do")
           .omit_empty(),
       member<&T::reverted_password_warnings>("old_passwords", "The passwords that revert to an earlier value")
-          .omit_empty());
+          .omit_empty(),
+      member<&T::kept_password_notes>("kept_passwords", "The passwords that keep their current value").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<RollbackRequest> tag) {

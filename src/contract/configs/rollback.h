@@ -19,8 +19,8 @@ struct RollbackTarget {
   std::string restore_point{};  // for parse_point_in_time()
   ReleaseNumber release_number = 0;
   bool force = false;
-  bool keep_passwords = false;
-  bool stop_gray = false;  // Also stops the gray releases of the configs that it rolls back.
+  std::optional<bool> keep_passwords{};  // Absent means true.
+  bool stop_gray = false;                // Also stops the gray releases of the configs that it rolls back.
 };
 RecordDescriptor describe(TypeTag<RollbackTarget>);
 
@@ -43,7 +43,7 @@ struct RollbackPreview {
   std::vector<ConfigDiffSummary> configs{};
   std::optional<Error> rejection{};
   std::vector<UndoneChange> stops{};
-  std::vector<Error> unreverted_change_warnings{}, reverted_password_warnings{};
+  std::vector<Error> unreverted_change_warnings{}, reverted_password_warnings{}, kept_password_notes{};
 };
 RecordDescriptor describe(TypeTag<RollbackPreview>);
 

@@ -412,8 +412,7 @@ Result<Archive::VerifyResult> Archive::verify_batch(const state::FeedPosition& a
   });
 }
 
-Result<> Archive::for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor,
-                                          bool require_caught_up, const Deadline& deadline) {
+Result<std::size_t> Archive::await_primary(bool require_caught_up, const Deadline& deadline) {
   TRY(const std::size_t server, impl_->servers.find_primary_index({}));
   TRY(const state::FeedHead local, impl_->read_head(deadline));
   const SteadyTime give_up_at = impl_->make_deadline(deadline).expires_at;
@@ -427,6 +426,36 @@ Result<> Archive::for_each_encrypted_item(const std::function<Result<>(Encrypted
     if (!is_ready && impl_->clock.now() >= give_up_at) return fail(errors::ArchiveNotComplete{});
     if (!is_ready) std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }
+  return server;
+}
+
+Result<> Archive::replace_contents(const ConfigAddress& address, const ContentReplacer& replace,
+                                   const Deadline& deadline) {
+  TRY(const std::size_t server, await_primary(true, deadline));
+  const auto run = [&](const std::function<void(Connection&)>& work) {
+    return impl_->pool.with_connection(server, impl_->make_deadline(deadline), [&](Connection& connection) -> Result<> {
+      work(connection);
+      return {};
+    });
+  };
+  std::vector<EncryptedItem> rows;
+  TRYV(run([&](Connection& connection) { rows = query_content_rows(connection, address); }));
+  for (EncryptedItem& row : rows) {
+    TRYV(run([&](Connection& connection) {
+      const ReleasePtr stored = query_content(connection, row);
+      auto replacement = stored ? replace(*stored) : std::nullopt;
+      if (!replacement) return;
+      row.bytes = *std::move(replacement);
+      update_encrypted_item(connection, row);
+      row.bytes = {};
+    }));
+  }
+  return {};
+}
+
+Result<> Archive::for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor,
+                                          bool require_caught_up, const Deadline& deadline) {
+  TRY(const std::size_t server, await_primary(require_caught_up, deadline));
   for (const auto kind : {EncryptedItem::Kind::release, EncryptedItem::Kind::edit}) {
     EncryptedItem last;
     last.kind = kind;

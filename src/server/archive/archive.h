@@ -113,12 +113,19 @@ class Archive {
   Result<> for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor, bool require_caught_up,
                                    const Deadline& deadline);
 
+  // Waits for the archive to catch up in the same way. Then calls `replace` for each release of the config, latest
+  // first, and for each of its stopped edits, and stores what that returns. Ciphertext marks the row as secret.
+  using ContentReplacer = std::function<std::optional<std::string>(const Release& stored)>;
+  Result<> replace_contents(const ConfigAddress& address, const ContentReplacer& replace, const Deadline& deadline);
+
   // Resets the archive's position, so that the leader rewrites everything the nodes still have. Older data that only
   // the archive has is kept, but rows beyond this node's position are deleted. Does not wait for the rebuild.
   Result<> request_rebuild(const Deadline& deadline);
 
  private:
   struct Impl;
+  // Returns the index of the primary.
+  Result<std::size_t> await_primary(bool require_caught_up, const Deadline& deadline);
   explicit Archive(std::unique_ptr<Impl> impl);
   std::unique_ptr<Impl> impl_;
 };

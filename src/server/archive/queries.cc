@@ -167,14 +167,50 @@ std::optional<std::vector<EncryptedItem>> query_next_encrypted_items(Connection&
   return found;
 }
 
+std::vector<EncryptedItem> query_content_rows(Connection& connection, const ConfigAddress& address) {
+  const std::string key = address.to_string();
+  std::vector<EncryptedItem> found;
+  const auto add = [&](EncryptedItem::Kind kind, const std::string& select) {
+    for (const auto& row : connection.execute(select, {key})) {
+      found.push_back({.kind = kind,
+                       .key = key,
+                       .name = row[1].as<std::string>(),
+                       .number = row[0].as<std::uint64_t>(),
+                       .encryption_context = key,
+                       .bytes = ""});
+    }
+  };
+  add(EncryptedItem::Kind::release, "SELECT id, '' FROM release WHERE key = $1 AND NOT deleted ORDER BY id DESC");
+  add(EncryptedItem::Kind::edit, "SELECT revision, change FROM stopped_edit WHERE key = $1 AND NOT deleted");
+  return found;
+}
+
+ReleasePtr query_content(Connection& connection, const EncryptedItem& item) {
+  if (item.kind == EncryptedItem::Kind::release) {
+    const auto found = find_releases(connection, "id = $1", {std::to_string(item.number)});
+    return found.empty() ? nullptr : found.front().release;
+  }
+  const pqxx::result rows = connection.execute(
+      fmt::format("SELECT {}, key, encode(content, 'hex') AS content FROM stopped_edit WHERE key = $1 AND change = $2 "
+                  "AND revision = $3",
+                  build_select_list(kStoppedEditTable)),
+      {item.key, item.name, std::to_string(item.number)});
+  if (rows.empty()) return nullptr;
+  auto edit = read_release(kStoppedEditTable, rows[0]);
+  edit->is_candidate = true;
+  return edit;
+}
+
 void update_encrypted_item(Connection& connection, const EncryptedItem& item) {
   const bool is_release = item.kind == EncryptedItem::Kind::release;
   QueryParams values{item.key, std::to_string(item.number), to_hex(item.bytes), md5_hex(item.bytes),
                      sha256_hex(item.bytes)};
   if (!is_release) values.push_back(item.name);
   connection.execute(
-      fmt::format("UPDATE {} SET content = decode($3, 'hex'), md5 = $4, sha256 = $5 WHERE key = $1 AND {} = $2",
-                  is_release ? "release" : "stopped_edit", is_release ? "id" : "change = $6 AND revision"),
+      fmt::format("UPDATE {} SET content = decode($3, 'hex'), size = {}, secret = secret OR {}, md5 = $4, sha256 = $5 "
+                  "WHERE key = $1 AND {} = $2",
+                  is_release ? "release" : "stopped_edit", item.bytes.size(), is_encrypted(item.bytes),
+                  is_release ? "id" : "change = $6 AND revision"),
       values);
 }
 

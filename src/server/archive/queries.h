@@ -37,7 +37,11 @@ std::vector<AuditRecord> query_audit_records(Connection& connection, const Audit
 // advances `cursor` to the last row examined. Returns nullopt if no rows are left. Start with a cursor that has only
 // its kind set.
 std::optional<std::vector<EncryptedItem>> query_next_encrypted_items(Connection& connection, EncryptedItem& cursor);
-// Stores the bytes of such an item, and their checksums.
+// Returns the config's releases, latest first, and then its stopped edits, as such items without their bytes.
+std::vector<EncryptedItem> query_content_rows(Connection& connection, const ConfigAddress& address);
+// Returns the release or stopped edit of such an item, or null.
+ReleasePtr query_content(Connection& connection, const EncryptedItem& item);
+// Stores the bytes of such an item, with their size and checksums. If they are ciphertext, the row becomes secret.
 void update_encrypted_item(Connection& connection, const EncryptedItem& item);
 // Returns null if there is no such release.
 ReleasePtr query_release(Connection& connection, const ArchivedConfigRef& config, ReleaseNumber release_number);

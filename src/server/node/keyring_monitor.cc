@@ -20,16 +20,21 @@ namespace {
 constexpr std::chrono::milliseconds kKeyringCheckInterval{200}, kKeyPurgePollInterval{20};
 constexpr std::chrono::seconds kKeyPurgeTimeout{10};
 constexpr const char* kOldestKeyFile = "only-key";
+constexpr const char* kPurgedGenerationFile = "concealed";
+// A purge copies the state twice, so a pause this many times as long follows it.
+constexpr int kPurgePauseFactor = 10;
 
 }  // namespace
 
-KeyringMonitor::KeyringMonitor(Path data_dir, const StateMachine& state_machine, consensus::Log& log,
-                               const Clock& clock)
+KeyringMonitor::KeyringMonitor(Path data_dir, const StateMachine& state_machine, const state::Queries& queries,
+                               consensus::Log& log, const Clock& clock)
     : data_dir_(std::move(data_dir)),
       state_machine_(state_machine),
+      queries_(queries),
       log_(log),
       clock_(clock),
-      oldest_key_id_(read_file(data_dir_ / kOldestKeyFile).value_or("")) {}
+      oldest_key_id_(read_file(data_dir_ / kOldestKeyFile).value_or("")),
+      purged_generation_(read_file(data_dir_ / kPurgedGenerationFile).value_or("0")) {}
 
 Result<> KeyringMonitor::check_voter_has_encryption_keys() const {
   const encryption::KeyringPtr keyring = state_machine_.keyring();
@@ -50,6 +55,11 @@ Result<> KeyringMonitor::run(const std::stop_token& stop) {
   for (; !stop.stop_requested(); interruptible_sleep(kKeyringCheckInterval, stop)) {
     if (log_.is_local_read_stale()) continue;  // it may have an old keyring, or an old list of members
     TRYV(check_voter_has_encryption_keys());
+    if (const auto removed = purge_concealed_secrets(stop); !removed && !stop.stop_requested()) {
+      kLog.warn("cannot remove the clear text of secrets from the files of this node yet; retrying",
+                {{"reason", removed.error()}});
+      next_purge_at_ = clock_.now() + kKeyPurgeTimeout;
+    }
     if (!has_retired_keys()) continue;
     if (const auto removed = purge_retired_keys(stop); !removed && !stop.stop_requested()) {
       kLog.warn("cannot remove retired keys from the files of this node yet; retrying", {{"reason", removed.error()}});
@@ -60,14 +70,34 @@ Result<> KeyringMonitor::run(const std::stop_token& stop) {
 }
 
 // The first snapshot closes the segment with the old entries, and the second removes it.
-Result<> KeyringMonitor::purge_retired_keys(const std::stop_token& stop) {
-  const std::string key = to_hex(state_machine_.keyring()->key_id(0));
+Result<> KeyringMonitor::purge_old_data(const std::stop_token& stop) {
   TRYV(force_snapshot(stop));
   TRYV(force_snapshot(stop));
   for (bool is_empty = false; !is_empty; interruptible_sleep(kKeyPurgePollInterval, stop)) {
-    if (stop.stop_requested()) return {};
+    if (stop.stop_requested()) return fail(errors::NodeNoLongerLeads{});
     TRY(is_empty, state::try_truncate_wal(data_dir_ / "state.db"));
   }
+  return {};
+}
+
+Result<> KeyringMonitor::purge_concealed_secrets(const std::stop_token& stop) {
+  const SteadyTime started_at = clock_.now();
+  if (started_at < next_purge_at_) return {};
+  TRY(const state::ConcealmentProgress progress, queries_.get_concealment_progress());
+  const std::string generation = std::to_string(progress.generation);
+  if (generation == purged_generation_) return {};
+  TRYV(state::remove_free_pages(data_dir_ / "state.db", stop));
+  TRYV(purge_old_data(stop));
+  TRYV(write_file(data_dir_ / kPurgedGenerationFile, generation));
+  kLog.info("removed the clear text of secrets from the files of this node");
+  purged_generation_ = generation;
+  next_purge_at_ = clock_.now() + kPurgePauseFactor * (clock_.now() - started_at);
+  return {};
+}
+
+Result<> KeyringMonitor::purge_retired_keys(const std::stop_token& stop) {
+  const std::string key = to_hex(state_machine_.keyring()->key_id(0));
+  TRYV(purge_old_data(stop));
   TRYV(write_file(data_dir_ / kOldestKeyFile, key));
   kLog.info("removed the retired keys from the log and the snapshots of this node");
   const MutexLock lock(mutex_);

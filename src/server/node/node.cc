@@ -293,12 +293,12 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state_from_pee
                 .on_state_diverged = [this](auto index) { on_state_diverged(index); },
                 .on_ready_to_restore_backup = callbacks.on_bootstrap_restore_needed}));
   raft_cluster = service::make_raft_cluster(*log);
-  keyring_monitor.emplace(data_dir.path(), *state_machine, *log, clock);
   // Connections are opened on demand. With one for each thread, no rollback or automatic stop waits for a search.
   constexpr std::size_t kLeaderJobConnections = 16;
   queries = std::make_unique<state::Queries>(state_file, service::WorkerPools::thread_count() + kLeaderJobConnections,
                                              [this](auto timeout) { return flush_for_query(*log, timeout); });
   committed_queries = std::make_unique<state::Queries>(state_file, 1);
+  keyring_monitor.emplace(data_dir.path(), *state_machine, *queries, *log, clock);
   audit = std::make_unique<service::AuditWriter>(data_dir.path() / "audit", *log, clock);
   if (!settings.log.audit_file.empty()) audit_file = std::make_unique<AuditFileWriter>(settings, commit_notifier);
   if (recovered) {

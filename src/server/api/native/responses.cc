@@ -102,7 +102,8 @@ http::Response config_not_found_response(const http::Request& request, std::stri
 Result<Reply<contract::PublishResponse>> make_publish_reply(const service::PublishResult& result) {
   Reply<contract::PublishResponse> reply{.body = {}, .metadata = make_publish_reply_metadata(result)};
   if (result.dry_run) return reply;
-  if (result.published.size() != 1)
+  // Any further ones are the variants that have become secret with it.
+  if (result.published.empty())
     return fail(Code::internal,
                 "the log did not return the published configs: check that all nodes have the same version");
   reply.body = to_publish_record(result.published.front());

@@ -13,6 +13,7 @@
 #include "base/crypto/crypto.h"
 #include "model/audit_action.h"
 #include "model/encrypted_content.h"
+#include "server/node/leader/history_concealment.h"
 #include "server/node/logger.h"
 #include "server/node/raft_future.h"
 #include "server/node/settings/peers.h"
@@ -39,9 +40,10 @@ class KeyringJob {
   }
 
   // Costs nearly nothing while there is nothing to do.
-  Result<> step() const {
+  Result<> step() {
     const encryption::KeyringPtr known = context_.get_keyring();
-    if (known && known->key_count() == 1 && known->observer_grants() == desired_observers(*known)) return {};
+    if (known && known->key_count() == 1 && known->observer_grants() == desired_observers(*known))
+      return concealment_.step(*known);
     RaftFuture<void> barrier;  // waits for the commands of earlier leaders
     context_.log.read_barrier(kKeyringTimeout, barrier.make_completion_callback());
     TRYV(barrier.get(stop_));
@@ -111,11 +113,7 @@ class KeyringJob {
     log::Command batch;
     const auto send = [&]() -> Result<> {
       bytes = 0;
-      const SteadyTime started_at = context_.clock.now();
-      TRYV(propose(std::exchange(batch, {})));
-      const auto elapsed = std::chrono::ceil<std::chrono::milliseconds>(context_.clock.now() - started_at);
-      interruptible_sleep(std::min(kReencryptPauseFactor * elapsed, kKeyringInterval), stop_);
-      return {};
+      return propose_batch(std::exchange(batch, {}));
     };
     TRYV(context_.queries.with_deadline(stop_deadline())
              .for_each_encrypted_item([&](const EncryptedItem& item) -> Result<> {
@@ -159,24 +157,34 @@ class KeyringJob {
     return propose_and_wait(context_.log, command.SerializeAsString(), kKeyringTimeout, stop_);
   }
 
+  Result<> propose_batch(log::Command batch) const {
+    const SteadyTime started_at = context_.clock.now();
+    TRYV(propose(std::move(batch)));
+    const auto elapsed = std::chrono::ceil<std::chrono::milliseconds>(context_.clock.now() - started_at);
+    interruptible_sleep(std::min(kReencryptPauseFactor * elapsed, kKeyringInterval), stop_);
+    return {};
+  }
+
   Deadline stop_deadline() const { return {context_.clock, SteadyTime::max(), stop_}; }
 
   const LeaderJobContext& context_;
   const std::stop_token stop_;
   const std::vector<std::string> encryption_keys_ = encryption_keys(context_.settings);
   std::vector<std::string> voter_public_keys_;  // the public keys of encryption_keys_
+  HistoryConcealment concealment_{context_, stop_,
+                                  [this](log::Command batch) { return propose_batch(std::move(batch)); }};
 };
 
 }  // namespace
 
 void run_keyring_maintenance(const LeaderJobContext& context, const std::stop_token& stop) {
-  const KeyringJob job(context, stop);
+  KeyringJob job(context, stop);
   std::string reported;
   while (!stop.stop_requested()) {
     const Result<> result = job.step();
     const std::string reason = result ? "" : result.error().message;
     if (std::exchange(reported, reason) != reason && !result && !stop.stop_requested())
-      kLog.warn("cannot update the keyring yet; retrying", {{"reason", result.error()}});
+      kLog.warn("cannot update the keyring or encrypt earlier releases yet; retrying", {{"reason", result.error()}});
     interruptible_sleep(result ? kKeyringInterval : kKeyringRetryDelay, stop);
   }
 }

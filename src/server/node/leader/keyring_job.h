@@ -2,6 +2,7 @@
 //
 // * It gives each observer the data keys that raft.observer_environments names for it.
 // * After a rotation it encrypts everything again, in the state and in the archive, and then deletes the old keys.
+// * While there is one key, it encrypts the history of new secrets: history_concealment.h.
 // * It creates a keyring after a restore with another encryption key. The restore cannot: each node restores by itself,
 //   and would generate other keys.
 #pragma once

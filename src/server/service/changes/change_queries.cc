@@ -326,14 +326,16 @@ Result<std::vector<std::string>> find_possible_approvers(const state::Queries& q
 
 // --- lists ---
 
-void summarize_listed_edit(const RequestContext& ctx, const encryption::Keyring* keyring, DiffBudget& budget,
-                           const state::EditContext& context, EditResponse& edit) {
+void summarize_listed_edit(const RequestContext& ctx, const encryption::Keyring* keyring, Concealer& concealer,
+                           DiffBudget& budget, const state::EditContext& context, EditResponse& edit) {
   if (context.is_secret && !authorize_metadata_reveal(ctx, edit.address)) return mark_summary_hidden(*edit.summary);
   if (edit.masked || !context.before || !context.after) return;
   if (context.after->is_candidate && !can_decrypt(keyring, context.after->address_text)) return;
-  auto before = encryption::decrypt_release(keyring, context.before);
-  auto after = encryption::decrypt_release(keyring, context.after);
+  const auto conceal = [&](ReleasePtr release) { return concealer.conceal(std::move(release)); };
+  auto before = encryption::decrypt_release(keyring, context.before).and_then(conceal);
+  auto after = encryption::decrypt_release(keyring, context.after).and_then(conceal);
   if (!before || !after) return;
+  if (!context.is_secret && ((*before)->is_secret || (*after)->is_secret)) return mark_summary_hidden(*edit.summary);
   strip_common_sections(ctx, *before, *after);
   if (budget.try_consume((*before)->format, reveal_content(ctx, **before), (*after)->format,
                          reveal_content(ctx, **after)))
@@ -364,11 +366,13 @@ Task<Result<Page<ChangeResponse>>> list_matching_changes(ServiceContext& service
   }
   CO_TRYV(co_await run_on_worker(
       services, ctx, WorkKind::sql_query, [&, keyring = services.keyring](const Deadline&) -> Result<> {
+        Concealer concealer(services.queries, keyring.get());
         DiffBudget budget(2u << 20);  // at most 65,000 keys; the state knows only the sizes of the texts
         for (std::size_t i = 0; i < found.items.size(); ++i) {
           for (EditResponse& edit : responses.items[i].edits) {
             if (edit.summary)
-              summarize_listed_edit(ctx, keyring.get(), budget, found.items[i].listed.at(edit.address), edit);
+              summarize_listed_edit(ctx, keyring.get(), concealer, budget, found.items[i].listed.at(edit.address),
+                                    edit);
           }
         }
         return {};
@@ -495,7 +499,17 @@ class EditComparer {
     if (!text) return nullptr;
     release->format = edit.format;
     release->content = *text;
-    return release;
+    if (is_secret) return release;
+    release->address = edit.address;
+    release->address_text = name;
+    release->number = edit.base_release;
+    release->is_candidate = true;
+    const ReleasePtr concealed = source_.concealer().conceal(release).value_or(nullptr);
+    if (!concealed || concealed->is_secret) return nullptr;
+    auto shown = std::make_shared<Release>();
+    shown->format = edit.format;
+    shown->content = content_unless_secret(*concealed);
+    return shown;
   }
 
   const RequestContext& ctx_;
@@ -656,6 +670,12 @@ Task<Result<ChangeResponse>> read_change(ServiceContext& services, const Request
       for (std::string* text : {&event.text, &event.quote})  // mask_events() has checked the permission
         *text = reveal_text(keyring.get(), ctx, {.address = event.address, .content = *text, .is_secret = false})
                     .value_or("");
+      const auto has_quote = [&](const EditResponse& edit) {
+        return edit.content && edit.content->contains(event.quote);
+      };
+      if (event.quote.empty() || std::ranges::any_of(response.edits, has_quote)) continue;
+      TRY(event.quote, source.concealer().conceal_quote(ConfigAddress::from_parts(split_config_address(event.address)),
+                                                        std::move(event.quote)));
     }
     return {};
   };
@@ -663,10 +683,11 @@ Task<Result<ChangeResponse>> read_change(ServiceContext& services, const Request
     CO_TRYV(co_await query_history(services, ctx, WorkKind::parse, compare));
   } else {
     // A review must not wait for the threads of the archive.
-    CO_TRYV(co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) {
-      const state::Queries queries = services.queries.with_deadline(deadline);
-      return compare(HistorySource(*ctx.caller, queries, nullptr, nullptr, deadline));
-    }));
+    CO_TRYV(co_await run_on_worker(
+        services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) {
+          const state::Queries queries = services.queries.with_deadline(deadline);
+          return compare(HistorySource(*ctx.caller, queries, nullptr, keyring.get(), deadline));
+        }));
   }
   std::vector<Change> changes;
   changes.push_back(std::move(change));

@@ -21,6 +21,7 @@
 #include "server/service/propose.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_variants.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "server/service/writes/merge_edit.h"
 #include "server/service/writes/submit.h"
@@ -315,6 +316,7 @@ Task<Result<ChangeResult>> put_change(ServiceContext& services, const RequestCon
   if (update.reviewers) CO_TRYV(check_reviewer_names(*update.reviewers));
   std::vector<ProposedEdit> edits = std::move(update.edits);
   CO_TRYV(check_edit_list(edits, !is_new));
+  add_edits_for_variants(services, edits);
   ReviewDestination destination(update, ctx.dry_run);
   if (!is_new) {
     const AuditAction action = destination.options.action;

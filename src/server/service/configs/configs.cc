@@ -8,6 +8,7 @@
 #include "server/service/reads/readable_configs.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_variants.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "server/service/writes/submit.h"
 
@@ -113,6 +114,7 @@ class DeleteDestination final : public Destination {
 Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const RequestContext& ctx,
                                                Transaction transaction) {
   CO_TRYV(validate_text_field(services.limits, transaction.comment, "comment"));
+  add_edits_for_variants(services, transaction.writes);
   PublishDestination destination(transaction);
   CO_TRY(Submission done, co_await submit(services, ctx, std::move(transaction.writes), destination));
   co_return to_publish_result(services, ctx, std::move(done.outcome), std::move(done.warnings));

@@ -3,10 +3,12 @@
 #include <utility>
 
 #include "base/text/text.h"
+#include "documents/formats/format.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
+#include "server/service/history/history_source.h"
 #include "server/service/propose.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
@@ -62,8 +64,13 @@ Task<Result<>> compare_with_draft(ServiceContext& services, const RequestContext
 
 Task<Result<Draft>> read_draft(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address) {
   CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::draft_read, address));
-  CO_TRY(Draft draft, co_await query_state(services, ctx, WorkKind::sql_query, &state::Queries::get_draft, address));
-  co_return reveal_draft(services.keyring.get(), ctx, std::move(draft), is_secret(services, address));
+  co_return co_await query_state(
+      services, ctx, WorkKind::sql_query,
+      [&, keyring = services.keyring, is_config_secret = is_secret(services, address)](const state::Queries& queries) {
+        const Deadline none;
+        return HistorySource(*ctx.caller, queries, nullptr, keyring.get(), none)
+            .load_draft(ctx, address, is_config_secret);
+      });
 }
 
 Task<Result<DraftWriteResult>> save_draft(ServiceContext& services, const RequestContext& ctx, ProposedEdit edit,

@@ -18,9 +18,9 @@ namespace {
 // Returns one side of a comparison, or nullopt if it is hidden from the caller.
 Result<std::optional<std::string>> load_diff_side(const RequestContext& ctx, const HistorySource& source,
                                                   const ConfigAddress& address, const ReleasePtr& published,
-                                                  DiffSide side) {
+                                                  bool is_config_secret, DiffSide side) {
   if (side.kind == DiffSide::Kind::draft) {
-    TRY(Draft draft, source.load_draft(ctx, address, published && published->is_secret));
+    TRY(Draft draft, source.load_draft(ctx, address, is_config_secret));
     return draft.md5.empty() ? std::nullopt : std::optional(std::move(draft.content));
   }
   ReleasePtr release = published;
@@ -114,12 +114,13 @@ Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const Re
     CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::config_diff, address));
   }
   const ReleasePtr published = services.view.find(address.to_string());
+  const bool is_config_secret = is_secret(services, address);
   if (published && published->is_secret && !can_list_secret_configs(*ctx.caller))
     CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_diff, address));
   co_return co_await query_history(
       services, ctx, WorkKind::sql_query, [&](const HistorySource& source) -> Result<DiffContents> {
-        TRY(auto first, load_diff_side(ctx, source, address, published, before));
-        TRY(auto second, load_diff_side(ctx, source, address, published, after));
+        TRY(auto first, load_diff_side(ctx, source, address, published, is_config_secret, before));
+        TRY(auto second, load_diff_side(ctx, source, address, published, is_config_secret, after));
         // If one side is masked, the two are not compared: otherwise a caller could verify a guess of the secret.
         const std::string mask(kSecretMask);
         if (!second) second = mask + (!first && before != after ? " (not compared)\n" : "\n");

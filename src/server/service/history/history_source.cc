@@ -1,6 +1,5 @@
 #include "server/service/history/history_source.h"
 
-#include <memory>
 #include <optional>
 #include <variant>
 
@@ -108,19 +107,15 @@ Result<std::vector<Change>> HistorySource::list_unpublished_changes(const Config
 
 Result<ReleasePtr> HistorySource::decrypt(ReleasePtr stored) const {
   TRY(ReleasePtr release, encryption::decrypt_release(keyring_, std::move(stored)));
-  if (!release || release->is_secret) return release;
-  const auto latest = local_queries_.list_releases(release->address, {.limit = 1, .cursor = {}});
-  if (!latest && latest.error().code != Code::not_found) return fail(latest.error());
-  if (!latest || latest->items.empty() || !latest->items.front().is_secret) return release;
-  auto secret = std::make_shared<Release>(*release);
-  secret->is_secret = true;
-  return secret;
+  return concealer_.conceal(std::move(release));
 }
 
 Result<Draft> HistorySource::load_draft(const RequestContext& ctx, const ConfigAddress& address,
                                         bool is_config_secret) const {
   TRY(Draft draft, local_queries_.get_draft(address));
-  return reveal_draft(keyring_, ctx, std::move(draft), is_config_secret);
+  TRY(draft, reveal_draft(keyring_, ctx, std::move(draft), is_config_secret));
+  const bool is_author = ctx.caller->matches_actor(draft.author);
+  return concealer_.conceal(std::move(draft), is_author);
 }
 
 Result<QueryResult<Page<AuditRecord>>> HistorySource::list_audit_records(const AuditFilter& filter,

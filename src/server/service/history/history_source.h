@@ -11,6 +11,7 @@
 #include "contract/configs/compare.h"
 #include "server/archive/archive.h"
 #include "server/service/run_on_worker.h"
+#include "server/service/secrets/concealment.h"
 
 namespace cc::service {
 
@@ -32,9 +33,14 @@ class HistorySource {
   // The arguments must outlive it. `archive` and `keyring` may be null.
   HistorySource(const identity::Caller& caller, const state::Queries& local_queries, archive::Archive* archive,
                 const encryption::Keyring* keyring, const Deadline& deadline)
-      : caller_(caller), local_queries_(local_queries), archive_(archive), keyring_(keyring), deadline_(deadline) {}
+      : caller_(caller),
+        local_queries_(local_queries),
+        archive_(archive),
+        keyring_(keyring),
+        deadline_(deadline),
+        concealer_(local_queries, keyring) {}
 
-  // Like state::Queries, but contents are decrypted, and marked secret if their config is secret now. Loading an
+  // Like state::Queries, but contents are decrypted, and their secrets concealed (see Concealer). Loading an
   // imported release requires a role, because the source product did not show its history without a login.
   Result<QueryResult<Page<ReleaseInfo>>> list_releases(const ConfigAddress& address, const PageRequest& page) const;
   Result<QueryResult<ReleasePtr>> load_release(const ConfigAddress& address, ReleaseNumber release_number) const;
@@ -54,9 +60,10 @@ class HistorySource {
   // Includes at least the edits that are based on the releases from `first_release` to `last_release`.
   Result<std::vector<Change>> list_unpublished_changes(const ConfigAddress& address, ReleaseNumber first_release,
                                                        ReleaseNumber last_release) const;
-  // Loads the draft and passes it through reveal_draft().
+  // Loads the draft and passes it through reveal_draft() and the Concealer.
   Result<Draft> load_draft(const RequestContext& ctx, const ConfigAddress& address, bool is_config_secret) const;
 
+  Concealer& concealer() const { return concealer_; }
   const state::Queries& local_queries() const { return local_queries_; }
   const Deadline& deadline() const { return deadline_; }
 
@@ -68,6 +75,7 @@ class HistorySource {
   archive::Archive* archive_;
   const encryption::Keyring* keyring_;
   const Deadline& deadline_;
+  mutable Concealer concealer_;
 };
 
 // Runs `query` on a worker of type `kind`. With an archive, it uses WorkKind::archive_query instead, so that a slow

@@ -69,7 +69,7 @@ ProposedEdit to_proposed_edit(const RollbackItem& item) {
                     .source = Removal{},
                     .expected_revision = item.expected,
                     .rolled_back_from = (item.restored ? item.restored : item.current)->number};
-  if (item.restored) edit.source = RestoredRelease{item.restored};
+  if (item.restored) edit.source = RestoredRelease{.release = item.restored, .keeps_passwords = false};
   return edit;
 }
 
@@ -219,7 +219,7 @@ Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const Req
   CO_TRYV(resolve_expected_revision(services, ctx, address, expected_revision));
   CO_TRY(ReleasePtr target, co_await load_rollback_target(services, ctx, address, target_release));
   std::vector<ProposedEdit> edits{{.address = address,
-                                   .source = RestoredRelease{std::move(target)},
+                                   .source = RestoredRelease{.release = std::move(target)},
                                    .expected_revision = expected_revision,
                                    .rolled_back_from = target_release}};
   RollbackDestination destination(comment, force);
@@ -239,6 +239,7 @@ Task<Result<PublishResult>> carry_out_rollback(ServiceContext& services, const R
                             .dry_run = ctx.dry_run,
                             .superseded = {plan.change->number}};
   }
+  if (plan.refusal) co_return fail(Error(*plan.refusal));
   CO_TRYV(co_await check_uncovers_nothing_untested(services, ctx, plan));
   if (!request.title.empty()) co_return co_await open_rollback_changes(services, ctx, request, plan);
   CO_TRY(log::Outcome outcome, co_await propose_rollback(services, ctx, request, plan));

@@ -16,8 +16,8 @@ class StopChange;
 
 namespace cc::service {
 
-// Makes a new release with the content of an earlier one. Without `force`, an access key cannot undo a person's recent
-// rollback.
+// Makes a new release with the content of an earlier one, and the current passwords. Without `force`, an access key
+// cannot undo a person's recent rollback.
 Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const RequestContext& ctx,
                                              const ConfigAddress& address, ReleaseNumber target_release,
                                              std::string comment, std::optional<ExpectedRevision> expected_revision,

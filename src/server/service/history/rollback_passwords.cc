@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <string_view>
@@ -23,6 +24,7 @@
 #include "documents/keys/text_values.h"
 #include "documents/keys/value_kind.h"
 #include "documents/search/plaintext_secrets.h"
+#include "server/service/checks/content_policy.h"
 #include "server/service/configs/errors.h"
 #include "server/service/secrets/secret_access.h"
 
@@ -293,41 +295,55 @@ std::vector<Error> collect_restored_password_warnings(const RequestContext& ctx,
   return warnings;
 }
 
-Result<ReleasePtr> keep_current_passwords(const RequestContext& ctx, const ReleasePtr& latest, const ReleasePtr& target,
-                                          const Deadline& deadline) {
-  const std::string &current = reveal_content(ctx, *latest), &earlier = reveal_content(ctx, *target);
-  if (is_changed_credential_file(latest->address.name, current, earlier)) return latest;
+Result<KeptPasswords> keep_current_passwords(const RequestContext& ctx, const ReleasePtr& latest,
+                                             const ReleasePtr& target, const Deadline& deadline) {
+  if (latest->load_error || latest->number == target->number) return KeptPasswords{.release = target};
+  ContentPolicy policy;
+  const std::string &current = read_content_for_validation(ctx, *latest, policy),
+                    &earlier = read_content_for_validation(ctx, *target, policy);
+  const auto keep = [&](std::string content, std::vector<std::string> names) {
+    KeptPasswords kept{.names = std::move(names),
+                       .leaves_nothing = content == current && latest->format == target->format};
+    if (policy.redact_errors) kept = {};
+    auto result = std::make_shared<Release>(*target);
+    result->size_bytes = content.size();
+    result->md5 = md5_hex(content);
+    result->sha256 = sha256_hex(content);
+    result->content = std::move(content);
+    kept.release = std::move(result);
+    return kept;
+  };
+  if (is_changed_credential_file(latest->address.name, current, earlier)) return keep(current, {latest->address.name});
   const auto find_replaced = [&](std::string_view content) {
     OldPasswords found = PasswordSearch({latest->format, current}, {target->format, content}).found;
     std::erase_if(found, [](const OldPassword& entry) { return entry.kind == OldPassword::Kind::added; });
     return found;
   };
-  const auto reject = [&] {
-    return fail(errors::RollbackCannotKeepPasswords{.key = latest->address_text, .version = target->number});
-  };
-  const OldPasswords passwords = find_replaced(earlier);
-  if (passwords.empty()) return target;
-  if (passwords.size() > kMaxKeptPasswords || has_kind(passwords, OldPassword::Kind::ambiguous)) return reject();
+  OldPasswords passwords = find_replaced(earlier);
+  if (passwords.empty()) return KeptPasswords{.release = target};
+  bool is_complete = passwords.size() <= kMaxKeptPasswords && !has_kind(passwords, OldPassword::Kind::ambiguous);
+  std::erase_if(passwords, [](const OldPassword& entry) { return entry.kind == OldPassword::Kind::ambiguous; });
   std::string content = earlier;
   if (can_flatten(target->format)) {
     const AliasTargetMap repeated = find_aliased_keys(target->format, content);
-    for (const OldPassword& entry : passwords) {
+    for (const OldPassword& entry : passwords | std::views::take(kMaxKeptPasswords)) {
       if (deadline.is_expired()) return fail(errors::CompareTimeout{});
       if (repeated.contains({entry.old.document, entry.old.key})) continue;  // it follows its anchor
-      auto changed = set_document_value(target->format, content, entry.old.document, entry.old.key, entry.replacement);
-      if (!changed) return reject();
-      content = *std::move(changed);
+      content = set_document_value(target->format, content, entry.old.document, entry.old.key, entry.replacement)
+                    .value_or(content);
     }
   } else {
     content = substitute_passwords(earlier, passwords);
   }
-  if (!validate_syntax(target->format, content) || !find_replaced(content).empty()) return reject();
-  auto result = std::make_shared<Release>(*target);
-  result->size_bytes = content.size();
-  result->md5 = md5_hex(content);
-  result->sha256 = sha256_hex(content);
-  result->content = std::move(content);
-  return result;
+  if (!validate_syntax(target->format, content)) content = earlier;
+  is_complete = is_complete && find_replaced(content).empty();
+  // For a hidden content, a refusal would tell that the passwords differ, and so confirm a guess.
+  if (!is_complete && !policy.redact_errors)
+    return fail(errors::RollbackCannotKeepPasswords{.key = latest->address_text, .version = target->number});
+  std::vector<std::string> names;
+  for (const OldPassword& entry : passwords | std::views::take(kMaxListedPasswords))
+    names.push_back(password_label(entry.old, earlier));
+  return keep(std::move(content), std::move(names));
 }
 
 }  // namespace cc::service

@@ -2,6 +2,7 @@
 // confirm a guess. Both functions block, and take decrypted releases of the same config.
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "base/async/deadline.h"
@@ -16,9 +17,16 @@ struct RequestContext;
 std::vector<Error> collect_restored_password_warnings(const RequestContext& ctx, const Release& latest,
                                                       const Release& target);
 
+struct KeptPasswords {
+  ReleasePtr release{};
+  // The rest is left unset for a caller who may not see the contents.
+  std::vector<std::string> names{};  // Of the first passwords that differed.
+  bool leaves_nothing = false;       // They were the only difference.
+};
 // Returns `target` with its passwords replaced by those of `latest`. Passwords without a counterpart are left as they
-// are. Fails with conflict if the pairing is ambiguous or a value cannot be rewritten.
-Result<ReleasePtr> keep_current_passwords(const RequestContext& ctx, const ReleasePtr& latest, const ReleasePtr& target,
-                                          const Deadline& deadline);
+// are. Fails with conflict if the pairing is ambiguous or a value cannot be rewritten. If the releases are hidden from
+// the caller, it leaves those passwords as they are instead.
+Result<KeptPasswords> keep_current_passwords(const RequestContext& ctx, const ReleasePtr& latest,
+                                             const ReleasePtr& target, const Deadline& deadline);
 
 }  // namespace cc::service

@@ -597,17 +597,23 @@ Task<Result<>> preserve_passwords(ServiceContext& services, const RequestContext
   const auto replaces_content = [](const RollbackItem& item) {
     return item.restored && !item.current->deleted && !item.keeps_release();
   };
-  // Whether the passwords can be kept depends on whether they differ, which would confirm a guess.
-  for (const RollbackItem& item : plan.configs) {
-    if (replaces_content(item) && item.is_hidden_from(*ctx.caller))
-      CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_rollback, item.current->address));
-  }
+  if (std::ranges::none_of(plan.configs, replaces_content)) co_return Result<>{};
   co_return co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) -> Result<> {
     for (RollbackItem& item : plan.configs) {
       if (deadline.is_expired()) return fail(errors::CompareTimeout{});
       if (!replaces_content(item)) continue;
-      TRY(item.restored, keep_current_passwords(ctx, item.current, item.restored, deadline));
+      TRY(KeptPasswords kept, keep_current_passwords(ctx, item.current, item.restored, deadline));
+      item.restored = std::move(kept.release);
+      const std::string& key = item.current->address_text;
+      if (item.is_hidden_from(*ctx.caller))
+        plan.kept_passwords.push_back(errors::RollbackKeepsHiddenPasswords{.key = key});
+      if (!kept.names.empty())
+        plan.kept_passwords.push_back(errors::RollbackKeepsPasswords{.key = key, .names = kept.names});
+      if (kept.leaves_nothing) plan.refusal = errors::RollbackOnlyPasswords{.key = key, .names = kept.names};
     }
+    if (plan.refusal &&
+        std::ranges::any_of(plan.configs, [&](const RollbackItem& item) { return item.has_changes(ctx); }))
+      plan.refusal.reset();
     return {};
   });
 }
@@ -642,7 +648,7 @@ Task<Result<RollbackPlan>> plan_rollback(ServiceContext& services, const Request
                                               : plan_change_rollback;
   CO_TRY(RollbackPlan plan, co_await planner(services, ctx, target));
   if (!plan.change) complete_stops(services, ctx, target, plan);
-  if (target.keep_passwords) CO_TRYV(co_await preserve_passwords(services, ctx, plan));
+  if (target.keep_passwords.value_or(true)) CO_TRYV(co_await preserve_passwords(services, ctx, plan));
   co_return plan;
 }
 

@@ -44,7 +44,8 @@ struct RollbackPlan {
   std::set<ChangeNumber> stops{};
   std::optional<Change> change{};  // The target, if it is a change.
   std::optional<Error> already_undone{};
-  std::vector<Error> warnings{};
+  std::vector<Error> warnings{}, kept_passwords{};
+  std::optional<Error> refusal{};  // Keeping the passwords has left nothing to do, which must not look like success.
 };
 
 bool is_in_rollback_scope(const contract::RollbackTarget& target, std::string_view address);

@@ -146,7 +146,8 @@ Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& service
   }));
   contract::RollbackPreview preview{.revision = plan.revision,
                                     .already_undone = plan.already_undone,
-                                    .unreverted_change_warnings = std::move(plan.warnings)};
+                                    .unreverted_change_warnings = std::move(plan.warnings),
+                                    .kept_password_notes = std::move(plan.kept_passwords)};
   if (plan.change) preview.change = to_undone_change(*plan.change);
   CO_TRYV(co_await run_on_worker(services, dry, WorkKind::parse, [&](const Deadline& deadline) {
     return summarize_plan(ctx, plan, deadline, preview);
@@ -155,6 +156,7 @@ Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& service
   if (preview.config_count != 0) warn_scheduled_changes(ctx, target, plan, active, preview);
   limit_notes(preview.unreverted_change_warnings);
   limit_notes(preview.reverted_password_warnings);
+  limit_notes(preview.kept_password_notes);
   const contract::RollbackRequest request{.target = std::move(target)};
   const Result<PublishResult> outcome = co_await carry_out_rollback(services, dry, request, plan);
   if (!outcome) preview.rejection = outcome.error();

@@ -140,7 +140,7 @@ Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestCont
                            bool is_config_secret) {
   stored_draft.secret = stored_draft.secret || is_config_secret;
   if (stored_draft.secret) mark_response_private(ctx);
-  if (!stored_draft.secret || ctx.caller->matches_actor(stored_draft.author) ||
+  if (!stored_draft.secret || can_see_own_secret(*ctx.caller, stored_draft.author, stored_draft.address) ||
       authorize_secret_reveal(ctx, stored_draft.address, 0))
     return encryption::decrypt_draft(keyring, std::move(stored_draft));
   mask_draft(stored_draft);
@@ -149,7 +149,8 @@ Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestCont
 
 Result<Draft> decrypt_draft_for_validation(const encryption::Keyring* keyring, const RequestContext& ctx,
                                            Draft stored_draft, bool is_config_secret) {
-  if ((stored_draft.secret || is_config_secret) && !ctx.caller->matches_actor(stored_draft.author))
+  if ((stored_draft.secret || is_config_secret) &&
+      !can_see_own_secret(*ctx.caller, stored_draft.author, stored_draft.address))
     begin_secret_validation(ctx, stored_draft.address, 0);
   return encryption::decrypt_draft(keyring, std::move(stored_draft));
 }
@@ -157,7 +158,7 @@ Result<Draft> decrypt_draft_for_validation(const encryption::Keyring* keyring, c
 std::optional<std::string> reveal_text(const encryption::Keyring* keyring, const RequestContext& ctx,
                                        const MaybeEncryptedText& stored) {
   if (stored.is_secret) {
-    if (!ctx.caller->matches_actor(stored.author) &&
+    if (!can_see_own_secret(*ctx.caller, stored.author, stored.address) &&
         !authorize_secret_reveal(ctx, stored.address, stored.release_number))
       return std::nullopt;
     mark_response_private(ctx);

@@ -10,6 +10,7 @@
 #include "model/errors.h"
 #include "server/service/authorization.h"
 #include "server/service/secrets/errors.h"
+#include "server/service/secrets/secret_variants.h"
 
 namespace cc::service {
 
@@ -82,6 +83,10 @@ bool can_reveal_secret(const identity::Caller& caller, const ConfigAddress& addr
   return caller.has_permission(Permission::reveal, address.environment, address.application);
 }
 
+bool can_see_own_secret(const identity::Caller& caller, std::string_view author, std::string_view address) {
+  return caller.matches_actor(author) && caller.can_receive_secrets(split_config_address(address).environment);
+}
+
 bool authorize_metadata_reveal(const RequestContext& ctx, const ConfigAddress& address) {
   if (!can_see_checksums(*ctx.caller, address)) return false;
   mark_response_private(ctx);
@@ -123,7 +128,8 @@ bool is_unlisted(const ServiceContext& services, const identity::Caller& caller,
 
 bool is_secret(const ServiceContext& services, const ConfigAddress& address) {
   const view::PackedRelease* const latest = services.view.find_packed(address.to_string());
-  return latest != nullptr && latest->is_secret();
+  if (latest != nullptr && (latest->is_secret() || !latest->is_deleted())) return latest->is_secret();
+  return std::ranges::any_of(list_variants(services, address), &view::PackedRelease::is_secret);
 }
 
 Result<> authorize_secret_flag_change(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
@@ -139,8 +145,8 @@ bool can_skip_unchanged_publish(const ServiceContext& services, const RequestCon
 
 bool is_draft_hidden(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
                      const Draft& draft) {
-  return !ctx.caller->matches_actor(draft.author) && (draft.secret || is_secret(services, address)) &&
-         !can_reveal_secret(*ctx.caller, address);
+  return !can_see_own_secret(*ctx.caller, draft.author, draft.address) &&
+         (draft.secret || is_secret(services, address)) && !can_reveal_secret(*ctx.caller, address);
 }
 
 void mask_draft(Draft& draft) {

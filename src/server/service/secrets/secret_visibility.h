@@ -44,6 +44,8 @@ inline bool is_same_for_all_recipients(const Release& release) {
 
 // Only checks the permission, to choose the form of a response. Does not record a reveal.
 bool can_reveal_secret(const identity::Caller& caller, const ConfigAddress& address);
+// Authors see their own text without that permission, but not through a site that may not have it.
+bool can_see_own_secret(const identity::Caller& caller, std::string_view author, std::string_view address);
 // Returns true if lists and events may include the checksums, sizes and changed keys of a secret, and then marks the
 // response private. Always false for users, because each view of a list would need an audit record.
 bool authorize_metadata_reveal(const RequestContext& ctx, const ConfigAddress& address);
@@ -67,7 +69,8 @@ inline bool can_list_secret_configs(const identity::Caller& caller) {
 // Returns true if the config is secret, and must therefore be left out for this caller.
 bool is_unlisted(const ServiceContext& services, const identity::Caller& caller, std::string_view address);
 
-// Returns true if the config is secret, or was secret when it was deleted.
+// Returns true if the config is secret, or was secret when it was deleted. One that is not published is also
+// secret if a variant in another cluster is.
 bool is_secret(const ServiceContext& services, const ConfigAddress& address);
 // Requires the permission `reveal` to clear a config's secret flag, because that makes its drafts visible.
 Result<> authorize_secret_flag_change(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,

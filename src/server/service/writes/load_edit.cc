@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/crypto/crypto.h"
 #include "server/service/authorization.h"
 #include "server/service/changes/change_queries.h"
 #include "server/service/changes/errors.h"
@@ -10,6 +11,7 @@
 #include "server/service/propose.h"
 #include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_variants.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/state/command_version.h"
 
@@ -52,6 +54,8 @@ Task<Result<>> load_draft_source(ServiceContext& services, const RequestContext&
   out.is_written_by_caller = ctx.caller->matches_actor(draft.author);
   if (is_expected && !(options.force && options.consumes_drafts)) out.outdated_base = draft.base_release;
   if (is_draft_hidden(services, ctx, address, draft)) out.hidden_author = draft.author;
+  const view::PackedRelease* const published = services.view.find_packed(draft.address);
+  out.predates_published = published != nullptr && draft.revision < published->revision();
   edit.draft_md5 = draft.md5;
   edit.format = draft.format;
   CO_TRY(draft,
@@ -63,6 +67,7 @@ Task<Result<>> load_draft_source(ServiceContext& services, const RequestContext&
 Result<> load_stored_edit(const ServiceContext& services, const RequestContext& ctx, const Edit& edit,
                           LoadedEdit& out) {
   out.outdated_base = edit.base_release;
+  out.predates_published = true;
   out.is_written_by_caller = ctx.caller->matches_actor(edit.author);
   // All readers of a change see why its pending publish has failed. Reviewed content may have secrets in clear text.
   out.policy.redact_errors = is_secret_edit(services, edit);
@@ -99,6 +104,26 @@ void load_restored_release(const Release& release, LoadedEdit& out) {
   out.has_content = true;
 }
 
+// Secrecy belongs to the name. A variant that is published in clear text stays so until its content changes.
+Result<> inherit_secrets_of_variants(const ServiceContext& services, const EditOptions& options, LoadedEdit& out) {
+  PreparedEdit& edit = out.edit;
+  const ProposedEdit& proposed = *edit.proposed;
+  if (!out.has_content || edit.secret.value_or(out.published && out.published->is_secret())) return {};
+  const bool exists = out.published && !out.published->is_deleted();
+  // An incident must not wait for this decision.
+  if (exists && (proposed.is<RestoredRelease>() || proposed.rolled_back_from != 0)) return {};
+  for (const view::PackedReleasePtr& variant : list_variants(services, proposed.address)) {
+    if (!variant->is_secret()) {
+      if (variant->has_encrypted_values() && !out.allows_plaintext) out.encrypted_variants.push_back(variant->unpack());
+    } else if (!edit.secret && !options.saves_drafts &&
+               !(exists && out.published->unpack()->sha256 == sha256_hex(edit.content))) {
+      if (exists) TRYV(check_no_program_loses(services, proposed.address, *variant));
+      edit.secret = true;
+    }
+  }
+  return {};
+}
+
 // Leaves LoadedEdit::outdated_base set only if the config has changed since.
 Result<> compare_base(const ServiceContext& services, LoadedEdit& out) {
   const bool exists = out.published && !out.published->is_deleted();
@@ -125,6 +150,7 @@ Result<> complete_loaded_edit(ServiceContext& services, const RequestContext& ct
   } else if (const auto* const restored = std::get_if<RestoredRelease>(&edit.source)) {
     load_restored_release(*restored->release, loaded);
   }
+  TRYV(inherit_secrets_of_variants(services, options, loaded));
   loaded.edit.is_secret = loaded.edit.secret.value_or(loaded.published && loaded.published->is_secret());
   if (edit.declared_type == kApolloNamespaceConfigType) loaded.policy.is_from_apollo = true;
   if (!options.detected_parsers.empty()) loaded.policy.detected_parsers = options.detected_parsers;

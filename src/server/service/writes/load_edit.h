@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/async/task.h"
 #include "base/result.h"
@@ -19,7 +20,10 @@ struct LoadedEdit {
   ContentPolicy policy{};
   ReleasePtr replaced_gray{};                    // The content of EditOptions::gray_name, if it has encrypted values.
   std::optional<ReleaseNumber> outdated_base{};  // Set if the edit must be merged.
-  bool has_content = false;                      // Not for a removal, or a draft that the state will report as missing.
+  // Those of other clusters that have encrypted values. Their keys must be encrypted here too.
+  std::vector<ReleasePtr> encrypted_variants{};
+  bool predates_published = false;  // It is a stored edit or a draft, and was written before the published release.
+  bool has_content = false;         // Not for a removal, or a draft that the state will report as missing.
   bool is_written_by_caller = true;
   bool allows_plaintext = false;  // In place of an encrypted value.
   std::string hidden_author{};    // The author of a draft that the caller may not see.

@@ -15,7 +15,9 @@
 #include "server/service/configs/errors.h"
 #include "server/service/configs/interventions.h"
 #include "server/service/errors.h"
+#include "server/service/history/rollback_passwords.h"
 #include "server/service/run_on_worker.h"
+#include "server/service/secrets/concealment.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "server/service/writes/errors.h"
@@ -77,7 +79,7 @@ class EditPreparer {
     if (!loaded.has_content) return {};
     loaded.policy.is_secret = edit.is_secret;
     if (const auto* const restored = std::get_if<RestoredRelease>(&proposed.source))
-      return restore(loaded, restored->release, *history);
+      return restore(loaded, *restored, *history);
     if (proposed.rolled_back_from != 0) return check_rollback(loaded, deadline);
     if (const auto* const copied = std::get_if<CopiedRelease>(&proposed.source)) copy(loaded, *copied->release);
     if (options_.accepts_published && is_published_content(loaded)) {
@@ -96,7 +98,8 @@ class EditPreparer {
   }
 
   bool has_encrypted_values(const LoadedEdit& loaded) const {
-    return keyring_ && (loaded.replaced_gray || (loaded.published && loaded.published->has_encrypted_values()) ||
+    return keyring_ && (loaded.replaced_gray || !loaded.encrypted_variants.empty() ||
+                        (loaded.published && loaded.published->has_encrypted_values()) ||
                         encryption::has_encrypted_values(loaded.edit.content));
   }
 
@@ -115,6 +118,11 @@ class EditPreparer {
     if (loaded.has_content && !validate_syntax(edit.format, edit.content)) return {};
     const ReleasePtr published = loaded.published ? loaded.published->unpack() : make_tombstone(address);
     const auto* const stored = std::get_if<FromChange>(&edit.proposed->source);
+    // Its base is read with the keys encrypted that have become secret since.
+    if (loaded.has_content && loaded.predates_published && !edit.is_secret) {
+      TRY(edit.content, history.concealer().conceal_edit(address, loaded.outdated_base.value_or(0), edit.format,
+                                                         std::move(edit.content)));
+    }
     const BasedEdit based{.base_release = loaded.outdated_base.value_or(0),
                           .format = edit.format,
                           .content = loaded.has_content ? std::optional<std::string_view>(edit.content) : std::nullopt,
@@ -131,8 +139,16 @@ class EditPreparer {
     return validate_content_size(limits_, edit.content, address.name);
   }
 
-  Result<> restore(LoadedEdit& loaded, const ReleasePtr& release, const HistorySource& history) const {
+  Result<> restore(LoadedEdit& loaded, const RestoredRelease& source, const HistorySource& history) const {
     PreparedEdit& edit = loaded.edit;
+    ReleasePtr release = source.release;
+    if (source.keeps_passwords && loaded.published && !loaded.published->is_deleted()) {
+      TRY(KeptPasswords kept, keep_current_passwords(ctx_, loaded.published->unpack(), release, history.deadline()));
+      if (kept.leaves_nothing)
+        return fail(errors::RollbackOnlyPasswords{.key = release->address_text, .names = kept.names});
+      release = std::move(kept.release);
+      edit.merged_revision = loaded.published->revision();
+    }
     edit.origin = release;
     edit.content = read_content_for_validation(ctx_, *release, loaded.policy);
     edit.check_result = {.md5 = release->md5, .sha256 = release->sha256};
@@ -203,6 +219,13 @@ class EditPreparer {
         edit.format, edit.content, to_plaintext_policy(loaded.allows_plaintext), deadline);
     if (!encrypted) return fail(std::move(encrypted).error().with_context(name));
     edit.content = *std::move(encrypted);
+    if (!loaded.encrypted_variants.empty() && !edit.is_secret && !edit.origin) {
+      const ReleasePtr published = loaded.published ? loaded.published->unpack() : nullptr;
+      if (auto checked =
+              check_secret_keys_of_variants(edit.format, edit.content, published.get(), loaded.encrypted_variants);
+          !checked)
+        return fail(std::move(checked).error().with_context(name));
+    }
     edit.check_result.md5 = md5_hex(edit.content);
     edit.check_result.sha256 = sha256_hex(edit.content);
     return {};

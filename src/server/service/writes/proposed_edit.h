@@ -32,6 +32,7 @@ struct FromChange {
 // caller. Set ProposedEdit::rolled_back_from too, unless it has been merged with later releases.
 struct RestoredRelease {
   ReleasePtr release{};
+  bool keeps_passwords = true;  // Those of the published release stay. A planner that has decided this clears it.
 };
 // The release of a config in another environment. Its secrets need the permission `reveal`.
 struct CopiedRelease {

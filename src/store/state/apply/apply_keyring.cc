@@ -2,6 +2,7 @@
 #include "model/encrypted_content.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/errors.h"
+#include "store/state/tables/concealment_rows.h"
 #include "store/state/tables/encrypted_items.h"
 
 namespace cc::state {
@@ -78,6 +79,21 @@ Result<> apply(ApplyContext& context, const log::Reencrypt& op) {
       apply_state.policies = {};
       apply_state.pending_changes.identity_changed = true;
     }
+  }
+  bool has_concealed = false;
+  for (const log::Reencrypt::Item& item : op.concealed()) {
+    has_concealed |= replace_past_content(context.db,
+                                          {.kind = static_cast<Kind>(item.kind()),
+                                           .key = item.address(),
+                                           .name = "",
+                                           .number = item.number(),
+                                           .encryption_context = "",
+                                           .bytes = item.content()},
+                                          item.old_sha256());
+  }
+  if (has_concealed || op.concealed_release_id() != 0) {
+    context.db.execute("UPDATE concealment SET release = max(release, ?), generation = generation + ?",
+                       std::min(op.concealed_release_id(), apply_state.last_release_id), has_concealed);
   }
   apply_state.latest_releases = {};  // it caches checksums of the replaced bytes
   return {};

@@ -20,6 +20,7 @@
 #include "store/state/sqlite/corruption_listener.h"
 #include "store/state/sqlite/reader_pool.h"
 #include "store/state/tables/audit_columns.h"
+#include "store/state/tables/concealment_rows.h"
 #include "store/state/tables/release_rows.h"
 
 namespace cc::state {
@@ -226,6 +227,7 @@ struct SearchIndexWriter::Impl {
 
   Progress step();
   void open();
+  void request_rebuild_if_concealed();
   // Adds a batch to one of the two indexes, recreating that first if it is missing or from another history.
   StoredIndex advance(std::string_view prefix, SearchIndexPosition& latest);
 
@@ -275,9 +277,19 @@ StoredIndex SearchIndexWriter::Impl::advance(std::string_view prefix, SearchInde
   return *stored;
 }
 
+// An index keeps the terms of replaced releases, which may have been concealed since.
+void SearchIndexWriter::Impl::request_rebuild_if_concealed() {
+  const std::uint64_t generation = read_concealment_progress(*states.acquire({})).generation;
+  if (generation == index->query_uint("PRAGMA user_version")) return;
+  if (read_stored_index(*index, kCurrentIndex)) index->execute_script("UPDATE position SET needs_rebuild = 1");
+  drop_index(*index, kNextIndex);
+  index->execute_script(fmt::format("PRAGMA user_version = {}", generation));
+}
+
 SearchIndexWriter::Progress SearchIndexWriter::Impl::step() {
   open();
   index->execute_script("BEGIN");
+  request_rebuild_if_concealed();
   SearchIndexPosition latest;
   const StoredIndex current = advance(kCurrentIndex, latest);
   Progress progress{.pending_entry_count = entries_between(current.position.last_ids, latest.last_ids),

@@ -27,6 +27,7 @@
 #include "store/state/feed/archive_progress.h"
 #include "store/state/purge_watermark.h"
 #include "store/state/queries/login_record.h"
+#include "store/state/tables/concealment_rows.h"
 
 namespace cc {
 struct EncryptedItem;
@@ -214,6 +215,11 @@ class Queries {
   Result<std::vector<Timestamp>> get_access_key_last_used_times(const std::vector<std::string>& ids) const;
   // Calls `visitor` for every encrypted item. Stops at its first error and returns it.
   Result<> for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor) const;
+  // See tables/concealment_rows.h for these four. The first two are polled, so they do not flush.
+  Result<ConcealmentProgress> get_concealment_progress() const;
+  Result<NewSecrets> find_new_secrets(std::uint64_t after_release_id) const;
+  Result<std::vector<ReleasePtr>> list_variants_with_secrets(const ConfigAddress& address) const;
+  Result<> for_each_past_content(const ConfigAddress& address, const PastContentVisitor& visitor) const;
   // Fails with not_found if the config has no draft.
   Result<Draft> get_draft(const ConfigAddress& address) const;
   // Lists drafts by address, without their contents.

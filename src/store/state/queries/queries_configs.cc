@@ -132,6 +132,24 @@ Result<StoredKeyring> Queries::get_keyring() const {
   });
 }
 
+Result<ConcealmentProgress> Queries::get_concealment_progress() const {
+  return query_committed([](Database& db) -> Result<ConcealmentProgress> { return read_concealment_progress(db); });
+}
+
+Result<NewSecrets> Queries::find_new_secrets(std::uint64_t after_release_id) const {
+  return query_committed(
+      [&](Database& db) -> Result<NewSecrets> { return state::find_new_secrets(db, after_release_id); });
+}
+
+Result<std::vector<ReleasePtr>> Queries::list_variants_with_secrets(const ConfigAddress& address) const {
+  return query(
+      [&](Database& db) -> Result<std::vector<ReleasePtr>> { return load_variants_with_secrets(db, address); });
+}
+
+Result<> Queries::for_each_past_content(const ConfigAddress& address, const PastContentVisitor& visitor) const {
+  return query([&](Database& db) { return visit_past_contents(db, address, visitor); });
+}
+
 Result<> Queries::for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor) const {
   return query([&](Database& db) { return visit_encrypted_items(db, visitor); });
 }

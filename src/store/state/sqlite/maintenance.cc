@@ -22,6 +22,15 @@ FileUsage query_file_usage(Database& database) {
           .free_bytes = database.query_uint("PRAGMA freelist_count") * page};
 }
 
+void vacuum_in_steps(Database& database, std::uint64_t kept_pages, const std::stop_token& stop) {
+  while (database.query_uint("PRAGMA freelist_count") > kept_pages && !stop.stop_requested()) {
+    database.execute_script("PRAGMA incremental_vacuum(64)");
+    // Copies the write-ahead log, so that it is reused as after commits.
+    sqlite3_wal_checkpoint_v2(database.handle(), nullptr, SQLITE_CHECKPOINT_PASSIVE, nullptr, nullptr);
+    interruptible_sleep(kVacuumStepDelay, stop);
+  }
+}
+
 }  // namespace
 
 bool FileUsage::should_vacuum() const {
@@ -40,13 +49,17 @@ Result<FileUsage> analyze_and_vacuum(const Path& file, const std::stop_token& st
     Database database(file, Database::OpenMode::write);
     database.execute_script("PRAGMA analysis_limit = 400; ANALYZE");
     if (const FileUsage space = query_file_usage(database); !space.should_vacuum()) return space;
-    while (database.query_uint("PRAGMA freelist_count") > kReservedFreePages && !stop.stop_requested()) {
-      database.execute_script("PRAGMA incremental_vacuum(64)");
-      // Copies the write-ahead log, so that it is reused as after commits.
-      sqlite3_wal_checkpoint_v2(database.handle(), nullptr, SQLITE_CHECKPOINT_PASSIVE, nullptr, nullptr);
-      interruptible_sleep(kVacuumStepDelay, stop);
-    }
+    vacuum_in_steps(database, kReservedFreePages, stop);
     return query_file_usage(database);
+  });
+}
+
+Result<> remove_free_pages(const Path& file, const std::stop_token& stop) {
+  return catch_sqlite_errors(file, [&]() -> Result<> {
+    const ReaderMutexLock lock(state_file_replacement_mutex());
+    Database database(file, Database::OpenMode::write);
+    vacuum_in_steps(database, 0, stop);
+    return {};
   });
 }
 

@@ -20,6 +20,9 @@ Result<FileUsage> read_file_usage(const Path& file);
 // delay a commit by only a few milliseconds. Returns the resulting usage. Stops early when `stop` is requested.
 Result<FileUsage> analyze_and_vacuum(const Path& file, const std::stop_token& stop);
 
+// Shrinks the file by all its free pages, which hold deleted data. Works in the same steps.
+Result<> remove_free_pages(const Path& file, const std::stop_token& stop);
+
 // Truncates the write-ahead log, which holds old contents of pages. Returns false instead of waiting if it is in use.
 Result<bool> try_truncate_wal(const Path& file);
 

@@ -43,15 +43,17 @@ export function RollbackConfirmation({ address, live, target, onClose }: Props) 
   const [comment, setComment] = useState("");
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>();
-  const [keepPasswords, setKeepPasswords] = useState(false);
+  const [keepPasswords, setKeepPasswords] = useState(true);
   const query = rollbackPreviewQuery({
     scope: formatAddress(address),
     release: target.release,
-    keep_passwords: keepPasswords || undefined,
+    keep_passwords: keepPasswords,
   });
   const preview = useQuery({ ...query, queryKey: [...query.queryKey, live.revision], retry: false });
   // With the current passwords, the result is not the earlier release: only the preview knows it.
-  const hasChanges = !keepPasswords || Boolean(preview.data?.config_count);
+  const keepsAny = Boolean(preview.data?.kept_passwords);
+  const passwords = !keepPasswords ? "old" : keepsAny ? "kept" : "same";
+  const hasChanges = !keepsAny || Boolean(preview.data?.config_count);
   const hasRequiredComment = mode === "publish" || comment.trim() !== "";
 
   const run = async () => {
@@ -59,8 +61,8 @@ export function RollbackConfirmation({ address, live, target, onClose }: Props) 
     setError(undefined);
     try {
       if (mode === "request") return await propose(target.release, comment, live, keepPasswords);
-      if (mode === "emergency") await rollBack(target.release, "", live, comment, keepPasswords);
-      else await rollBack(target.release, comment, live, undefined, keepPasswords);
+      if (mode === "emergency") await rollBack(target.release, "", live, comment, passwords);
+      else await rollBack(target.release, comment, live, undefined, passwords);
       onClose();
     } catch (failure) {
       if (isConflict(failure)) await refetchAll();
@@ -85,7 +87,7 @@ export function RollbackConfirmation({ address, live, target, onClose }: Props) 
           ))}
         </Alert>
       )}
-      <RollbackWarnings preview={preview.data} keepPasswords={keepPasswords} setKeepPasswords={setKeepPasswords} />
+      <RollbackWarnings preview={preview.data} error={preview.error} keepPasswords={keepPasswords} setKeepPasswords={setKeepPasswords} />
       {live.revision !== seen && (
         <Alert color="yellow" role="alert" py="xs">
           {t("changed", { version: live.release, author: live.author })}
@@ -127,10 +129,10 @@ export function RollbackConfirmation({ address, live, target, onClose }: Props) 
           ))}
         </Group>
       )}
-      {!keepPasswords && (
+      {!keepsAny && (
         <ReleaseDiff address={address} before={live} after={target} height="max(240px, calc(100vh - 520px))" />
       )}
-      {keepPasswords &&
+      {keepsAny &&
         preview.data &&
         (hasChanges ? <RollbackChanges preview={preview.data} /> : <Text size="sm">{tRollback("no_configs")}</Text>)}
     </Stack>

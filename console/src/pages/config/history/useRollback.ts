@@ -31,11 +31,11 @@ export function useRollback(address: ConfigAddress) {
 
   return {
     refetchAll,
-    propose: async (releaseNumber: number, title: string, live: Release, keepPasswords = false) => {
+    propose: async (releaseNumber: number, title: string, live: Release, keepPasswords = true) => {
       const target = {
         scope: formatAddress(address),
         release: releaseNumber,
-        keep_passwords: keepPasswords || undefined,
+        keep_passwords: keepPasswords,
       };
       followChanges(await rollBackTarget(target, live, { title }));
     },
@@ -44,13 +44,13 @@ export function useRollback(address: ConfigAddress) {
       comment: string,
       live: Release,
       emergency?: string,
-      keepPasswords = false,
+      passwords: "same" | "kept" | "old" = "same",
     ) => {
-      if (keepPasswords) {
-        const target = { scope: formatAddress(address), release: releaseNumber, keep_passwords: true };
+      if (passwords !== "same") {
+        const target = { scope: formatAddress(address), release: releaseNumber, keep_passwords: passwords === "kept" };
         await rollBackTarget(target, live, { comment }, emergency);
         await refetchAll();
-        return notifySuccess(t("kept_passwords", { version: releaseNumber }));
+        return notifySuccess(t(`${passwords}_passwords`, { version: releaseNumber }));
       }
       const seen = { revision: live.revision, exists: !live.deleted };
       const done = await rollBack(address, releaseNumber, comment, seen, emergency);

@@ -1,0 +1,43 @@
+// Encrypts the history of secrets in the state and the archive (decision 0099). It also migrates what earlier versions
+// have stored. Reads do not wait for it: they conceal what they load.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <set>
+#include <stop_token>
+
+#include "base/result.h"
+#include "model/types.h"
+#include "server/node/leader/job_list.h"
+#include "store/encryption/keyring.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::node {
+
+// Must run on the thread that rotates the keys, so that it never writes a ciphertext of a key that is being retired.
+class HistoryConcealment {
+ public:
+  using Propose = std::function<Result<>(log::Command)>;
+  // `context` must outlive it.
+  HistoryConcealment(const LeaderJobContext& context, std::stop_token stop, Propose propose);
+
+  // Handles the next releases. Costs one query while there are none. Blocks.
+  Result<> step(const encryption::Keyring& keyring);
+
+ private:
+  Result<> conceal_in_state(const encryption::Keyring& keyring, const ConfigAddress& address);
+  Result<> conceal_in_archive(const encryption::Keyring& keyring, const ConfigAddress& address) const;
+  Deadline stop_deadline() const { return {context_.clock, SteadyTime::max(), stop_}; }
+
+  const LeaderJobContext& context_;
+  const std::stop_token stop_;
+  const Propose propose_;
+  std::optional<std::uint64_t> last_release_id_;  // The state's history is done up to it.
+  std::set<ConfigAddress> left_in_archive_;
+  std::uint64_t unsaved_config_count_ = 0;  // Those that a new leader would look at again.
+  bool has_unsaved_replacements_ = false;
+};
+
+}  // namespace cc::node

@@ -1,0 +1,286 @@
+#include "server/service/secrets/concealment.h"
+
+#include <algorithm>
+#include <memory>
+#include <vector>
+
+#include "base/check.h"
+#include "base/crypto/crypto.h"
+#include "base/text/replace_all.h"
+#include "documents/edit/set_value.h"
+#include "documents/formats/format.h"
+#include "documents/keys/flat_keys.h"
+#include "documents/keys/text_values.h"
+#include "model/encrypted_content.h"
+#include "server/service/secrets/secret_visibility.h"
+#include "server/service/writes/errors.h"
+#include "store/encryption/inline_values.h"
+
+namespace cc::service {
+namespace {
+
+// A shorter secret occurs in other texts by chance.
+constexpr std::size_t kMinSearchedSecretBytes = 6;
+
+struct KeyedValue {
+  std::string key, value;
+  std::size_t document = 0;
+};
+
+std::vector<TextAssignment> list_named_assignments(ConfigFormat format, std::string_view content) {
+  std::vector<TextAssignment> assignments = extract_text_assignments(format, content);
+  std::erase_if(assignments, [](const TextAssignment& entry) { return entry.name == kValueOnlyLineKey; });
+  return assignments;
+}
+
+// Returns nothing for an invalid content.
+std::vector<KeyedValue> list_keyed_values(ConfigFormat format, std::string_view content) {
+  std::vector<KeyedValue> values;
+  if (can_flatten(format)) {
+    FlatDocuments documents = flatten_config(format, content).value_or(FlatDocuments());
+    for (std::size_t i = 0; i < documents.size(); ++i) {
+      for (FlatKeyValue& entry : documents[i].keys)
+        values.push_back({.key = std::move(entry.key), .value = std::move(entry.value), .document = i});
+    }
+  } else if (validate_syntax(format, content)) {
+    for (const TextAssignment& entry : list_named_assignments(format, content))
+      values.push_back({.key = entry.parent_path + entry.name, .value = std::string(entry.value)});
+  }
+  return values;
+}
+
+bool has_token(std::string_view text) {
+  return !find_encrypted_value(text).empty();
+}
+
+std::string_view last_key_segment(std::string_view key) {
+  return key.substr(key.rfind('.') + 1);
+}
+
+ReleasePtr with_concealed_content(const encryption::Keyring* keyring, const Release& release,
+                                  std::optional<std::string> content) {
+  auto copy = std::make_shared<Release>(release);
+  if (!content) {
+    copy->is_secret = true;
+    return copy;
+  }
+  copy->size_bytes = content->size();
+  copy->md5 = md5_hex(*content);
+  copy->sha256 = sha256_hex(*content);
+  copy->content = *std::move(content);
+  copy->revealed_copy = nullptr;
+  return encryption::decrypt_release_or_mark(keyring, copy);
+}
+
+}  // namespace
+
+Result<ConfigSecrets> ConfigSecrets::load(const state::Queries& queries, const encryption::Keyring* keyring,
+                                          const ConfigAddress& address) {
+  ConfigSecrets secrets(keyring, address);
+  TRY(const std::vector<ReleasePtr> variants, queries.list_variants_with_secrets(address));
+  const auto own = std::ranges::find(variants, address, &Release::address);
+  const bool is_published = own != variants.end() && !(*own)->deleted;
+  secrets.is_secret_ = is_published ? (*own)->is_secret : std::ranges::any_of(variants, &Release::is_secret);
+  if (own != variants.end()) secrets.latest_revision_ = (*own)->revision;
+  if (is_published) secrets.published_number_ = (*own)->number;
+  if (secrets.is_secret_) return secrets;
+  for (const ReleasePtr& variant : variants) {
+    if (!variant->is_secret) secrets.learn(variant->format, variant->content.unchecked_bytes());
+  }
+  if (is_published) {
+    secrets.published_text_ = (*own)->content.unchecked_bytes();
+    for (KeyedValue& entry : list_keyed_values((*own)->format, secrets.published_text_))
+      secrets.published_values_.insert(std::move(entry.value));
+  }
+  return secrets;
+}
+
+void ConfigSecrets::learn(ConfigFormat format, std::string_view content) {
+  if (keyring_ == nullptr || !has_token(content)) return;
+  for (const KeyedValue& entry : list_keyed_values(format, content)) {
+    if (!has_token(entry.value)) continue;
+    keys_.insert(entry.key);
+    last_segments_.emplace(last_key_segment(entry.key));
+  }
+  for (std::string_view token = find_encrypted_value(content); !token.empty(); token = find_encrypted_value(content)) {
+    std::string value = encryption::decrypt_values(*keyring_, address_, ConfigFormat::text, token);
+    if (value != token) tokens_.try_emplace(std::move(value), token);
+    content = std::string_view(token.end(), content.end());
+  }
+}
+
+bool ConfigSecrets::is_exposed(std::string_view value) const {
+  return !value.empty() && !has_token(value) && !published_values_.contains(value);
+}
+
+std::string ConfigSecrets::encrypt(const std::string& value, Comparison comparison) {
+  if (comparison == Comparison::none) return encryption::encrypt_value(*keyring_, address_, value);
+  // Equal values get equal ciphertexts, so that releases differ only where they did.
+  const auto [known, is_new] = tokens_.try_emplace(value);
+  if (is_new) known->second = encryption::encrypt_value(*keyring_, address_, value);
+  return known->second;
+}
+
+std::string ConfigSecrets::replace_secrets(std::string_view text) const {
+  std::vector<std::pair<std::string_view, std::string_view>> found;
+  for (const auto& [value, token] : tokens_) {
+    if (value.size() >= kMinSearchedSecretBytes && text.contains(value) && !published_text_.contains(value))
+      found.emplace_back(value, token);
+  }
+  // One secret can be a part of another.
+  std::ranges::stable_sort(found, std::ranges::greater(), [](const auto& entry) { return entry.first.size(); });
+  std::string result(text);
+  for (const auto& [value, token] : found)
+    result = replace_all(result, value, token);
+  return result;
+}
+
+std::optional<std::string> ConfigSecrets::conceal_keys(ConfigFormat format, std::string content,
+                                                       Comparison comparison) {
+  const auto is_left = [&](const KeyedValue& entry) { return keys_.contains(entry.key) && is_exposed(entry.value); };
+  // An edit also changes the aliases of its key, so the keys are listed again after each one.
+  for (std::size_t edits = 0; edits <= encryption::kMaxEncryptedValuesPerConfig; ++edits) {
+    const std::vector<KeyedValue> values = list_keyed_values(format, content);
+    const auto next = std::ranges::find_if(values, is_left);
+    if (next == values.end()) return content;
+    auto edited = edit_key(format, content,
+                           {.key = next->key,
+                            .value = encrypt(next->value, comparison),
+                            .document_index = next->document,
+                            .is_string = true});
+    if (!edited) break;
+    content = *std::move(edited);
+  }
+  return std::nullopt;
+}
+
+std::string ConfigSecrets::conceal_assignments(ConfigFormat format, std::string_view content, Comparison comparison) {
+  std::string result;
+  const char* from = content.data();
+  for (const TextAssignment& entry : list_named_assignments(format, content)) {
+    const bool is_secret_key = keys_.contains(entry.parent_path + entry.name) ||
+                               (format == ConfigFormat::text && last_segments_.contains(last_key_segment(entry.name)));
+    if (!is_secret_key || !is_exposed(entry.value) || entry.value.data() < from) continue;
+    result.append(from, entry.value.data()).append(encrypt(std::string(entry.value), comparison));
+    from = entry.value.data() + entry.value.size();
+  }
+  return result.append(from, content.data() + content.size());
+}
+
+std::optional<std::string> ConfigSecrets::conceal(ConfigFormat format, std::string content, Comparison comparison) {
+  if (!has_secret_keys()) return content;
+  const std::string original = content;
+  // A draft may be invalid.
+  if (!validate_syntax(format, content)) format = ConfigFormat::text;
+  if (comparison == Comparison::everywhere) {
+    // This leaves the quotes as they are, but cannot replace a number in JSON, nor find a secret with escapes.
+    if (std::string replaced = replace_secrets(content); validate_syntax(format, replaced))
+      content = std::move(replaced);
+    const auto replace_in_string = [&](std::string_view text) {
+      std::string replaced = replace_secrets(text);
+      return replaced == text ? std::nullopt : std::optional(std::move(replaced));
+    };
+    if (can_flatten(format)) content = transform_string_values(format, content, replace_in_string).value_or(content);
+  }
+  std::optional<std::string> result = can_flatten(format) ? conceal_keys(format, std::move(content), comparison)
+                                                          : conceal_assignments(format, content, comparison);
+  // A secret that is still left, such as a number under another key, must not stay, even if that breaks the syntax.
+  if (result && comparison == Comparison::everywhere) result = replace_secrets(*result);
+  if (!result || *result == original) return result;
+  if (!validate_syntax(format, *result) || !encryption::validate_encrypted_values(*keyring_, address_, format, *result))
+    return std::nullopt;
+  return result;
+}
+
+bool ConfigSecrets::may_expose_secret(std::string_view line) const {
+  if (!has_secret_keys() || has_token(line) || published_text_.contains(line)) return false;
+  // Without a name, the line can be an item or the continuation of any key.
+  return list_named_assignments(ConfigFormat::text, line).empty() ||
+         std::ranges::any_of(last_segments_, [&](const std::string& name) { return line.contains(name); });
+}
+
+Result<ConfigSecrets*> Concealer::load(const ConfigAddress& address) {
+  if (!secrets_ || secrets_->address() != address) {
+    TRY(secrets_, ConfigSecrets::load(queries_, keyring_, address));
+  }
+  return &*secrets_;
+}
+
+std::optional<std::string> Concealer::conceal_from_base(ReleaseNumber base_release, ConfigFormat format,
+                                                        std::string content) {
+  CHECK(secrets_.has_value());
+  if (!secrets_->has_secret_keys()) return content;
+  if (const auto base = queries_.get_release(secrets_->address(), base_release); base && !(*base)->is_secret)
+    secrets_->learn((*base)->format, (*base)->content.unchecked_bytes());
+  return secrets_->conceal(format, std::move(content), ConfigSecrets::Comparison::secret_keys);
+}
+
+Result<ReleasePtr> Concealer::conceal(ReleasePtr release) {
+  if (!release || release->is_secret || release->deleted || release->load_error) return release;
+  TRY(ConfigSecrets* const secrets, load(release->address));
+  if (secrets->is_secret()) return with_concealed_content(keyring_, *release, std::nullopt);
+  // This is the published release, or an edit of it whose author has forced any clear text. Reviewers must see that.
+  if (!secrets->has_secret_keys() || !secrets->has_changed_since(release->number)) return release;
+  const std::string& stored = release->content.unchecked_bytes();
+  std::optional<std::string> content =
+      release->is_candidate ? conceal_from_base(release->number, release->format, stored)
+                            : secrets->conceal(release->format, stored, ConfigSecrets::Comparison::everywhere);
+  return content == stored ? release : with_concealed_content(keyring_, *release, std::move(content));
+}
+
+Result<Draft> Concealer::conceal(Draft draft, bool is_read_by_author) {
+  if (is_read_by_author || draft.secret) return draft;
+  TRY(ConfigSecrets* const secrets, load(ConfigAddress::from_parts(split_config_address(draft.address))));
+  std::optional<std::string> content =
+      draft.revision < secrets->latest_revision()
+          ? conceal_from_base(draft.base_release, draft.format, draft.content)
+          : secrets->conceal(draft.format, draft.content, ConfigSecrets::Comparison::none);
+  if (!content) {
+    mask_draft(draft);
+  } else if (*content != draft.content) {
+    draft.content = *std::move(content);
+    draft.size_bytes = draft.content.size();
+    draft.md5 = md5_hex(draft.content);
+  }
+  return draft;
+}
+
+Result<std::string> Concealer::conceal_edit(const ConfigAddress& address, ReleaseNumber base_release,
+                                            ConfigFormat format, std::string content) {
+  TRYV(load(address));
+  return conceal_from_base(base_release, format, content).value_or(std::move(content));
+}
+
+Result<std::string> Concealer::conceal_quote(const ConfigAddress& address, std::string line) {
+  TRY(ConfigSecrets* const secrets, load(address));
+  return secrets->may_expose_secret(line) ? std::string(kSecretMask) : std::move(line);
+}
+
+Result<> check_secret_keys_of_variants(ConfigFormat format, std::string_view content, const Release* published,
+                                       std::span<const ReleasePtr> variants) {
+  std::map<std::string, const Release*> secret_keys;
+  for (const ReleasePtr& variant : variants) {
+    for (KeyedValue& entry : list_keyed_values(variant->format, variant->content.unchecked_bytes())) {
+      // A position in a list means another thing in each variant.
+      if (has_token(entry.value) && !entry.key.contains('[')) secret_keys.emplace(std::move(entry.key), variant.get());
+    }
+  }
+  std::set<std::pair<std::string, std::string>> known;
+  if (published != nullptr && !published->is_secret) {
+    for (KeyedValue& entry : list_keyed_values(published->format, published->content.unchecked_bytes()))
+      known.emplace(std::move(entry.key), std::move(entry.value));
+  }
+  for (const KeyedValue& entry : list_keyed_values(format, content)) {
+    const auto secret = secret_keys.find(entry.key);
+    // A placeholder only says where the secret is.
+    if (secret == secret_keys.end() || entry.value.empty() || has_token(entry.value) ||
+        (entry.value.starts_with("${") && entry.value.ends_with('}')) || known.contains({entry.key, entry.value}))
+      continue;
+    const ConfigAddress& other = secret->second->address;
+    return fail(errors::KeyEncryptedInVariant{
+        .key = entry.key, .variant = other.to_string(), .scope = other.environment + "/" + other.application});
+  }
+  return {};
+}
+
+}  // namespace cc::service
