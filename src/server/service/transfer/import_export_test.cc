@@ -101,7 +101,7 @@ class Transfer : public testing::Test {
   }
 
   std::string exported(const std::string& application = "shop") {
-    return whole(node.run(export_configs(node.services(), node.admin_context(), "dev", application))).value();
+    return whole(node.run(export_configs(node.services(), node.admin_context(), "dev", application, true))).value();
   }
   Result<ImportResult> import_zip(std::string zip, bool force = false, std::string environment = "dev") {
     return node.run(import_configs(
@@ -128,7 +128,7 @@ TEST_F(Transfer, ImportsAnApplicationInOneCommitAndExportsTheSame) {
   EXPECT_EQ(change->published.size(), kFiles.size());
   for (const auto& item : change->published)
     EXPECT_EQ(item.revision, change->revision);
-  const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
+  const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop", true)));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip), kFiles);
   EXPECT_EQ(node.audit_records({.action = "config.import"}).size(), kFiles.size());
@@ -141,7 +141,7 @@ TEST_F(Transfer, CopiesAnEnvironmentToAnother) {
     files.emplace("store/" + name, content);
   }
   ASSERT_TRUE(import_as(node.admin_context(), files, false, "", "dev"));
-  const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "")));
+  const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "", true)));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip), files);
 }
@@ -156,7 +156,7 @@ TEST_F(Transfer, KeepsFormatsThatDoNotFollowFromTheName) {
         node.services(), node.admin_context(),
         {.address = {"dev", "shop", "default", name.substr(name.find('/') + 1)}, .source = NewContent{"{}", format}})));
   }
-  const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
+  const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop", true)));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip).count("default/plain.txt"), 1u);
   const auto change = node.run(import_configs(node.services(), node.admin_context(),
@@ -173,7 +173,7 @@ TEST_F(Transfer, KeepsConfigsSecret) {
                                       {.address = secret, .source = NewContent{"{}"}, .secret = true})));
   ASSERT_TRUE(
       node.run(publish_config(node.services(), node.admin_context(), {.address = open, .source = NewContent{"{}"}})));
-  const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
+  const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop", true)));
   ASSERT_TRUE(zip);
   const ImportParams out{.environment = "prod", .application = "shop", .zip = *zip};
   ASSERT_TRUE(node.run(import_configs(node.services(), node.admin_context(), out)));
@@ -419,7 +419,7 @@ TEST_F(Transfer, RoundTripsABackslashInAName) {
   const Files files{{"default/logs\\old.txt", "x"}};
   ASSERT_TRUE(import(files));
   ASSERT_TRUE(node.view().find("dev/shop/default/logs\\old.txt"));
-  const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
+  const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop", true)));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip), files);
   EXPECT_TRUE(node.run(import_configs(node.services(), node.admin_context(),
@@ -498,32 +498,33 @@ TEST_F(Transfer, RequiresPermissionForEveryApplicationInTheZip) {
 TEST_F(Transfer, ExportsOnlyReadableConfigs) {
   ASSERT_TRUE(import_as(node.admin_context(), {{"shop/default/a", "x"}, {"other/default/b", "y"}}, false, ""));
   node.create_user("vera", {{.role = Role::viewer, .scope = {.application = "shop"}}});
-  const auto zip =
-      whole(node.run(export_configs(node.services(), node.make_context(node.make_bearer_token("vera")), "dev", "")));
+  const auto zip = whole(
+      node.run(export_configs(node.services(), node.make_context(node.make_bearer_token("vera")), "dev", "", true)));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip), (Files{{"shop/default/a", "x"}}));
-  EXPECT_FALSE(
-      node.run(export_configs(node.services(), node.make_context(node.make_bearer_token("vera")), "dev", "other")));
+  EXPECT_FALSE(node.run(
+      export_configs(node.services(), node.make_context(node.make_bearer_token("vera")), "dev", "other", true)));
 }
 
 TEST_F(Transfer, LimitsTheTotalSize) {
   ASSERT_TRUE(import({{"default/a", "12345"}, {"default/b", "67890"}}));
   node.services().limits.max_transfer_bytes = 9;
-  for (const Error& refused : {node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")).error(),
-                               import({{"default/a", "12345"}, {"default/b", "67890"}}).error()}) {
+  for (const Error& refused :
+       {node.run(export_configs(node.services(), node.admin_context(), "dev", "shop", true)).error(),
+        import({{"default/a", "12345"}, {"default/b", "67890"}}).error()}) {
     EXPECT_EQ(refused.code, Code::exhausted);
     EXPECT_THAT(refused.message, HasSubstr("server.max_body"));
     EXPECT_THAT(refused.details_json, HasSubstr("\"limit_bytes\":9"));
   }
   node.services().limits.max_transfer_bytes = 10;
-  EXPECT_TRUE(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
+  EXPECT_TRUE(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop", true)));
 }
 
 TEST_F(Transfer, Returns404ForUnknownPlacesAndAnEmptyExportForEmptyOnes) {
-  const auto missing = whole(node.run(export_configs(node.services(), node.admin_context(), "nowhere", "")));
+  const auto missing = whole(node.run(export_configs(node.services(), node.admin_context(), "nowhere", "", true)));
   ASSERT_FALSE(missing);
   EXPECT_EQ(missing.error().code, Code::not_found);
-  const auto empty = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "")));
+  const auto empty = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "", true)));
   ASSERT_TRUE(empty);
   EXPECT_EQ(unzipped(*empty), Files{});
 }
