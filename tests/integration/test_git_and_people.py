@@ -190,7 +190,7 @@ def test_a_secret_config_is_compared_only_with_what_the_pipeline_wrote(job, cli,
     admin.publish(job.config_address, "pin: 1111\n", secret="true")
     for content in ("pin: 2222\n", "pin: 2222\n", "pin: 3333\n"):
         job.apply(content)
-    cli("rollback", job.config_address, "--yes")
+    cli("rollback", job.config_address, "--yes", "--old-passwords")
     output = job.apply("pin: 3333\nb: 1\n", expect=1)
     assert has_reason(output, "pipeline_rolled_back") and "pin" not in output
     job.apply("pin: 2222\n")

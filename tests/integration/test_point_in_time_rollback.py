@@ -176,8 +176,8 @@ def test_keeps_the_current_passwords_unless_asked_for_the_old_ones(admin, cli, a
     assert cli("get", address, "--encrypted").stdout == f"pool: 5\npassword: {encrypted}\napi-token: second-token\n"
 
     # Nothing else is left to undo, which must not pass for a rollback.
-    for target in (["1"], ["1", "--keep-passwords"]):
-        refusal = cli("rollback", address, *target, expect=1).stderr
+    for arguments in (["1"], ["1", "--keep-passwords"]):
+        refusal = cli("rollback", address, *arguments, expect=1).stderr
         assert has_reason(refusal, "rollback_only_passwords") and "--old-passwords" in refusal
     assert has_reason(cli("rollback", scope, "--to", first, "-y", expect=1).stderr, "rollback_only_passwords")
     output = cli("rollback", address, 1, "--old-passwords").stderr
@@ -382,3 +382,28 @@ def test_instances_read_what_they_read_then_unless_the_preview_names_it(node, ad
         if body != before[causes, path, label]:
             # An instance without a label is in no gray release.
             assert any(cause in named for cause in (causes if label else causes[1:])), (path, label, named)
+
+
+@pytest.mark.parametrize(
+    ("earlier", "current"),
+    [
+        ("db: {user: first, password: the-old-one}", "db: {user: second, password: the-new-one}"),
+        ("url: postgres://first:the-old-one@db/x", "url: postgres://second:the-new-one@db/x"),
+        ("password: the-old-one", "password: ${logins.db}\nlogins: {db: the-new-one}"),
+    ],
+)
+def test_a_password_that_cannot_work_in_the_earlier_release_needs_a_decision(admin, address, earlier, current):
+    admin.publish(address, f"{earlier}\npool: 1\n")
+    admin.publish(address, f"{current}\npool: 2\n")
+    refusal = admin.post(releases_path(address), query={"rollback": 1}, expect=412)
+    assert has_reason(refusal, "rollback_cannot_keep_passwords")
+
+
+@pytest.mark.parametrize("path", ["/v1/rollback", "/v1/releases/{}"])
+def test_a_deleted_config_comes_back_with_its_last_passwords(admin, address, path):
+    admin.publish(address, "password: the-old-one\npool: 1\n")
+    admin.publish(address, "password: the-new-one\npool: 2\n")
+    admin.delete(config_path(address), expect=200)
+    query = {"rollback": 1} if "{}" in path else {"scope": address, "release": 1}
+    admin.post(path.format(address), query=query, expect=(200, 201))
+    assert admin.read(address).text == "password: the-new-one\npool: 1\n"

@@ -106,8 +106,10 @@ def test_shows_nothing_that_the_caller_may_not_read(admin, make_user, app):
     publisher.get("/v1/rollback", query={"scope": "dev", "to": revision}, expect=403)
     refused = publisher.post("/v1/rollback", query={"revision": revision}, expect=403)
     assert f"config-center rollback dev/{app} --revision {revision}" in refused.text
-    publisher.post("/v1/rollback", query={"revision": revision, "scope": f"dev/{app}"}, expect=200)
-    assert content(admin, own) == b"password: hunter1\n" and content(admin, other) == b"a: 3\n"
+    own_part = {"revision": revision, "scope": f"dev/{app}", "keep_passwords": "false"}
+    publisher.post("/v1/rollback", query=own_part, expect=200)
+    assert b"hunter1" not in content(publisher, own)
+    assert content(admin, own) == b'password: "hunter1"\n' and content(admin, other) == b"a: 3\n"
 
     # The author of a change could read the old content in it.
     target = {"scope": secret, "release": 1}

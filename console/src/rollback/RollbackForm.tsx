@@ -83,7 +83,12 @@ export function RollbackForm({ target: requested, title, onClose }: Props) {
   });
 
   const warnings = (
-    <RollbackWarnings preview={preview} error={error} keepPasswords={keepPasswords} setKeepPasswords={setKeepPasswords} />
+    <RollbackWarnings
+      preview={preview}
+      error={error}
+      keepPasswords={keepPasswords}
+      setKeepPasswords={setKeepPasswords}
+    />
   );
   if (error) {
     return (

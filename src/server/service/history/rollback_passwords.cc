@@ -1,6 +1,7 @@
 #include "server/service/history/rollback_passwords.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -14,6 +15,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/text/lower_case.h"
 #include "base/text/text.h"
 #include "documents/diff/key_diff.h"
 #include "documents/diff/key_matching.h"
@@ -26,6 +28,7 @@
 #include "documents/search/plaintext_secrets.h"
 #include "server/service/checks/content_policy.h"
 #include "server/service/configs/errors.h"
+#include "server/service/history/history_source.h"
 #include "server/service/secrets/secret_access.h"
 
 namespace cc::service {
@@ -254,6 +257,51 @@ std::string password_label(const LocatedValue& value, std::string_view content) 
   return escape_unprintable(value.name, kMaxPasswordKey) + format_document_number_suffix(value.document);
 }
 
+// The user in an address such as "postgres://shop:x@db", or "".
+std::string_view find_url_user(std::string_view value) {
+  const std::size_t slashes = value.find("://");
+  if (slashes == std::string_view::npos || !value.contains('@')) return {};
+  const std::string_view rest = value.substr(slashes + 3);
+  return rest.substr(0, rest.find_first_of(":@"));
+}
+
+// Returns true if the current value cannot work in the earlier content: it is the password of another user, or refers
+// to a key that only the current content has. Both maps are by lowercase key.
+bool is_out_of_place(const OldPassword& entry, const std::map<std::string, std::string>& current,
+                     const std::map<std::string, std::string>& earlier) {
+  const auto differs = [&](const std::string& key, const auto& part) {
+    return current.contains(key) && earlier.contains(key) && part(current.at(key)) != part(earlier.at(key));
+  };
+  const std::string key = to_ascii_lower(entry.old.name);
+  if (differs(key, find_url_user)) return true;
+  for (const std::string_view suffix : {"password", "passwd", "pass", "pwd"}) {
+    for (const char* const user : {"user", "username", "user-name", "user_name"}) {
+      if (key.ends_with(suffix) && differs(key.substr(0, key.size() - suffix.size()) + user, std::identity()))
+        return true;
+    }
+  }
+  const std::string value = to_ascii_lower(entry.replacement);
+  for (std::size_t at = value.find("${"); at != std::string::npos; at = value.find("${", at + 1)) {
+    const std::string name = value.substr(at + 2, value.find_first_of(":}", at) - at - 2);
+    if (current.contains(name) && !earlier.contains(name)) return true;
+  }
+  return false;
+}
+
+// Such passwords can only go back together with the rest.
+void mark_out_of_place(PasswordSide latest, PasswordSide target, OldPasswords& passwords) {
+  const auto index = [](PasswordSide side) {
+    std::map<std::string, std::string> values;
+    for (LocatedValue& entry : locate_values(side))
+      values.emplace(to_ascii_lower(entry.name), std::move(entry.value));
+    return values;
+  };
+  const auto current = index(latest), earlier = index(target);
+  for (OldPassword& entry : passwords) {
+    if (is_out_of_place(entry, current, earlier)) entry.kind = OldPassword::Kind::ambiguous;
+  }
+}
+
 bool is_changed_credential_file(const std::string& name, std::string_view latest, std::string_view target) {
   return latest != target && is_credential_file(name, latest);
 }
@@ -295,15 +343,23 @@ std::vector<Error> collect_restored_password_warnings(const RequestContext& ctx,
   return warnings;
 }
 
-Result<KeptPasswords> keep_current_passwords(const RequestContext& ctx, const ReleasePtr& latest,
-                                             const ReleasePtr& target, const Deadline& deadline) {
+Result<KeptPasswords> keep_current_passwords(const RequestContext& ctx, const HistorySource& history, ReleasePtr latest,
+                                             const ReleasePtr& target) {
+  const Deadline& deadline = history.deadline();
+  const bool is_deleted = latest->deleted;
+  if (is_deleted && latest->number != target->number) {
+    auto last = history.load_release(latest->address, latest->number);
+    if (!last && last.error().code == Code::not_found) return KeptPasswords{.release = target};
+    TRYV(last);
+    latest = std::move(last->value);
+  }
   if (latest->load_error || latest->number == target->number) return KeptPasswords{.release = target};
   ContentPolicy policy;
   const std::string &current = read_content_for_validation(ctx, *latest, policy),
                     &earlier = read_content_for_validation(ctx, *target, policy);
   const auto keep = [&](std::string content, std::vector<std::string> names) {
     KeptPasswords kept{.names = std::move(names),
-                       .leaves_nothing = content == current && latest->format == target->format};
+                       .leaves_nothing = !is_deleted && content == current && latest->format == target->format};
     if (policy.redact_errors) kept = {};
     auto result = std::make_shared<Release>(*target);
     result->size_bytes = content.size();
@@ -321,6 +377,7 @@ Result<KeptPasswords> keep_current_passwords(const RequestContext& ctx, const Re
   };
   OldPasswords passwords = find_replaced(earlier);
   if (passwords.empty()) return KeptPasswords{.release = target};
+  mark_out_of_place({latest->format, current}, {target->format, earlier}, passwords);
   bool is_complete = passwords.size() <= kMaxKeptPasswords && !has_kind(passwords, OldPassword::Kind::ambiguous);
   std::erase_if(passwords, [](const OldPassword& entry) { return entry.kind == OldPassword::Kind::ambiguous; });
   std::string content = earlier;

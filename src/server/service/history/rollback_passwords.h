@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "base/async/deadline.h"
 #include "base/result.h"
 #include "model/types.h"
 
 namespace cc::service {
 
+class HistorySource;
 struct RequestContext;
 
 // Returns warnings that name the affected keys, but no values. The caller must be allowed to see both releases.
@@ -24,9 +24,10 @@ struct KeptPasswords {
   bool leaves_nothing = false;       // They were the only difference.
 };
 // Returns `target` with its passwords replaced by those of `latest`. Passwords without a counterpart are left as they
-// are. Fails with conflict if the pairing is ambiguous or a value cannot be rewritten. If the releases are hidden from
-// the caller, it leaves those passwords as they are instead.
-Result<KeptPasswords> keep_current_passwords(const RequestContext& ctx, const ReleasePtr& latest,
-                                             const ReleasePtr& target, const Deadline& deadline);
+// are. Fails with conflict if the pairing is ambiguous, a value cannot be rewritten, or it belongs to another user. If
+// the releases are hidden from the caller, it leaves those passwords as they are instead. If `latest` is a tombstone,
+// the passwords are those of the release that it has ended.
+Result<KeptPasswords> keep_current_passwords(const RequestContext& ctx, const HistorySource& history, ReleasePtr latest,
+                                             const ReleasePtr& target);
 
 }  // namespace cc::service

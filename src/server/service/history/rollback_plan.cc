@@ -595,27 +595,30 @@ Task<Result<RollbackPlan>> plan_scope_rollback(ServiceContext& services, const R
 
 Task<Result<>> preserve_passwords(ServiceContext& services, const RequestContext& ctx, RollbackPlan& plan) {
   const auto replaces_content = [](const RollbackItem& item) {
-    return item.restored && !item.current->deleted && !item.keeps_release();
+    return item.restored && item.restored->number != item.current->number;
   };
   if (std::ranges::none_of(plan.configs, replaces_content)) co_return Result<>{};
-  co_return co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) -> Result<> {
-    for (RollbackItem& item : plan.configs) {
-      if (deadline.is_expired()) return fail(errors::CompareTimeout{});
-      if (!replaces_content(item)) continue;
-      TRY(KeptPasswords kept, keep_current_passwords(ctx, item.current, item.restored, deadline));
-      item.restored = std::move(kept.release);
-      const std::string& key = item.current->address_text;
-      if (item.is_hidden_from(*ctx.caller))
-        plan.kept_passwords.push_back(errors::RollbackKeepsHiddenPasswords{.key = key});
-      if (!kept.names.empty())
-        plan.kept_passwords.push_back(errors::RollbackKeepsPasswords{.key = key, .names = kept.names});
-      if (kept.leaves_nothing) plan.refusal = errors::RollbackOnlyPasswords{.key = key, .names = kept.names};
-    }
-    if (plan.refusal &&
-        std::ranges::any_of(plan.configs, [&](const RollbackItem& item) { return item.has_changes(ctx); }))
-      plan.refusal.reset();
-    return {};
-  });
+  co_return co_await run_on_worker(
+      services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
+        const state::Queries queries = services.queries.with_deadline(deadline);
+        const HistorySource history(*ctx.caller, queries, nullptr, keyring.get(), deadline);
+        for (RollbackItem& item : plan.configs) {
+          if (deadline.is_expired()) return fail(errors::CompareTimeout{});
+          if (!replaces_content(item)) continue;
+          TRY(KeptPasswords kept, keep_current_passwords(ctx, history, item.current, item.restored));
+          item.restored = std::move(kept.release);
+          const std::string& key = item.current->address_text;
+          if (item.is_hidden_from(*ctx.caller))
+            plan.kept_passwords.push_back(errors::RollbackKeepsHiddenPasswords{.key = key});
+          if (!kept.names.empty())
+            plan.kept_passwords.push_back(errors::RollbackKeepsPasswords{.key = key, .names = kept.names});
+          if (kept.leaves_nothing) plan.refusal = errors::RollbackOnlyPasswords{.key = key, .names = kept.names};
+        }
+        if (plan.refusal &&
+            std::ranges::any_of(plan.configs, [&](const RollbackItem& item) { return item.has_changes(ctx); }))
+          plan.refusal.reset();
+        return {};
+      });
 }
 
 }  // namespace

@@ -142,12 +142,12 @@ class EditPreparer {
   Result<> restore(LoadedEdit& loaded, const RestoredRelease& source, const HistorySource& history) const {
     PreparedEdit& edit = loaded.edit;
     ReleasePtr release = source.release;
-    if (source.keeps_passwords && loaded.published && !loaded.published->is_deleted()) {
-      TRY(KeptPasswords kept, keep_current_passwords(ctx_, loaded.published->unpack(), release, history.deadline()));
+    if (source.keeps_passwords && loaded.published) {
+      TRY(KeptPasswords kept, keep_current_passwords(ctx_, history, loaded.published->unpack(), release));
       if (kept.leaves_nothing)
         return fail(errors::RollbackOnlyPasswords{.key = release->address_text, .names = kept.names});
       release = std::move(kept.release);
-      edit.merged_revision = loaded.published->revision();
+      edit.merged_revision = loaded.published->is_deleted() ? 0 : loaded.published->revision();
     }
     edit.origin = release;
     edit.content = read_content_for_validation(ctx_, *release, loaded.policy);

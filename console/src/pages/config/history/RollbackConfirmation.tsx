@@ -87,7 +87,12 @@ export function RollbackConfirmation({ address, live, target, onClose }: Props) 
           ))}
         </Alert>
       )}
-      <RollbackWarnings preview={preview.data} error={preview.error} keepPasswords={keepPasswords} setKeepPasswords={setKeepPasswords} />
+      <RollbackWarnings
+        preview={preview.data}
+        error={preview.error}
+        keepPasswords={keepPasswords}
+        setKeepPasswords={setKeepPasswords}
+      />
       {live.revision !== seen && (
         <Alert color="yellow" role="alert" py="xs">
           {t("changed", { version: live.release, author: live.author })}
