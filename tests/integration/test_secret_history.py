@@ -79,6 +79,25 @@ def test_a_secret_is_found_under_another_key_and_in_a_comment(node, admin, make_
     assert LIVE not in shown and "87654321" not in shown and f"shop:{password}@db/shop" in shown
 
 
+def test_a_copy_in_a_comment_is_hidden_once_it_is_no_longer_published(node, admin, make_user, app, address):
+    mark = "Comment3Marker"
+    encrypted = encrypt(admin, f"dev/{app}", mark)
+    admin.publish(address, f"# was {mark}\nlogin: {mark}\npool: 1\n")
+    open_change(make_user("developer"), address, f"# was {mark}\nlogin: {mark}\npool: 2\n")
+    admin.publish(address, f"# was {mark}\nlogin: {encrypted}\npool: 1\n")
+    admin.publish(address, f"login: {encrypted}\npool: 1\n")
+    assert mark not in everything_shown(make_user("developer"), address, app)
+    wait_until_files_lack(node, mark)
+
+
+def test_each_value_of_a_repeated_name_is_hidden(admin, make_user, app):
+    address = f"dev/{app}/default/a.properties"
+    admin.publish(address, f"db.login={OLD}\ndb.login={LIVE}\nother.login=plain\n")
+    admin.publish(address, f"db.login={encrypt(admin, f'dev/{app}', LIVE)}\n")
+    shown = make_user("viewer").read(address, release=1).text
+    assert OLD not in shown and "other.login=plain" in shown
+
+
 def test_a_draft_and_a_change_from_before_neither_show_the_secret_nor_bring_it_back(admin, make_user, app, address):
     author, other = make_user("developer"), make_user("developer")
     admin.publish(address, f"login: {OLD}\na: 1\nb: 1\n")

@@ -109,7 +109,11 @@ class History:
                 self.admin.post(change_path(change, "stop"), {}, expect=200)
 
     def roll_back(self, address):
-        query = {"scope": address, "release": self.rng.randint(1, 4), "keep_passwords": self.rng.choice(("true", "false"))}
+        query = {
+            "scope": address,
+            "release": self.rng.randint(1, 4),
+            "keep_passwords": self.rng.choice(("true", "false")),
+        }
         self.users["publisher"].post("/v1/rollback", query=query)
 
     def rotate_key(self, _):

@@ -371,7 +371,7 @@ def test_files_of_a_node_contain_no_secret(make_node, tmp_path):
     admin.put(config_path(other), query={"from": "draft", "secret": "true"}, expect=201)
     for content in (b"correct-horse-2", b"correct-horse-3"):
         admin.publish(address, content, secret="true")
-    admin.post(releases_path(address), query={"rollback": "1"}, expect=200)
+    admin.post("/v1/rollback", query={"scope": address, "release": 1, "keep_passwords": "false"}, expect=200)
     admin.put(draft_path(address), b"correct-horse-4", expect=200)
     admin.publish("dev/shop/default/was-open.txt", b"open")
     for number in range(60):
@@ -455,10 +455,11 @@ def config_with_secret(admin, cli, app, address):
 def test_dry_runs_print_no_secret_into_the_log_of_a_pipeline(admin, cli, config_with_secret):
     address, encrypted = config_with_secret, cli("get", config_with_secret, "--encrypted").stdout
     admin.publish(address, b"token: correct-horse\n", secret="true")
-    admin.publish(address, b"pool: 30\n", secret="false")
+    admin.publish(address, encrypted, secret="false")
+    admin.publish(address, b"pool: 30\n")
     assert "secret, content not shown" in cli("rollback", address, 2, "--dry-run").stdout
     gray = start_gray(admin, address, encrypted, percent=1)
-    for words in (("rollback", address, 1), ("change", "publish", gray["number"])):
+    for words in (("rollback", address, 3), ("change", "publish", gray["number"])):
         assert "".join(f"+{line}\n" for line in encrypted.splitlines()) in cli(*words, "--dry-run").stdout
 
 

@@ -60,7 +60,9 @@ Result<> HistoryConcealment::step(const encryption::Keyring& keyring) {
     TRY(const state::ConcealmentProgress progress, context_.queries.get_concealment_progress());
     last_release_id_ = progress.release_id;
   }
-  TRY(const state::NewSecrets found, context_.queries.find_new_secrets(*last_release_id_));
+  TRY(const state::NewSecrets found,
+      context_.queries.find_new_secrets(*last_release_id_,
+                                        std::bind_front(service::needs_concealment, std::cref(keyring))));
   for (const ConfigAddress& address : found.configs) {
     TRYV(conceal_in_state(keyring, address));
     if (context_.archive != nullptr) left_in_archive_.insert(address);

@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/crypto/crypto.h"
 #include "base/text/replace_all.h"
+#include "base/text/text.h"
 #include "documents/edit/set_value.h"
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
@@ -156,15 +157,18 @@ std::optional<std::string> ConfigSecrets::conceal_keys(ConfigFormat format, std:
 
 std::string ConfigSecrets::conceal_assignments(ConfigFormat format, std::string_view content, Comparison comparison) {
   std::string result;
-  const char* from = content.data();
-  for (const TextAssignment& entry : list_named_assignments(format, content)) {
+  std::size_t from = 0;
+  for (const TextAssignment& entry :
+       list_named_assignments(can_flatten(format) ? ConfigFormat::text : format, content)) {
     const bool is_secret_key = keys_.contains(entry.parent_path + entry.name) ||
                                (format == ConfigFormat::text && last_segments_.contains(last_key_segment(entry.name)));
-    if (!is_secret_key || !is_exposed(entry.value) || entry.value.data() < from) continue;
-    result.append(from, entry.value.data()).append(encrypt(std::string(entry.value), comparison));
-    from = entry.value.data() + entry.value.size();
+    const auto at = static_cast<std::size_t>(entry.value.data() - content.data());
+    if (!is_secret_key || !is_exposed(entry.value) || published_text_.contains(trim(entry.entry_text)) || at < from)
+      continue;
+    result.append(content.substr(from, at - from)).append(encrypt(std::string(entry.value), comparison));
+    from = at + entry.value.size();
   }
-  return result.append(from, content.data() + content.size());
+  return result.append(content.substr(from));
 }
 
 std::optional<std::string> ConfigSecrets::conceal(ConfigFormat format, std::string content, Comparison comparison) {
@@ -184,6 +188,8 @@ std::optional<std::string> ConfigSecrets::conceal(ConfigFormat format, std::stri
   }
   std::optional<std::string> result = can_flatten(format) ? conceal_keys(format, std::move(content), comparison)
                                                           : conceal_assignments(format, content, comparison);
+  // A name can occur twice, and only the last value has a key.
+  if (result && is_key_value_format(format)) result = conceal_assignments(format, *result, comparison);
   // A secret that is still left, such as a number under another key, must not stay, even if that breaks the syntax.
   if (result && comparison == Comparison::everywhere) result = replace_secrets(*result);
   if (!result || *result == original) return result;
@@ -210,8 +216,19 @@ std::optional<std::string> Concealer::conceal_from_base(ReleaseNumber base_relea
                                                         std::string content) {
   CHECK(secrets_.has_value());
   if (!secrets_->has_secret_keys()) return content;
-  if (const auto base = queries_.get_release(secrets_->address(), base_release); base && !(*base)->is_secret)
-    secrets_->learn((*base)->format, (*base)->content.unchecked_bytes());
+  if (const auto base = queries_.get_release(secrets_->address(), base_release); base && !(*base)->is_secret) {
+    const std::string stored = (*base)->content.unchecked_bytes();
+    const std::string text =
+        secrets_->conceal((*base)->format, stored, ConfigSecrets::Comparison::everywhere).value_or(stored);
+    secrets_->learn((*base)->format, text);
+    // The edit has the comments of its base, in which a secret has no key.
+    for (const std::string_view line : split(text, '\n')) {
+      const std::string_view comment = line.substr(std::min(line.find('#'), line.size()));
+      if (has_token(comment))
+        content = replace_all(
+            content, encryption::decrypt_values(*keyring_, secrets_->address(), ConfigFormat::text, comment), comment);
+    }
+  }
   return secrets_->conceal(format, std::move(content), ConfigSecrets::Comparison::secret_keys);
 }
 
@@ -254,6 +271,14 @@ Result<std::string> Concealer::conceal_edit(const ConfigAddress& address, Releas
 Result<std::string> Concealer::conceal_quote(const ConfigAddress& address, std::string line) {
   TRY(ConfigSecrets* const secrets, load(address));
   return secrets->may_expose_secret(line) ? std::string(kSecretMask) : std::move(line);
+}
+
+bool needs_concealment(const encryption::Keyring& keyring, const ConfigAddress& address, std::string_view content,
+                       std::string_view previous) {
+  return std::ranges::any_of(encryption::collect_decrypted_values(keyring, address, content), [&](const auto& entry) {
+    const auto& [token, value] = entry;
+    return !previous.contains(token) || (previous.contains(value) && !content.contains(value));
+  });
 }
 
 Result<> check_secret_keys_of_variants(ConfigFormat format, std::string_view content, const Release* published,

@@ -97,6 +97,11 @@ class Concealer {
   std::optional<ConfigSecrets> secrets_;
 };
 
+// Returns true if `content` has an encrypted value that `previous` lacks, or has removed the last copy of one in clear
+// text. Either way the history has something new to hide.
+bool needs_concealment(const encryption::Keyring& keyring, const ConfigAddress& address, std::string_view content,
+                       std::string_view previous);
+
 // Fails with invalid_argument if `content` has a new value in clear text for a key that is encrypted in one of
 // `variants`. `published` may be null. It decrypts nothing, so it confirms no guess.
 Result<> check_secret_keys_of_variants(ConfigFormat format, std::string_view content, const Release* published,

@@ -217,7 +217,7 @@ class Queries {
   Result<> for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor) const;
   // See tables/concealment_rows.h for these four. The first two are polled, so they do not flush.
   Result<ConcealmentProgress> get_concealment_progress() const;
-  Result<NewSecrets> find_new_secrets(std::uint64_t after_release_id) const;
+  Result<NewSecrets> find_new_secrets(std::uint64_t after_release_id, const NewSecretTest& has_new_secret) const;
   Result<std::vector<ReleasePtr>> list_variants_with_secrets(const ConfigAddress& address) const;
   Result<> for_each_past_content(const ConfigAddress& address, const PastContentVisitor& visitor) const;
   // Fails with not_found if the config has no draft.

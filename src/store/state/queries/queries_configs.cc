@@ -136,9 +136,11 @@ Result<ConcealmentProgress> Queries::get_concealment_progress() const {
   return query_committed([](Database& db) -> Result<ConcealmentProgress> { return read_concealment_progress(db); });
 }
 
-Result<NewSecrets> Queries::find_new_secrets(std::uint64_t after_release_id) const {
-  return query_committed(
-      [&](Database& db) -> Result<NewSecrets> { return state::find_new_secrets(db, after_release_id); });
+Result<NewSecrets> Queries::find_new_secrets(std::uint64_t after_release_id,
+                                             const NewSecretTest& has_new_secret) const {
+  return query_committed([&](Database& db) -> Result<NewSecrets> {
+    return state::find_new_secrets(db, after_release_id, has_new_secret);
+  });
 }
 
 Result<std::vector<ReleasePtr>> Queries::list_variants_with_secrets(const ConfigAddress& address) const {

@@ -12,23 +12,12 @@
 #include "store/state/tables/release_rows.h"
 
 namespace cc::state {
-namespace {
 
-// The IDs of the latest releases of the configs that differ from ?1/?2/?3/?4 at most in their cluster.
+// The latest releases of the configs that differ from ?1/?2/?3/?4 at most in their cluster.
 #define CC_VARIANT_RELEASES                                                                                \
   " FROM (SELECT name FROM cluster WHERE environment = ?1 AND application = ?2 UNION SELECT 'default' "    \
   "UNION SELECT ?3) k CROSS JOIN config c ON c.key = ?1 || '/' || ?2 || '/' || k.name || '/' || ?4 CROSS " \
   "JOIN release ON release.id = c.release"
-
-bool has_new_encrypted_value(std::string_view content, std::string_view previous) {
-  for (std::string_view token = find_encrypted_value(content); !token.empty(); token = find_encrypted_value(content)) {
-    if (!previous.contains(token)) return true;
-    content = std::string_view(token.end(), content.end());
-  }
-  return false;
-}
-
-}  // namespace
 
 ConcealmentProgress read_concealment_progress(Database& db) {
   RowCursor rows = db.query("SELECT release, generation FROM concealment");
@@ -36,7 +25,7 @@ ConcealmentProgress read_concealment_progress(Database& db) {
   return {.release_id = rows.get_uint(0), .generation = rows.get_uint(1)};
 }
 
-NewSecrets find_new_secrets(Database& db, std::uint64_t after_release_id) {
+NewSecrets find_new_secrets(Database& db, std::uint64_t after_release_id, const NewSecretTest& has_new_secret) {
   constexpr std::uint64_t kMaxReleases = 10'000;
   NewSecrets found{.last_release_id = std::max(
                        after_release_id,
@@ -50,9 +39,10 @@ NewSecrets find_new_secrets(Database& db, std::uint64_t after_release_id) {
            "r.id <= ? AND (r.secret OR instr(r.content, CAST('SEALED(' AS BLOB)) > 0)",
            after_release_id, found.last_release_id);
        rows.next();) {
+    ConfigAddress address = ConfigAddress::from_parts(split_config_address(rows.get_string_view(0)));
     if (rows.get_bool(1) ? !rows.get_bool(3)
-                         : has_new_encrypted_value(rows.get_string_view(2), rows.get_string_view(4)))
-      changed.insert(ConfigAddress::from_parts(split_config_address(rows.get_string_view(0))));
+                         : has_new_secret(address, rows.get_string_view(2), rows.get_string_view(4)))
+      changed.insert(std::move(address));
   }
   for (const ConfigAddress& address : changed) {
     for (RowCursor rows = db.query("SELECT c.key" CC_VARIANT_RELEASES, address.environment, address.application,

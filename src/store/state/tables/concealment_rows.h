@@ -25,8 +25,11 @@ struct NewSecrets {
   std::vector<ConfigAddress> configs{};
   std::uint64_t last_release_id = 0;  // Of the releases that were examined.
 };
+// Decides that for a content with encrypted values. `previous` is empty unless that release has some too, or is short.
+using NewSecretTest =
+    std::function<bool(const ConfigAddress& address, std::string_view content, std::string_view previous)>;
 // Examines a bounded number of the releases after `after_release_id`.
-NewSecrets find_new_secrets(Database& db, std::uint64_t after_release_id);
+NewSecrets find_new_secrets(Database& db, std::uint64_t after_release_id, const NewSecretTest& has_new_secret);
 
 // Returns the latest release or tombstone of the config and of its variants in other clusters, in their stored form.
 // Returns nothing if none of them is secret or has an encrypted value.

@@ -12,7 +12,7 @@ export const messages = defineMessages("values", {
     encrypted_title: "Encrypted value",
     about:
       "Only {{app}} in {{env}} can decrypt the value. Its instances receive it in clear text; users need permission to view secrets.",
-    history_keeps: "A value that was published in clear text stays in the history. Replace it with a new one.",
+    history_keeps: "Earlier releases get it encrypted too. If others may have read it, replace it with a new one.",
     value: "Value",
     new_value: "New value",
     reveal: "Reveal",
@@ -33,7 +33,7 @@ export const messages = defineMessages("values", {
     choose_value: "请将光标放在某个值所在的行，或选中该值（不含引号）。",
     encrypted_title: "已加密的值",
     about: "此值只能在 {{env}} 环境的 {{app}} 中解密。它的实例会得到明文；用户需要有查看机密的权限。",
-    history_keeps: "以明文发布过的值仍保留在发布历史中，请更换为新的值。",
+    history_keeps: "之前的版本中该值也会被加密。如果可能已被他人看到，请更换为新值。",
     value: "值",
     new_value: "新的值",
     reveal: "显示明文",
