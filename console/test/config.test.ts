@@ -226,6 +226,7 @@ test("a config stays secret until the question that names its new readers is con
   const key = "dev/shop/default/opened.properties";
   await node.publish(key, "password=hunter2\n", "secret=true");
   const admins = await console.open(pagePath(key));
+  await admins.getByRole("button", { name: "Reveal" }).click();
   const dialog = admins.getByRole("dialog", { name: "Mark as not secret" });
   const ask = async () => {
     await admins.getByRole("button", { name: "More actions" }).click();
