@@ -167,7 +167,7 @@ def test_it_only_alerts_and_offers_the_command(shop, cli, await_message, reason,
     await_message(command)
     assert command in cli("change", "show", str(number)).stdout
     cli(*command.split()[1:], "--yes")
-    assert shop.content() == OLD
+    assert shop.content() == content.replace("pool: 2", "pool: 1"), "the current password stays"
 
 
 def test_it_does_not_undo_a_later_emergency(shop, admin):

@@ -125,7 +125,9 @@ bool changes_address(std::string_view key, std::string_view before, std::string_
 
 Task<Result<AutomaticRollbackPlan>> plan_automatic_rollback(ServiceContext& services, const RequestContext& ctx,
                                                             ChangeNumber number) {
-  CO_TRY(RollbackPlan whole, co_await plan_rollback(services, ctx, {.change = number}, std::nullopt));
+  // A new password may be the cause, so keeping it could undo nothing. The judge decides from the risks instead.
+  CO_TRY(RollbackPlan whole,
+         co_await plan_rollback(services, ctx, {.change = number, .keep_passwords = false}, std::nullopt));
   AutomaticRollbackPlan plan{std::move(whole)};
   CHECK(plan.change.has_value());
   const Change& change = *plan.change;
