@@ -5,6 +5,7 @@ import base64
 import contextlib
 import io
 import itertools
+import os
 import random
 import re
 import zipfile
@@ -170,11 +171,12 @@ def read_everything(client, admin):
     yield from (get(f"/v1/merged/{SCOPE}/{cluster}") for cluster in CLUSTERS)
 
 
-@pytest.mark.parametrize("round_number", range(2))
-def test_no_mark_reaches_an_unauthorized_caller_or_a_file(make_node, tmp_path, seed, round_number):
+# CC_SEEDS=50 searches for longer.
+@pytest.mark.parametrize("seed", ["1320685928-0", *range(int(os.environ.get("CC_SEEDS", "2")))])
+def test_no_mark_reaches_an_unauthorized_caller_or_a_file(make_node, tmp_path, seed):
     node = make_node(protocols_nacos="true", notifications_receivers="any")
     with contextlib.closing(WebhookReceiver()) as hook:
-        history = History(node, random.Random(f"{seed}-{round_number}"))
+        history = History(node, random.Random(seed))
         admin = history.admin
         admin.put("/v1/notifications/subscriptions/all", {"address": hook.at("/"), "values": True}, expect=201)
         history.run(80)

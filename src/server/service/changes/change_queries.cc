@@ -416,6 +416,10 @@ void mask_events(const ServiceContext& services, const RequestContext& ctx, Read
       event.text = kSecretMask;
       event.quote.clear();
     }
+    // A comment is its writer's own, but not the line that it quotes.
+    if (concerns_secret && !event.quote.empty() && !(is_own && caller.matches_actor(event.content_author)) &&
+        !authorize_secret_reveal(ctx, event.address, 0))
+      event.quote.clear();
   }
 }
 
