@@ -22,6 +22,9 @@ final class Node {
   /** Names the value in messages, such as {@code pool.hosts[0]}. */
   final String key;
 
+  /** Its JSON Pointer. Unlike the key, it tells the name {@code a.b} from a nested one. */
+  final String pointer;
+
   final String format;
 
   // At most one of these three is set. `text` is a scalar as it is written.
@@ -43,6 +46,7 @@ final class Node {
     String literal = Json.string(literals, pointer);
     this.json = json;
     this.key = key;
+    this.pointer = pointer;
     format = ownFormat != null ? ownFormat : parentFormat;
     text = !json.isJsonPrimitive() ? null : literal != null ? literal : json.getAsString();
     members = json.isJsonObject() ? new LinkedHashMap<>() : null;

@@ -46,6 +46,10 @@ final class Secrets {
                 .noneMatch(name::startsWith));
   }
 
+  boolean contains(String pointer) {
+    return byPointer.containsKey(pointer);
+  }
+
   /** Returns each secret as the program gets it, and as it was written. */
   List<String> texts() {
     List<String> texts = new ArrayList<>(byPointer.values());

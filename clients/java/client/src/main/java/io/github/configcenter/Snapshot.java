@@ -1,6 +1,8 @@
 package io.github.configcenter;
 
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** The merged configs of an application at one revision. */
 public final class Snapshot<T> {
@@ -34,7 +36,27 @@ public final class Snapshot<T> {
     return raw.secret;
   }
 
-  /** Returns whether a rollback or a stop has come since the snapshot that the program ran before. */
+  /**
+   * Returns the keys, as {@link Values#toProperties} names them, whose values can contain a
+   * decrypted one. These are the untyped secrets, so all keys of a secret properties or env config
+   * are among them.
+   */
+  public Set<String> decryptedKeys() {
+    Secrets secrets = new Secrets(raw);
+    Set<String> decrypted = new LinkedHashSet<>();
+    new Values(raw.values)
+        .leaves()
+        .forEach((key, leaf) -> {
+          if (leaf.isUntyped() && secrets.contains(leaf.pointer)) {
+            decrypted.add(key);
+          }
+        });
+    return decrypted;
+  }
+
+  /**
+   * Returns whether a rollback or a stop has come since the snapshot that the program ran before.
+   */
   public boolean isRollback() {
     return raw.rollback;
   }

@@ -18,8 +18,15 @@ public final class Values {
    */
   public Map<String, String> toProperties() {
     Map<String, String> properties = new LinkedHashMap<>();
-    flatten(node, "", properties);
+    leaves().forEach((key, leaf) -> properties.put(key, leaf.text == null ? "" : leaf.text));
     return properties;
+  }
+
+  /** Returns the value behind each key of {@link #toProperties}. */
+  Map<String, Node> leaves() {
+    Map<String, Node> leaves = new LinkedHashMap<>();
+    flatten(node, "", leaves);
+    return leaves;
   }
 
   /** Returns a new tree of maps, lists, strings, booleans, longs, doubles and nulls. */
@@ -28,17 +35,17 @@ public final class Values {
     return (Map<String, Object>) node.toPlain();
   }
 
-  private static void flatten(Node node, String key, Map<String, String> properties) {
+  private static void flatten(Node node, String key, Map<String, Node> leaves) {
     if (node.members != null) {
       // Spring writes a key with special characters in brackets, which need no dot.
       node.members.forEach((name, member) ->
-          flatten(member, name.startsWith("[") ? key + name : Node.join(key, name), properties));
+          flatten(member, name.startsWith("[") ? key + name : Node.join(key, name), leaves));
     } else if (node.items != null && !node.items.isEmpty()) {
       for (int index = 0; index < node.items.size(); index++) {
-        flatten(node.items.get(index), key + "[" + index + "]", properties);
+        flatten(node.items.get(index), key + "[" + index + "]", leaves);
       }
     } else {
-      properties.put(key, node.text == null ? "" : node.text);
+      leaves.put(key, node);
     }
   }
 }

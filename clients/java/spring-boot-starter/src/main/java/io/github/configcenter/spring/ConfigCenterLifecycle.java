@@ -122,6 +122,9 @@ public final class ConfigCenterLifecycle implements ApplicationListener<Applicat
       context = prepared;
       guard = new Guard(context);
     }
+    if (!imports.isEmpty()) {
+      PasswordInjection.install(context);
+    }
     if (hasClients) {
       clients.install(guard);
     }

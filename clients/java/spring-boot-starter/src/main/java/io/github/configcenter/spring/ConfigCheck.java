@@ -1,5 +1,6 @@
 package io.github.configcenter.spring;
 
+import io.github.configcenter.RefusedException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -166,6 +167,9 @@ final class ConfigCheck {
       return;
     }
     String subject = subject(expression);
+    Passwords passwords = new Passwords();
+    String masked = passwords.mask(environment, expression.text);
+    String template = passwords.hasToken(masked) ? masked : text;
     if (environment == change.after && isRespelled(change, expression)) {
       // The application can run with the placeholder's default, but cannot start without one.
       if (text != null) {
@@ -185,12 +189,15 @@ final class ConfigCheck {
       }
     } else if (ConfigChange.isEncrypted(text)) {
       verdict.unchecked(subject, "it is encrypted");
-    } else if (text.contains("#{")) {
+    } else if (template.contains("#{")) {
       try {
-        new SpelExpressionParser().parseExpression(text, ParserContext.TEMPLATE_EXPRESSION);
+        new SpelExpressionParser()
+            .parseExpression(passwords.unmaskTemplate(template), ParserContext.TEMPLATE_EXPRESSION);
         verdict.unchecked(subject, "it is part of a SpEL expression");
       } catch (ParseException e) {
         verdict.problem(subject, "breaks the syntax of a SpEL expression");
+      } catch (RefusedException e) {
+        verdict.problem(subject, "cannot be injected: " + e.getMessage());
       }
     } else if (!sideEffects.areAbsent(expression.type.getResolvableType())) {
       verdict.unchecked(subject, "its type may have side effects");
@@ -317,8 +324,10 @@ final class ConfigCheck {
   }
 
   private static String resolved(ConfigurableEnvironment environment, String text) {
+    Passwords passwords = new Passwords();
     try {
-      return environment.resolveRequiredPlaceholders(text);
+      return passwords.unmask(
+          environment.resolveRequiredPlaceholders(passwords.mask(environment, text)));
     } catch (IllegalArgumentException e) {
       return null;
     }

@@ -2,6 +2,7 @@ package io.github.configcenter.spring;
 
 import io.github.configcenter.ConfigClient;
 import io.github.configcenter.RefusedException;
+import io.github.configcenter.Snapshot;
 import io.github.configcenter.Values;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +24,7 @@ final class ImportedConfig {
   ImportedConfig(ConfigCenterResource resource) {
     this.resource = resource;
     client = resource.client.open();
-    current = sourceOf(client.value());
+    current = sourceOf(client.snapshot());
   }
 
   MapPropertySource source() {
@@ -33,7 +34,7 @@ final class ImportedConfig {
   /** Reports that the application has started, and from then on checks and applies changes. */
   void follow(Guard guard) {
     this.guard = guard;
-    client.onChange(this::apply);
+    client.onChange(values -> apply(client.snapshot()));
     client.setRestartKeysSupplier(guard::restartKeys);
     ServiceSignals.health(guard.context).ifPresent(client::setHealthSupplier);
     ServiceSignals.requests(guard.context).ifPresent(client::setRequestsSupplier);
@@ -42,12 +43,14 @@ final class ImportedConfig {
   }
 
   /** It also checks the change, because only a listener can see the snapshot of its values. */
-  private void apply(Values values) {
-    MapPropertySource next = sourceOf(values);
-    if (next.getSource().equals(current.getSource())) {
+  private void apply(Snapshot<Values> snapshot) {
+    MapPropertySource next = sourceOf(snapshot);
+    if (next.getSource().equals(current.getSource())
+        && Passwords.of(next).equals(Passwords.of(current))) {
       return;
     }
-    refuseWith(guard.check(changeTo(next), client.snapshot()::isRollback));
+    Passwords.checkReferences(guard.context.getEnvironment(), changeTo(next).to);
+    refuseWith(guard.check(changeTo(next), snapshot::isRollback));
     synchronized (guard.refreshLock()) {
       MapPropertySource earlier = current;
       SourceChange change = changeTo(next);
@@ -76,12 +79,14 @@ final class ImportedConfig {
     return new SourceChange(guard.context, running, wanted);
   }
 
-  private MapPropertySource sourceOf(Values values) {
+  private MapPropertySource sourceOf(Snapshot<Values> snapshot) {
+    Values values = snapshot.value();
     Map<String, Object> properties = new LinkedHashMap<>(values.toProperties());
     putIntegers("", values.toMap(), properties);
     // Spring Boot rejects these in a source that depends on profiles.
     properties.keySet().removeIf(key -> key.matches("spring\\.(profiles|config\\.activate)\\b.*"));
-    return new OriginTrackedMapPropertySource(resource.toString(), properties, true);
+    return new OriginTrackedMapPropertySource(
+        resource.toString(), new Passwords.Escaped(properties, snapshot.decryptedKeys()), true);
   }
 
   /** Spring reads 10_000 and 0644 in YAML as integers, but would not convert those texts alike. */

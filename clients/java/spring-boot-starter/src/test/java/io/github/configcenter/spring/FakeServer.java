@@ -30,6 +30,9 @@ final class FakeServer implements AutoCloseable {
   /** The JSON Pointer of each snapshot's secret, or null. */
   volatile String secret;
 
+  /** A decrypted value is untyped. One that is only in a secret config has that config's format. */
+  volatile String secretFormat = "properties";
+
   private String values;
   private int revision;
 
@@ -122,6 +125,8 @@ final class FakeServer implements AutoCloseable {
         + (secret != null ? ",'secret':true,'secrets':['" + secret + "']" : "")
         + ",'values':"
         + values
-        + ",'formats':{'':'yaml'},'literals':{'/big':'10_000'}}";
+        + ",'formats':{'':'yaml'"
+        + (secret != null ? ",'" + secret + "':'" + secretFormat + "'" : "")
+        + "},'literals':{'/big':'10_000'}}";
   }
 }

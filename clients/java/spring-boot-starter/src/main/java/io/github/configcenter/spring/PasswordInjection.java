@@ -1,0 +1,139 @@
+package io.github.configcenter.spring;
+
+import static org.springframework.context.support.PropertySourcesPlaceholderConfigurer.ENVIRONMENT_PROPERTIES_PROPERTY_SOURCE_NAME;
+
+import org.springframework.beans.factory.config.BeanDefinitionVisitor;
+import org.springframework.beans.factory.config.BeanExpressionContext;
+import org.springframework.beans.factory.config.BeanExpressionResolver;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.PlaceholderConfigurerSupport;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.expression.StandardBeanExpressionResolver;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.PropertySources;
+import org.springframework.util.StringValueResolver;
+
+/**
+ * Brings passwords unchanged into {@code @Value} and bean definitions. It replaces them with tokens
+ * before the placeholder configurers see a text, and puts them back afterwards.
+ */
+final class PasswordInjection {
+  private final Passwords passwords = new Passwords();
+  private final ConfigurableEnvironment environment;
+
+  /** Has the latest text with a password that this thread has resolved, then its masked form. */
+  private final ThreadLocal<String[]> latest = new ThreadLocal<>();
+
+  private PasswordInjection(ConfigurableEnvironment environment) {
+    this.environment = environment;
+  }
+
+  /** Must be called before the context is refreshed. */
+  static void install(ConfigurableApplicationContext context) {
+    PasswordInjection injection = new PasswordInjection(context.getEnvironment());
+    // Spring runs the context's own processors before all configurers, and unordered beans after.
+    context.addBeanFactoryPostProcessor(injection::beforeConfigurers);
+    context
+        .getBeanFactory()
+        .registerSingleton(
+            PasswordInjection.class.getName(),
+            (BeanFactoryPostProcessor) injection::afterConfigurers);
+  }
+
+  private void beforeConfigurers(ConfigurableListableBeanFactory factory) {
+    Passwords.checkReferences(environment, environment.getPropertySources());
+    StringValueResolver mask = text -> passwords.mask(environment, text);
+    factory.addEmbeddedValueResolver(mask);
+    visitDefinitions(factory, mask);
+  }
+
+  private void afterConfigurers(ConfigurableListableBeanFactory factory) {
+    // Spring adds this fallback itself only to a factory that has no resolver at all.
+    if (factory.getBeanNamesForType(PlaceholderConfigurerSupport.class, true, false).length == 0) {
+      factory.addEmbeddedValueResolver(environment::resolvePlaceholders);
+    }
+    factory.addEmbeddedValueResolver(this::unmask);
+    factory
+        .getBeansOfType(PropertySourcesPlaceholderConfigurer.class, false, false)
+        .values()
+        .forEach(configurer ->
+            Guard.attempt(
+                "A placeholder configurer may change passwords",
+                () -> keepEscaped(configurer.getAppliedPropertySources())));
+    visitDefinitions(factory, passwords::unmaskTemplate);
+
+    BeanExpressionResolver expressions = factory.getBeanExpressionResolver();
+    if (expressions != null) {
+      // It is a subclass, because some libraries cast the resolver to the standard one.
+      factory.setBeanExpressionResolver(
+          new StandardBeanExpressionResolver(factory.getBeanClassLoader()) {
+            @Override
+            public Object evaluate(String text, BeanExpressionContext context) {
+              return expressions.evaluate(asTemplate(text), context);
+            }
+          });
+    }
+  }
+
+  /**
+   * The binder looks placeholders up in the configurer's view of the Environment. In Spring 5, that
+   * view has already resolved a value, and the binder then resolves it again.
+   */
+  private void keepEscaped(PropertySources applied) {
+    PropertySource<?> view = applied.get(ENVIRONMENT_PROPERTIES_PROPERTY_SOURCE_NAME);
+    if (view == null || view.getSource() != environment) {
+      return;
+    }
+    ((MutablePropertySources) applied)
+        .replace(
+            view.getName(),
+            new PropertySource<ConfigurableEnvironment>(view.getName(), environment) {
+              @Override
+              public boolean containsProperty(String key) {
+                return view.containsProperty(key);
+              }
+
+              @Override
+              public Object getProperty(String key) {
+                Object value = view.getProperty(key);
+                if (!(value instanceof String) || !((String) value).contains("${")) {
+                  return value;
+                }
+                String masked = passwords.mask(environment, "${" + key + "}");
+                return passwords.hasToken(masked) ? passwords.unmaskEscaped(masked) : value;
+              }
+            });
+  }
+
+  private String unmask(String masked) {
+    if (!passwords.hasToken(masked)) {
+      return masked;
+    }
+    String text = passwords.unmask(masked);
+    latest.set(new String[] {text, masked});
+    return text;
+  }
+
+  /** The escapes come only now, because not every reader of a resolved text evaluates it. */
+  private String asTemplate(String text) {
+    String[] resolved = latest.get();
+    latest.remove();
+    return resolved != null && resolved[0].equals(text)
+        ? passwords.unmaskTemplate(resolved[1])
+        : text;
+  }
+
+  private void visitDefinitions(
+      ConfigurableListableBeanFactory factory, StringValueResolver resolver) {
+    if (environment.getPropertySources().stream().anyMatch(each -> !Passwords.of(each).isEmpty())) {
+      BeanDefinitionVisitor visitor = new BeanDefinitionVisitor(resolver);
+      for (String name : factory.getBeanDefinitionNames()) {
+        visitor.visitBeanDefinition(factory.getBeanDefinition(name));
+      }
+    }
+  }
+}
