@@ -22,12 +22,13 @@ type fieldID struct {
 
 // keyUsage says which keys of a snapshot the fields of the program's type have taken.
 type keyUsage struct {
-	unused []string           // sorted
-	fields map[fieldID]string // the key that has filled each field, or ""
+	unused         []string           // sorted
+	unusedPointers map[string]bool    // the JSON Pointers of the same keys, because different keys can have one name
+	fields         map[fieldID]string // the key that has filled each field, or ""
 }
 
 func newKeyUsage(root *value) keyUsage {
-	usage := keyUsage{fields: map[fieldID]string{}}
+	usage := keyUsage{unusedPointers: map[string]bool{}, fields: map[fieldID]string{}}
 	usage.add(root)
 	slices.Sort(usage.unused)
 	return usage
@@ -43,6 +44,7 @@ func (u *keyUsage) add(v *value) {
 	for _, child := range v.children {
 		if v.fields != nil && !child.isTaken {
 			u.unused = append(u.unused, child.path())
+			u.unusedPointers[child.pointer()] = true
 		} else {
 			u.add(child)
 		}

@@ -98,11 +98,12 @@ func parseCopyWithoutSecrets(content []byte) *rawSnapshot {
 
 // takesAny reports whether one of the values at these JSON Pointers is neither an unused key nor below one.
 func (u keyUsage) takesAny(pointers []string) bool {
-	dotted := strings.NewReplacer("[", ".", "]", "")
 	return slices.ContainsFunc(pointers, func(pointer string) bool {
-		name := strings.ReplaceAll(pointer+"/", "/", ".")
-		return !slices.ContainsFunc(u.unused, func(key string) bool {
-			return strings.HasPrefix(name, "."+dotted.Replace(key)+".")
-		})
+		for end := len(pointer); end > 0; end = strings.LastIndexByte(pointer[:end], '/') {
+			if u.unusedPointers[pointer[:end]] {
+				return false
+			}
+		}
+		return true
 	})
 }

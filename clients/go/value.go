@@ -105,6 +105,14 @@ func (v *value) path() string {
 	return v.parent.path() + "." + v.key
 }
 
+// pointer returns a JSON Pointer such as "/backends/0/port".
+func (v *value) pointer() string {
+	if v.parent == nil {
+		return ""
+	}
+	return v.parent.pointer() + "/" + pointerEscaper.Replace(v.key)
+}
+
 // takeAll records that a target has taken everything below v.
 func (v *value) takeAll() {
 	for _, child := range v.children {

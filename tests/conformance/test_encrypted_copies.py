@@ -152,6 +152,26 @@ def test_without_a_key_a_program_that_takes_no_secret_starts(serve, offline):
     offline(token=TOKEN).get("hello", 8)
 
 
+@pytest.mark.parametrize("unused", [{"hosts.0": "a"}, {"hosts[0]": "a"}, {"ho]sts": "a"}], ids=str)
+def test_without_a_key_an_unused_key_of_the_same_name_does_not_excuse_a_secret(serve, offline, unused):
+    snapshot = {"values": {**values("hello", 8, [PASSWORD]), **unused}, "secret": True, "secrets": ["/hosts/0"]}
+    serve(snapshot, token=TOKEN)
+    offline(token=TOKEN).fail(SETTING)
+
+
+def test_without_a_key_an_unused_secret_may_have_the_name_of_a_used_key(serve, offline):
+    content = {**values("hello", 8), "pool.size": PASSWORD, "a~/b": PASSWORD}
+    serve({"values": content, "secret": True, "secrets": ["/pool.size", "/a~0~1b"]}, token=TOKEN)
+    offline(token=TOKEN).get("hello", 8)
+
+
+def test_without_a_key_an_unused_secret_may_be_below_a_key_of_another_spelling(serve, offline):
+    content = {"GREETING": "hello", "POOL": {"SIZE": 8, "PASSWORD": PASSWORD}}
+    snapshot = {"values": content, "formats": {"": "properties"}, "secret": True, "secrets": ["/POOL/PASSWORD"]}
+    serve(snapshot, token=TOKEN)
+    offline(token=TOKEN).get("hello", 8)
+
+
 def test_without_a_key_a_copy_without_secrets_works(serve, offline):
     for program in serve({"values": values("hello")}, token=TOKEN):
         assert SETTING not in program.log(), program.name

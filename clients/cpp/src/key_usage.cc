@@ -20,15 +20,9 @@ std::string find_misspelling(const KeyUsage& applied, const KeyUsage& next) {
 }
 
 bool takes_any(const KeyUsage& keys, const std::vector<std::string>& pointers) {
-  const auto dotted = [](std::string text, char separator) {
-    std::replace(text.begin(), text.end(), separator, '.');
-    return text + '.';
-  };
   return std::any_of(pointers.begin(), pointers.end(), [&](const std::string& pointer) {
-    return std::none_of(keys.unused.begin(), keys.unused.end(), [&](std::string key) {
-      key.erase(std::remove(key.begin(), key.end(), ']'), key.end());
-      return dotted(pointer, '/').rfind('.' + dotted(key, '['), 0) == 0;
-    });
+    return std::none_of(keys.unused_pointers.begin(), keys.unused_pointers.end(),
+                        [&](const std::string& unused) { return (pointer + '/').rfind(unused + '/', 0) == 0; });
   });
 }
 

@@ -83,7 +83,7 @@ export abstract class BaseConfig<T> implements Config<T> {
   protected probePaths: readonly string[] = [];
   /** Differs from `snapshot` while listeners run. */
   protected accepted!: Snapshot<T>;
-  protected acceptedKeys: KeyUsage = { unused: [], fields: new Map() };
+  protected acceptedKeys: KeyUsage = { unused: [], unusedPointers: new Set(), fields: new Map() };
   readonly #schema: ConfigOptions<T>["schema"];
   readonly #check: ConfigOptions<T>["check"];
   readonly #listeners = new Set<Listener<T>>();
@@ -228,7 +228,7 @@ export abstract class BaseConfig<T> implements Config<T> {
   async #decodeAndCheck({ body, rollback, omitted = [] }: Offer): Promise<DecodeResult<Frozen<T>>> {
     const decoded = await decode(body, this.#schema);
     if (decoded.refusal !== undefined) return decoded;
-    if (takesAny(omitted, decoded.keys.unused)) return { refusal: "it lacks a secret that the program takes" };
+    if (takesAny(omitted, decoded.keys.unusedPointers)) return { refusal: "it lacks a secret that the program takes" };
     this.#logUnused(decoded.keys.unused);
     // A rollback may bring back a misspelled key, and must get through all the same.
     const refusal = rollback ? undefined : findMisspelling(decoded.keys, this.acceptedKeys);

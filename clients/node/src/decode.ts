@@ -111,14 +111,18 @@ function matchNames(usages: Map<Node, Usage>): boolean {
 }
 
 function keyUsage(usages: Map<Node, Usage>): KeyUsage {
-  const keys: KeyUsage = { unused: [], fields: new Map() };
+  const keys: KeyUsage = { unused: [], unusedPointers: new Set(), fields: new Map() };
   for (const [node, { fields, isListed }] of usages) {
     for (const name of fields) {
       const member = node.child(name);
       keys.fields.set(joinKey(node.key, name), member?.content === null ? undefined : member?.key);
     }
     if (fields.size === 0 || isListed) continue;
-    for (const [name, member] of node.children) if (!fields.has(String(name))) keys.unused.push(member.key);
+    for (const [name, member] of node.children) {
+      if (fields.has(String(name))) continue;
+      keys.unused.push(member.key);
+      keys.unusedPointers.add(member.pointer);
+    }
   }
   keys.unused.sort();
   return keys;

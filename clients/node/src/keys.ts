@@ -7,6 +7,8 @@ const MAX_NAMED = 3;
 export interface KeyUsage {
   /** Lists the keys that no field takes, sorted. */
   unused: string[];
+  /** Has the JSON Pointers of the same keys, because different keys can have one name. */
+  unusedPointers: Set<string>;
   /** Has the key that has filled each field, if there is one. */
   fields: Map<string, string | undefined>;
 }

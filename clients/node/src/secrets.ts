@@ -1,4 +1,5 @@
 // Finds the secrets in the body of a snapshot.
+import { joinPointer } from "./values.js";
 
 type Tree = Record<string, unknown>;
 
@@ -31,10 +32,9 @@ export function omitSecrets(body: string): string | undefined {
 }
 
 /** Returns whether one of the values is neither an unused key nor below one. */
-export function takesAny(pointers: readonly string[], unusedKeys: readonly string[]): boolean {
-  const isBelow = (pointer: string, key: string) =>
-    `${pointer}/`.replaceAll("/", ".").startsWith(`.${key}.`.replaceAll("[", ".").replaceAll("]", ""));
-  return pointers.some((pointer) => !unusedKeys.some((key) => isBelow(pointer, key)));
+export function takesAny(pointers: readonly string[], unusedPointers: ReadonlySet<string>): boolean {
+  const prefixes = [...unusedPointers].map((unused) => `${unused}/`);
+  return pointers.some((pointer) => !prefixes.some((prefix) => `${pointer}/`.startsWith(prefix)));
 }
 
 /** Yields the parent, the name and the pointer of each secret scalar. Without a list of them, all are secret. */
@@ -42,7 +42,7 @@ function* secretLeaves({ values, secret, secrets }: Body): Generator<[Tree, stri
   const listed = new Set<unknown>(Array.isArray(secrets) ? secrets : [""]);
   function* walk(parent: Tree, path: string, isBelowSecret: boolean): Generator<[Tree, string, string]> {
     for (const [name, value] of Object.entries(parent)) {
-      const pointer = `${path}/${name.replaceAll("~", "~0").replaceAll("/", "~1")}`;
+      const pointer = joinPointer(path, name);
       const isSecret = isBelowSecret || listed.has(pointer);
       if (typeof value === "object") yield* walk((value ?? {}) as Tree, pointer, isSecret);
       else if (isSecret) yield [parent, name, pointer];

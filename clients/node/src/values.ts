@@ -27,10 +27,12 @@ export class Node {
 
   /**
    * @param key names the value in messages, such as `pool.hosts[0]`
+   * @param pointer is its JSON Pointer, which unlike the key tells the name `a.b` from a nested one
    * @param text is a scalar as it is written
    */
   constructor(
     readonly key: string,
+    readonly pointer: string,
     readonly format: Format,
     content: Content,
     readonly text?: string,
@@ -84,7 +86,9 @@ export class Node {
     if (trimmed.startsWith(type === "array" ? "[" : "{")) return this.#parseJson(trimmed);
     if (type === "object") return undefined;
     const items = trimmed ? trimmed.split(",").map((item) => item.trim()) : [];
-    return items.map((item, index) => new Node(joinKey(this.key, index), this.format, item, item));
+    return items.map(
+      (item, index) => new Node(joinKey(this.key, index), joinPointer(this.pointer, index), this.format, item, item),
+    );
   }
 
   #parseJson(json: string): Content | undefined {
@@ -97,7 +101,7 @@ export class Node {
     // Before Node.js 21, JSON.parse does not show how a number is written.
     const texts = JSON.parse(json.replace(/"(?:[^"\\]|\\.)*"|(-?\d[\d.eE+-]*)/g, (all, n) => (n ? `"${n}"` : all)));
     const textAt = (path: Path) => String(path.reduce((parent, name) => parent[name], texts));
-    return buildNode(value, this.key, [], () => this.format, textAt).content;
+    return buildNode(value, this.key, this.pointer, [], () => this.format, textAt).content;
   }
 }
 
@@ -112,18 +116,19 @@ type Path = (string | number)[];
 /** Joins the members `values`, `literals` and `formats` of a snapshot. */
 export function parseValues(body: string): Node {
   const { values, literals, formats } = JSON.parse(body);
-  const pointer = (path: Path) => path.map((name) => `/${name}`.replace(/(?!^)[~/]/g, escapePointer)).join("");
+  const pointer = (path: Path) => path.reduce(joinPointer, "");
   const formatAt = (path: Path, inherited: Format): Format => formats?.[pointer(path)] ?? inherited;
-  return buildNode(values, "", [], formatAt, (path) => literals?.[pointer(path)]);
+  return buildNode(values, "", "", [], formatAt, (path) => literals?.[pointer(path)]);
 }
 
-function escapePointer(character: string): string {
-  return character === "~" ? "~0" : "~1";
+export function joinPointer(pointer: string, name: string | number): string {
+  return `${pointer}/${String(name).replaceAll("~", "~0").replaceAll("/", "~1")}`;
 }
 
 function buildNode(
   value: unknown,
   key: string,
+  pointer: string,
   path: Path,
   formatAt: (path: Path, inherited: Format) => Format,
   textAt: (path: Path) => string | undefined,
@@ -131,11 +136,16 @@ function buildNode(
 ): Node {
   const format = formatAt(path, inherited);
   const child = (item: unknown, name: string | number) =>
-    buildNode(item, joinKey(key, name), [...path, name], formatAt, textAt, format);
-  if (value === null) return new Node(key, format, null);
-  if (Array.isArray(value)) return new Node(key, format, value.map(child));
-  if (typeof value !== "object") return new Node(key, format, value as Scalar, textAt(path) ?? String(value));
-  return new Node(key, format, new Map(Object.entries(value).map(([name, item]) => [name, child(item, name)])));
+    buildNode(item, joinKey(key, name), joinPointer(pointer, name), [...path, name], formatAt, textAt, format);
+  if (value === null) return new Node(key, pointer, format, null);
+  if (Array.isArray(value)) return new Node(key, pointer, format, value.map(child));
+  if (typeof value !== "object") return new Node(key, pointer, format, value as Scalar, textAt(path) ?? String(value));
+  return new Node(
+    key,
+    pointer,
+    format,
+    new Map(Object.entries(value).map(([name, item]) => [name, child(item, name)])),
+  );
 }
 
 export function joinKey(key: string, name: PropertyKey): string {

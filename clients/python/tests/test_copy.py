@@ -1,8 +1,11 @@
-"""What tests/conformance cannot show: the option in code, and a library that runs without its dependency."""
+"""What tests/conformance cannot show: the option in code, pydantic, and a library that lacks its dependency."""
 
 import sys
+from dataclasses import dataclass
+from typing import Annotated, Literal
 
 import pytest
+from pydantic import BaseModel, BeforeValidator, model_validator
 
 import config_center
 
@@ -51,3 +54,65 @@ def test_without_cryptography_an_encrypted_copy_counts_as_missing(start, monkeyp
     hide_cryptography(monkeypatch)
     with pytest.raises(config_center.UnavailableError, match="cannot be decrypted. Install the package cryptography"):
         start(token="ck_1")
+
+
+class Anonymous(BaseModel):
+    kind: Literal["anonymous"] = "anonymous"
+    host: str = ""
+    port: int = 0
+
+
+class Login(BaseModel):
+    password: str
+
+
+class WithRootParser(BaseModel):
+    db: Anonymous
+    password: str
+
+    @model_validator(mode="before")
+    @classmethod
+    def move_password(cls, values):
+        return {**values, "password": values["db"]["password"]}
+
+
+class WithListParser(BaseModel):
+    db: Annotated[list[Anonymous], BeforeValidator(lambda items: [{"host": item["password"]} for item in items])]
+
+
+class WithUnion(BaseModel):
+    db: Anonymous | Login
+
+
+@dataclass
+class Unlocked:
+    host: str = ""
+
+
+@dataclass
+class Locked:
+    password: Literal["Correct4Horse"]
+
+
+@dataclass
+class WithDataclassUnion:
+    db: Locked | Unlocked
+
+
+@pytest.mark.parametrize(
+    ("kind", "db", "secret"),
+    [
+        (WithRootParser, {"password": PASSWORD}, "/db/password"),
+        (WithDataclassUnion, {"password": PASSWORD}, "/db/password"),
+        (WithListParser, [{"password": PASSWORD}], "/db/0/password"),
+        (WithUnion, {"kind": "login", "host": "a", "port": 1, "password": PASSWORD}, "/db/password"),
+    ],
+)
+def test_without_a_key_a_start_fails_if_a_parser_or_any_type_of_a_union_takes_a_secret(server, kind, db, secret):
+    server.secrets = [secret]
+    server.publish(db=db)
+    with config_center.open("prod/shop", kind) as config:
+        assert PASSWORD in repr(config.value)
+    server.revision = 0
+    with pytest.raises(config_center.UnavailableError, match="CONFIG_CENTER_COPY_KEY"):
+        config_center.open("prod/shop", kind, start_timeout=0.1)

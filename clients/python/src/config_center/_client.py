@@ -230,7 +230,7 @@ class Client(Generic[T]):
     def _decode_and_check(self, raw: RawSnapshot, keys: KeyUsage) -> T:
         try:
             value: T = self._decode(raw.values, keys)
-            if raw.omitted and takes_any(raw.omitted, keys.unused):
+            if raw.omitted and takes_any(raw.omitted, keys.unread_pointers):
                 raise ValueError("it lacks a secret that the program takes")
             self._log_unused(keys.unused)
             # A rollback may bring back a misspelled key, and must get through all the same.

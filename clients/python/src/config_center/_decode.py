@@ -14,7 +14,7 @@ from typing import Any
 
 from ._errors import SettingsError
 from ._keys import KeyUsage
-from ._values import DecodeError, Decoder, Node, filling_key, join_key, match_names
+from ._values import DecodeError, Decoder, Node, filling_key, join_key, match_names, note_unused
 
 
 def make_decoder(kind: Any) -> Decoder:
@@ -145,13 +145,15 @@ def _union_decoder(members: dict[Any, Decoder], arguments: tuple[Any, ...]) -> D
     def decode(node: Node, keys: KeyUsage) -> Any:
         if node.value is None and type(None) in arguments:
             return None
-        errors = []
+        errors: list[DecodeError] = []
         for member in sorted(ordered, key=lambda member: member is not type(node.value)):
             try:
                 value = members[member](node, trial := KeyUsage())
             except DecodeError as error:
                 errors.append(error)
             else:
+                if errors:  # An earlier type may have failed only because a copy on disk lacks a secret.
+                    trial.unread_pointers.clear()
                 keys.merge(trial)
                 return value
         raise errors[0]
@@ -177,7 +179,7 @@ def _map_decoder(name: Decoder, item: Decoder) -> Decoder:
     def decode(node: Node, keys: KeyUsage) -> Any:
         # A key is always sent as a text, so it is read as an untyped value is.
         return {
-            name(Node(member.key, "properties", text, text), keys): item(member, keys)
+            name(Node(member.key, member.pointer, "properties", text, text), keys): item(member, keys)
             for text, member in _read(node, "a map", Node.as_map).items()
         }
 
@@ -187,7 +189,7 @@ def _map_decoder(name: Decoder, item: Decoder) -> Decoder:
 def _dataclass_decoder(kind: Any, cache: dict[type, Decoder]) -> Decoder:
     def decode(node: Node, keys: KeyUsage) -> Any:
         members = match_names(_read(node, "a map", Node.as_map), names)
-        keys.unused += [member.key for name, member in members.items() if name not in names]
+        note_unused(keys, (member for name, member in members.items() if name not in names))
         arguments = {}
         for name, field, decode_field in fields:
             member, hint = members.get(name), hints[field.name]
@@ -199,7 +201,8 @@ def _dataclass_decoder(kind: Any, cache: dict[type, Decoder]) -> Decoder:
             elif nullable and (required or member):
                 arguments[field.name] = None
             elif required and dataclasses.is_dataclass(hint):  # its fields can have defaults
-                arguments[field.name] = decode_field(Node(join_key(node.key, name), node.format, {}), KeyUsage())
+                empty = dataclasses.replace(node, key=join_key(node.key, name), value={}, text=None)
+                arguments[field.name] = decode_field(empty, KeyUsage())
             elif required:
                 raise DecodeError(f"{join_key(node.key, name)} is missing")
         return kind(**arguments)

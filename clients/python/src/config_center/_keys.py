@@ -14,6 +14,8 @@ class KeyUsage:
     """A decoder fills it for one snapshot."""
 
     unused: list[str] = field(default_factory=list)
+    unread_pointers: set[str] = field(default_factory=set)
+    """Has the JSON Pointers of the unused keys whose values cannot reach the program in any other way."""
     fields: dict[tuple[str, str], str | None] = field(default_factory=dict)
     """Has the key that has filled each field, or None, by the key of the field's map and the field's name."""
 
@@ -23,6 +25,7 @@ class KeyUsage:
 
     def merge(self, other: KeyUsage) -> None:
         self.unused += other.unused
+        self.unread_pointers |= other.unread_pointers
         for (parent, name), key in other.fields.items():
             self.note_field(parent, name, key)
 

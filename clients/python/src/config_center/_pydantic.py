@@ -9,7 +9,7 @@ from typing import Any
 from pydantic import TypeAdapter, ValidationError
 
 from ._keys import KeyUsage
-from ._values import READERS, DecodeError, Decoder, Node, filling_key, join_key, match_names
+from ._values import READERS, DecodeError, Decoder, Node, filling_key, join_key, match_names, note_unused
 
 Schema = Mapping[str, Any]  # a core schema of pydantic
 
@@ -88,10 +88,11 @@ class _Walker:
             return None
         if node.text is not None and (kind == "json" or (kind in _PARSERS and node.is_untyped)):
             return node.text  # the program's own parser gets the text, as it did from the file
-        if kind in _PARSERS and isinstance(node.value, dict):
+        if kind in _PARSERS and node.text is None:
             value = self.prepare(schema.get("schema", _ANY), node, trial := KeyUsage())
-            own = {member.key for member in node.value.values()}  # The parser can take any of these.
-            keys.merge(replace(trial, unused=[key for key in trial.unused if key not in own]))
+            # The parser is likely to take a key of its own map, and can read any value below it.
+            own = {member.key for member in node.value.values()} if isinstance(node.value, dict) else set()
+            keys.merge(replace(trial, unused=[key for key in trial.unused if key not in own], unread_pointers=set()))
             return value
         if kind in _SCALARS and (value := _SCALARS[kind](node)) is not None:
             return value
@@ -132,7 +133,7 @@ class _Walker:
         for head, name in owners.items():
             keys.note_field(key, name, filling_key(members.get(head)))
         if (schema.get("extra_behavior") or self.extra) != "allow":
-            keys.unused += [member.key for name, member in members.items() if name not in schemas]
+            note_unused(keys, (member for name, member in members.items() if name not in schemas))
         other: Schema = schema.get("extras_schema", _ANY)
         return {name: self.prepare(schemas.get(name, other), member, keys) for name, member in members.items()}
 
@@ -155,7 +156,9 @@ class _Walker:
             return node.to_builtin()
         # pydantic prefers the model that takes the most keys.
         best = min((trial for _, trial in candidates), key=lambda trial: len(trial.unused))
-        keys.merge(best)
+        # It takes another one if that model is invalid, so a value is unread only if no model takes it.
+        unread = set.intersection(*(trial.unread_pointers for _, trial in candidates))
+        keys.merge(replace(best, unread_pointers=unread))
         first, *others = (value for value, trial in candidates if len(trial.unused) == len(best.unused))
         if node.text is not None:
             return next((value for value in (first, *others) if type(value) is not type(node.value)), first)

@@ -21,7 +21,7 @@ from pydantic_settings import (
 from ._errors import SettingsError
 from ._keys import KeyUsage
 from ._pydantic import prepare_input, with_safe_errors
-from ._values import DecodeError, Decoder, Node, join_key, match_names
+from ._values import DecodeError, Decoder, Node, join_key, match_names, note_unused
 
 # The class that is being decoded, the values of the snapshot, and the record of the keys that its fields take.
 _decoding: ContextVar[tuple[type[BaseSettings], Node, KeyUsage] | None] = ContextVar("decoding", default=None)
@@ -51,7 +51,7 @@ class SnapshotSource(PydanticBaseSettingsSource):
             return values
         source = copy.copy(self.dotenv) if self.dotenv else DotEnvSettingsSource(self.settings_cls, env_file=None)
         overrides, taken = _read_variables(source, variables, keys)
-        keys.unused += [node.key for name, node in variables.items() if name not in taken]
+        note_unused(keys, (node for name, node in variables.items() if name not in taken))
         return deep_update(values, overrides)
 
     def _fetch(self) -> Node:
@@ -63,15 +63,15 @@ class SnapshotSource(PydanticBaseSettingsSource):
         table: Any = self.config.get("toml_table_header") or ()
         for name in [section] if section in members else table or section.split("."):
             if name in members and isinstance(members[name].value, dict):
-                keys.unused += [member.key for other, member in members.items() if other != name]
+                note_unused(keys, (member for other, member in members.items() if other != name))
                 members = members[name].value
         names = [key for name in self.settings_cls.model_fields for key in _field_keys(self.settings_cls, name)]
         members = match_names(members, names, ignore_case=not self.config.get("case_sensitive"))
         if self.config.get("extra") == "forbid":
             # BaseSettings forbids unknown keys by default, but a snapshot also has those of shared configs.
-            keys.unused += [member.key for name, member in members.items() if name not in names]
+            note_unused(keys, (member for name, member in members.items() if name not in names))
             members = {name: member for name, member in members.items() if name in names}
-        values = prepare_input(self.settings_cls.__pydantic_core_schema__, Node("", "json", members), keys)
+        values = prepare_input(self.settings_cls.__pydantic_core_schema__, Node("", "", "json", members), keys)
         return InitSettingsSource(self.settings_cls, values)()
 
 

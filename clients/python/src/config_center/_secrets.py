@@ -1,7 +1,7 @@
 """Finds the secrets in the body of a snapshot."""
 
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 
@@ -27,10 +27,10 @@ def omit_secrets(body: bytes) -> bytes | None:
     return json.dumps({"omitted": omitted, "snapshot": snapshot}).encode() if omitted else None
 
 
-def takes_any(pointers: Sequence[str], unused_keys: Sequence[str]) -> bool:
+def takes_any(pointers: Sequence[str], unused_pointers: Iterable[str]) -> bool:
     """Returns whether one of the values is neither an unused key nor below one."""
-    prefixes = tuple(f".{key}.".replace("[", ".").replace("]", "") for key in unused_keys)
-    return not all(f"{pointer}/".replace("/", ".").startswith(prefixes) for pointer in pointers)
+    prefixes = tuple(f"{pointer}/" for pointer in unused_pointers)
+    return not all(f"{pointer}/".startswith(prefixes) for pointer in pointers)
 
 
 def _secret_leaves(snapshot: dict[str, Any]) -> Iterator[tuple[Any, Any, str]]:

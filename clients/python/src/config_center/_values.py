@@ -28,6 +28,8 @@ class Node:
 
     key: str
     """Names the value in messages, such as `pool.hosts[0]`."""
+    pointer: str
+    """Its JSON Pointer. Unlike the key, it tells the name `a.b` from a nested one."""
     format: str
     value: Any
     """A scalar, None, a list of nodes or a dict of nodes."""
@@ -77,7 +79,10 @@ class Node:
         if text.startswith("["):
             return self._parse_json().as_list()
         items = [item.strip() for item in text.split(",")] if text else []
-        return [Node(f"{self.key}[{index}]", self.format, item, item) for index, item in enumerate(items)]
+        return [
+            Node(f"{self.key}[{index}]", f"{self.pointer}/{index}", self.format, item, item)
+            for index, item in enumerate(items)
+        ]
 
     def as_map(self) -> dict[str, Node] | None:
         value = self._parse_json().value if self.is_untyped and self.text is not None else self.value
@@ -96,7 +101,7 @@ class Node:
             value = json.loads(self.text or "", parse_float=lambda text: (float(text), text))
         except ValueError:
             value = None
-        return build_node(value, {}, {}, self.format, self.key)
+        return build_node(value, {}, {}, self.format, self.key, self.pointer)
 
 
 READERS: dict[type, Callable[[Node], Any]] = {
@@ -121,14 +126,18 @@ def build_node(
         return build_node(value, literals, formats, format, key, f"{pointer}/{token}")
 
     if isinstance(value, dict):
-        return Node(key, format, {name: child(item, join_key(key, name), name) for name, item in value.items()})
+        return Node(
+            key, pointer, format, {name: child(item, join_key(key, name), name) for name, item in value.items()}
+        )
     if isinstance(value, list):
-        return Node(key, format, [child(item, f"{key}[{index}]", str(index)) for index, item in enumerate(value)])
+        return Node(
+            key, pointer, format, [child(item, f"{key}[{index}]", str(index)) for index, item in enumerate(value)]
+        )
     if isinstance(value, tuple):
-        return Node(key, format, *value)
+        return Node(key, pointer, format, *value)
     if value is None or isinstance(value, str):
-        return Node(key, format, value, value)
-    return Node(key, format, value, literals.get(pointer) or json.dumps(value))
+        return Node(key, pointer, format, value, value)
+    return Node(key, pointer, format, value, literals.get(pointer) or json.dumps(value))
 
 
 def match_names(members: Mapping[str, Node], names: Collection[str], *, ignore_case: bool = False) -> dict[str, Node]:
@@ -151,6 +160,12 @@ def match_names(members: Mapping[str, Node], names: Collection[str], *, ignore_c
 def filling_key(member: Node | None) -> str | None:
     """Returns the key of a field's member, unless it is missing or null."""
     return member.key if member and member.value is not None else None
+
+
+def note_unused(keys: KeyUsage, members: Iterable[Node]) -> None:
+    for member in members:
+        keys.unused.append(member.key)
+        keys.unread_pointers.add(member.pointer)
 
 
 def _relax(name: str) -> str:

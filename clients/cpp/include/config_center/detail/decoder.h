@@ -116,6 +116,13 @@ class Decoder {
     return value.is_string() ? value.get<std::string>() : value.dump();
   }
 
+  // Returns where the snapshot has a value, whose key or parents may have been renamed since.
+  Pointer path_as_written(const Pointer& path) const {
+    if (path.empty()) return path;
+    const auto renamed = written_names_.find(path.to_string());
+    return path_as_written(path.parent_pointer()) / (renamed == written_names_.end() ? path.back() : renamed->second);
+  }
+
   std::string format_of(Pointer path) const {
     for (;; path.pop_back()) {
       if (const auto format = formats_.find(path.to_string()); format != formats_.end()) return format->second;
@@ -179,6 +186,7 @@ class Decoder {
     for (const UnusedKey& key : keys) {
       if (!are_all_unused && !probe_with_binary({&values_.at(key.path)}).empty()) continue;
       key_usage_.unused.insert(key.name);
+      key_usage_.unused_pointers.insert(path_as_written(key.path).to_string());
       if (!is_untyped(key.path)) continue;
       for (const auto& member : key.members->items()) {
         if (is_same_name(member.key(), key.path.back()) &&

@@ -11,6 +11,7 @@ namespace config_center::detail {
 // Holds what a decoder has found out about the keys of one snapshot and the members of the type.
 struct KeyUsage {
   std::set<std::string> unused;              // The keys that no member takes, such as "replicas[0].port".
+  std::set<std::string> unused_pointers;     // Their JSON Pointers in the snapshot. Different keys can have one name.
   std::map<std::string, std::string> taken;  // The key of each member that has one, by the member's JSON Pointer.
   std::set<std::string> missing;             // The JSON Pointers of the members without a key.
 };

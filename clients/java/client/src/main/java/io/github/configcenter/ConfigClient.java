@@ -274,7 +274,7 @@ public abstract class ConfigClient<T> implements AutoCloseable {
     try {
       KeyUsage keys = new KeyUsage();
       T value = type.cast(decoder.decode(raw.values, keys));
-      if (Secrets.takesAny(raw.omitted, keys.unused)) {
+      if (Secrets.takesAny(raw.omitted, keys.unusedPointers)) {
         throw new RefusedException("it lacks a secret that the program takes");
       }
       // A rollback may bring back a misspelled key, and must get through all the same.

@@ -179,7 +179,12 @@ final class Decoders {
       Map<Object, Object> map = new LinkedHashMap<>();
       for (Map.Entry<String, Node> entry : read(node, "a map", Node::asMap).entrySet()) {
         // A key is always sent as a text, so it is read as an untyped value is.
-        Node name = new Node(new JsonPrimitive(entry.getKey()), entry.getValue().key, "properties");
+        Node name =
+            new Node(
+                new JsonPrimitive(entry.getKey()),
+                entry.getValue().key,
+                entry.getValue().pointer,
+                "properties");
         if (!entry.getValue().isNull()) {
           map.put(key.decode(name, keys), value.decode(entry.getValue(), keys));
         }
@@ -314,6 +319,7 @@ final class Decoders {
             fields.containsKey(key) ? key : member.isUntyped() ? free.remove(relax(key)) : null;
         if (name == null) {
           keys.unused.add(member.key);
+          keys.unusedPointers.add(member.pointer);
         } else {
           matched.put(name, member);
         }

@@ -39,6 +39,6 @@ public final class FakeConfigClient<T> extends ConfigClient<T> {
             false,
             false,
             false,
-            new Node(values, "", "json")));
+            new Node(values, "", "", "json")));
   }
 }

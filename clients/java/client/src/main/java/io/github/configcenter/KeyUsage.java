@@ -16,6 +16,9 @@ final class KeyUsage {
   /** The keys that no field takes. */
   final SortedSet<String> unused = new TreeSet<>();
 
+  /** The JSON Pointers of the same keys, because different keys can have one name. */
+  final Set<String> unusedPointers = new HashSet<>();
+
   /** The key of each field that has one, by the dotted name of the field. */
   final Map<String, String> taken = new HashMap<>();
 

@@ -68,8 +68,8 @@ final class Node {
     }
   }
 
-  Node(JsonElement json, String key, String format) {
-    this(json, key, format, "", new JsonObject(), new JsonObject());
+  Node(JsonElement json, String key, String pointer, String format) {
+    this(json, key, format, pointer, new JsonObject(), new JsonObject());
   }
 
   static String join(String key, String name) {
@@ -144,7 +144,7 @@ final class Node {
       return items;
     }
     if (text.trim().startsWith("[")) {
-      return new Node(Json.parse(text), key, format).items;
+      return new Node(Json.parse(text), key, pointer, format).items;
     }
     JsonArray parts = new JsonArray();
     if (!text.trim().isEmpty()) {
@@ -152,11 +152,13 @@ final class Node {
         parts.add(part.trim());
       }
     }
-    return new Node(parts, key, format).items;
+    return new Node(parts, key, pointer, format).items;
   }
 
   Map<String, Node> asMap() {
-    return isUntyped() && text != null ? new Node(Json.parse(text), key, format).members : members;
+    return isUntyped() && text != null
+        ? new Node(Json.parse(text), key, pointer, format).members
+        : members;
   }
 
   private boolean isNumber() {

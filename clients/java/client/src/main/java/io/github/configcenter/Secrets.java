@@ -37,13 +37,10 @@ final class Secrets {
   }
 
   /** Tells whether one of the values at these JSON Pointers is no unused key, and below none. */
-  static boolean takesAny(List<String> pointers, Collection<String> unusedKeys) {
+  static boolean takesAny(List<String> pointers, Collection<String> unusedPointers) {
     return pointers.stream()
-        .map(pointer -> (pointer + "/").replace('/', '.'))
-        .anyMatch(name ->
-            unusedKeys.stream()
-                .map(key -> "." + key.replace('[', '.').replace("]", "") + ".")
-                .noneMatch(name::startsWith));
+        .anyMatch(pointer ->
+            unusedPointers.stream().noneMatch(unused -> (pointer + "/").startsWith(unused + "/")));
   }
 
   boolean contains(String pointer) {
