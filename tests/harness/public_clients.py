@@ -100,6 +100,8 @@ def java_with_pom(directory, pom, sources, *properties):
     run(
         "javac",
         *(f"-J{option}" for option in FAST_START_JVM_OPTIONS),
+        # Spring Boot 2.7 reads class files itself, and refuses those of the latest Java.
+        "--release=17",
         "-nowarn",
         "-proc:none",
         "-encoding",

@@ -123,7 +123,7 @@ class Fleet:
         for number in (1, 2):
             self.instances.append(Instance(self, self._directory / f"shop-{number}", f"127.0.8.{number}"))
         for instance in self.instances:
-            wait_until(lambda each=instance: "Started Shop" in each.program.log(), "the instance has started", 120)
+            instance.program.wait_for_log("Started Shop", 120)
             if "-Pspring" in self.setup.maven:
                 address = f"http://{instance.ip}:{instance.port}"
                 subscription = {"environment": "prod", "form": "spring-refresh", "address": address}

@@ -63,6 +63,17 @@ class Program:
     def log(self):
         return self._log.read_text(errors="replace")
 
+    def wait_for_log(self, text, seconds):
+        """Fails at once if the program ends without having logged the text."""
+
+        def has_logged():
+            status = self._process.poll()
+            is_logged = text in self.log()
+            assert is_logged or status is None, f"the program has ended with status {status}:\n{self.log()[-4000:]}"
+            return is_logged
+
+        wait_until(has_logged, f"the program logs {text!r}", seconds)
+
     def close(self):
         self._process.kill()
         self._process.wait()
