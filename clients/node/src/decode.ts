@@ -1,5 +1,6 @@
 // A Standard Schema does not describe its fields. So the schema is run until it has what it needs: its issues tell the
 // types that it wants, and the names that it looks up tell its fields.
+import { refusedError } from "./error.js";
 import type { KeyUsage } from "./keys.js";
 import { type Content, joinKey, type Node, parseValues, type Type, TYPES } from "./values.js";
 
@@ -37,8 +38,8 @@ interface Usage {
 /** Makes a fresh value from the snapshot in the JSON text `body`. Never throws. */
 export async function decode<T>(body: string, schema: Schema<T> | undefined): Promise<DecodeResult<Frozen<T>>> {
   try {
-    if (!schema) return { value: deepFreeze(JSON.parse(body).values as T), keys: keyUsage(new Map()) };
     const root = parseValues(body);
+    if (!schema) return { value: toPlain(root) as Frozen<T>, keys: keyUsage(new Map()) };
     for (;;) {
       const usages = new Map<Node, Usage>();
       // The program must not get the proxies, and they can make a schema throw, so the result is of a second run.
@@ -51,7 +52,9 @@ export async function decode<T>(body: string, schema: Schema<T> | undefined): Pr
       if (!result) continue;
       if (!result.issues) {
         if (readConvertedAsText(root, result.value)) continue;
-        return { value: deepFreeze(result.value), keys: keyUsage(usages) };
+        const keys = keyUsage(usages);
+        const rounded = findRounded(root, result.value, keys);
+        return rounded ? { refusal: describeRounded(rounded) } : { value: deepFreeze(result.value), keys };
       }
       if (!resolveIssues(root, result.issues)) {
         return { refusal: result.issues.map((issue) => formatIssue(issue, root)).join("; ") };
@@ -68,6 +71,35 @@ async function validate<T>(schema: Schema<T>, input: unknown): Promise<Validatio
 }
 
 function ignore(): void {}
+
+/** Returns frozen JSON data. Without a schema, only reading a rounded integer shows that the program uses it. */
+function toPlain(node: Node): unknown {
+  if (!isTree(node.content)) return node.content;
+  const tree = Array.isArray(node.content) ? [] : {};
+  for (const [name, child] of node.children) {
+    const refuse = () => {
+      throw refusedError(describeRounded(child));
+    };
+    const access = child.isRoundedIn(child.content) ? { get: refuse } : { value: toPlain(child) };
+    Object.defineProperty(tree, name, { ...access, enumerable: true });
+  }
+  return Object.freeze(tree);
+}
+
+/** Finds an integer that a field has got as a rounded number, or has rounded itself, as `z.coerce.number()` does. */
+function findRounded(node: Node, output: unknown, keys: KeyUsage): Node | undefined {
+  if (keys.unusedPointers.has(node.pointer)) return undefined;
+  if (node.isRoundedIn(node.content) || node.isRoundedIn(output)) return node;
+  for (const [name, child] of node.children) {
+    const rounded = findRounded(child, ownValue(output, name), keys);
+    if (rounded) return rounded;
+  }
+  return undefined;
+}
+
+function describeRounded({ key }: Node): string {
+  return `${key} is an integer that a number cannot hold exactly, so it needs a string or bigint in the schema`;
+}
 
 /** Returns fresh JSON data. With `usages`, its maps record there what is done with them. */
 function toInput(node: Node, usages?: Map<Node, Usage>): unknown {
@@ -147,8 +179,7 @@ function readConvertedAsText(node: Node, output: unknown): boolean {
     return !isKept && node.isAsSent && (node.isUntyped || typeof output === "string") && node.readAs("string");
   }
   if (!isTree(output)) return false;
-  const member = (name: PropertyKey) => Object.getOwnPropertyDescriptor(output, name)?.value;
-  return node.children.map(([name, child]) => readConvertedAsText(child, member(name))).includes(true);
+  return node.children.map(([name, child]) => readConvertedAsText(child, ownValue(output, name))).includes(true);
 }
 
 /** Reads values as the types that the issues ask for. Returns whether anything has changed. */
@@ -240,6 +271,10 @@ function issuePath(issue: Issue): PropertyKey[] {
 
 function find(root: Node, path: PropertyKey[]): Node | undefined {
   return path.reduce<Node | undefined>((node, name) => node?.child(name), root);
+}
+
+function ownValue(parent: unknown, name: PropertyKey): unknown {
+  return isTree(parent) ? Object.getOwnPropertyDescriptor(parent, name)?.value : undefined;
 }
 
 function isTree(value: unknown): value is Tree {

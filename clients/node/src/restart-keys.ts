@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { LogFunction } from "./log.js";
 import type { RawSnapshot } from "./protocol.js";
+import { type Node, parseValues } from "./values.js";
 
 const MAX_REPORTED = 20;
 
@@ -19,7 +20,7 @@ export class RestartKeys {
   /** Takes each applied snapshot. Returns the keys to report, if any, and logs those that are new among them. */
   update({ body }: RawSnapshot): string[] | undefined {
     if (this.#prefixes.length === 0) return undefined;
-    const leaves = new Map(this.#findLeaves(JSON.parse(body).values, ""));
+    const leaves = new Map(this.#findLeaves(toComparable(parseValues(body)) as object, ""));
     const first = (this.#first ??= leaves);
     const keys = new Set([...first.keys(), ...leaves.keys()]);
     const changed = [...keys].filter((key) => !isDeepStrictEqual(first.get(key), leaves.get(key))).sort();
@@ -37,4 +38,12 @@ export class RestartKeys {
       else if (this.#prefixes.some((prefix) => `${key}.`.startsWith(`${prefix}.`))) yield [key, value];
     }
   }
+}
+
+/** Returns JSON data with the text of each large integer, because two of them can round to the same number. */
+function toComparable(node: Node): unknown {
+  if (Array.isArray(node.content)) return node.content.map(toComparable);
+  if (node.content instanceof Map)
+    return Object.fromEntries(node.children.map(([name, child]) => [name, toComparable(child)]));
+  return node.isRoundedIn(node.content) ? node.text : node.content;
 }

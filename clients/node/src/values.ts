@@ -11,6 +11,7 @@ export const TYPES = ["number", "bigint", "boolean", "string", "array", "object"
 export type Type = (typeof TYPES)[number];
 
 const DECIMAL = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i;
+const INTEGER = /^[+-]?(\d[\d_]*|0x[\da-f_]+|0[ob][\d_]+)$/i;
 const NOT_FINITE: Partial<Record<Format, RegExp>> = {
   yaml: /^([+-]?\.(inf|Inf|INF)|\.(nan|NaN|NAN))$/,
   toml: /^[+-]?(inf|nan)$/,
@@ -46,6 +47,13 @@ export class Node {
 
   get isAsSent(): boolean {
     return this.#tried.size === 0;
+  }
+
+  /** Returns whether `value` is a number that may have lost digits of the integer that is written here. */
+  isRoundedIn(value: unknown): boolean {
+    return (
+      typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER && INTEGER.test(this.text?.trim() ?? "")
+    );
   }
 
   /** Returns the items or members, with their indexes or names. */

@@ -212,3 +212,19 @@ test("the middleware counts a request once, when its response starts, and skips 
   assert.deepEqual([counts, unused_keys], [{ completed: 6, failed: 1, declined: 1 }, undefined]);
   assert.ok(Number.isInteger(duration_ms) && duration_ms >= 500);
 });
+
+test("a restart key has changed even if its old and new integers round to the same number", async (t) => {
+  const { next, respond, options } = await serve(t);
+  const warnings: string[] = [];
+  const warn = (message: string) => warnings.push(message);
+  const publish = (id: string) => respond(`{"id": ${id}}`, { literals: { "/id": id } });
+  const schema = z.object({ id: z.bigint() });
+  const opening = open("prod/shop", { ...options, schema, restartKeys: ["id"], logger: { ...logger, warn } });
+  await publish("9007199254740992");
+  const config = await opening;
+  t.after(() => config.close());
+  await publish("9007199254740993");
+  await next(); // The client asks again after it has applied the change.
+  assert.equal(config.value.id, 9007199254740993n);
+  assert.match(warnings.join(), /need a restart: id/);
+});

@@ -153,3 +153,42 @@ test("a value is plain data, which can be cloned", async () => {
   });
   assert.deepEqual(structuredClone(value), { a: {}, b: {} });
 });
+
+const LARGE = "9007199254740993";
+
+test("an integer beyond 2^53 is refused by its key wherever it would become a number", async () => {
+  const fields: [Schema<unknown>, unknown, string][] = [
+    [z.object({ id: z.number() }), LARGE, "id"],
+    [z.object({ id: z.number() }), `-${LARGE}`, "id"],
+    [z.object({ id: z.coerce.number() }), LARGE, "id"],
+    [z.object({ id: z.number().transform((id) => ({ id })) }), LARGE, "id"],
+    [z.object({ id: z.array(z.number()) }), `1, ${LARGE}`, "id[1]"],
+    [z.object({ id: z.record(z.string(), z.unknown()) }), `{"a": ${LARGE}}`, "id.a"],
+    [z.object({ id: z.unknown() }), 2 ** 53, "id"],
+    [z.looseObject({}), 2 ** 53, "id"],
+    [z3.object({ id: z3.number() }), LARGE, "id"],
+    [v.object({ id: v.number() }), LARGE, "id"],
+  ];
+  for (const [schema, id, key] of fields) {
+    await assert.rejects(open(schema, { id }), (error: Error) => {
+      assert.ok(error.message.includes(`${key} is an integer that a number cannot hold exactly`), error.message);
+      assert.doesNotMatch(error.message, /900719/);
+      return true;
+    });
+  }
+});
+
+test("an integer beyond 2^53 fills a string or a bigint, and does not disturb other fields", async () => {
+  const schema = z.object({ text: z.string(), big: z.bigint(), safe: z.number(), float: z.number() });
+  const values = { text: LARGE, big: LARGE, safe: "9007199254740991", float: "1e30", unused: { id: 2 ** 53 } };
+  const { value } = await open(schema, values);
+  assert.deepEqual(value, { text: LARGE, big: BigInt(LARGE), safe: Number.MAX_SAFE_INTEGER, float: 1e30 });
+});
+
+test("without a schema, only reading an integer beyond 2^53 throws", async () => {
+  const value: any = (await open(undefined, { shop: { port: 80, ids: [1, 2 ** 53] } }, "yaml")).value;
+  assert.equal(value.shop.port, 80);
+  assert.equal(value.shop.ids[0], 1);
+  assert.ok(Object.isFrozen(value.shop.ids));
+  assert.throws(() => value.shop.ids[1], { code: "refused", message: /shop\.ids\[1\] is an integer that/ });
+});
