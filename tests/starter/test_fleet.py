@@ -140,6 +140,16 @@ def test_misspelled_key_is_refused_but_the_rollback_of_its_correction_is_not(fle
     fleet.wait_for_orders(order)
 
 
+@pytest.mark.parametrize("fleet", ["ours"], indirect=True)
+def test_password_with_a_placeholder_arrives_as_it_was_encrypted(fleet):
+    password, before, order = "k9${x:y}T2#{1+1}", fleet.center.read(fleet.setup.second), fleet.instances[0].order()
+    encrypted = fleet.admin.post("/v1/encrypt/prod/shop", password.encode(), expect=200).json()["encrypted"]
+    fleet.admin.publish(fleet.setup.second, before + f"password: {encrypted}\nshop.banner: u:${{password}}@h\n")
+    fleet.wait_for_orders(order | {"banner": f"u:{password}@h"})
+    fleet.admin.publish(fleet.setup.second, before)
+    fleet.wait_for_orders(order)
+
+
 @pytest.mark.parametrize("fleet", ["apollo"], indirect=True)
 def test_stop_undoes_the_creation_of_an_apollo_namespace(fleet):
     before = fleet.instances[0].order()
