@@ -13,6 +13,7 @@ from harness.accounts import make_key
 from harness.apollo import signature
 from harness.changes import read, start_gray
 from harness.client import Client, releases_path
+from harness.encryption import encrypt
 from harness.node import Node, wait_until
 
 NAME = "application.properties"
@@ -119,7 +120,16 @@ def test_a_query_tells_a_rollback_from_a_publish(admin, address, reader):
     restored = reader.read()
     admin.publish(address, "retries=3\n")
     assert not is_rollback(restored)
-    assert is_rollback(second) == isinstance(reader, (Consul, Spring))
+    assert is_rollback(second)
+
+
+def test_a_query_finds_a_rollback_from_before_a_restart(node, admin, app, address, reader):
+    admin.publish(address, f"retries=2\npassword={encrypt(admin, f'dev/{app}', 'hunter22')}\n")
+    applied = reader.read()
+    admin.post(releases_path(address), query={"rollback": 1}, expect=200)
+    admin.publish(address, "retries=3\n")
+    node.restart()
+    assert reader.report(members={"query": True}, received=reader.read(), applied=applied).json()["rollback"]
 
 
 def find_instance(admin, address):

@@ -309,6 +309,21 @@ def test_imported_config_ranks_where_spring_puts_it(program, publish):
     assert program.fetch()["values"]["pool"] == 2
 
 
+def test_a_rollback_from_before_a_restart_is_marked(make_node):
+    node = make_node()
+    admin, address = log_in(node), "dev/shop/default/order.yaml"
+    admin.publish(address, "timeuot: 1\n")
+    admin.publish(address, "timeout: 1\n")
+    program = Program(node, admin, "shop")
+    before = program.fetch()["cursor"]
+    admin.post(releases_path(address), query={"rollback": 1}, expect=200)
+    restored = program.fetch()["cursor"]
+    admin.publish(address, "timeuot: 1\nsize: 2\n")
+    node.restart()
+    assert program.fetch(applied=before)["rollback"]
+    assert "rollback" not in program.fetch(applied=restored)
+
+
 def test_env_file_stored_as_text_is_named_as_left_out(cli, app, publish):
     publish("order.yaml", "a: 1\n")
     publish(".env", "DB=x\n", format="text")

@@ -1,6 +1,5 @@
 #include "server/api/client_report.h"
 
-#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -24,19 +23,17 @@ service::FollowedConfigs resolve_versions(const contract::ClientReport::Config& 
           .applied = config.applied ? to_revision(*config.applied) : 0};
 }
 
-http::Response accept_client_report(service::ServiceContext& services, const http::Request& request,
-                                    const service::RequestContext& ctx, std::string_view protocol,
-                                    const contract::ClientReport& report,
-                                    std::span<const service::FollowedConfigs> followed) {
+Task<http::Response> accept_client_report(service::ServiceContext& services, const http::Request& request,
+                                          const service::RequestContext& ctx, std::string_view protocol,
+                                          const contract::ClientReport& report,
+                                          std::span<const service::FollowedConfigs> followed) {
   if (report.is_query) {
-    const bool is_rollback = std::ranges::any_of(followed, [&](const service::FollowedConfigs& group) {
-      return service::includes_rollback(services, ctx, group);
-    });
-    return http::Response::json(200, fmt::format(R"({{"rollback":{}}})", is_rollback));
+    const bool is_rollback = co_await service::includes_rollback(services, ctx, followed);
+    co_return http::Response::json(200, fmt::format(R"({{"rollback":{}}})", is_rollback));
   }
   const auto interval = service::record_client_report(
       services, make_requester(request, *ctx.caller, protocol, ctx.instance), report, followed);
-  return http::Response::json(200, fmt::format(R"({{"interval":{}}})", interval.count()));
+  co_return http::Response::json(200, fmt::format(R"({{"interval":{}}})", interval.count()));
 }
 
 }  // namespace cc::api

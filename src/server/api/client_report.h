@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/async/task.h"
 #include "base/result.h"
 #include "contract/cluster/instances.h"
 #include "net/http/message/request_response.h"
@@ -24,9 +25,9 @@ service::FollowedConfigs resolve_versions(const contract::ClientReport::Config& 
                                           const std::function<Revision(std::string_view version)>& to_revision);
 
 // Records the report for the instance in `ctx`, and returns the response.
-http::Response accept_client_report(service::ServiceContext& services, const http::Request& request,
-                                    const service::RequestContext& ctx, std::string_view protocol,
-                                    const contract::ClientReport& report,
-                                    std::span<const service::FollowedConfigs> followed);
+Task<http::Response> accept_client_report(service::ServiceContext& services, const http::Request& request,
+                                          const service::RequestContext& ctx, std::string_view protocol,
+                                          const contract::ClientReport& report,
+                                          std::span<const service::FollowedConfigs> followed);
 
 }  // namespace cc::api

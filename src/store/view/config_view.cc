@@ -382,7 +382,7 @@ void ConfigView::load(std::span<const PackedReleasePtr> releases, Revision revis
   }
   std::ranges::sort(by_revision);
   impl_->by_revision.insert(by_revision.begin(), by_revision.end());
-  revision_ = revision;
+  revision_ = loaded_revision_ = revision;
 
   std::vector<Waiter*> due_waiters;
   for (const auto& [text, wait_list] : impl_->addresses) {

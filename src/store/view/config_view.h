@@ -110,6 +110,8 @@ class ConfigView {
   void remove_tombstone(std::string_view address, Revision revision);
 
   Revision revision() const { return revision_; }
+  // The revision of the last load. The view has seen none of the releases that were replaced until then.
+  Revision loaded_revision() const { return loaded_revision_; }
   // Returns the published release, a tombstone if the config was deleted, or null if it never existed or was purged.
   // A config that only a change in progress has created is a tombstone with revision 0, which must not reach clients.
   // Each call may return a different copy, so compare results with is_same_release().
@@ -188,7 +190,7 @@ class ConfigView {
 
   struct Impl;
   std::unique_ptr<Impl> impl_;
-  Revision revision_ = 0;
+  Revision revision_ = 0, loaded_revision_ = 0;
   std::uint64_t load_count_ = 0, rewrite_count_ = 0;
   std::thread::id owner_thread_;
 };

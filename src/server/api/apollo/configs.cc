@@ -306,7 +306,7 @@ Task<Result<http::Response>> take_report(service::ServiceContext& services, http
   followed.reserve(report.configs.size());
   for (const contract::ClientReport::Config& config : report.configs)
     followed.push_back(resolve_namespace(services, ctx, scope, config));
-  co_return accept_client_report(services, request, ctx, kProtocol.name, report, followed);
+  co_return co_await accept_client_report(services, request, ctx, kProtocol.name, report, followed);
 }
 
 }  // namespace

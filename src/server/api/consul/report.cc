@@ -37,15 +37,15 @@ service::FollowedConfigs resolve_key(const service::ServiceContext& services, co
 
 }  // namespace
 
-http::Response handle_report(service::ServiceContext& services, const http::Request& request) {
+Task<http::Response> handle_report(service::ServiceContext& services, const http::Request& request) {
   const auto ctx = authenticate(services, request, extract_authorization(request));
-  if (!ctx) return auth_error_response(ctx.error());
+  if (!ctx) co_return auth_error_response(ctx.error());
   const auto report = parse_client_report(request);
-  if (!report) return error_response(report.error());
+  if (!report) co_return error_response(report.error());
   std::vector<service::FollowedConfigs> followed;
   for (const contract::ClientReport::Config& config : report->configs)
     followed.push_back(resolve_key(services, *ctx, config));
-  return accept_client_report(services, request, *ctx, kProtocol.name, *report, followed);
+  co_return co_await accept_client_report(services, request, *ctx, kProtocol.name, *report, followed);
 }
 
 }  // namespace cc::api::consul

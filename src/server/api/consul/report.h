@@ -2,11 +2,12 @@
 // index.
 #pragma once
 
+#include "base/async/task.h"
 #include "net/http/message/request_response.h"
 #include "server/service/context.h"
 
 namespace cc::api::consul {
 
-http::Response handle_report(service::ServiceContext& services, const http::Request& request);
+Task<http::Response> handle_report(service::ServiceContext& services, const http::Request& request);
 
 }  // namespace cc::api::consul

@@ -130,7 +130,7 @@ void add_routes(http::Router& router, service::ServiceContext& services, const P
   }
   router.add(Method::put, "/v1/txn", make_write_handler(services, options, handle_txn));
   router.add(Method::post, "/v1/kv-reports",
-             [&services](http::Request& request) { return make_ready_task(handle_report(services, request)); });
+             [&services](http::Request& request) { return handle_report(services, request); });
   add_unsupported_routes(router, {"/v1/session/{what...}"},
                          "Sessions and locks are not supported: this is a configuration center with Consul's KV API");
   add_unsupported_routes(

@@ -36,8 +36,9 @@ Task<Result<http::Response>> take_report(RouteContext& route_context, http::Requ
     followed.push_back(resolve_versions(config, {address->to_string()}, [&](std::string_view version) {
       return md5 == version ? services.view.revision() : Revision{0};
     }));
+    if (md5 && followed.back().applied == 0) followed.back().applied_md5 = config.applied.value_or("");
   }
-  co_return accept_client_report(services, request, ctx, kProtocol.name, *report, followed);
+  co_return co_await accept_client_report(services, request, ctx, kProtocol.name, *report, followed);
 }
 
 Task<http::Response> handle_report(RouteContext& route_context, http::Request& request) {

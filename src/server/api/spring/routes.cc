@@ -325,7 +325,7 @@ Task<Result<http::Response>> take_report(service::ServiceContext& services, http
     followed.back().prefixes = found->directories;
     followed.back().selection = found->selection;
   }
-  co_return accept_client_report(services, request, ctx, kProtocol.name, report, followed);
+  co_return co_await accept_client_report(services, request, ctx, kProtocol.name, report, followed);
 }
 
 // --- dispatch by the form of the path ---

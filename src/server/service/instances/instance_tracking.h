@@ -149,6 +149,7 @@ struct FollowedConfigs {
   MergeSelectionPtr selection{};
   // Otherwise the protocol's version names a content, and the instance may have seen changes after `applied`.
   bool is_applied_exact = false;
+  std::string applied_md5{};  // Of the content in use, if the protocol says nothing else about it.
 };
 // Records the state of each of the `followed` configs whose current content the instance has read, and its process for
 // all of them. Ignores those that the caller may not read. Returns when the instance should report again.

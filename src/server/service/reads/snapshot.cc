@@ -172,17 +172,23 @@ Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, cons
                            .view_revision = view_revision};
 }
 
-bool includes_rollback(const ServiceContext& services, const RequestContext& ctx, const ConfigSnapshot& snapshot,
-                       std::string_view applied_cursor) {
+Task<bool> includes_rollback(ServiceContext& services, const RequestContext& ctx, const ConfigSnapshot& snapshot,
+                             std::string_view applied_cursor) {
   const auto applied = parse_snapshot_cursor(services, applied_cursor);
   const Revision last = snapshot.cursor.revision, first = applied ? std::min(applied->revision + 1, last) : last;
   const auto& searched = snapshot.property_sources->searched_releases;
-  return std::ranges::any_of(snapshot.releases, [&](const ReleasePtr& release) {
-    if (release->revision < first) return false;
+  std::vector<SkippedReleases> unseen;
+  for (const ReleasePtr& release : snapshot.releases) {
+    if (release->revision < first) continue;
     const auto published = std::ranges::find(searched, release->address_text, &view::PackedRelease::address);
-    return was_taken_back(services, ctx.instance, *release,
-                          published == searched.end() ? release->revision : (*published)->revision(), first, last);
-  });
+    if (was_taken_back(services, ctx.instance, *release,
+                       published == searched.end() ? release->revision : (*published)->revision(), first, last))
+      co_return true;
+    // Only a reader that was behind when the node started costs a query.
+    if (applied && release->revision <= services.view.loaded_revision())
+      unseen.push_back({.address = release->address, .first = first, .last = last});
+  }
+  co_return !unseen.empty() && co_await has_rollback_in_history(services, ctx, std::move(unseen));
 }
 
 Result<std::string> render_snapshot_json(const RequestContext& ctx, const ConfigSnapshot& snapshot,

@@ -44,8 +44,8 @@ Task<Result<ConfigSnapshot>> take_config_snapshot(ServiceContext& services, cons
                                                   const contract::ConfigSnapshotRequest& request);
 // Returns true if a rollback, a stop or an experiment has taken something from the reader since the snapshot that it
 // runs, even if later changes have followed. Without such a snapshot, only the latest change counts.
-bool includes_rollback(const ServiceContext& services, const RequestContext& ctx, const ConfigSnapshot& snapshot,
-                       std::string_view applied_cursor);
+Task<bool> includes_rollback(ServiceContext& services, const RequestContext& ctx, const ConfigSnapshot& snapshot,
+                             std::string_view applied_cursor);
 // Returns the response body. Can be slow for large snapshots.
 Result<std::string> render_snapshot_json(const RequestContext& ctx, const ConfigSnapshot& snapshot,
                                          bool expand_placeholders, bool is_rollback);

@@ -120,7 +120,7 @@ class SnapshotPoll {
     // A wait records this by itself.
     if (params_.after_cursor.empty() && params_.wait_timeout.empty())
       record_future_reads(services_, request_, ctx_, *snapshot_.property_sources, kNativeProtocolName);
-    const bool is_rollback = service::includes_rollback(services_, ctx_, snapshot_, params_.applied_cursor);
+    const bool is_rollback = co_await service::includes_rollback(services_, ctx_, snapshot_, params_.applied_cursor);
     CachedBodySpec body{
         .cache_key = service::ResponseCacheKey("snapshot"),
         .quota_owner = ctx_.quota_owner(),
