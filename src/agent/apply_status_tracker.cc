@@ -54,8 +54,9 @@ void ApplyStatusTracker::set_status(const std::string& destination_id, const std
   } else if (!changed.empty()) {  // If nothing differs, the rollback has not succeeded yet.
     tracked.affected_addresses = std::move(changed);
   }
-  const std::string reason =
-      status.details.empty() ? status.reason : fmt::format("{}: {}", status.reason, redact_secrets(status.details));
+  // Even a reason of our own can quote another program, such as a rollout controller.
+  std::string reason = status.details.empty() ? status.reason : fmt::format("{}: {}", status.reason, status.details);
+  if (!reason.empty()) reason = redact_secrets(reason);
   tracked.reports.clear();
   for (const FetchedConfig* config : used) {
     ConfigApplyReport& report = tracked.reports.emplace_back(

@@ -73,6 +73,20 @@ def test_a_redacted_reason_stays_when_the_application_gets_a_secret(node, admin,
     assert changes.read(make_user("developer", application=app), change)["stop"]["text"] == REASON
 
 
+@pytest.mark.parametrize("how", ["a key", "the config"])
+def test_a_reason_is_hidden_once_what_it_can_quote_becomes_secret(node, admin, make_user, app, address, how):
+    admin.publish(database := f"dev/{app}/default/database.yaml", b"password: hunter2\n")
+    change = stop_by_refusal(admin, make_program(node, admin, app, environment="dev"), address, True)
+    developer = make_user("developer", application=app)
+    assert changes.read(developer, change)["stop"]["text"] == REASON
+    if how == "a key":
+        add_password(admin, app)
+    else:
+        admin.publish(database, b"password: hunter2\n", secret="true")
+    assert REASON not in str(changes.read(developer, change))
+    assert changes.read(admin, change)["stop"]["text"] == REASON
+
+
 def test_other_applications_see_no_reason_at_a_shared_config(node, admin, make_user, app):
     shared = f"dev/application/default/{app}.yaml"
     admin.publish(shared, b"pool: 0\n")

@@ -12,6 +12,7 @@
 #include "documents/formats/format.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/text_values.h"
+#include "documents/keys/value_kind.h"
 #include "model/encrypted_content.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "server/service/writes/errors.h"
@@ -52,6 +53,21 @@ std::vector<KeyedValue> list_keyed_values(ConfigFormat format, std::string_view 
 
 bool has_token(std::string_view text) {
   return !find_encrypted_value(text).empty();
+}
+
+// Splits "${NAME:default}" after its colon. Returns 0 for any other value.
+std::size_t find_placeholder_default(std::string_view value) {
+  if (!value.starts_with("${") || !value.ends_with('}')) return 0;
+  const std::size_t end = value.find_first_of(":${}", 2);
+  return value[end] == ':' && (value.find('}') + 1 == value.size() || value.substr(end).starts_with(":${")) ? end + 1
+                                                                                                            : 0;
+}
+
+// Such a value only says where the secret is.
+bool is_only_reference(std::string_view value) {
+  while (const std::size_t at = find_placeholder_default(value))
+    value = value.substr(at, value.size() - at - 1);
+  return value.empty() || (is_placeholder_value(value) && value.ends_with('}'));
 }
 
 std::string_view last_key_segment(std::string_view key) {
@@ -98,20 +114,16 @@ Result<ConfigSecrets> ConfigSecrets::load(const state::Queries& queries, const e
 
 void ConfigSecrets::learn(ConfigFormat format, std::string_view content) {
   if (keyring_ == nullptr || !has_token(content)) return;
-  for (const KeyedValue& entry : list_keyed_values(format, content)) {
-    if (!has_token(entry.value)) continue;
-    keys_.insert(entry.key);
-    last_segments_.emplace(last_key_segment(entry.key));
+  for (const std::string& key : list_encrypted_keys(format, content)) {
+    keys_.insert(key);
+    last_segments_.emplace(last_key_segment(key));
   }
-  for (std::string_view token = find_encrypted_value(content); !token.empty(); token = find_encrypted_value(content)) {
-    std::string value = encryption::decrypt_values(*keyring_, address_, ConfigFormat::text, token);
-    if (value != token) tokens_.try_emplace(std::move(value), token);
-    content = std::string_view(token.end(), content.end());
-  }
+  for (const auto& [token, value] : encryption::collect_decrypted_values(*keyring_, address_, content))
+    tokens_.try_emplace(value, token);
 }
 
 bool ConfigSecrets::is_exposed(std::string_view value) const {
-  return !value.empty() && !has_token(value) && !published_values_.contains(value);
+  return !value.empty() && !has_token(value) && !published_values_.contains(value) && !is_only_reference(value);
 }
 
 std::string ConfigSecrets::encrypt(const std::string& value, Comparison comparison) {
@@ -120,6 +132,40 @@ std::string ConfigSecrets::encrypt(const std::string& value, Comparison comparis
   const auto [known, is_new] = tokens_.try_emplace(value);
   if (is_new) known->second = encryption::encrypt_value(*keyring_, address_, value);
   return known->second;
+}
+
+// The node resolves no placeholder inside an encrypted value. Returns nullopt if encrypting would change the meaning.
+std::optional<std::string> ConfigSecrets::encrypt_keeping_placeholders(const std::string& value,
+                                                                       Comparison comparison) {
+  const std::size_t start = value.find("${");
+  if (start == std::string::npos || value.find('}', start) == std::string::npos ||
+      (comparison != Comparison::none && tokens_.contains(value)))
+    return encrypt(value, comparison);
+  const std::size_t at = find_placeholder_default(value);
+  if (at == 0) return std::nullopt;
+  return encrypt_keeping_placeholders(value.substr(at, value.size() - at - 1), comparison)
+      .transform([&](const std::string& inner) { return value.substr(0, at) + inner + '}'; });
+}
+
+// People keep the previous password as "#password=OLD".
+std::string ConfigSecrets::conceal_comments(std::string_view content) {
+  std::string result;
+  const char* from = content.data();
+  for (const std::string_view line : split(content, '\n')) {
+    const std::string_view comment = trim(line);
+    if (!comment.starts_with('#') || published_text_.contains(comment)) continue;
+    const std::string_view text = comment.substr(std::min(comment.find_first_not_of("# "), comment.size()));
+    for (const TextAssignment& entry : list_named_assignments(ConfigFormat::text, text)) {
+      // A value with a space, or without "=" or ":" before it, is more likely a sentence.
+      if (!last_segments_.contains(last_key_segment(entry.name)) || !is_exposed(entry.value) ||
+          entry.value.contains(' ') ||
+          std::string_view(text.data(), entry.value.data()).find_first_of("=:") == std::string_view::npos)
+        continue;
+      result.append(std::exchange(from, entry.value.data() + entry.value.size()), entry.value.data())
+          .append(encrypt(std::string(entry.value), Comparison::secret_keys));
+    }
+  }
+  return result.append(from, content.data() + content.size());
 }
 
 std::string ConfigSecrets::replace_secrets(std::string_view text) const {
@@ -144,11 +190,11 @@ std::optional<std::string> ConfigSecrets::conceal_keys(ConfigFormat format, std:
     const std::vector<KeyedValue> values = list_keyed_values(format, content);
     const auto next = std::ranges::find_if(values, is_left);
     if (next == values.end()) return content;
-    auto edited = edit_key(format, content,
-                           {.key = next->key,
-                            .value = encrypt(next->value, comparison),
-                            .document_index = next->document,
-                            .is_string = true});
+    std::optional<std::string> encrypted = encrypt_keeping_placeholders(next->value, comparison);
+    if (!encrypted) break;
+    auto edited = edit_key(
+        format, content,
+        {.key = next->key, .value = *std::move(encrypted), .document_index = next->document, .is_string = true});
     if (!edited) break;
     content = *std::move(edited);
   }
@@ -165,7 +211,10 @@ std::string ConfigSecrets::conceal_assignments(ConfigFormat format, std::string_
     const auto at = static_cast<std::size_t>(entry.value.data() - content.data());
     if (!is_secret_key || !is_exposed(entry.value) || published_text_.contains(trim(entry.entry_text)) || at < from)
       continue;
-    result.append(content.substr(from, at - from)).append(encrypt(std::string(entry.value), comparison));
+    // The node resolves no placeholders in these values, but their readers can.
+    const std::string value(entry.value);
+    const std::optional<std::string> encrypted = encrypt_keeping_placeholders(value, comparison);
+    result.append(content.substr(from, at - from)).append(encrypted ? *encrypted : encrypt(value, comparison));
     from = at + entry.value.size();
   }
   return result.append(content.substr(from));
@@ -191,7 +240,7 @@ std::optional<std::string> ConfigSecrets::conceal(ConfigFormat format, std::stri
   // A name can occur twice, and only the last value has a key.
   if (result && is_key_value_format(format)) result = conceal_assignments(format, *result, comparison);
   // A secret that is still left, such as a number under another key, must not stay, even if that breaks the syntax.
-  if (result && comparison == Comparison::everywhere) result = replace_secrets(*result);
+  if (result && comparison == Comparison::everywhere) result = replace_secrets(conceal_comments(*result));
   if (!result || *result == original) return result;
   if (!validate_syntax(format, *result) || !encryption::validate_encrypted_values(*keyring_, address_, format, *result))
     return std::nullopt;
@@ -265,7 +314,9 @@ Result<Draft> Concealer::conceal(Draft draft, bool is_read_by_author) {
 Result<std::string> Concealer::conceal_edit(const ConfigAddress& address, ReleaseNumber base_release,
                                             ConfigFormat format, std::string content) {
   TRYV(load(address));
-  return conceal_from_base(base_release, format, content).value_or(std::move(content));
+  std::optional<std::string> concealed = conceal_from_base(base_release, format, std::move(content));
+  if (!concealed) return fail(errors::EditPredatesSecret{.key = address.to_string()});
+  return *std::move(concealed);
 }
 
 Result<std::string> Concealer::conceal_quote(const ConfigAddress& address, std::string line) {
@@ -281,13 +332,21 @@ bool needs_concealment(const encryption::Keyring& keyring, const ConfigAddress& 
   });
 }
 
+std::vector<std::string> list_encrypted_keys(ConfigFormat format, std::string_view content) {
+  std::vector<std::string> keys;
+  for (KeyedValue& entry : list_keyed_values(format, content)) {
+    if (has_token(entry.value)) keys.push_back(std::move(entry.key));
+  }
+  return keys;
+}
+
 Result<> check_secret_keys_of_variants(ConfigFormat format, std::string_view content, const Release* published,
                                        std::span<const ReleasePtr> variants) {
   std::map<std::string, const Release*> secret_keys;
   for (const ReleasePtr& variant : variants) {
-    for (KeyedValue& entry : list_keyed_values(variant->format, variant->content.unchecked_bytes())) {
+    for (std::string& key : list_encrypted_keys(variant->format, variant->content.unchecked_bytes())) {
       // A position in a list means another thing in each variant.
-      if (has_token(entry.value) && !entry.key.contains('[')) secret_keys.emplace(std::move(entry.key), variant.get());
+      if (!key.contains('[')) secret_keys.emplace(std::move(key), variant.get());
     }
   }
   std::set<std::pair<std::string, std::string>> known;

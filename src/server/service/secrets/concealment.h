@@ -12,6 +12,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/result.h"
 #include "model/types.h"
@@ -56,6 +57,8 @@ class ConfigSecrets {
       : keyring_(keyring), address_(std::move(address)) {}
   bool is_exposed(std::string_view value) const;
   std::string encrypt(const std::string& value, Comparison comparison);
+  std::optional<std::string> encrypt_keeping_placeholders(const std::string& value, Comparison comparison);
+  std::string conceal_comments(std::string_view content);
   std::string replace_secrets(std::string_view text) const;
   std::optional<std::string> conceal_keys(ConfigFormat format, std::string content, Comparison comparison);
   std::string conceal_assignments(ConfigFormat format, std::string_view content, Comparison comparison);
@@ -82,7 +85,7 @@ class Concealer {
   // For a decrypted draft. It stays as it is for its author, and is masked if it cannot be concealed.
   Result<Draft> conceal(Draft draft, bool is_read_by_author);
   // For an edit that was written before the published release. Its values become the ciphertexts that its base has, so
-  // a merge finds them unchanged. Returns it as it is if it cannot be concealed.
+  // a merge finds them unchanged. Fails with conflict if it cannot be concealed.
   Result<std::string> conceal_edit(const ConfigAddress& address, ReleaseNumber base_release, ConfigFormat format,
                                    std::string content);
   // Masks the line that a comment quotes, unless it is harmless.
@@ -101,6 +104,9 @@ class Concealer {
 // text. Either way the history has something new to hide.
 bool needs_concealment(const encryption::Keyring& keyring, const ConfigAddress& address, std::string_view content,
                        std::string_view previous);
+
+// Returns the keys of the encrypted values of a content, or nothing if it is invalid.
+std::vector<std::string> list_encrypted_keys(ConfigFormat format, std::string_view content);
 
 // Fails with invalid_argument if `content` has a new value in clear text for a key that is encrypted in one of
 // `variants`. `published` may be null. It decrypts nothing, so it confirms no guess.

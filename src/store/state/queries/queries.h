@@ -215,10 +215,12 @@ class Queries {
   Result<std::vector<Timestamp>> get_access_key_last_used_times(const std::vector<std::string>& ids) const;
   // Calls `visitor` for every encrypted item. Stops at its first error and returns it.
   Result<> for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor) const;
-  // See tables/concealment_rows.h for these four. The first two are polled, so they do not flush.
+  // See tables/concealment_rows.h for these five. The first two are polled, so they do not flush.
   Result<ConcealmentProgress> get_concealment_progress() const;
   Result<NewSecrets> find_new_secrets(std::uint64_t after_release_id, const NewSecretTest& has_new_secret) const;
   Result<std::vector<ReleasePtr>> list_variants_with_secrets(const ConfigAddress& address) const;
+  Result<std::vector<ConfigWithSecrets>> list_configs_with_secrets(std::string_view environment,
+                                                                   std::string_view application) const;
   Result<> for_each_past_content(const ConfigAddress& address, const PastContentVisitor& visitor) const;
   // Fails with not_found if the config has no draft.
   Result<Draft> get_draft(const ConfigAddress& address) const;

@@ -148,6 +148,13 @@ Result<std::vector<ReleasePtr>> Queries::list_variants_with_secrets(const Config
       [&](Database& db) -> Result<std::vector<ReleasePtr>> { return load_variants_with_secrets(db, address); });
 }
 
+Result<std::vector<ConfigWithSecrets>> Queries::list_configs_with_secrets(std::string_view environment,
+                                                                          std::string_view application) const {
+  return query([&](Database& db) -> Result<std::vector<ConfigWithSecrets>> {
+    return load_configs_with_secrets(db, environment, application);
+  });
+}
+
 Result<> Queries::for_each_past_content(const ConfigAddress& address, const PastContentVisitor& visitor) const {
   return query([&](Database& db) { return visit_past_contents(db, address, visitor); });
 }

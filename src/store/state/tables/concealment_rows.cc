@@ -68,6 +68,21 @@ std::vector<ReleasePtr> load_variants_with_secrets(Database& db, const ConfigAdd
 }
 #undef CC_VARIANT_RELEASES
 
+std::vector<ConfigWithSecrets> load_configs_with_secrets(Database& db, std::string_view environment,
+                                                         std::string_view application) {
+  std::vector<ConfigWithSecrets> configs;
+  for (RowCursor rows = select_releases<
+           ", c.key, (SELECT r.revision FROM release r WHERE r.config = c.number ORDER BY r.version LIMIT 1) "
+           "FROM config c CROSS JOIN release ON release.id = c.release "
+           "WHERE c.key > ?1 || '/' || ?2 || '/' AND c.key < ?1 || '/' || ?2 || '0' "
+           "AND (release.secret OR instr(release.content, CAST('SEALED(' AS BLOB)) > 0)">(db, std::string(environment),
+                                                                                          std::string(application));
+       rows.next();)
+    configs.push_back({.release = read_release_or_mark(db, rows, rows.get_string_view(kReleaseColumnCount)),
+                       .first_revision = rows.get_uint(kReleaseColumnCount + 1)});
+  return configs;
+}
+
 Result<> visit_past_contents(Database& db, const ConfigAddress& address, const PastContentVisitor& visitor) {
   const std::string key = address.to_string();
   CompressedContentReader contents(db);

@@ -35,6 +35,14 @@ NewSecrets find_new_secrets(Database& db, std::uint64_t after_release_id, const 
 // Returns nothing if none of them is secret or has an encrypted value.
 std::vector<ReleasePtr> load_variants_with_secrets(Database& db, const ConfigAddress& address);
 
+// The latest release of a config that is secret or has an encrypted value.
+struct ConfigWithSecrets {
+  ReleasePtr release;           // In its stored form.
+  Revision first_revision = 0;  // Of the config's oldest release.
+};
+std::vector<ConfigWithSecrets> load_configs_with_secrets(Database& db, std::string_view environment,
+                                                         std::string_view application);
+
 // A release, or the edit of a change that has ended, in its stored form.
 struct PastContent {
   EncryptedItem::Kind kind = EncryptedItem::Kind::release;
