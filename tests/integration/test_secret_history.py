@@ -90,6 +90,45 @@ def test_a_copy_in_a_comment_is_hidden_once_it_is_no_longer_published(node, admi
     wait_until_files_lack(node, mark)
 
 
+def test_an_earlier_password_in_a_comment_is_hidden(node, admin, make_user, app):
+    address, mark = f"dev/{app}/default/a.properties", "Older5Marker"
+    admin.publish(address, f"# login is set by operations\n#db.login={mark}\ndb.login={LIVE}\n")
+    admin.publish(address, f"db.login={encrypt(admin, f'dev/{app}', LIVE)}\n")
+    shown = make_user("viewer").read(address, release=1).text
+    assert mark not in shown and "# login is set by operations" in shown
+    wait_until_files_lack(node, mark)
+
+
+@pytest.mark.parametrize(
+    ("written", "resolved", "is_readable"),
+    [
+        ("${vault}", "from-vault", True),
+        ("${missing:${vault}}", "from-vault", True),
+        ("${vault:Default6Marker}", "from-vault", True),
+        ("${missing:Default6Marker}", "Default6Marker", True),
+        ("Default6Marker-${vault}", "Default6Marker-from-vault", False),
+    ],
+)
+def test_a_concealed_placeholder_means_the_same(node, admin, make_user, app, address, written, resolved, is_readable):
+    admin.publish(address, f"login: '{written}'\nvault: from-vault\nnote: {app}\n")
+    admin.publish(address, f"login: {OLD}{app}\n")
+    admin.publish(address, f"login: {encrypt(admin, f'dev/{app}', LIVE)}\n")
+    wait_until_files_lack(node, OLD + app)
+    shown = make_user("viewer").get(config_path(address), query={"release": 1}).text
+    assert "Default6Marker" not in shown and (f"note: {app}" in shown) == is_readable
+    admin.post("/v1/rollback", query={"scope": address, "release": 1, "keep_passwords": "false"}, expect=200)
+    program = Client(node, make_key(admin, app, environment="dev")["key"])
+    assert program.post(f"/v1/merged/dev/{app}/default", {"resolve": True}, expect=200).json()["values"]["login"] == resolved
+
+
+def test_a_change_whose_old_password_cannot_be_hidden_is_not_published(admin, make_user, app, address):
+    admin.publish(address, "pool: 1\n")
+    change = open_change(make_user("developer"), address, f"pool: 1\nlogin: {OLD}-${{pool}}\n")
+    admin.publish(address, f"login: {encrypt(admin, f'dev/{app}', LIVE)}\npool: 1\n")
+    refusal = publish(admin, change, expect=412)
+    assert has_reason(refusal.json(), "edit_predates_secret") and OLD not in refusal.text
+
+
 def test_each_value_of_a_repeated_name_is_hidden(admin, make_user, app):
     address = f"dev/{app}/default/a.properties"
     admin.publish(address, f"db.login={OLD}\ndb.login={LIVE}\nother.login=plain\n")

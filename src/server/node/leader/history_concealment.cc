@@ -1,6 +1,7 @@
 #include "server/node/leader/history_concealment.h"
 
 #include <algorithm>
+#include <iterator>
 #include <limits>
 #include <string>
 #include <utility>
@@ -63,15 +64,28 @@ Result<> HistoryConcealment::step(const encryption::Keyring& keyring) {
   TRY(const state::NewSecrets found,
       context_.queries.find_new_secrets(*last_release_id_,
                                         std::bind_front(service::needs_concealment, std::cref(keyring))));
-  for (const ConfigAddress& address : found.configs) {
-    TRYV(conceal_in_state(keyring, address));
+  left_in_state_.insert(found.configs.begin(), found.configs.end());
+  last_release_id_ = found.last_release_id;
+  // A failure, such as an outage of the archive, only keeps the progress from being stored.
+  Result<> result;
+  std::erase_if(left_in_state_, [&](const ConfigAddress& address) {
+    if (Result<> concealed = conceal_in_state(keyring, address); !concealed) {
+      result = std::move(concealed);
+      return false;
+    }
     if (context_.archive != nullptr) left_in_archive_.insert(address);
     ++unsaved_config_count_;
+    return true;
+  });
+  for (auto it = left_in_archive_.begin(); it != left_in_archive_.end();) {
+    Result<> concealed = conceal_in_archive(keyring, *it);
+    it = concealed ? left_in_archive_.erase(it) : std::next(it);
+    if (concealed) continue;
+    // Each further config would wait for the same outage.
+    if (concealed.error().code == Code::unavailable || concealed.error().code == Code::timeout) return concealed;
+    result = std::move(concealed);
   }
-  last_release_id_ = found.last_release_id;
-  // An outage of the archive does not hold up the state. It only keeps the progress from being stored.
-  for (; !left_in_archive_.empty(); left_in_archive_.erase(left_in_archive_.begin()))
-    TRYV(conceal_in_archive(keyring, *left_in_archive_.begin()));
+  TRYV(result);
   if (!has_unsaved_replacements_ && unsaved_config_count_ < kMaxUnsavedConfigs) return {};
   log::Command command;
   command.mutable_reencrypt()->set_concealed_release_id(found.last_release_id);

@@ -23,7 +23,8 @@ class HistoryConcealment {
   // `context` must outlive it.
   HistoryConcealment(const LeaderJobContext& context, std::stop_token stop, Propose propose);
 
-  // Handles the next releases. Costs one query while there are none. Blocks.
+  // Handles the next releases. Costs one query while there are none. A config that fails is tried again
+  // in the next step, and holds up no other. Blocks.
   Result<> step(const encryption::Keyring& keyring);
 
  private:
@@ -34,8 +35,8 @@ class HistoryConcealment {
   const LeaderJobContext& context_;
   const std::stop_token stop_;
   const Propose propose_;
-  std::optional<std::uint64_t> last_release_id_;  // The state's history is done up to it.
-  std::set<ConfigAddress> left_in_archive_;
+  std::optional<std::uint64_t> last_release_id_;  // The releases up to it have been examined.
+  std::set<ConfigAddress> left_in_state_, left_in_archive_;
   std::uint64_t unsaved_config_count_ = 0;  // Those that a new leader would look at again.
   bool has_unsaved_replacements_ = false;
 };
