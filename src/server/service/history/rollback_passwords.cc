@@ -302,8 +302,19 @@ void mark_out_of_place(PasswordSide latest, PasswordSide target, OldPasswords& p
   }
 }
 
-bool is_changed_credential_file(const std::string& name, std::string_view latest, std::string_view target) {
-  return latest != target && is_credential_file(name, latest);
+// A secret text of one word is a password, whatever its name. Two values of one setting, such as "mode=a", are not.
+bool is_secret_word(const Release& latest, std::string_view current, std::string_view earlier) {
+  const auto is_word = [](std::string_view text) {
+    return !trim(text).empty() && trim(text).find_first_of(" \t\n") == std::string_view::npos;
+  };
+  const std::size_t equals = current.find_first_of("=:");
+  return latest.is_secret && latest.format == ConfigFormat::text && is_word(current) && is_word(earlier) &&
+         (equals == std::string_view::npos || !earlier.starts_with(current.substr(0, equals + 1)));
+}
+
+bool is_changed_credential_file(const Release& latest, std::string_view current, std::string_view earlier) {
+  return current != earlier &&
+         (is_credential_file(latest.address.name, current) || is_secret_word(latest, current, earlier));
 }
 
 }  // namespace
@@ -312,7 +323,7 @@ std::vector<Error> collect_restored_password_warnings(const RequestContext& ctx,
                                                       const Release& target) {
   const std::string &current = reveal_content(ctx, latest), &earlier = reveal_content(ctx, target);
   std::map<OldPassword::Kind, std::vector<std::string>> names;
-  if (is_changed_credential_file(latest.address.name, current, earlier)) {
+  if (is_changed_credential_file(latest, current, earlier)) {
     names[OldPassword::Kind::replaces].push_back(latest.address.name);
   } else {
     const PasswordSearch search({latest.format, current}, {target.format, earlier});
@@ -369,7 +380,7 @@ Result<KeptPasswords> keep_current_passwords(const RequestContext& ctx, const Hi
     kept.release = std::move(result);
     return kept;
   };
-  if (is_changed_credential_file(latest->address.name, current, earlier)) return keep(current, {latest->address.name});
+  if (is_changed_credential_file(*latest, current, earlier)) return keep(current, {latest->address.name});
   const auto find_replaced = [&](std::string_view content) {
     OldPasswords found = PasswordSearch({latest->format, current}, {target->format, content}).found;
     std::erase_if(found, [](const OldPassword& entry) { return entry.kind == OldPassword::Kind::added; });
