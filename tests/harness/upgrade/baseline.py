@@ -23,10 +23,11 @@ def build():
     source.mkdir(parents=True, exist_ok=True)
     # The files keep the time of their commit, so an interrupted build continues.
     subprocess.run(["git", "archive", "--output", source / "source.tar", COMMIT], cwd=ROOT, check=True)
-    # The release tier has just built this preset, so ccache has all that has not changed since the baseline.
+    # The baseline looks for the compiler of its time, and a later one has warnings that it does not expect.
+    compiler = "-DCMAKE_C_COMPILER=clang-22 -DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_CXX_FLAGS=-w"
     for command in (
         "tar -xf source.tar",
-        "cmake --preset package -DCC_CONSOLE=OFF --log-level=WARNING",
+        f"cmake --preset package -DCC_CONSOLE=OFF {compiler} -Wno-deprecated --log-level=WARNING",
         "cmake --build --preset package --target config-center",
     ):
         subprocess.run(command.split(), cwd=source, check=True)
