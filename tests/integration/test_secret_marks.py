@@ -45,6 +45,8 @@ class History:
         self.users = {role: self.add_user(role, role) for role in ("viewer", "developer", "publisher")}
         self.author = self.add_user("author", "developer")
         self.secret_names, self.marks = set(), []
+        self.protocols = itertools.cycle(("native", "consul", "nacos"))
+        self.accepted_protocols = set()
         for name in TEMPLATES:
             self.publish_login(f"{SCOPE}/default/{name}")
 
@@ -80,7 +82,18 @@ class History:
         return POOL.sub(rf"\g<1>{next(self.numbers)}", seen.text) if seen.status == 200 else "pool: 1\n"
 
     def publish_pool(self, address):
-        self.users["publisher"].put(config_path(address), self.edited(self.users["publisher"], address))
+        publisher, protocol = self.users["publisher"], next(self.protocols)
+        content, (cluster, name) = self.edited(publisher, address), address.split("/")[2:]
+        if protocol == "consul":
+            response = publisher.put(f"/v1/kv/{address}", content)
+        elif protocol == "nacos" and cluster == "default":
+            query = {"tenant": "dev", "group": "shop", "dataId": name, "content": content}
+            response = publisher.post("/nacos/v1/cs/configs", query=query)
+        else:
+            protocol, response = "native", publisher.put(config_path(address), content)
+        assert not MARK.search(response.text) or MARK.search(content), protocol
+        if response.status < 300:
+            self.accepted_protocols.add(protocol)
 
     def save_draft(self, address):
         self.author.put(draft_path(address), self.edited(self.author, address))
@@ -130,6 +143,9 @@ class History:
             (self.rotate_key if number == count // 2 else self.rng.choice(operations))(address)
         for name in TEMPLATES:
             self.make_secret(f"{SCOPE}/default/{name}")
+        for _ in range(3):
+            self.publish_pool(f"{SCOPE}/default/application.yaml")
+        assert self.accepted_protocols == {"native", "consul", "nacos"}
 
 
 def read_everything(client, admin):
@@ -200,5 +216,9 @@ def test_no_mark_reaches_an_unauthorized_caller_or_a_file(make_node, tmp_path, s
     cli = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
     cli("export", "dev", tmp_path / "home/export")
     back_up(cli, node, tmp_path / "home/backups")
+    program = Command(tmp_path / "home/program", node, CONFIG_CENTER_TOKEN=make_key(admin, "shop")["key"])
+    for name in TEMPLATES:
+        assert MARK.search(program("run", "--from", f"{SCOPE}/default/{name}", "--", "env").stdout)
+    assert any((program.home / ".cache/config-center").iterdir())
     for file in (tmp_path / "home").rglob("*"):
         assert not file.is_file() or not MARK.search(file.read_text(errors="replace")), file
