@@ -197,7 +197,10 @@ def test_keeps_the_passwords_for_a_publisher_who_may_not_see_them(admin, make_us
     assert admin.read(address).text == "pool: 5\npassword: the-new-one\n"
 
 
-@pytest.mark.parametrize(("earlier", "current", "is_kept"), [("k3jd8s", "p0wq7x", True), ("YWJj==", "eHl6==", True), ("mode=a", "mode=b", False)])
+@pytest.mark.parametrize(
+    ("earlier", "current", "is_kept"),
+    [("k3jd8s", "p0wq7x", True), ("YWJj==", "eHl6==", True), ("mode=a", "mode=b", False)],
+)
 def test_a_secret_text_of_one_word_is_a_password(admin, app, earlier, current, is_kept):
     address = f"dev/{app}/default/warehouse"
     admin.publish(address, earlier + "\n", secret="true")

@@ -118,7 +118,10 @@ def test_a_concealed_placeholder_means_the_same(node, admin, make_user, app, add
     assert "Default6Marker" not in shown and (f"note: {app}" in shown) == is_readable
     admin.post("/v1/rollback", query={"scope": address, "release": 1, "keep_passwords": "false"}, expect=200)
     program = Client(node, make_key(admin, app, environment="dev")["key"])
-    assert program.post(f"/v1/merged/dev/{app}/default", {"resolve": True}, expect=200).json()["values"]["login"] == resolved
+    assert (
+        program.post(f"/v1/merged/dev/{app}/default", {"resolve": True}, expect=200).json()["values"]["login"]
+        == resolved
+    )
 
 
 def test_a_change_whose_old_password_cannot_be_hidden_is_not_published(admin, make_user, app, address):
