@@ -142,10 +142,18 @@ def test_misspelled_key_is_refused_but_the_rollback_of_its_correction_is_not(fle
 
 @pytest.mark.parametrize("fleet", ["ours"], indirect=True)
 def test_password_with_a_placeholder_arrives_as_it_was_encrypted(fleet):
+    def encrypted(password):
+        return fleet.admin.post("/v1/encrypt/prod/shop", password.encode(), expect=200).json()["encrypted"]
+
     password, before, order = "k9${x:y}T2#{1+1}", fleet.center.read(fleet.setup.second), fleet.instances[0].order()
-    encrypted = fleet.admin.post("/v1/encrypt/prod/shop", password.encode(), expect=200).json()["encrypted"]
-    fleet.admin.publish(fleet.setup.second, before + f"password: {encrypted}\nshop.banner: u:${{password}}@h\n")
-    fleet.wait_for_orders(order | {"banner": f"u:{password}@h"})
+    # The node leaves the active profile to Spring, because only the application has it.
+    for lines, banner in [
+        (f"password: {encrypted(password)}\nshop.banner: u:${{password}}@h\n", f"u:{password}@h"),
+        (f"shop.banner: é:{encrypted(password)}@${{spring.profiles.active}}\n", f"é:{password}@eu"),
+        (f"shop.banner: ${{missing:{encrypted('a}b:c')}}}\n", "a}b:c"),
+    ]:
+        fleet.admin.publish(fleet.setup.second, before + lines)
+        fleet.wait_for_orders(order | {"banner": banner})
     fleet.admin.publish(fleet.setup.second, before)
     fleet.wait_for_orders(order)
 

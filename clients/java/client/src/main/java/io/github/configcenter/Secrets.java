@@ -43,10 +43,6 @@ final class Secrets {
             unusedPointers.stream().noneMatch(unused -> (pointer + "/").startsWith(unused + "/")));
   }
 
-  boolean contains(String pointer) {
-    return byPointer.containsKey(pointer);
-  }
-
   /** Returns each secret as the program gets it, and as it was written. */
   List<String> texts() {
     List<String> texts = new ArrayList<>(byPointer.values());

@@ -1,8 +1,8 @@
 package io.github.configcenter;
 
-import java.util.LinkedHashSet;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 
 /** The merged configs of an application at one revision. */
 public final class Snapshot<T> {
@@ -37,21 +37,12 @@ public final class Snapshot<T> {
   }
 
   /**
-   * Returns the keys, as {@link Values#toProperties} names them, whose values can contain a
-   * decrypted one. These are the untyped secrets, so all keys of a secret properties or env config
-   * are among them.
+   * Returns the indexes of the characters that the server has decrypted, by the keys of {@link
+   * Values#toProperties}. It has only the texts in which a framework could find a placeholder or an
+   * expression, and is empty if the server is older than 2.1.
    */
-  public Set<String> decryptedKeys() {
-    Secrets secrets = new Secrets(raw);
-    Set<String> decrypted = new LinkedHashSet<>();
-    new Values(raw.values)
-        .leaves()
-        .forEach((key, leaf) -> {
-          if (leaf.isUntyped() && secrets.contains(leaf.pointer)) {
-            decrypted.add(key);
-          }
-        });
-    return decrypted;
+  public Map<String, BitSet> decryptedCharacters() {
+    return DecryptedParts.of(raw);
   }
 
   /**

@@ -86,7 +86,9 @@ final class ImportedConfig {
     // Spring Boot rejects these in a source that depends on profiles.
     properties.keySet().removeIf(key -> key.matches("spring\\.(profiles|config\\.activate)\\b.*"));
     return new OriginTrackedMapPropertySource(
-        resource.toString(), new Passwords.Escaped(properties, snapshot.decryptedKeys()), true);
+        resource.toString(),
+        new Passwords.Escaped(properties, snapshot.decryptedCharacters()),
+        true);
   }
 
   /** Spring reads 10_000 and 0644 in YAML as integers, but would not convert those texts alike. */

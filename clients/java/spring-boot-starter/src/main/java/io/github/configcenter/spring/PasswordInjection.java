@@ -2,6 +2,7 @@ package io.github.configcenter.spring;
 
 import static org.springframework.context.support.PropertySourcesPlaceholderConfigurer.ENVIRONMENT_PROPERTIES_PROPERTY_SOURCE_NAME;
 
+import java.util.function.Supplier;
 import org.springframework.beans.factory.config.BeanDefinitionVisitor;
 import org.springframework.beans.factory.config.BeanExpressionContext;
 import org.springframework.beans.factory.config.BeanExpressionResolver;
@@ -15,6 +16,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.PropertySources;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringValueResolver;
 
 /**
@@ -25,30 +27,40 @@ final class PasswordInjection {
   private final Passwords passwords = new Passwords();
   private final ConfigurableEnvironment environment;
 
+  /** Gives the Environment with the latest values, which that of a child context can lack. */
+  private final Supplier<ConfigurableEnvironment> current;
+
   /** Has the latest text with a password that this thread has resolved, then its masked form. */
   private final ThreadLocal<String[]> latest = new ThreadLocal<>();
 
-  private PasswordInjection(ConfigurableEnvironment environment) {
+  PasswordInjection(
+      ConfigurableEnvironment environment, Supplier<ConfigurableEnvironment> current) {
     this.environment = environment;
+    this.current = current;
   }
 
   /** Must be called before the context is refreshed. */
   static void install(ConfigurableApplicationContext context) {
-    PasswordInjection injection = new PasswordInjection(context.getEnvironment());
-    // Spring runs the context's own processors before all configurers, and unordered beans after.
-    context.addBeanFactoryPostProcessor(injection::beforeConfigurers);
-    context
-        .getBeanFactory()
-        .registerSingleton(
-            PasswordInjection.class.getName(),
-            (BeanFactoryPostProcessor) injection::afterConfigurers);
+    ConfigurableEnvironment environment = context.getEnvironment();
+    // Spring runs the context's own processors before all configurers.
+    context.addBeanFactoryPostProcessor(factory -> {
+      Passwords.checkReferences(environment, environment.getPropertySources());
+      new PasswordInjection(environment, () -> environment).beforeConfigurers(factory);
+    });
+    if (ClassUtils.isPresent(
+        "org.springframework.cloud.context.named.NamedContextFactory",
+        PasswordInjection.class.getClassLoader())) {
+      context.getBeanFactory().addBeanPostProcessor(new ChildPasswords.Installer());
+    }
   }
 
-  private void beforeConfigurers(ConfigurableListableBeanFactory factory) {
-    Passwords.checkReferences(environment, environment.getPropertySources());
-    StringValueResolver mask = text -> passwords.mask(environment, text);
+  void beforeConfigurers(ConfigurableListableBeanFactory factory) {
+    StringValueResolver mask = text -> passwords.mask(current.get(), text);
     factory.addEmbeddedValueResolver(mask);
     visitDefinitions(factory, mask);
+    // Spring runs an unordered processor after all configurers.
+    factory.registerSingleton(
+        PasswordInjection.class.getName(), (BeanFactoryPostProcessor) this::afterConfigurers);
   }
 
   private void afterConfigurers(ConfigurableListableBeanFactory factory) {
@@ -103,7 +115,7 @@ final class PasswordInjection {
                 if (!(value instanceof String) || !((String) value).contains("${")) {
                   return value;
                 }
-                String masked = passwords.mask(environment, "${" + key + "}");
+                String masked = passwords.mask(current.get(), "${" + key + "}");
                 return passwords.hasToken(masked) ? passwords.unmaskEscaped(masked) : value;
               }
             });

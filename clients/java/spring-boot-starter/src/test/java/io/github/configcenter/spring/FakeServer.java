@@ -30,13 +30,19 @@ final class FakeServer implements AutoCloseable {
   /** The JSON Pointer of each snapshot's secret, or null. */
   volatile String secret;
 
-  /** A decrypted value is untyped. One that is only in a secret config has that config's format. */
-  volatile String secretFormat = "properties";
+  /** The member {@code decrypted} of the next values that are set, or null. */
+  volatile String decrypted;
 
+  private String decryptedOfValues;
   private String values;
   private int revision;
 
   FakeServer(String values) throws IOException {
+    this(values, null);
+  }
+
+  FakeServer(String values, String decrypted) throws IOException {
+    this.decrypted = decrypted;
     set(values);
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     server.createContext("/v1/merged/prod/shop/default", this::answer);
@@ -78,6 +84,7 @@ final class FakeServer implements AutoCloseable {
 
   private synchronized void set(String values) {
     this.values = values;
+    decryptedOfValues = decrypted;
     revision++;
     notifyAll();
   }
@@ -123,10 +130,11 @@ final class FakeServer implements AutoCloseable {
         + revision
         + (isRollback ? ",'rollback':true" : "")
         + (secret != null ? ",'secret':true,'secrets':['" + secret + "']" : "")
+        + (decryptedOfValues != null ? ",'decrypted':" + decryptedOfValues : "")
         + ",'values':"
         + values
         + ",'formats':{'':'yaml'"
-        + (secret != null ? ",'" + secret + "':'" + secretFormat + "'" : "")
+        + (secret != null ? ",'" + secret + "':'properties'" : "")
         + "},'literals':{'/big':'10_000'}}";
   }
 }
