@@ -59,6 +59,20 @@ void to_json(nlohmann::json& json, const Login& login) {
   json = {{"user", login.user}};
 }
 
+// Keeps JSON that it does not write.
+template <bool kIsRequired>
+struct Plugin {
+  nlohmann::json settings;
+};
+template <bool kIsRequired>
+void from_json(const nlohmann::json& json, Plugin<kIsRequired>& plugin) {
+  if (kIsRequired || json.contains("mail")) plugin.settings = json.at("mail");
+}
+template <bool kIsRequired>
+void to_json(nlohmann::json& json, const Plugin<kIsRequired>&) {
+  json = nlohmann::json::object();
+}
+
 }  // namespace shop
 
 namespace config_center {
@@ -298,7 +312,8 @@ class Threads : public testing::Test {
     ASSERT_EQ(listen(listener_, 4), 0);
     ASSERT_EQ(getsockname(listener_, reinterpret_cast<sockaddr*>(&address), &size), 0);
     Options<Shop> options;
-    options.servers = {"127.0.0.1:" + std::to_string(ntohs(address.sin_port))};
+    server_ = "127.0.0.1:" + std::to_string(ntohs(address.sin_port));
+    options.servers = {server_};
     options.copies = copies_;
     options.start_timeout = std::chrono::milliseconds::max();
     options.check = [this](const Shop& shop) {
@@ -343,7 +358,7 @@ class Threads : public testing::Test {
     }
   }
 
-  std::string copies_ = "none";
+  std::string server_, copies_ = "none";
   int listener_ = socket(AF_INET, SOCK_STREAM, 0), connection_ = -1;
   std::promise<void> checked_second_;
   std::optional<Client<Shop>> client_;
@@ -461,6 +476,21 @@ class Copy : public Threads {
     client_.reset();
     return nlohmann::json::parse(std::ifstream(std::filesystem::directory_iterator(copies_)->path())).at("cursor");
   }
+
+  // Saves a copy that lacks two secrets, and returns the value of a start without a server.
+  template <class T>
+  T start_without_secrets() {
+    outcome_of(R"({"cursor":"secret","secret":true,"secrets":["/mail/password","/mail/keys/0"],
+                   "values":{"greeting":"hi",
+                             "mail":{"host":"a","password":"Correct4Horse","keys":["Battery5Staple","b"]}}})");
+    shutdown(listener_, SHUT_RDWR);
+    client_->close();
+    Options<T> options;
+    options.servers = {server_};
+    options.copies = copies_;
+    options.start_timeout = std::chrono::milliseconds(100);
+    return *config_center::open<T>("prod/shop", options).get();
+  }
 };
 
 TEST_F(Copy, IsSavedByCloseAtOnce) {
@@ -469,6 +499,19 @@ TEST_F(Copy, IsSavedByCloseAtOnce) {
 
 TEST_F(Copy, IsNotSavedByTheDestructor) {
   EXPECT_EQ(saved_at_the_end(false), "first");
+}
+
+TEST_F(Copy, GivesNoMaskToRawJson) {
+  EXPECT_EQ(start_without_secrets<shop::Plugin<false>>().settings.dump(), R"({"host":"a","keys":[null,"b"]})");
+}
+
+TEST_F(Copy, IsNotUsedIfRequiredRawJsonLacksASecret) {
+  try {
+    start_without_secrets<shop::Plugin<true>>();
+    FAIL() << "The program has started";
+  } catch (const std::runtime_error& error) {
+    EXPECT_NE(std::string(error.what()).find("CONFIG_CENTER_COPY_KEY"), std::string::npos) << error.what();
+  }
 }
 
 TEST(Settings, InvalidSettingsFailImmediately) {

@@ -6,6 +6,7 @@ from typing import Annotated, Literal
 
 import pytest
 from pydantic import BaseModel, BeforeValidator, model_validator
+from pydantic_settings import BaseSettings
 
 import config_center
 
@@ -80,6 +81,14 @@ class WithListParser(BaseModel):
     db: Annotated[list[Anonymous], BeforeValidator(lambda items: [{"host": item["password"]} for item in items])]
 
 
+class WithInit(BaseModel):
+    db: Anonymous
+    url: str = ""
+
+    def __init__(self, **values):
+        super().__init__(**values, url=f"db://shop:{values['db'].get('password')}@db")
+
+
 class WithUnion(BaseModel):
     db: Anonymous | Login
 
@@ -103,6 +112,7 @@ class WithDataclassUnion:
     ("kind", "db", "secret"),
     [
         (WithRootParser, {"password": PASSWORD}, "/db/password"),
+        (WithInit, {"password": PASSWORD}, "/db/password"),
         (WithDataclassUnion, {"password": PASSWORD}, "/db/password"),
         (WithListParser, [{"password": PASSWORD}], "/db/0/password"),
         (WithUnion, {"kind": "login", "host": "a", "port": 1, "password": PASSWORD}, "/db/password"),
@@ -116,3 +126,21 @@ def test_without_a_key_a_start_fails_if_a_parser_or_any_type_of_a_union_takes_a_
     server.revision = 0
     with pytest.raises(config_center.UnavailableError, match="CONFIG_CENTER_COPY_KEY"):
         config_center.open("prod/shop", kind, start_timeout=0.1)
+
+
+class Plain(BaseModel):
+    db: Anonymous
+
+
+class Settings(BaseSettings):
+    db: Anonymous
+
+
+@pytest.mark.parametrize("kind", [Plain, Settings])
+def test_without_a_key_a_model_that_takes_no_secret_starts(server, kind):
+    server.secrets = ["/db/password"]
+    server.publish(db={"host": "a", "password": PASSWORD})
+    config_center.open("prod/shop", kind).close()
+    server.revision = 0
+    with config_center.open("prod/shop", kind, start_timeout=0.1) as config:
+        assert config.value.db == Anonymous(host="a")

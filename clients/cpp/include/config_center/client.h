@@ -170,10 +170,20 @@ class Client {
       std::shared_ptr<const Snapshot<T>> next;
       detail::KeyUsage keys;
       try {
+        const auto snapshot_of = [&](detail::Decoder<T>& decoder) {
+          return std::make_shared<Snapshot<T>>(Snapshot<T>{decoder.decode(), raw.revision, raw.secret, raw.sources});
+        };
         detail::Decoder<T> decoder(raw.body);
-        next = std::make_shared<Snapshot<T>>(Snapshot<T>{decoder.decode(), raw.revision, raw.secret, raw.sources});
+        next = snapshot_of(decoder);
         keys = decoder.key_usage();
         if (detail::takes_any(keys, raw.omitted)) return "it lacks a secret that the program takes";
+        if (!raw.omitted.empty()) {
+          // A key also looks unused if from_json keeps it as raw JSON that to_json omits. If it requires such a key,
+          // decoding without the key throws. Otherwise, the program gets the key without the *** of its secrets.
+          detail::Decoder<T>(detail::without_values(raw.body, detail::unused_keys_with(keys, raw.omitted))).decode();
+          detail::Decoder<T> without_masks(detail::without_values(raw.body, raw.omitted));
+          next = snapshot_of(without_masks);
+        }
         // A rollback may bring back a misspelled key, and must get through all the same.
         if (const auto reason = raw.rollback ? "" : find_misspelling(keys); !reason.empty()) return reason;
         log_unused_keys(keys.unused);

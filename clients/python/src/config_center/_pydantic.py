@@ -94,6 +94,11 @@ class _Walker:
             own = {member.key for member in node.value.values()} if isinstance(node.value, dict) else set()
             keys.merge(replace(trial, unused=[key for key in trial.unused if key not in own], unread_pointers=set()))
             return value
+        if schema.get("custom_init") and not schema["cls"].__init__.__module__.startswith("pydantic_settings."):
+            # The model's own __init__ gets all keys, and can read any value below them.
+            value = self.prepare(schema["schema"], node, trial := KeyUsage())
+            keys.merge(replace(trial, unread_pointers=set()))
+            return value
         if kind in _SCALARS and (value := _SCALARS[kind](node)) is not None:
             return value
         if kind in ("literal", "enum"):

@@ -22,6 +22,12 @@ std::string find_misspelling(const KeyUsage& applied, const KeyUsage& next);
 // Returns whether one of the values at these JSON Pointers is neither an unused key nor below one.
 bool takes_any(const KeyUsage& keys, const std::vector<std::string>& pointers);
 
+// Returns the JSON Pointers of the unused keys that are or contain one of these values.
+std::vector<std::string> unused_keys_with(const KeyUsage& keys, const std::vector<std::string>& pointers);
+
+// Returns the body of a snapshot without the values at these JSON Pointers. An item of a list becomes null.
+std::string without_values(const std::string& body, const std::vector<std::string>& pointers);
+
 // Turns "replicas[0].port" into "replicas[].port", which stands for this key in any item of the list.
 std::string without_indexes(const std::string& key);
 
