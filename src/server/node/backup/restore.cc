@@ -54,23 +54,6 @@ Result<> check_directory_owner(const Path& directory) {
                                          .user = owner != nullptr ? owner->pw_name : std::to_string(info.st_uid)});
 }
 
-// A node without configured secrets generates them. The restored data are encrypted with the key of this command, so
-// the node must use the same key.
-Result<> persist_encryption_key(const Settings& settings) {
-  const Path file = settings.data_dir / "secrets" / "encryption_key";
-  const std::string& key = settings.security.encryption_key;
-  if (!settings.vault.url.empty()) return {};  // the key must not be on a disk
-  if (key.empty() || settings.is_production() || !settings.raft.secret.empty() || path_exists(file)) return {};
-  TRYV(make_directories(file.parent_path(), 0700));
-  return write_file(file, key + "\n", 0600);
-}
-
-// load_encryption_key(), followed by the previous keys.
-Result<std::vector<std::string>> current_and_previous_keys(Settings settings) {
-  TRY(settings.security.encryption_key, load_encryption_key(settings));
-  return encryption_keys(settings);
-}
-
 // Adds the keys of the backup to the keyring of the later state, which may have retired them. The leader then retires
 // them again. Returns the keyring that the restored state will have, which is empty if the later one is unknown.
 Result<encryption::Keyring> merge_keyrings(const std::vector<std::string>& keys, const Path& restored,
@@ -211,48 +194,6 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
 }
 
 }  // namespace
-
-Result<Path> find_state_file(const Settings& settings) {
-  Path file = settings.state_file();
-  if (path_exists(file)) return file;
-  return fail(errors::DataDirectoryHasNoState{.directory = settings.data_dir.string()});
-}
-
-Result<std::string> load_encryption_key(Settings settings) {
-  const bool is_generated = settings.security.encryption_key.empty() && settings.raft.secret.empty();
-  if (is_generated && (settings.is_production() || !path_exists(settings.data_dir / "secrets" / "encryption_key")))
-    return std::string();
-  TRYV(generate_missing_secrets(settings));
-  return settings.security.encryption_key;
-}
-
-Result<std::string> find_backup_encryption_key(const Settings& settings, const backup::StorageFileRef& backup) {
-  TRY(const auto keys, current_and_previous_keys(settings));
-  if (keys.size() == 1) return keys.front();
-  for (const std::string& key : keys) {
-    const auto manifest = backup::read_manifest(backup, key);
-    if (manifest || manifest.error().code != Code::invalid_argument) return key;
-  }
-  return keys.front();
-}
-
-Path generated_encryption_key_path(const Settings& settings) {
-  const bool is_configured =
-      settings.origin_by_setting.at("security.encryption_key") != "default" || !settings.raft.secret.empty();
-  return is_configured || settings.is_production() ? Path() : settings.data_dir / "secrets" / "encryption_key";
-}
-
-Result<backup::CreateBackupResult> create_backup(const Settings& settings, const Path& destination, bool encrypt,
-                                                 const Clock& clock, const backup::ProgressCallback& on_progress,
-                                                 const backup::ProgressCallback& on_upload_progress) {
-  TRY(const Path state, find_state_file(settings));
-  TRY(const backup::CreateBackupOptions source, make_backup_options(settings, state, clock));
-  TRY(const std::string key, encrypt ? load_encryption_key(settings) : std::string());
-  if (encrypt && key.empty()) return fail(errors::BackupEncryptionNeedsKey{});
-  if (!destination.empty()) return backup::create_backup(source, destination, key, clock.wall_time(), on_progress);
-  TRY(const auto storage, open_backup_storage(settings));
-  return backup::create_backup(source, storage, key, clock.wall_time(), on_progress, on_upload_progress);
-}
 
 Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings,
                                                             const backup::StorageFileRef& backup, const Clock& clock) {

@@ -1,0 +1,28 @@
+#include "server/node/backup/manual_backup.h"
+
+#include "server/node/backup/backup_keys.h"
+#include "server/node/backup/backup_scheduler.h"
+#include "server/node/backup/errors.h"
+
+namespace cc::node {
+
+Result<Path> find_state_file(const Settings& settings) {
+  Path file = settings.state_file();
+  std::error_code error;
+  if (std::filesystem::exists(file, error)) return file;
+  return fail(errors::DataDirectoryHasNoState{.directory = settings.data_dir.string()});
+}
+
+Result<backup::CreateBackupResult> create_backup(const Settings& settings, const Path& destination, bool encrypt,
+                                                 const Clock& clock, const backup::ProgressCallback& on_progress,
+                                                 const backup::ProgressCallback& on_upload_progress) {
+  TRY(const Path state, find_state_file(settings));
+  TRY(const backup::CreateBackupOptions source, make_backup_options(settings, state, clock));
+  TRY(const std::string key, encrypt ? load_encryption_key(settings) : std::string());
+  if (encrypt && key.empty()) return fail(errors::BackupEncryptionNeedsKey{});
+  if (!destination.empty()) return backup::create_backup(source, destination, key, clock.wall_time(), on_progress);
+  TRY(const auto storage, open_backup_storage(settings));
+  return backup::create_backup(source, storage, key, clock.wall_time(), on_progress, on_upload_progress);
+}
+
+}  // namespace cc::node

@@ -1,0 +1,20 @@
+// Backs up a node's data directory without the node, which may be running.
+#pragma once
+
+#include "base/clock.h"
+#include "base/result.h"
+#include "server/backup/backup.h"
+#include "server/node/settings/settings.h"
+
+namespace cc::node {
+
+// Returns the path of the node's state, or fails with not_found.
+Result<Path> find_state_file(const Settings& settings);
+
+// Backs up the state in the node's data directory; see backup::create_backup(). An empty `destination` is the
+// configured storage. Fails with not_found if there is no state.
+Result<backup::CreateBackupResult> create_backup(const Settings& settings, const Path& destination, bool encrypt,
+                                                 const Clock& clock, const backup::ProgressCallback& on_progress = {},
+                                                 const backup::ProgressCallback& on_upload_progress = {});
+
+}  // namespace cc::node
