@@ -8,8 +8,8 @@
 #include "server/backup/errors.h"
 #include "server/backup/local_storage.h"
 #include "server/backup/object_store/azure.h"
+#include "server/backup/object_store/cloud_identity.h"
 #include "server/backup/object_store/gcs.h"
-#include "server/backup/object_store/pod_identity.h"
 #include "server/backup/object_store/s3.h"
 
 namespace cc::backup {
@@ -29,7 +29,7 @@ Result<S3SigningKey> parse_signing_key(const StorageOptions& options) {
 Result<std::shared_ptr<Storage>> open_s3(const StorageOptions& options, const StoreOptions& store, S3Options s3,
                                          const Clock& clock) {
   s3.signing_key.region = options.region;
-  if (!store.pod_identity) {
+  if (!store.cloud_identity) {
     TRY(s3.signing_key, parse_signing_key(options));
   }
   const bool has_endpoint = !options.endpoint.empty();
@@ -44,7 +44,7 @@ Result<std::shared_ptr<Storage>> open_s3(const StorageOptions& options, const St
 Result<std::shared_ptr<Storage>> open_azure(const StorageOptions& options, const StoreOptions& store,
                                             const Clock& clock) {
   AzureAccount account;
-  if (store.pod_identity) {
+  if (store.cloud_identity) {
     if (options.endpoint.empty()) return fail(errors::AzureIdentityNeedsEndpoint{});
     TRY(account.endpoint, parse_endpoint(options.endpoint));
     account.name = extract_azure_account_name(account.endpoint);
@@ -56,12 +56,12 @@ Result<std::shared_ptr<Storage>> open_azure(const StorageOptions& options, const
 
 Result<std::shared_ptr<Storage>> open_gcs(StorageOptions options, const StoreOptions& store, const Clock& clock) {
   if (options.endpoint.empty()) options.endpoint = kDefaultGcsEndpoint;
-  if (!store.pod_identity && !trim(options.credentials).starts_with('{')) {
+  if (!store.cloud_identity && !trim(options.credentials).starts_with('{')) {
     options.region = "auto";
     return open_s3(options, store, {.display_scheme = "gs"}, clock);
   }
   GcsServiceAccount account;
-  if (!store.pod_identity) {
+  if (!store.cloud_identity) {
     TRY(account, parse_service_account(options.credentials));
   }
   TRY(Endpoint endpoint, parse_endpoint(options.endpoint));
@@ -80,7 +80,7 @@ Result<std::shared_ptr<Storage>> open_storage(const StorageOptions& options, con
   TRY(BucketPath bucket, parse_bucket_path(options.path));
   const StoreOptions store{.bucket = std::move(bucket),
                            .http = {.ca_file = options.ca_file, .timeout = options.timeout, .stop = stop},
-                           .pod_identity = find_pod_identity(normalized)};
+                           .cloud_identity = find_cloud_identity(normalized)};
   if (options.type == "s3") return open_s3(normalized, store, {}, clock);
   if (options.type == "azure") return open_azure(normalized, store, clock);
   return open_gcs(normalized, store, clock);

@@ -72,8 +72,8 @@ class AzureStorage final : public ObjectStorage {
     request.headers.emplace_back("x-ms-date", fmt::format("{:%a, %d %b %Y %H:%M:%S} GMT", now));
     request.headers.emplace_back("x-ms-version", kVersion);
     std::string query = encode_canonical_query(operation.query);
-    if (pod_credentials_) {
-      TRY(const TemporaryCredentials credentials, pod_credentials_->get_credentials());
+    if (cloud_credentials_) {
+      TRY(const TemporaryCredentials credentials, cloud_credentials_->get_credentials());
       request.headers.emplace_back("authorization", "Bearer " + credentials.token);
     } else if (account_.shared_key.empty()) {
       query += (query.empty() ? "" : "&") + account_.sas_token;

@@ -72,8 +72,8 @@ class GcsStorage final : public ObjectStorage {
  private:
   // Returns the current token, or requests a new one if it has expired.
   Result<std::string> get_token() {
-    if (pod_credentials_) {
-      TRY(const TemporaryCredentials credentials, pod_credentials_->get_credentials());
+    if (cloud_credentials_) {
+      TRY(const TemporaryCredentials credentials, cloud_credentials_->get_credentials());
       return credentials.token;
     }
     if (!token_.empty() && clock_.wall_time() < token_expires_at_) return token_;

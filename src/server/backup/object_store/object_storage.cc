@@ -14,7 +14,7 @@ ObjectStorage::ObjectStorage(std::string location_prefix, std::string range_head
       bucket_(options.bucket),
       http_(options.http),
       clock_(clock) {
-  if (options.pod_identity) pod_credentials_.emplace(*options.pod_identity, options.http, clock);
+  if (options.cloud_identity) cloud_credentials_.emplace(*options.cloud_identity, options.http, clock);
 }
 
 std::string ObjectStorage::location(const std::string& name) const {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "server/backup/object_store/bucket.h"
+#include "server/backup/object_store/cloud_identity.h"
 #include "server/backup/object_store/http_client.h"
-#include "server/backup/object_store/pod_identity.h"
 #include "server/backup/storage.h"
 
 namespace cc::backup {
@@ -17,7 +17,7 @@ namespace cc::backup {
 struct StoreOptions {
   BucketPath bucket;  // for Azure: the container
   HttpClient::Options http;
-  std::optional<PodIdentity> pod_identity;  // in place of a stored key
+  std::optional<CloudIdentity> cloud_identity;  // in place of a stored key
 };
 
 class ObjectStorage : public Storage {
@@ -58,7 +58,7 @@ class ObjectStorage : public Storage {
   const BucketPath bucket_;
   HttpClient http_;
   const Clock& clock_;
-  std::optional<PodCredentialsProvider> pod_credentials_;
+  std::optional<CloudCredentialsProvider> cloud_credentials_;
 };
 
 }  // namespace cc::backup

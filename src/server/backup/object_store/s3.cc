@@ -122,8 +122,8 @@ class S3Storage final : public ObjectStorage {
 
  private:
   Result<S3SigningKey> current_key() {
-    if (!pod_credentials_) return options_.signing_key;
-    TRY(const TemporaryCredentials credentials, pod_credentials_->get_credentials());
+    if (!cloud_credentials_) return options_.signing_key;
+    TRY(const TemporaryCredentials credentials, cloud_credentials_->get_credentials());
     return S3SigningKey{.access_key_id = credentials.access_key_id,
                         .secret_access_key = credentials.secret_access_key,
                         .session_token = credentials.token,

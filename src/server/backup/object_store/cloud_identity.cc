@@ -1,4 +1,4 @@
-#include "server/backup/object_store/pod_identity.h"
+#include "server/backup/object_store/cloud_identity.h"
 
 #include <chrono>
 #include <cstdlib>
@@ -25,34 +25,34 @@ std::string getenv_or(const char* name, const std::string& fallback = {}) {
   return value != nullptr && *value != '\0' ? std::string(value) : fallback;
 }
 
-std::optional<PodIdentity> aws_identity(const std::string& region) {
+std::optional<CloudIdentity> aws_identity(const std::string& region) {
   const std::string token = getenv_or("AWS_WEB_IDENTITY_TOKEN_FILE"), role = getenv_or("AWS_ROLE_ARN");
   if (!token.empty() && !role.empty()) {
     const std::string regional =
         fmt::format("https://sts.{}.amazonaws.com{}/", region, region.starts_with("cn-") ? ".cn" : "");
-    return PodIdentity{.kind = PodIdentity::Kind::aws_web_identity,
-                       .credentials_url = getenv_or("AWS_ENDPOINT_URL_STS", regional),
-                       .token_file = token,
-                       .form_fields = {{"Action", "AssumeRoleWithWebIdentity"},
-                                       {"Version", "2011-06-15"},
-                                       {"RoleArn", role},
-                                       {"RoleSessionName", getenv_or("AWS_ROLE_SESSION_NAME", "config-center")}}};
+    return CloudIdentity{.kind = CloudIdentity::Kind::aws_web_identity,
+                         .credentials_url = getenv_or("AWS_ENDPOINT_URL_STS", regional),
+                         .token_file = token,
+                         .form_fields = {{"Action", "AssumeRoleWithWebIdentity"},
+                                         {"Version", "2011-06-15"},
+                                         {"RoleArn", role},
+                                         {"RoleSessionName", getenv_or("AWS_ROLE_SESSION_NAME", "config-center")}}};
   }
-  PodIdentity agent{.kind = PodIdentity::Kind::aws_agent,
-                    .credentials_url = getenv_or("AWS_CONTAINER_CREDENTIALS_FULL_URI"),
-                    .token_file = getenv_or("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE")};
+  CloudIdentity agent{.kind = CloudIdentity::Kind::aws_agent,
+                      .credentials_url = getenv_or("AWS_CONTAINER_CREDENTIALS_FULL_URI"),
+                      .token_file = getenv_or("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE")};
   if (agent.credentials_url.empty() || agent.token_file.empty()) return std::nullopt;
   return agent;
 }
 
-std::optional<PodIdentity> azure_identity() {
+std::optional<CloudIdentity> azure_identity() {
   const std::string token = getenv_or("AZURE_FEDERATED_TOKEN_FILE"), tenant = getenv_or("AZURE_TENANT_ID"),
                     client = getenv_or("AZURE_CLIENT_ID");
   if (token.empty() || tenant.empty() || client.empty()) return std::nullopt;
   std::string host = getenv_or("AZURE_AUTHORITY_HOST", "https://login.microsoftonline.com");
   if (host.ends_with('/')) host.pop_back();
-  return PodIdentity{
-      .kind = PodIdentity::Kind::azure,
+  return CloudIdentity{
+      .kind = CloudIdentity::Kind::azure,
       .credentials_url = fmt::format("{}/{}/oauth2/v2.0/token", host, percent_encode(tenant)),
       .token_file = token,
       .form_fields = {{"grant_type", "client_credentials"},
@@ -62,23 +62,23 @@ std::optional<PodIdentity> azure_identity() {
 }
 
 // GKE sets no variable of its own. Outside of a pod, missing credentials stay an error at the start.
-std::optional<PodIdentity> google_identity() {
+std::optional<CloudIdentity> google_identity() {
   const bool is_pod = !getenv_or("KUBERNETES_SERVICE_HOST").empty();
   const std::string host = getenv_or("GCE_METADATA_HOST", is_pod ? "metadata.google.internal" : "");
   if (host.empty()) return std::nullopt;
-  return PodIdentity{
-      .kind = PodIdentity::Kind::google,
+  return CloudIdentity{
+      .kind = CloudIdentity::Kind::google,
       .credentials_url = fmt::format("http://{}/computeMetadata/v1/instance/service-accounts/default/token", host)};
 }
 
-HttpClient::Options identity_http_options(HttpClient::Options http, PodIdentity::Kind kind) {
-  http.bypass_proxy = kind == PodIdentity::Kind::aws_agent || kind == PodIdentity::Kind::google;  // they are local
+HttpClient::Options identity_http_options(HttpClient::Options http, CloudIdentity::Kind kind) {
+  http.bypass_proxy = kind == CloudIdentity::Kind::aws_agent || kind == CloudIdentity::Kind::google;  // they are local
   return http;
 }
 
 // Members that the body lacks are empty.
-TemporaryCredentials parse_credentials(const std::string& body, PodIdentity::Kind kind, Timestamp now) {
-  if (kind == PodIdentity::Kind::aws_web_identity) {
+TemporaryCredentials parse_credentials(const std::string& body, CloudIdentity::Kind kind, Timestamp now) {
+  if (kind == CloudIdentity::Kind::aws_web_identity) {
     pugi::xml_document document;
     document.load_buffer(body.data(), body.size());
     const pugi::xml_node credentials =
@@ -94,7 +94,7 @@ TemporaryCredentials parse_credentials(const std::string& body, PodIdentity::Kin
     if (found == nullptr) return std::string();
     return found->is_string() ? std::string(found->get_string()) : boost::json::serialize(*found);
   };
-  if (kind == PodIdentity::Kind::aws_agent) {
+  if (kind == CloudIdentity::Kind::aws_agent) {
     return {.access_key_id = text("AccessKeyId"),
             .secret_access_key = text("SecretAccessKey"),
             .token = text("Token"),
@@ -106,7 +106,7 @@ TemporaryCredentials parse_credentials(const std::string& body, PodIdentity::Kin
 
 }  // namespace
 
-std::optional<PodIdentity> find_pod_identity(const StorageOptions& options) {
+std::optional<CloudIdentity> find_cloud_identity(const StorageOptions& options) {
   if (!trim(options.credentials).empty()) return std::nullopt;
   if (options.type == "s3") return aws_identity(options.region);
   if (options.type == "azure") return azure_identity();
@@ -114,13 +114,13 @@ std::optional<PodIdentity> find_pod_identity(const StorageOptions& options) {
   return std::nullopt;
 }
 
-PodCredentialsProvider::PodCredentialsProvider(PodIdentity identity, HttpClient::Options http_options,
-                                               const Clock& clock)
+CloudCredentialsProvider::CloudCredentialsProvider(CloudIdentity identity, HttpClient::Options http_options,
+                                                   const Clock& clock)
     : identity_(std::move(identity)),
       http_(identity_http_options(std::move(http_options), identity_.kind)),
       clock_(clock) {}
 
-Result<TemporaryCredentials> PodCredentialsProvider::get_credentials() {
+Result<TemporaryCredentials> CloudCredentialsProvider::get_credentials() {
   if (cached_ && clock_.wall_time() + kCredentialsRefreshMargin < cached_->expires_at) return *cached_;
   auto fetched = fetch();
   if (!fetched) return fail(std::move(fetched).error().with_context(errors::StorePodIdentity{}));
@@ -128,19 +128,19 @@ Result<TemporaryCredentials> PodCredentialsProvider::get_credentials() {
   return *cached_;
 }
 
-Result<TemporaryCredentials> PodCredentialsProvider::fetch() {
-  const PodIdentity::Kind kind = identity_.kind;
+Result<TemporaryCredentials> CloudCredentialsProvider::fetch() {
+  const CloudIdentity::Kind kind = identity_.kind;
   std::string body;
   const auto make_request = [&]() -> Result<HttpRequest> {
-    if (kind == PodIdentity::Kind::google)
+    if (kind == CloudIdentity::Kind::google)
       return HttpRequest{.url = identity_.credentials_url, .headers = {{"metadata-flavor", "Google"}}};
     const Result<std::string> file = read_file(identity_.token_file);
     if (!file) return fail(Code::permission_denied, file.error());  // not_found would mean that there is no backup
     const std::string token(trim(*file));
-    if (kind == PodIdentity::Kind::aws_agent)
+    if (kind == CloudIdentity::Kind::aws_agent)
       return HttpRequest{.url = identity_.credentials_url, .headers = {{"authorization", token}}};
     auto form_fields = identity_.form_fields;
-    form_fields.emplace_back(kind == PodIdentity::Kind::azure ? "client_assertion" : "WebIdentityToken", token);
+    form_fields.emplace_back(kind == CloudIdentity::Kind::azure ? "client_assertion" : "WebIdentityToken", token);
     body = encode_canonical_query(std::move(form_fields));
     return HttpRequest{.method = "POST",
                        .url = identity_.credentials_url,

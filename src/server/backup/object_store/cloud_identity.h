@@ -14,14 +14,14 @@
 namespace cc::backup {
 
 // Describes where and how to fetch the credentials.
-struct PodIdentity {
+struct CloudIdentity {
   enum class Kind { aws_web_identity, aws_agent, azure, google } kind;
   std::string credentials_url;
   std::string token_file{};                                        // the pod's own token; empty for google
   std::vector<std::pair<std::string, std::string>> form_fields{};  // sent along with that token
 };
 // Reads the environment variables that each cloud sets in a pod for its own tools. Returns nullopt if they are not set.
-std::optional<PodIdentity> find_pod_identity(const StorageOptions& options);
+std::optional<CloudIdentity> find_cloud_identity(const StorageOptions& options);
 
 struct TemporaryCredentials {
   std::string access_key_id, secret_access_key;  // only for S3
@@ -30,9 +30,9 @@ struct TemporaryCredentials {
 };
 
 // Not thread-safe.
-class PodCredentialsProvider {
+class CloudCredentialsProvider {
  public:
-  PodCredentialsProvider(PodIdentity identity, HttpClient::Options http_options, const Clock& clock);
+  CloudCredentialsProvider(CloudIdentity identity, HttpClient::Options http_options, const Clock& clock);
 
   // Refreshes the credentials if they expire within minutes. A refresh rereads the pod's token, which the kubelet
   // rotates.
@@ -41,7 +41,7 @@ class PodCredentialsProvider {
  private:
   Result<TemporaryCredentials> fetch();
 
-  const PodIdentity identity_;
+  const CloudIdentity identity_;
   HttpClient http_;
   const Clock& clock_;
   std::optional<TemporaryCredentials> cached_;
