@@ -2,7 +2,11 @@
 # itself. `config-center node settings reference` lists all settings; `config-center node settings check FILE` says what is wrong with
 # a file. The service's data directory is /var/lib/config-center.
 
-# app_env: production        # refuses to start without secrets that it is given
+backup:
+  storage:
+    path: /var/lib/config-center-backups   # mount another disk here, or name an object store
+
+# app_env: production        # refuses to start without secrets that it is given, or without TLS on other addresses
 #
 # server:
 #   host: 0.0.0.0

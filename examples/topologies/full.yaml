@@ -206,10 +206,11 @@ security:
 backup:
   schedule: {cron: "0 3 * * *", enabled: true}    # five fields, or @daily; TZ=Europe/Berlin before them
   retention: {max_backups: 7, max_age: 30d}
-  # archive: referenced     # included: backups also contain the history of the archive
+  # archive: included       # referenced: backups leave out the history in the archive
+  # restore_from: none      # for one deployment: start without data although there are backups
   # priority: idle
   # verify: {restored_every: 7d}                  # a trial restore; default: never
-  # storage:                # default: a directory in the node's data_dir
+  # storage:                # default: /var/lib/config-center-backups on each voter's host
   #   type: s3              # local, s3, azure or gcs
   #   path: backups/shop    # a bucket and a prefix; for local a directory, such as /backups
   #   endpoint: https://s3.example.org

@@ -79,6 +79,9 @@ def start(unit):
         path = pathlib.Path("/var/lib", directory)
         path.mkdir(mode=0o700, exist_ok=True)
         os.chown(path, account.pw_uid, account.pw_gid)
+    for line in settings.get("ExecStartPre", []) if unit == "config-center.service" else []:
+        identity = {} if line.startswith("+") else {"user": account.pw_uid, "group": account.pw_gid}
+        subprocess.run(expand_command(line, variables), env=variables, cwd="/", check=line[0] != "-", **identity)
     command = expand_command(settings["ExecStart"][-1], variables)
     if (STATE_DIRECTORY / "slow").exists():
         held = STATE_DIRECTORY / f"{unit}.held"

@@ -61,20 +61,28 @@ EVERYTHING = {
     "extraVolumes": [{"name": "more", "emptyDir": {}}],
     "extraVolumeMounts": [{"name": "more", "mountPath": "/more"}],
 }
+# What the guide's first installation decides. The chart has no default for it.
+DECISIONS = {"backups": {"accessMode": "ReadWriteOnce"}, "settings": {"security": {"trusted_network": True}}}
 VALUES = {"defaults": {}, "one node": {"replicas": 1}, "everything": EVERYTHING, **EXAMPLES}
 each_example = pytest.mark.parametrize("example", VALUES)
 
 
-def helm(*arguments, values=None):
+def merge(base, values):
+    if not (isinstance(base, dict) and isinstance(values, dict)):
+        return values
+    return base | {name: merge(base.get(name), value) for name, value in values.items()}
+
+
+def helm(*arguments, values=None, base=DECISIONS):
     program = shutil.which("helm") or max(DIRECTORY.glob("kubernetes-helm-*/bin/helm"), default=None)
     assert program, "Helm is not installed: install micromamba, and run script/bootstrap helm"
     command = [program, *arguments, "--namespace=space", "--kube-version=1.34.0", "--values=-"]
-    return subprocess.run(command, input=json.dumps(values or {}), capture_output=True, text=True)
+    return subprocess.run(command, input=json.dumps(merge(base, values or {})), capture_output=True, text=True)
 
 
-def render(values, *options):
+def render(values, *options, base=DECISIONS):
     """(kind, name) → object."""
-    result = helm("template", "cc", CHART, *options, values=values)
+    result = helm("template", "cc", CHART, *options, values=values, base=base)
     assert result.returncode == 0, result.stderr
     objects = filter(None, yaml.load_all(result.stdout, yaml.CSafeLoader))
     return {(item["kind"], item["metadata"]["name"].removeprefix("cc-config-center")): item for item in objects}
@@ -82,7 +90,8 @@ def render(values, *options):
 
 @functools.cache
 def render_example(example):
-    return render(VALUES[example])
+    is_complete = example in ("values.yaml", "observers.yaml", "everything")
+    return render(VALUES[example], base={} if is_complete else DECISIONS)
 
 
 def pods(objects):
@@ -148,7 +157,7 @@ class Cluster:
         def local_path(text):
             text = text.replace("$(CONFIG_CENTER_RAFT_NODE_ID)", "cc-config-center-0")
             directories = "|".join(path for name, path in mounts.items() if name != "tmp")
-            return re.sub(rf"(?<![\w/])({directories})/", rf"{self.directory}\1/", text)
+            return re.sub(rf"(?<![\w/])({directories})(?![\w.-])", rf"{self.directory}\1", text)
 
         for volume in pod["spec"]["volumes"]:
             for name, text in self.volume_files(volume, pod).items():
@@ -159,6 +168,7 @@ class Cluster:
                 file.touch(0o600)
                 file.write_text(text)
         variables = dict(self.objects["ConfigMap", "-start"]["data"]) if "envFrom" in container else {}
+        variables["CONFIG_CENTER_SERVER_HOST"] = "::"  # as in the image
         for variable in container["env"]:
             key = variable.get("valueFrom", {}).get("secretKeyRef")
             if not key:
@@ -202,6 +212,16 @@ BUCKET = {"backup": {"storage": {"type": "s3", "path": "bucket"}}}
         ),
         ({"tls": {"existingSecret": "tls"}, "settings": {"server": {"tls": {"client_ca_file": "/etc/ca"}}}}, "/etc/ca"),
         ({"extraEnv": [{"name": "CONFIG_CENTER_LOG_LEVEL", "value": "loud"}]}, "loud"),
+        (
+            {
+                "settings": {
+                    "security": {"trusted_network": False},
+                    "server": {"tls": {"ends_at_proxy": True}},
+                    "database": {"host": "postgres", "sslmode": "disable"},
+                }
+            },
+            format_message("database_in_clear_text", mode="disable"),
+        ),
     ],
 )
 def test_the_job_rejects_what_a_node_would_reject(values, words, tmp_path):
@@ -308,8 +328,9 @@ def test_all_pods_are_restricted(example):
         assert context["runAsNonRoot"] and context["seccompProfile"] == {"type": "RuntimeDefault"}
         assert ("runAsUser" in context) == ("fsGroup" in context) == (not VALUES[example].get("openshift"))
         volumes = {volume["name"]: set(volume) - {"name"} for volume in pod.get("volumes", ())}
-        assert set().union(*volumes.values()) <= {"configMap", "downwardAPI", "emptyDir", "projected", "secret"}
-        for container in pod["containers"]:
+        allowed = {"configMap", "downwardAPI", "emptyDir", "persistentVolumeClaim", "projected", "secret"}
+        assert set().union(*volumes.values()) <= allowed
+        for container in pod["containers"] + pod.get("initContainers", []):
             assert container["securityContext"] == {
                 "allowPrivilegeEscalation": False,
                 "capabilities": {"drop": ["ALL"]},
@@ -344,11 +365,56 @@ def test_fields_that_kubernetes_cannot_change_depend_only_on_the_name():
     }
     spec = render_example("everything")["StatefulSet", ""]["spec"]
     assert spec["selector"] == {"matchLabels": labels}
-    assert spec["volumeClaimTemplates"][0]["metadata"] == {"name": "data", "labels": labels}
+    for claims in (spec["volumeClaimTemplates"], render({})["StatefulSet", ""]["spec"]["volumeClaimTemplates"]):
+        assert [claim["metadata"] for claim in claims] == [{"name": "data", "labels": labels}]
     assert (spec["podManagementPolicy"], spec["serviceName"]) == ("Parallel", "cc-config-center-nodes")
     assert [labels.items() <= pod["metadata"]["labels"].items() for pod in pods(render_example("everything"))].count(
         True
     ) == 1
+
+
+def test_backups_and_clear_text_need_a_decision():
+    refused = helm("template", "cc", CHART, base={})
+    assert refused.returncode != 0 and "backups.accessMode" in refused.stderr and "trusted_network" in refused.stderr
+    at_proxy = {"replicas": 1, "settings": {"server": {"tls": {"ends_at_proxy": True}}}}
+    assert render(at_proxy, base={})["PersistentVolumeClaim", "-backups"]["spec"]["accessModes"] == ["ReadWriteOnce"]
+
+
+def backup_claim_of_nodes(objects):
+    """The claim at the path to which the nodes write their backups."""
+    path = yaml.safe_load(objects["ConfigMap", ""]["data"]["config.yaml"])["backup"]["storage"]["path"]
+    pod = node_pod(objects)["spec"]
+    [name] = [mount["name"] for mount in pod["containers"][0]["volumeMounts"] if mount["mountPath"] == path]
+    [claim] = [volume["persistentVolumeClaim"]["claimName"] for volume in pod["volumes"] if volume["name"] == name]
+    return claim
+
+
+@pytest.mark.parametrize("mode", ["ReadWriteOnce", "ReadWriteMany"])
+def test_the_claim_for_backups_outlives_the_release_and_its_data(mode):
+    objects = render({"backups": {"accessMode": mode}})
+    claim = objects["PersistentVolumeClaim", "-backups"]
+    assert backup_claim_of_nodes(objects) == claim["metadata"]["name"] and claim["spec"]["accessModes"] == [mode]
+    assert claim["metadata"]["annotations"]["helm.sh/resource-policy"] == "keep"
+    assert "app.kubernetes.io/instance" not in claim["metadata"]["labels"]
+    assert ("podAffinity" in node_pod(objects)["spec"].get("affinity", {})) == (mode == "ReadWriteOnce")
+
+
+def test_no_claim_is_created_for_another_place_of_the_backups():
+    own = render({"backups": {"existingClaim": "own"}})
+    assert backup_claim_of_nodes(own) == "own"
+    for objects in (own, render({"settings": BUCKET}), render_example("observers.yaml")):
+        assert "PersistentVolumeClaim" not in {kind for kind, _ in objects}
+
+
+def test_a_pod_moves_the_backups_off_its_data_volume(tmp_path):
+    pod = node_pod(render_example("defaults"))
+    old = tmp_path / "var/lib/config-center/backups/20261128T031500Z-r1042.ccbackup"
+    old.parent.mkdir(parents=True)
+    old.touch()
+    [container] = pod["spec"]["initContainers"]
+    result = Cluster(render_example("defaults"), tmp_path).run({"spec": {**pod["spec"], "containers": [container]}})
+    assert (result.returncode, result.stderr) == (0, "")
+    assert not old.exists() and (tmp_path / "var/lib/config-center-backups" / old.name).exists()
 
 
 def test_settings_of_the_user_and_of_the_chart_are_merged():
@@ -471,7 +537,8 @@ def test_observers_get_only_the_raft_secret_of_the_voters():
         ({"service": {"type": "NodePort"}}, "differ by 1000"),
         ({"service": {"nodePort": 30848}}, "no effect with the type ClusterIP"),
         ({"ingress": {"enabled": True}}, "Set ingress.host"),
-        ({"restoreFrom": "latest"}, "Set settings.backup.storage"),
+        ({"spread": {"machines": "required"}}, "cannot be spread"),
+        ({"settings": {"backup": {"storage": {"path": "/var/lib/config-center/more"}}}}, "apart from the data"),
         ({"peers": {"address": "one.example.com:7848"}}, "each pod its own host name"),
         ({"monitoring": {"rules": {"enabled": True}}}, "Set monitoring.podMonitor.enabled"),
         ({"podLabels": {"app.kubernetes.io/name": "x"}}, "selects its pods by it"),

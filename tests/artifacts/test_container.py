@@ -17,6 +17,7 @@ from harness.machine import require_program
 
 HERE = pathlib.Path(__file__).parent
 GOLDEN = HERE / "golden/container"
+BACKUPS = "./backups/nodes"
 INSTALLATIONS = sorted(path.name for path in GOLDEN.iterdir())
 
 
@@ -94,7 +95,8 @@ def test_services_depend_only_on_existing_ones_with_health_checks(services):
     for name, service in services.items():
         for other, mode in service.get("depends_on", {}).items():
             assert other in services and other != name
-            assert mode["condition"] in ("service_started", "service_healthy")
+            assert mode["condition"] in ("service_started", "service_healthy", "service_completed_successfully")
+            assert (mode["condition"] == "service_completed_successfully") == (services[other]["restart"] == "no")
             if mode["condition"] == "service_healthy":
                 assert "healthcheck" in services[other]
 
@@ -111,9 +113,16 @@ def test_secrets_and_volumes_exist_and_are_used(compose, services):
 def test_mounted_files_exist_and_are_read_only(directory, services):
     for service in services.values():
         for mount in service["volumes"]:
-            if mount["type"] == "bind" and mount["source"].startswith("./"):
+            if mount["type"] == "bind" and mount["source"].startswith("./") and mount["source"] != BACKUPS:
                 assert (directory / mount["source"]).exists(), mount
                 assert mount["read_only"], mount
+
+
+def test_all_nodes_keep_their_backups_in_a_directory_that_is_no_volume(services):
+    for name, service in services.items():
+        if name.startswith(("config-center", "move-backups")):
+            target = service["environment"]["CONFIG_CENTER_BACKUP_STORAGE_PATH"]
+            assert {"type": "bind", "source": BACKUPS, "target": target} in service["volumes"]
 
 
 def test_every_service_is_restricted_and_has_a_health_check(services):
@@ -123,7 +132,7 @@ def test_every_service_is_restricted_and_has_a_health_check(services):
         assert re.fullmatch(r"[1-9]\d*:\d+", service["user"]), name
         assert set(service["deploy"]["resources"]["limits"]) == {"cpus", "memory", "pids"}, name
         assert service["logging"]["options"]["max-size"], name
-        assert service["healthcheck"]["test"], name
+        assert service["restart"] == "no" or service["healthcheck"]["test"], name
 
 
 # --- the variables and secrets ---
@@ -133,7 +142,7 @@ def test_every_variable_has_a_value_in_env_and_every_value_is_used(directory):
     provided = dict(re.findall(r"^([A-Z_]+)=(.+)$", (directory / ".env").read_text(), re.M))
     # `$$` is a dollar.
     used = set(re.findall(r"\$\{([A-Z_]+)", (directory / "compose.yaml").read_text().replace("$$", "")))
-    assert used == set(provided)
+    assert used == {*provided, "RESTORE_FROM"}, "the guide sets that one for a single start"
 
 
 def test_secrets_are_files_created_as_env_describes(directory, compose, tmp_path):

@@ -17,6 +17,7 @@ import zipfile
 import pytest
 
 from harness import ROOT, machine
+from harness.errors import has_reason
 from harness.node import ADMIN_PASSWORD, BINARY, Node
 from harness.packages import packaging_environment
 
@@ -302,6 +303,28 @@ def test_debian_package_declares_dependencies_and_configuration_files(deb_packag
     listed = run("dpkg-deb", "--contents", deb_package).splitlines()
     assert {line.split()[1] for line in listed} == {"root/root"}
     assert (deb_root / "usr/share/doc/config-center/copyright").exists()
+
+
+@pytest.mark.root
+@machine.needs_namespaces
+@pytest.mark.parametrize("variable", ["", "CONFIG_CENTER_SECURITY_TRUSTED_NETWORK=true"])
+def test_upgrade_fails_if_the_running_node_would_not_start_again(deb_root, tmp_path, variable):
+    """`sleep` stands for the node, whose unit may give it the missing setting as a variable."""
+    secrets = {name: os.urandom(32).hex() for name in ("jwt_secret", "encryption_key")}
+    settings = json.dumps({"app_env": "production", "server": {"host": "0.0.0.0"}, "security": secrets})
+    script = f"""set -e
+        mount -t tmpfs -o mode=755 none /run; mkdir -p /run/systemd/system /run/bin /run/deb /run/etc
+        cp -a /etc/. /run/etc; mount --bind /run/etc /etc; mount --bind {deb_root} /run/deb; chmod 755 /run/deb
+        mount -t overlay -o lowerdir=/run/deb/usr:/usr none /usr
+        mkdir -p /etc/config-center; echo '{settings}' >/etc/config-center/config.yaml
+        env -i DATA_DIR=/run/data {variable} /bin/sleep 600 &
+        until [ "$(cat /proc/$!/comm)" = sleep ]; do sleep 0.05; done
+        printf '#!/bin/sh\\n[ "$1" != show ] || echo %s\\n' $! >/run/bin/systemctl; chmod 755 /run/bin/systemctl
+        PATH=/run/bin:/usr/sbin:/usr/bin sh {ROOT}/packaging/debian/postinst configure 2.0.0"""
+    namespaces = ["unshare", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
+    result = subprocess.run([*namespaces, "sh", "-c", script], capture_output=True, text=True, timeout=300)
+    assert result.returncode == (0 if variable else 1), result.stderr
+    assert has_reason(result.stderr, "plain_http_in_production") == (not variable), result.stderr
 
 
 @pytest.mark.parametrize(

@@ -15,7 +15,7 @@ from harness import ROOT, TESTS
 from harness.errors import has_reason
 from harness.machine import LOOPBACK_UP
 from harness.node import BINARY, wait_until
-from harness.packages import build_variants
+from harness.packages import build_variants, repack_deb
 
 HERE = pathlib.Path(__file__).parent
 TOPOLOGY = """name: small
@@ -185,6 +185,63 @@ def restore_backup(small, directory, key):
     assert small.request("GET", key)[0] == 404
 
 
+def discard_new_access(small, directory):
+    backup = small.json("deploy", "backup", directory / "more")["file"]
+    assert small.request("PUT", "/v1/users/intruder", b'{"password": "the words of an intruder"}')[0] == 201
+    small("deploy", "restore", backup, "--discard-new-access", "--yes")
+    assert small.request("GET", "/v1/users/intruder")[0] == 404
+
+
+def refuse_settings(small, good):
+    """A release that refuses the unchanged settings does not stop the node."""
+
+    def refuse(tree):
+        program = tree / "usr/bin/config-center"
+        program.rename(program.with_name("real"))
+        program.write_text('#!/bin/sh\n[ "$1" != node ] && exec "${0%/*}/real" "$@"\necho too strict >&2; exit 2\n')
+        program.chmod(0o755)
+
+    process = pathlib.Path(os.environ["STAND_IN"], "config-center.service")
+    before = process.read_text()
+    output = small("deploy", "apply", "--package", repack_deb(good, small.directory, "strict", refuse), expect=1)
+    assert has_reason(output, "step_node_settings") and "too strict" in output, output
+    assert process.read_text() == before
+
+
+def destroy_and_restore(small, key):
+    """The backups outlive the installation, also those that version 2.0 kept in the data directory."""
+    old, kept = pathlib.Path("/var/lib/config-center/backups"), pathlib.Path("/var/lib/config-center-backups")
+
+    def back_up_like_2_0(content):
+        assert small.request("PUT", key, content)[0] in (200, 201)
+        program = "runuser -u config-center -- /opt/config-center/current/bin/config-center"
+        variables = {**os.environ, "CONFIG_CENTER_BACKUP_STORAGE_PATH": str(old)}
+        create = f"{program} backup create --config /etc/config-center/config.yaml"
+        subprocess.run(create.split(), env=variables, cwd="/", check=True)
+
+    back_up_like_2_0(b"a: 4\n")
+    small("deploy", "restart", "--component", "app")
+    assert not [*old.iterdir()] and len([*kept.glob("*.ccbackup")]) == 1
+    back_up_like_2_0(b"a: 5\n")
+    small("deploy", "stop", "--yes")
+    small("deploy", "destroy", "--name", "small")
+    assert not pathlib.Path("/opt/config-center").exists() and not old.parent.exists()
+    assert len([*kept.glob("*.ccbackup")]) == 2 and [*kept.glob("before-deployments/*.ccbackup")]
+
+    assert has_reason(small("deploy", "apply", expect=1), "empty_nodes_beside_backups")
+    assert has_reason(small("deploy", "restore", "yesterday", "--yes", expect=1), "stored_backup_not_found")
+    (corrupt := small.directory / "corrupt.ccbackup").write_bytes(b"no backup")
+    assert "all steps were undone" in small("deploy", "restore", corrupt, "--yes", expect=1)
+    small("deploy", "restore", "latest", "--yes")
+    assert small.pending_steps() == [] and small.request("GET", key) == (200, b"a: 5\n")
+
+    small("deploy", "destroy", "--name", "small")
+    small.file.write_text(TOPOLOGY + "backup: {restore_from: none}\n")
+    small("deploy", "apply")
+    assert small.request("GET", key)[0] == 404
+    small("deploy", "destroy", "--name", "small")
+
+
 def maintain(small):
     """Due maintenance is reported and done; afterwards no maintenance is needed."""
     releases = pathlib.Path("/opt/config-center/releases")
@@ -265,10 +322,10 @@ def deploy_and_roll_back(directory, good):
     assert small.pending_steps() == [] and small.request("GET", key) == (200, b"a: 1\n")
 
     restore_backup(small, directory, key)
+    discard_new_access(small, directory)
     maintain(small)
-    small("deploy", "stop", "--yes")
-    small("deploy", "destroy", "--name", "small")
-    assert not pathlib.Path("/opt/config-center").exists()
+    refuse_settings(small, good)
+    destroy_and_restore(small, key)
 
 
 if __name__ == "__main__":

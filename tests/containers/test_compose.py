@@ -9,7 +9,11 @@ import tarfile
 import pytest
 
 from harness import ROOT
+from harness.conda_packages import package_bin_directory
+from harness.doc_examples import blocks
+from harness.errors import has_reason
 from harness.node import BINARY, wait_until
+from harness.restore_drill import RestoreDrill
 
 ADDRESS = "dev/shop/default/配置.yaml"
 THREE_NODES = """
@@ -31,6 +35,13 @@ class Installation:
 
     def up(self):
         self.compose("up", "--detach", "--wait", "--no-build")
+
+    def run_guide_section(self, section, **variables):
+        """Runs the commands between <!-- section --> and <!-- /section --> of the guide, and returns their output."""
+        docker = f'docker() {{ shift; {package_bin_directory("docker-compose")}/docker-compose "$@"; }}\n'
+        script = docker + "".join(blocks("docs/operators/containers.md", section))
+        variables = {**self.variables, **variables}
+        return self.docker.run("bash", "-euc", script, cwd=self.directory, variables=variables, input="").stdout
 
     def __call__(self, *arguments, **kwargs):
         """The command line, outside of the containers."""
@@ -72,10 +83,12 @@ def example(start):
     return installation
 
 
-def generated_files(directory, topology):
+def generated_files(directory, topology=None):
     """The files of `deploy container write`, and the secrets as its .env describes them."""
-    (directory / "topology.yaml").write_text(topology)
-    subprocess.run([BINARY, "deploy", "container", "write", directory, "-t", directory / "topology.yaml"], check=True)
+    if topology:
+        (directory / "topology.yaml").write_text(topology)
+    options = ["-t", directory / "topology.yaml"] if topology else []
+    subprocess.run([BINARY, "deploy", "container", "write", directory, *options], check=True)
     commands = "".join(re.findall(r"^#   (.*\n)", (directory / ".env").read_text(), re.M))
     subprocess.run(["bash", "-euc", commands], cwd=directory, check=True)
     return directory
@@ -154,3 +167,33 @@ def test_written_dockerfile_has_the_data_directory_of_the_topology(docker, packa
     docker("build", "--build-arg", "FILES=package", "-t", "other-folder", directory)
     (directory / "compose.override.yaml").write_text("services: {config-center: {image: other-folder}}")
     start(directory, "https://localhost:8848").log_in_and_publish("port: 1\n", data="/d")
+
+
+def test_restore_in_place_and_after_the_volumes_are_deleted(start, tmp_path):
+    shop = start(generated_files(tmp_path), "https://localhost:8848")
+    drill = RestoreDrill(tmp_path, shop.variables, shop.password(), shop.docker.run)
+    drill.fill()
+    backup = re.search(r"\d{8}T\d{6}Z-r\d+", shop.run_guide_section("backup"))[0]
+    drill.change_access()
+    shop.run_guide_section("restore", BACKUP=backup)
+    drill.check_present_is_kept()
+
+    drill.remember()
+    shop.run_guide_section("backup")
+    shop.compose("down", "-v")
+    shop.compose("up", "--detach")
+    wait_until(lambda: has_reason(shop.compose("logs"), "waits_beside_backups"), "the empty node says what to do")
+    shop.run_guide_section("restore-lost")
+    drill.check_nothing_is_missing()
+
+
+def test_upgrade_moves_the_backups_off_the_data_volume(start, tmp_path):
+    like_2_0 = generated_files(tmp_path) / "compose.override.yaml"
+    like_2_0.write_text('services: {config-center: {environment: {CONFIG_CENTER_BACKUP_STORAGE_PATH: ""}}}')
+    shop = start(tmp_path, "https://localhost:8848")
+    backup = re.search(r"\d{8}T\d{6}Z-r\d+", shop.run_guide_section("backup"))[0]
+    assert not [*(tmp_path / "backups/nodes").iterdir()]
+    like_2_0.unlink()
+    shop.run_guide_section("upgrade")
+    assert (tmp_path / f"backups/nodes/{backup}.ccbackup").exists()
+    shop.compose("exec", "config-center", "config-center", "backup", "verify", "latest")

@@ -429,4 +429,6 @@ def test_removes_and_deploys_again_with_the_other_package_format(shop, packages)
             "/var/lib/config-center-deployment:",
         ]
     assert "config-center" not in shop.testbed.run("db1", "cat /etc/postgresql/*/main/pg_hba.conf")
+    for host in shop.nodes():
+        shop.testbed.run(host, "rm -rf /var/lib/config-center-backups")  # of earlier tests
     shop("deploy", "apply", "--package", packages.archive)

@@ -97,8 +97,10 @@ def cut_link(shop, testbed):
 
 def roll_back_without_site(shop, testbed):
     with testbed.cut("far2"):
-        assert "the site far was skipped" in shop("deploy", "rollback", "--yes")
-        assert "no secret was changed" in shop("deploy", "apply", "--rotate", "raft", expect=None)
+        for command in (["apply"], ["rollback", "--yes"]):
+            assert "add --skip-site far" in shop("deploy", *command, expect=1)
+        assert "the site far was skipped" in shop("deploy", "rollback", "--yes", "--skip-site", "far")
+        assert "no secret was changed" in shop("deploy", "apply", "--rotate", "raft", "--skip-site", "far", expect=1)
     assert not (shop.directory / "secrets/raft.next").exists()
     assert {host for host, _ in shop.pending_steps()} == set(OBSERVERS)
     eventually(lambda: " 0 failed" in shop("deploy", "verify", "--site", "far", expect=None), "far2 is back")

@@ -7,7 +7,7 @@ from harness.deployment.load import Load
 
 HOSTS = ["lb1", "lb2", "app1", "app2", "app3", "db1", "db2", "cache1", "cache2"]
 COMPONENTS = f"""  load_balancer: {{hosts: [lb1, lb2], virtual_address: {VIRTUAL_IP}/24, interface: eth0, router_id: 62}}
-  app: {{hosts: [app1, app2, app3]}}
+  app: {{hosts: [app1, app2, app3], settings: {{security.trusted_network: true}}}}
   database: {{primary: db1, replicas: [db2]}}
   cache: {{primary: cache1, replicas: [cache2], sentinels: [cache1, cache2, db1]}}
   prometheus: {{host: db2}}

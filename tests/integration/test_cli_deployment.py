@@ -32,7 +32,7 @@ def test_containers_of_one_node_need_no_topology(command, tmp_path):
     )
     command("deploy", "container", "write", tmp_path / "shop")
     compose = yaml.safe_load((tmp_path / "shop/compose.yaml").read_text())
-    assert list(compose["services"]) == ["config-center"]
+    assert list(compose["services"]) == ["config-center", "move-backups"]
     assert "CONFIG_CENTER_IMAGE=config-center:" in (tmp_path / "shop/.env").read_text()
     assert "nowhere.yaml" in command("deploy", "container", "dockerfile", "-t", "nowhere.yaml", expect=2).stderr
 
@@ -44,6 +44,7 @@ def test_containers_match_the_topology(command, tmp_path):
     compose = yaml.safe_load((tmp_path / "shop/compose.yaml").read_text())
     assert set(compose["services"]) == {
         "grafana",
+        "move-backups",
         "haproxy-lb1",
         "haproxy-lb2",
         "config-center-app1",
@@ -79,6 +80,48 @@ def test_containers_keep_manually_added_values(command, tmp_path):
     assert command.json("deploy", "container", "write", directory)["kept"] == [str(directory / ".env")]
     assert (directory / ".env").read_text() == "CONFIG_CENTER_IMAGE=mine\n"
     assert (directory / "compose.yaml").read_text() == compose
+
+
+def test_only_the_operator_and_the_containers_reach_the_backups(command, tmp_path):
+    command("deploy", "container", "write", tmp_path / "shop")
+    modes = [stat.S_IMODE((tmp_path / "shop" / name).stat().st_mode) for name in ("backups", "backups/nodes")]
+    assert modes == [0o700, 0o777]
+
+
+@pytest.mark.parametrize(
+    ("settings", "more", "reason"),
+    [
+        ("", "", "plain_http_in_production"),
+        ("server.tls.ends_at_proxy: true", "", None),
+        ("server.tls.ends_at_proxy: true", ", database: {primary: a}", "database_in_clear_text"),
+        ("security.trusted_network: true", ", database: {primary: a}", None),
+    ],
+)
+def test_containers_that_would_refuse_clear_text_are_not_written(command, tmp_path, settings, more, reason):
+    file = tmp_path / "topology.yaml"
+    file.write_text(
+        "name: shop\nhosts: {a: {address: 10.0.0.1}}\nsecurity: {tls: {enabled: false}}\n"
+        f"components: {{app: {{hosts: [a], settings: {{{settings}}}}}{more}}}\n"
+    )
+    result = command("deploy", "container", "write", tmp_path / "shop", "-t", file, expect=2 if reason else 0)
+    assert (tmp_path / "shop").exists() == (reason is None)
+    assert reason is None or has_reason(result.stderr, reason)
+
+
+def test_backups_move_out_of_the_data_directory_once_the_storage_works(command, make_node, tmp_path):
+    node, storage, settings = make_node(), tmp_path / "storage", tmp_path / "node.yaml"
+    name = command.json("backup", "create", "--data-dir", node.data)["name"]
+    move = ("deploy", "move-backups", node.data, "--config", settings)
+    settings.write_text(f"data_dir: {node.data}\n")
+    assert command.json(*move) == {"moved": []}
+
+    settings.write_text(f"data_dir: {node.data}\nbackup: {{storage: {{path: {storage}}}}}\n")
+    storage.touch()
+    assert "backups stay in" in command(*move).stderr
+    storage.unlink()
+    assert command.json(*move) == {"moved": [f"{storage}/{name}.ccbackup"]}
+    assert not [*(node.data / "backups").iterdir()]
+    command("backup", "verify", name, "--config", settings)
 
 
 # --- topologies, and unreachable installations ---
@@ -188,6 +231,21 @@ def test_unreachable_installation_is_not_changed(unreachable, tmp_path):
         ["tar", "-xzOf", tmp_path / "diagnosis.tar.gz", "--wildcards", "*/a.txt"], capture_output=True, check=True
     ).stdout
     assert has_reason(output.decode(), "host_unreachable", host="a")
+
+
+def test_unreachable_site_fails_each_command_unless_it_is_named(command, tmp_path):
+    hosts = {"a": "127.0.0.1", "b": "127.0.0.2"}
+    topology = {
+        "name": "shop",
+        "hosts": {name: {"address": address, "ssh": {"port": free_port()}} for name, address in hosts.items()},
+        "components": {"app": {"hosts": ["a"]}},
+        "sites": {"far": {"observers": ["b"]}},
+    }
+    (file := tmp_path / "topology.yaml").write_text(yaml.safe_dump(topology))
+    for words in ("apply", "plan", "restore latest", "maintenance run"):
+        failed = command("deploy", *words.split(), "-t", file, expect=1).stderr
+        assert has_reason(failed, "host_unreachable", host="b") and "add --skip-site far" in failed
+    assert "the site far was skipped" in command("deploy", "plan", "--skip-site", "far", "-t", file).stderr
 
 
 def test_rejects_an_invalid_package_with_the_reason(unreachable, tmp_path):

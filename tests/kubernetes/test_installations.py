@@ -17,7 +17,7 @@ from harness.cluster.followers import APP
 from harness.errors import has_reason
 from harness.kubernetes.guide import run_guide_section, use_as_default, values_file
 from harness.kubernetes.images import load_images
-from harness.kubernetes.kube import CHART, Release, eventually, run, url_host
+from harness.kubernetes.kube import CHART, DECISIONS, Release, eventually, run, url_host
 from harness.kubernetes.traffic import VALUES, Traffic
 from harness.object_stores import BUCKET, Swift
 from harness.upgrade.installed import under_real_clients
@@ -70,7 +70,7 @@ def test_first_sync_of_argo_cd_brings_the_secret_under_a_limit_range(namespace):
     namespace.apply({"apiVersion": "v1", "kind": "LimitRange", "metadata": {"name": "a"}, "spec": {"limits": [limit]}})
     resources = {"requests": {"memory": "1Gi"}, "limits": {"cpu": "200m"}}
     values = json.dumps({"replicas": 1, "existingSecret": "own", "resources": resources})
-    text = run("helm", "template", "config-center", CHART, "-n", namespace.name, "--values=-", input=values).stdout
+    text = run("helm", "template", "config-center", CHART, "-n", namespace.name, "--values=-", *DECISIONS, input=values).stdout
     objects = [*filter(None, yaml.safe_load_all(text))]
 
     def annotation(item, name):
@@ -106,6 +106,7 @@ def install_for_production(namespace, object_store):
     values = yaml.safe_load(values_file("values.yaml"))
     values = {"secrets": values["secrets"], "settings": {**VALUES["settings"], "backup": {"storage": object_store}}}
     values["settings"]["raft"] = {"admit_observers": f"{SITE}-*", "observer_environments": f"{SITE}-*=prod,dev"}
+    values["settings"]["security"] = {**values["settings"]["security"], "trusted_network": True}
     values["networkPolicy"] = {"peersFrom": [{"podSelector": {}}]}
     (namespace.directory / "values.yaml").write_text(json.dumps(values))
     run_guide_section("production", namespace, KEY_ID=Swift.USER, SECRET_KEY=Swift.KEY)

@@ -78,7 +78,7 @@ def test_a_pod_reads_with_its_projected_token_until_the_key_is_revoked(release, 
     with pytest.raises(AssertionError) as failed:
         namespace.exec("web", AGENT, *once, container="web")
     assert has_reason(str(failed.value), "token_for_other_audience")
-    other = namespace.kubectl("create", "token", "default", "--audience", "config-center").strip()
+    other = namespace.kubectl("create", "token", "default", "--audience", "config-center-prod").strip()
     Client(release, other, validate=False).get(config_path(ADDRESS), expect=401)
 
     release.cli("key", "revoke", key_id, "--yes")

@@ -16,7 +16,8 @@ image:
   pullSecrets: []
 
 # The settings file of the nodes (docs/reference/settings.md). A change restarts them one after the other. PostgreSQL and Redis are
-# optional, and are not installed: name yours in `database` and `cache`.
+# optional, and are not installed: name yours in `database` and `cache`. Without `tls`, set
+# server.tls.ends_at_proxy or security.trusted_network to true.
 #   settings:
 #     log: {level: debug}
 #     backup: {storage: {type: s3, path: my-bucket/config-center}}
@@ -32,7 +33,19 @@ existingSecret: ""
 #     backup_storage_credentials: {existingSecret: s3}    # the default key is the name
 secrets: {}
 
-# Restores a backup from settings.backup.storage if all volumes are empty: "latest", or its name.
+# The voters need one place for their backups, apart from their data: an object store in settings.backup.storage, or
+# else a claim that they all mount. `helm uninstall` does not delete that claim.
+backups:
+  # Creates the claim NAME-backups. ReadWriteMany needs a storage class with a shared file system. ReadWriteOnce puts
+  # all voters on one machine, and is the default only for `replicas: 1`. It cannot be changed later.
+  accessMode: ""
+  # Empty: the default class.
+  storageClass: ""
+  size: 10Gi
+  # Uses your claim instead. User 10001 must be able to write to it.
+  existingClaim: ""
+
+# If all data volumes are empty, and there are backups: "latest" or a name restores one, and "none" starts without data.
 restoreFrom: ""
 # After the loss of the majority of the volumes: the value for raft.recover that the nodes print in their log.
 recover: ""

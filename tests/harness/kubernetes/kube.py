@@ -17,6 +17,8 @@ from harness.node import BINARY, environment
 CHART = ROOT / "packaging/helm/config-center"
 TESTKUBE = ROOT / "tests/kubernetes/testkube"
 TIMEOUT = 300  # seconds; only ends a test that hangs
+# As in the guide's first installation.
+DECISIONS = ("--set=backups.accessMode=ReadWriteOnce", "--set=settings.security.trusted_network=true")
 
 # What the Pod Security level "restricted" requires of a container.
 RESTRICTED = {
@@ -126,6 +128,8 @@ class Release:
         return run(
             *("helm", verb, self.name, CHART, "--namespace", self.namespace.name),
             *("--values", "-", f"--timeout={TIMEOUT}s", *options),
+            "--set=settings.workloads.audiences={config-center-prod}",  # as the guide and the examples need
+            *(DECISIONS if verb == "install" else ()),
             input=json.dumps(values or {}),
             check=check,
         )

@@ -132,6 +132,38 @@ nacos-grpc: {container: 9848, service: {{ add $service.port 1000 }}, node: {{ if
 {{- toYaml $secrets -}}
 {{- end }}
 
+{{/* The value that the user gives to a setting, in `settings` or in extraEnv. Argument: (list $ SETTING). */}}
+{{- define "config-center.userSetting" -}}
+{{- $ := first . -}}
+{{- $value := $.Values.settings -}}
+{{- range splitList "." (last .) }}
+  {{- if kindIs "map" $value }}{{ $value = index $value . }}{{ else }}{{ $value = "" }}{{ end }}
+{{- end }}
+{{- $variable := print "CONFIG_CENTER_" (last . | replace "." "_" | upper) }}
+{{- range $.Values.extraEnv }}{{ if eq .name $variable }}{{ $value = .value | default "from another object" }}{{ end }}{{ end }}
+{{- if not (kindIs "invalid" $value) }}{{ $value }}{{ end -}}
+{{- end }}
+
+{{/*
+The claim for the backups, as YAML: {name, and for one that the chart creates accessMode, storageClass, size}. Empty if
+there is none. It is not in volumeClaimTemplates: only the leader makes a backup, and any node must find the latest one.
+*/}}
+{{- define "config-center.backupClaim" -}}
+{{- /* With --reuse-values, a release of 2.0 has none of these values. */ -}}
+{{- $backups := .Values.backups | default dict -}}
+{{- $accessMode := $backups.accessMode | default (eq (int .Values.replicas) 1 | ternary "ReadWriteOnce" "") -}}
+{{- $type := include "config-center.userSetting" (list . "backup.storage.type") | default "local" -}}
+{{- if or .Values.observer.enabled (ne $type "local") (include "config-center.userSetting" (list . "backup.storage.path")) }}
+{{- else if $backups.existingClaim }}
+name: {{ quote $backups.existingClaim }}
+{{- else if $accessMode }}
+name: {{ include "config-center.name" . }}-backups
+accessMode: {{ $accessMode }}
+storageClass: {{ quote ($backups.storageClass | default "") }}
+size: {{ $backups.size | default "10Gi" }}
+{{- end }}
+{{- end }}
+
 {{/* The variables, mounts and volumes of a node, as YAML lists. The Job that checks the settings has them, too. */}}
 {{- define "config-center.nodeEnv" -}}
 - {name: CONFIG_PATH, value: /settings/config.yaml}
@@ -148,6 +180,9 @@ nacos-grpc: {container: 9848, service: {{ add $service.port 1000 }}, node: {{ if
 - {name: tmp, mountPath: /tmp}
 - {name: settings, mountPath: /settings}
 - {name: secrets, mountPath: /secrets}
+{{- if include "config-center.backupClaim" . }}
+- {name: backup-storage, mountPath: /var/lib/config-center-backups}
+{{- end }}
 {{- if include "config-center.tlsSecret" . }}
 - {name: tls, mountPath: /tls}
 {{- end }}
@@ -167,6 +202,9 @@ nacos-grpc: {container: 9848, service: {{ add $service.port 1000 }}, node: {{ if
       {{- range $name, $source := include "config-center.secrets" . | fromYaml }}
       - secret: {name: {{ quote $source.secret }}, items: [{key: {{ quote $source.key }}, path: {{ $name }}}]}
       {{- end }}
+{{- with include "config-center.backupClaim" . | fromYaml }}
+- {name: backup-storage, persistentVolumeClaim: {claimName: {{ quote .name }}}}
+{{- end }}
 {{- with include "config-center.tlsSecret" . }}
 - {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 288}}
 {{- end }}
@@ -205,6 +243,9 @@ CONFIG_CENTER_BACKUP_RESTORE_FROM: {{ quote . }}
 {{- end }}
 {{- if include "config-center.tlsSecret" . }}
   {{- $_ := set $overrides "server" (dict "tls" (dict "certificate_file" "/tls/tls.crt" "key_file" "/tls/tls.key")) -}}
+{{- end }}
+{{- if include "config-center.backupClaim" . }}
+  {{- $_ := set $overrides "backup" (dict "storage" (dict "path" "/var/lib/config-center-backups")) -}}
 {{- end }}
 {{- if dig "security" "anonymous_read" false $userSettings }}
   {{- $hosts := list (dig "security" "anonymous_hosts" "" $userSettings | join ",") .Values.ingress.host -}}

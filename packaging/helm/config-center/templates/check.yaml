@@ -19,7 +19,7 @@ its volumes are optional, and --if-mounted names each file that may come later.
 {{- $envKeySources := list }}
 {{- $deferredPaths := list }}
 {{- /* Paths that cannot keep the check from running: a node writes them, or reads them only later. */}}
-{{- $ignoredPaths := list (dig "backup" "storage" "path" "" .Values.settings) (dig "log" "audit_file" "" .Values.settings) .Values.restoreFrom }}
+{{- $ignoredPaths := list (dig "backup" "storage" "path" "" (fromYaml $settings)) (dig "log" "audit_file" "" .Values.settings) .Values.restoreFrom }}
 {{- range $variable := $env }}
   {{- $_ := unset $defaults .name }}
   {{- if eq .name "TEMP_DIR" }}{{ $ignoredPaths = append $ignoredPaths .value }}{{ end }}

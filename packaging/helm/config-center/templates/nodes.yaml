@@ -34,7 +34,14 @@ spec:
       # The token is only used to read the public keys of the API server.
       automountServiceAccountToken: {{ .Values.serviceAccountTokens.enabled }}
       terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
-      {{- with .Values.affinity }}
+      {{- $affinity := deepCopy (.Values.affinity | default dict) }}
+      {{- if eq (include "config-center.backupClaim" . | fromYaml | dig "accessMode" "") "ReadWriteOnce" }}
+        {{- /* Only one machine can mount the claim. */}}
+        {{- $required := "requiredDuringSchedulingIgnoredDuringExecution" }}
+        {{- $together := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $nodeLabels) }}
+        {{- $_ := mergeOverwrite $affinity (dict "podAffinity" (dict $required (append (dig "podAffinity" $required list $affinity) $together))) }}
+      {{- end }}
+      {{- with $affinity }}
       affinity: {{ toJson . }}
       {{- end }}
       {{- if or (ne .Values.spread.machines "none") (ne .Values.spread.zones "none") }}
@@ -53,8 +60,20 @@ spec:
         {{- end }}
         {{- end }}
       {{- end }}
-      {{- with .Values.extraInitContainers }}
-      initContainers: {{- toYaml . | nindent 8 }}
+      {{- if or .Values.extraInitContainers (not .Values.observer.enabled) }}
+      initContainers:
+        {{- with .Values.extraInitContainers }}{{ toYaml . | nindent 8 }}{{ end }}
+        {{- if not .Values.observer.enabled }}
+        # Up to version 2.0, the nodes kept their backups with their data.
+        - name: move-backups
+          {{- include "config-center.container" . | nindent 10 }}
+          args: [deploy, move-backups, /var/lib/config-center]
+          envFrom:
+            - configMapRef: {name: {{ $name }}-start}
+          env: {{- include "config-center.nodeEnv" . | nindent 12 }}
+          resources: {{ toJson .Values.resources }}
+          volumeMounts: {{- include "config-center.nodeMounts" . | nindent 12 }}
+        {{- end }}
       {{- end }}
       containers:
         - name: node

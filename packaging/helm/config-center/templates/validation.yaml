@@ -37,7 +37,8 @@
 }}
 {{- range list "raft.secret" "raft.previous_secret" "security.jwt_secret" "security.previous_jwt_secret" "security.encryption_key"
   "security.previous_encryption_key" "database.password" "cache.password" "cache.sentinel_password" "sso.client_secret"
-  "ldap.bind_password" "monitoring.alert_webhooks" "notifications.mail.password" "backup.storage.credentials" }}
+  "ldap.bind_password" "monitoring.alert_webhooks" "notifications.mail.password" "backup.storage.credentials"
+  "backup.recovery_secret" }}
   {{- $_ := set $reservedSettings . (printf "It would be in a ConfigMap: put it into a Secret, and set secrets.%s.existingSecret." (replace "." "_" .)) }}
 {{- end }}
 {{- range $setting, $advice := $reservedSettings }}
@@ -86,10 +87,6 @@
   {{- end }}
 {{- end }}
 
-{{- if and .Values.restoreFrom (not (hasPrefix "/" .Values.restoreFrom)) (not (dig "backup" "storage" "path" "" $settings)) }}
-  {{- fail "restoreFrom needs the place of the backups. Set settings.backup.storage." }}
-{{- end }}
-
 {{- if and .Values.tls.existingSecret .Values.tls.certManager.issuerRef }}
   {{- fail "There can be only one certificate. Set either tls.existingSecret or tls.certManager.issuerRef." }}
 {{- end }}
@@ -124,4 +121,25 @@
   {{- if hasKey $.Values.podLabels $label }}
     {{- fail (printf "podLabels cannot contain %s, because the chart selects its pods by it." $label) }}
   {{- end }}
+{{- end }}
+
+{{- /* Only the operator can decide these, so all that are open are named at once. */}}
+{{- $open := list }}
+{{- $backupClaim := include "config-center.backupClaim" . | fromYaml }}
+{{- $backupPath := include "config-center.userSetting" (list . "backup.storage.path") }}
+{{- $isLocal := eq (include "config-center.userSetting" (list . "backup.storage.type") | default "local") "local" }}
+{{- $isWithData := or (not $backupPath) (hasPrefix "/var/lib/config-center/" (print (clean $backupPath) "/")) }}
+{{- if and $isLocal $isWithData (not $backupClaim) (not .Values.observer.enabled) }}
+  {{- $open = append $open "The backups need a place apart from the data. Name an object store in settings.backup.storage, or leave that unset and set backups.accessMode: ReadWriteMany with a backups.storageClass that supports it, or ReadWriteOnce to run all voters on one machine." }}
+{{- end }}
+{{- $isProtected := or $tls (ne (dig "app_env" "production" $settings) "production") }}
+{{- range list "server.tls.ends_at_proxy" "security.trusted_network" }}
+  {{- $isProtected = or $isProtected (ne (include "config-center.userSetting" (list $ .) | default "false") "false") }}
+{{- end }}
+{{- if not $isProtected }}
+  {{- $open = append $open "Passwords and access keys would cross the network in clear text. Set tls.existingSecret or tls.certManager.issuerRef; or settings.server.tls.ends_at_proxy=true if a proxy or a mesh terminates TLS; or settings.security.trusted_network=true if nobody else can read the network of the pods." }}
+{{- end }}
+{{- with $open }}{{ fail (join "\n" .) }}{{ end }}
+{{- if and (eq (dig "accessMode" "" $backupClaim) "ReadWriteOnce") (gt (int .Values.replicas) 1) (has "required" (values .Values.spread)) }}
+  {{- fail "With backups.accessMode ReadWriteOnce, all voters run on one machine, so they cannot be spread. Use ReadWriteMany, or an object store in settings.backup.storage." }}
 {{- end }}

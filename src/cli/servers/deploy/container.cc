@@ -1,6 +1,7 @@
 #include "operations/deploy/container/container.h"
 
 #include <filesystem>
+#include <map>
 
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
@@ -11,6 +12,8 @@
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
+#include "server/node/settings/network_protection.h"
+#include "server/node/settings/settings.h"
 
 namespace cc::cli {
 namespace {
@@ -29,6 +32,30 @@ Result<deploy::Topology> load_container_topology(const std::string& file) {
   return usage_error(
       tr("{}: a compose file is for one machine, and cannot have sites: remove them, or use config-center deploy apply",
          file));
+}
+
+// Compose stops a container before it starts the new one, so settings that a node would refuse must not be written.
+// Files and secrets are not checked, because they exist only in the containers.
+Result<> check_container_settings(const deploy::Topology& topology) {
+  for (const std::string& host : topology.app.hosts) {
+    std::map<std::string, std::string> environment = deploy::container_node_environment(topology, host);
+    if (environment.contains("CONFIG_PATH")) continue;  // that file has further settings
+    environment.erase("CONFIG_CENTER_ADMIN_PASSWORD_FILE");
+    for (const node::SettingDescriptor& setting : node::all_settings()) {
+      if (!setting.is_secret) continue;
+      for (const std::string& variable : setting.environment_variables())
+        environment.erase(variable + "_FILE");
+    }
+    node::SettingSources sources;
+    sources.environment_variable_names.clear();
+    sources.get_env = [&environment](const char* name) -> const char* {
+      const auto found = environment.find(name);
+      return found == environment.end() ? nullptr : found->second.c_str();
+    };
+    TRY(const node::Settings settings, node::load_settings(sources));
+    TRYV(node::check_network_protection(settings));
+  }
+  return {};
 }
 
 struct WrittenFiles {
@@ -58,11 +85,25 @@ Result<WrittenFiles> write_rendered_files(const std::filesystem::path& directory
   return out;
 }
 
+// The containers run as another user, so all may write to the directory. Only the operator can open its parent.
+Result<> create_compose_backup_directory(const Path& directory) {
+  std::error_code error;
+  if (std::filesystem::exists(directory, error)) return {};
+  TRYV(make_directories(directory, 0700));
+  std::filesystem::permissions(directory, std::filesystem::perms::all, error);
+  if (error) return fail(Code::internal, tr("cannot write {}: {}", directory.string(), error.message()));
+  return {};
+}
+
 Result<> run_container_write(Session& session, const std::string& topology_file, const std::string& directory) {
   TRY(const deploy::Topology topology, load_container_topology(topology_file));
+  if (auto checked = check_container_settings(topology); !checked)
+    return usage_error(std::move(checked).error().with_context(topology_file + ": components.app.settings"));
   TRY(const deploy::LocalFileContents local, load_local_files(Path(topology_file).parent_path(), topology));
   TRY(const WrittenFiles result,
       write_rendered_files(directory, deploy::render_container_files(topology, CC_VERSION, local), session.dry_run));
+  if (!session.dry_run && deploy::uses_compose_backup_directory(topology))
+    TRYV(create_compose_backup_directory(Path(directory) / deploy::kComposeBackupDirectory));
   const boost::json::value output{{"dry_run", session.dry_run},
                                   {"written", boost::json::array(result.written.begin(), result.written.end())},
                                   {"kept", boost::json::array(result.preserved.begin(), result.preserved.end())}};

@@ -81,8 +81,7 @@ Result<> print_planned_files(Session& session, const Installation& installation)
 }
 
 Result<> run_deploy_plan(Session& session, const DeployOptions& options) {
-  TRY(const Installation installation,
-      open_installation_skipping_unreachable(session, options.file, options.skipped_sites));
+  TRY(const Installation installation, open_installation_skipping_sites(session, options.file, options.skipped_sites));
   if (options.deployment.package_path.empty() && !installation.history.last_successful())
     return print_planned_files(session, installation);
   TRY(const deploy::ProgramRelease release, resolve_program_release(installation, options.deployment.package_path));
@@ -134,9 +133,7 @@ Result<> print_client_options(const Session& session, const Installation& instal
 }
 
 Result<> run_deploy_apply(Session& session, DeployOptions options) {
-  const auto open = [&] {
-    return open_installation_skipping_unreachable(session, options.file, options.skipped_sites);
-  };
+  const auto open = [&] { return open_installation_skipping_sites(session, options.file, options.skipped_sites); };
   if (!options.rotation.secret_names.empty()) {
     TRY(const Installation installation, open());
     TRYV(start_secret_rotation(installation, options.rotation));
@@ -158,13 +155,6 @@ Result<> run_deploy_apply(Session& session, DeployOptions options) {
   }
 }
 
-void add_skip_site_option(CLI::App& command, DeployOptions& options) {
-  command.add_option("--skip-site", options.skipped_sites, "Skip these sites, as if they were unreachable")
-      ->delimiter(',')
-      ->allow_extra_args(false)
-      ->type_name("NAME");
-}
-
 CLI::Option* add_package_option(CLI::App& command, DeployOptions& options) {
   return command
       .add_option("--package", options.deployment.package_path,
@@ -180,7 +170,7 @@ void add_deploy_plan_command(CLI::App& parent, Session& session) {
   CLI::App* command = add_command(parent, "plan", "Show what a deployment would change on each host; changes nothing");
   add_topology_option(*command, options->file);
   add_package_option(*command, *options);
-  add_skip_site_option(*command, *options);
+  add_skip_site_option(*command, options->skipped_sites);
   command->footer(format_examples({"config-center deploy plan --package config-center_" CC_VERSION "_amd64.deb",
                                    "config-center deploy plan -o json"}));
   set_handler(*command, session, [&session, options] { return run_deploy_plan(session, *options); });
@@ -200,7 +190,7 @@ void add_deploy_apply_command(CLI::App& parent, Session& session) {
   command->add_flag("--no-verify", options->no_verify, "Do not verify the installation after it starts");
   command->add_flag("--overwrite", options->deployment.overwrite,
                     "Also replace files that were changed manually; copies are kept");
-  add_skip_site_option(*command, *options);
+  add_skip_site_option(*command, options->skipped_sites);
   command
       ->add_option("--rotate", options->rotation.secret_names,
                    "Replace raft.secret, security.jwt_secret or both, node by node and without downtime")

@@ -1,6 +1,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/commands.h"
+#include "cli/servers/deploy/move_backups.h"
 #include "cli/session.h"
 
 namespace cc::cli {
@@ -24,6 +25,7 @@ void add_deploy_command(CLI::App& root, Session& session) {
   add_playground_command(*group, session);
   add_deploy_container_command(*group, session);
   add_kubernetes_command(*group, session);
+  add_move_backups_command(*group, session);
 }
 
 }  // namespace cc::cli

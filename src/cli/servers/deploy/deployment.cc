@@ -12,6 +12,7 @@
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
+#include "operations/deploy/steps/stored_backups.h"
 
 namespace cc::cli {
 namespace {
@@ -21,8 +22,9 @@ using namespace std::chrono_literals;
 struct DeploymentOptions {
   std::string file = "topology.yaml";
   std::uint64_t number = 0;
-  std::string backup, directory = ".";
-  bool no_undo = false, restore_data = false, from_other_installation = false;
+  std::string backup, directory = ".", package_path;
+  std::vector<std::string> skipped_sites;
+  bool no_undo = false, restore_data = false, from_other_installation = false, discard_new_access = false;
 };
 
 Result<> list_deployments(Session& session, const DeploymentOptions& options) {
@@ -107,7 +109,7 @@ Result<> roll_back_deployment(Session& session, const DeploymentOptions& options
   TRY(std::string text, read_file(current.history.topology_path(target.run_number)));
   TRY(Installation previous,
       copy_with_topology(current, current.history.topology_path(target.run_number).string(), std::move(text)));
-  TRYV(skip_unreachable_sites(session, previous));
+  TRYV(skip_sites(session, previous, options.skipped_sites));
   DeploymentRequest deployment{.operation_name = fmt::format("rollback to {}", target.run_number),
                                .release_name = target.release_name,
                                .roll_back_on_failure = !options.no_undo};
@@ -117,14 +119,14 @@ Result<> roll_back_deployment(Session& session, const DeploymentOptions& options
          target.run_number, target.release_name, time);
   if (options.restore_data) {
     deployment.create_backup = false;  // the current release may be broken; instead, each node keeps its old data
-    TRY(deployment.backup_to_restore, find_rollback_backup(current, target));
-    TRY(const std::string lost, describe_lost_changes(current, *deployment.backup_to_restore));
-    fmt::print(stderr, "{}\n{}", escape_control_chars_if_tty(lost), format_stricter_state_notice());
+    TRY(const deploy::RemoteBackup backup, find_rollback_backup(current, target));
+    deployment.backup_to_restore = deploy::DataRestore{.backup = backup};
+    TRY(const std::string lost, describe_lost_changes(current, backup));
+    fmt::print(stderr, "{}\n{}", escape_control_chars_if_tty(lost), format_kept_present_notice());
     question =
         tr("Really roll back the settings and the program to deployment {} ({}, {}), and restore the data from backup "
            "{} of {}, which loses the changes listed above and makes the nodes unavailable meanwhile?",
-           target.run_number, target.release_name, time, deployment.backup_to_restore->name,
-           deployment.backup_to_restore->host);
+           target.run_number, target.release_name, time, backup.name, backup.host);
   }
   TRYV(session.confirm(question));
   return deploy_installation(session, previous, deployment);
@@ -150,36 +152,71 @@ Result<> run_deploy_backup(Session& session, const DeploymentOptions& options) {
                           format_byte_size(bytes), fetched->backup.revision, fetched->backup.host));
 }
 
-Result<> restore_deployment(Session& session, const DeploymentOptions& options) {
-  TRY(const Installation installation, open_installation_skipping_unreachable(session, options.file));
-  TRY(const deploy::DeploymentRecord last, installation.history.last_successful());
-  const deploy::HostContext hosts = installation.make_host_context();
-  DeploymentRequest deployment{
-      .operation_name = "restore", .release_name = last.release_name, .roll_back_on_failure = !options.no_undo};
+// Returns the operator's file with this name, or else downloads the backup from the nodes' hosts into `directory`.
+Result<Path> fetch_named_backup(const deploy::HostContext& hosts, const deploy::StoredData& stored,
+                                const std::string& name, const Path& directory) {
+  std::error_code error;
+  if (std::filesystem::is_regular_file(name, error)) return Path(name);
+  TRY(const deploy::RemoteBackup backup, deploy::select_stored_backup(stored, name));
+  const WaitIndicator waiting(tr("downloading the backup"));
+  const Path file = directory / Path(backup.remote_path).filename();
+  TRYV(deploy::download_backup(hosts, backup, file));
+  return file;
+}
+
+// Prepares the restore for nodes that have data, and prints what it would lose.
+Result<deploy::DataRestore> prepare_replacing_restore(const Installation& installation,
+                                                      const DeploymentOptions& options, const Path& file) {
+  deploy::DataRestore restore{.backup = {}, .has_later_state = !options.from_other_installation};
   {
     const WaitIndicator waiting(tr("uploading and verifying the backup"));
-    TRY(deployment.backup_to_restore,
-        deploy::upload_backup(hosts, options.backup, installation.history.next_run_number()));
+    TRY(restore.backup,
+        deploy::upload_backup(installation.make_host_context(), file, installation.history.next_run_number()));
   }
-  deployment.backup_to_restore->from_other_installation = options.from_other_installation;
-  if (!options.from_other_installation) {
-    const auto changes = describe_lost_changes(installation, *deployment.backup_to_restore);
+  if (restore.has_later_state) {
+    const auto changes = describe_lost_changes(installation, restore.backup);
     if (!changes) {
       return fail(Error(changes.error())
                       .with_advice(tr(
                           "\nto restore it anyway, add --allow-foreign: watching clients receive all configs again")));
     }
-    fmt::print(stderr, "{}\n{}", escape_control_chars_if_tty(*changes), format_stricter_state_notice());
+    fmt::print(stderr, "{}\n{}", escape_control_chars_if_tty(*changes), format_kept_present_notice());
   } else {
     fmt::print(stderr, "{}{}", format_unknown_changes_warning(),
                tr("All current data will be lost, and users will have the passwords from the backup. Without its "
                   "encryption key they will have none: then run config-center user reset-password admin on a node.\n"));
   }
-  TRYV(
-      session.confirm(tr("Really restore backup {} to all nodes of {}, which loses the current data and makes the "
-                         "nodes unavailable meanwhile?",
-                         deployment.backup_to_restore->name, installation.topology.name)));
-  return deploy_installation(session, installation, deployment);
+  return restore;
+}
+
+Result<> restore_deployment(Session& session, const DeploymentOptions& options) {
+  TRY(const Installation installation, open_installation_skipping_sites(session, options.file, options.skipped_sites));
+  if (options.package_path.empty()) TRYV(installation.history.last_successful());
+  const deploy::HostContext hosts = installation.make_host_context();
+  TRY(const deploy::StoredData stored, deploy::inspect_stored_data(hosts));
+  TRY(const TempDirectory download_dir, TempDirectory::create());
+  TRY(const Path file, fetch_named_backup(hosts, stored, options.backup, download_dir.path()));
+  deploy::DataRestore restore{.backup = {.host = "", .remote_path = "", .name = file.stem().string()},
+                              .local_file = file,
+                              .has_later_state = false};
+  if (stored.has_cluster) {
+    TRY(restore, prepare_replacing_restore(installation, options, file));
+    TRYV(
+        session.confirm(tr("Really restore backup {} to all nodes of {}, which loses the current data and makes the "
+                           "nodes unavailable meanwhile?",
+                           restore.backup.name, installation.topology.name)));
+  } else {
+    fmt::print(stderr, "{}", format_unknown_changes_warning());
+    TRYV(session.confirm(tr("No node has data. Really install {} with the data of backup {}?",
+                            installation.topology.name, restore.backup.name)));
+  }
+  restore.discard_new_access = options.discard_new_access;
+  return deploy_installation(session, installation,
+                             {.operation_name = "restore",
+                              .package_path = options.package_path,
+                              .roll_back_on_failure = !options.no_undo,
+                              .create_backup = stored.has_cluster,
+                              .backup_to_restore = std::move(restore)});
 }
 
 }  // namespace
@@ -207,6 +244,7 @@ void add_deploy_history_commands(CLI::App& parent, Session& session) {
   command->add_flag("--restore-data", options->restore_data,
                     "Also restore the data from before the next release; shows which changes will be lost");
   command->add_flag("--no-undo", options->no_undo, "Do not undo the steps after a failure");
+  add_skip_site_option(*command, options->skipped_sites);
   add_topology_option(*command, options->file);
   add_yes_flag(*command, session);
   command->footer(format_examples({"config-center deploy rollback", "config-center deploy rollback --to 1 --yes",
@@ -223,19 +261,25 @@ void add_deploy_history_commands(CLI::App& parent, Session& session) {
       format_examples({"config-center deploy backup", "config-center deploy backup /backups -t topology.yaml"}));
   set_handler(*command, session, [&session, options] { return run_deploy_backup(session, *options); });
 
-  command = add_command(parent, "restore", "Restore all nodes from a backup; if it fails, none are changed");
-  command
-      ->add_option("file", options->backup, "Backup file, either unencrypted or encrypted with this installation's key")
+  command = add_command(parent, "restore", "Restore all nodes and the archive from a backup, also after a destroy");
+  command->add_option("backup", options->backup, "A backup file, or a backup on the nodes' hosts: its name, or latest")
       ->required()
+      ->type_name("FILE|NAME");
+  command->add_flag("--allow-foreign", options->from_other_installation,
+                    "The nodes have the data of another installation than the backup: all configs are sent again");
+  command->add_flag("--discard-new-access", options->discard_new_access,
+                    "After an intrusion: also discard the access that was granted since the backup");
+  command
+      ->add_option("--package", options->package_path,
+                   "The .deb or .tar.gz built by script/package; default: the installed release")
       ->check(CLI::ExistingFile)
       ->type_name("FILE");
-  command->add_flag(
-      "--allow-foreign", options->from_other_installation,
-      "The backup is from another installation, or from this one before it was recreated: all configs are sent again");
   command->add_flag("--no-undo", options->no_undo, "Do not undo the steps after a failure");
+  add_skip_site_option(*command, options->skipped_sites);
   add_topology_option(*command, options->file);
   add_yes_flag(*command, session);
   command->footer(format_examples({"config-center deploy restore 20261128T031500Z-r1042.ccbackup",
+                                   "config-center deploy restore latest",
                                    "config-center deploy restore old.ccbackup --allow-foreign -t new.yaml"}));
   set_handler(*command, session, [&session, options] { return restore_deployment(session, *options); });
 

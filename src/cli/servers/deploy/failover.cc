@@ -16,7 +16,7 @@ namespace {
 
 struct FailoverOptions {
   std::string file = "topology.yaml", new_primary;
-  std::vector<std::string> move_to;
+  std::vector<std::string> move_to, skipped_sites;
   bool primary_lost = false;
 };
 
@@ -37,7 +37,8 @@ Result<> move_database(Session& session, const FailoverOptions& options, const I
     return usage_error(tr("{} is the primary now: move the database to other hosts", primary));
   TRYV(before.history.last_successful());
   TRY(const std::string text, deploy::set_database_hosts(before.topology_yaml, before.topology, options.move_to));
-  TRY(const Installation after, copy_with_topology(before, options.file, text));
+  TRY(Installation after, copy_with_topology(before, options.file, text));
+  TRYV(skip_sites(session, after, options.skipped_sites));
   TRY(const deploy::ProgramRelease release, resolve_program_release(before, ""));
   TRYV(check_host_compatibility(session, after.topology, release));
   TRYV(session.confirm(
@@ -49,7 +50,8 @@ Result<> move_database(Session& session, const FailoverOptions& options, const I
                                 copied.run, deploy::make_database_migration_stages(copied, before.topology)));
   // From here on, the new primary has the archive, and `deploy` completes the move.
   TRYV(write_output_file(options.file, text));
-  TRY(const Installation moved, open_installation_skipping_unreachable(session, options.file));
+  TRY(Installation moved, open_installation(options.file));
+  moved.topology.sites = after.topology.sites;  // with the marks of the skipped ones
   const deploy::DesiredState used = make_desired_state(moved, release);
   const auto result = execute_deploy_operation(
       session, moved, {.name = "failover database", .release_name = release.name, .roll_back_on_failure = false},
@@ -74,7 +76,7 @@ Result<> failover_database(Session& session, const FailoverOptions& options) {
   }
   TRY(const std::string text, deploy::set_database_primary(before.topology_yaml, before.topology, new_primary));
   TRY(Installation after, copy_with_topology(before, options.file, text));
-  TRYV(skip_unreachable_sites(session, after));
+  TRYV(skip_sites(session, after, options.skipped_sites));
   TRYV(session.confirm(
       options.primary_lost
           ? tr("Really make {} the database primary and drop {}? Changes that it did not replicate are lost.",
@@ -132,6 +134,7 @@ void add_failover_command(CLI::App& parent, Session& session) {
       ->excludes("--to")
       ->excludes("--lost")
       ->type_name("HOSTS");
+  add_skip_site_option(*command, options->skipped_sites);
   add_topology_option(*command, options->file);
   add_yes_flag(*command, session);
   command->footer(format_examples({"config-center deploy failover database --to db2",

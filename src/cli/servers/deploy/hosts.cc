@@ -92,6 +92,9 @@ Result<> run_deploy_destroy(Session& session, const HostsOptions& options) {
                                 {.name = "destroy", .roll_back_on_failure = false, .is_full_deployment = false},
                                 {.number = installation.history.next_run_number()}, stages));
   if (options.keep_data) return {};
+  session.add_notice(
+      tr("the backups are kept, and need the secrets in {}. To restore one: config-center deploy restore",
+         installation.secrets_dir().string()));
   if (session.output_format == OutputFormat::table && deploy::has_external_database(installation.topology))
     TRYV(write_stdout(tr("the external PostgreSQL still has the archive, in the schema config_center\n")));
   if (session.output_format == OutputFormat::table && deploy::has_external_cache(installation.topology))

@@ -4,6 +4,7 @@
 #include <map>
 #include <ranges>
 
+#include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
@@ -19,6 +20,7 @@
 #include "operations/deploy/checks/external_servers.h"
 #include "operations/deploy/hosts/parallel_for_each.h"
 #include "operations/deploy/steps/failover.h"
+#include "operations/deploy/steps/stored_backups.h"
 #include "operations/deploy/topology/sites.h"
 
 namespace cc::cli {
@@ -156,8 +158,14 @@ Result<deploy::ProgramRelease> resolve_program_release(const Installation& insta
   return found;
 }
 
-Result<> skip_unreachable_sites(Session& session, Installation& installation,
-                                const std::vector<std::string>& skipped_sites) {
+void add_skip_site_option(CLI::App& command, std::vector<std::string>& skipped_sites) {
+  command.add_option("--skip-site", skipped_sites, "Leave these sites unchanged; needed if one cannot be reached")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->type_name("NAME");
+}
+
+Result<> skip_sites(Session& session, Installation& installation, const std::vector<std::string>& skipped_sites) {
   deploy::Topology& topology = installation.topology;
   TRYV(validate_site_names(topology, skipped_sites));
   std::vector<deploy::Host> candidates = topology.hosts;
@@ -173,11 +181,20 @@ Result<> skip_unreachable_sites(Session& session, Installation& installation,
     const MutexLock lock(mutex);
     if (!result) unreachable.emplace(deploy::find_site_by_host(topology, host.name)->name, result.error());
   });
+  if (!unreachable.empty()) {
+    std::string causes, names;
+    for (const auto& [name, error] : unreachable) {
+      causes += localize_error(error) + "\n";
+      names += (names.empty() ? "" : ",") + name;
+    }
+    return fail(Code::unavailable,
+                causes + tr("a site cannot be reached, so the operation was not started. To go on without it, add "
+                            "--skip-site {}",
+                            names));
+  }
   for (deploy::Site& site : topology.sites) {
-    const auto error = unreachable.find(site.name);
-    site.is_skipped_in_run = error != unreachable.end() || deploy::is_host_listed(site.name, skipped_sites);
+    site.is_skipped_in_run = deploy::is_host_listed(site.name, skipped_sites);
     if (!site.is_skipped_in_run) continue;
-    if (error != unreachable.end()) session.add_notice(localize_error(error->second));
     session.add_notice(
         tr("the site {} was skipped; to bring it up to date, run config-center deploy apply when it is available",
            site.name));
@@ -185,10 +202,10 @@ Result<> skip_unreachable_sites(Session& session, Installation& installation,
   return {};
 }
 
-Result<Installation> open_installation_skipping_unreachable(Session& session, const std::string& topology_file,
-                                                            const std::vector<std::string>& skipped_sites) {
+Result<Installation> open_installation_skipping_sites(Session& session, const std::string& topology_file,
+                                                      const std::vector<std::string>& skipped_sites) {
   TRY(Installation installation, open_installation(topology_file));
-  TRYV(skip_unreachable_sites(session, installation, skipped_sites));
+  TRYV(skip_sites(session, installation, skipped_sites));
   return installation;
 }
 
@@ -349,6 +366,7 @@ Result<> deploy_installation(Session& session, const Installation& installation,
   TRY(const deploy::ProgramRelease release,
       resolve_program_release(installation, request.package_path, request.release_name));
   TRYV(cache_package(installation, release));
+  if (!request.backup_to_restore) TRYV(deploy::check_no_backups_ignored(installation.make_host_context()));
   if (request.run_preflight && installation.history.last_successful()) {
     TRYV(require_same_database_primary(installation));
     TRYV(check_host_compatibility(session, installation.topology, release));

@@ -20,6 +20,10 @@
 #include "operations/deploy/topology/node_ids.h"
 #include "operations/deploy/topology/topology.h"
 
+namespace CLI {
+class App;
+}
+
 namespace cc::cli {
 
 struct Installation {
@@ -43,14 +47,15 @@ Result<Installation> open_installation(const std::string& topology_file);
 Result<Installation> copy_with_topology(const Installation& installation, const std::string& topology_file,
                                         std::string topology_yaml);
 
-// Marks as skipped the sites in `skipped_sites` and those with a host that cannot be reached, and adds a notice for
-// each. execute_deploy_operation(), dry_run_stages() and verify_installation() then ignore their hosts. A site is
-// skipped as a whole: it would stop serving while its last observer restarts.
-Result<> skip_unreachable_sites(Session& session, Installation& installation,
-                                const std::vector<std::string>& skipped_sites = {});
-// open_installation() and skip_unreachable_sites(), for a command that changes all hosts.
-Result<Installation> open_installation_skipping_unreachable(Session& session, const std::string& topology_file,
-                                                            const std::vector<std::string>& skipped_sites = {});
+// Adds --skip-site, for a command that changes all hosts.
+void add_skip_site_option(CLI::App& command, std::vector<std::string>& skipped_sites);
+// Marks `skipped_sites` as skipped, and adds a notice for each. execute_deploy_operation(), dry_run_stages() and
+// verify_installation() then ignore their hosts. Fails with unavailable if a host of another site cannot be reached. A
+// site is skipped as a whole: it would stop serving while its last observer restarts.
+Result<> skip_sites(Session& session, Installation& installation, const std::vector<std::string>& skipped_sites);
+// open_installation() and skip_sites().
+Result<Installation> open_installation_skipping_sites(Session& session, const std::string& topology_file,
+                                                      const std::vector<std::string>& skipped_sites);
 
 // Returns a usage error with the first unknown site.
 Result<> validate_site_names(const deploy::Topology& topology, const std::vector<std::string>& names);
@@ -85,7 +90,7 @@ struct DeploymentRequest {
   bool roll_back_on_failure = true, overwrite = false, verify = true, run_preflight = true;
   bool create_backup = true;  // back up the nodes' states before a change of the release or the data
   // Restores this backup. Later changes are lost.
-  std::optional<deploy::RemoteBackup> backup_to_restore = {};
+  std::optional<deploy::DataRestore> backup_to_restore = {};
 };
 // The stages of the deployment, in their order. `work_dir`: a local temporary directory that must exist until the end.
 deploy::Stages build_deployment_stages(const Installation& installation, const deploy::ProgramRelease& release,

@@ -25,7 +25,7 @@ constexpr std::string_view kMaintenanceOperation = "maintenance";  // name in th
 
 struct MaintenanceOptions {
   std::string file = "topology.yaml";
-  std::vector<std::string> tasks;
+  std::vector<std::string> tasks, skipped_sites;
   std::string calendar = "Sun 03:00", output_dir;
 
   bool includes_task(std::string_view task) const { return tasks.empty() || deploy::is_host_listed(task, tasks); }
@@ -77,7 +77,7 @@ std::string format_due_steps(const std::vector<deploy::StepResult>& outcomes) {
 }
 
 Result<> run_maintenance(Session& session, const MaintenanceOptions& options) {
-  TRY(const Installation installation, open_installation_skipping_unreachable(session, options.file));
+  TRY(const Installation installation, open_installation_skipping_sites(session, options.file, options.skipped_sites));
   TRY(const deploy::DeploymentRecord last, installation.history.last_successful());
   if (session.output_format == OutputFormat::table && options.includes_task("databases") &&
       deploy::has_external_database(installation.topology))
@@ -120,7 +120,7 @@ Result<> run_maintenance(Session& session, const MaintenanceOptions& options) {
 }
 
 Result<> show_maintenance_status(Session& session, const MaintenanceOptions& options) {
-  TRY(const Installation installation, open_installation_skipping_unreachable(session, options.file));
+  TRY(const Installation installation, open_installation_skipping_sites(session, options.file, options.skipped_sites));
   TRYV(installation.history.last_successful());
   TRY(const auto records, installation.history.list());
   const deploy::DeploymentRun run{.number = installation.history.next_run_number()};
@@ -189,6 +189,7 @@ void add_deploy_maintenance_command(CLI::App& parent, Session& session) {
       *group, "run", "Verify, maintain the databases, clean up, and apply security updates, one host at a time");
   add_topology_option(*command, options->file);
   add_tasks(*command);
+  add_skip_site_option(*command, options->skipped_sites);
   add_dry_run_flag(*command, session);
   add_yes_flag(*command, session);
   command->footer(format_examples({"config-center deploy maintenance run",
@@ -199,6 +200,7 @@ void add_deploy_maintenance_command(CLI::App& parent, Session& session) {
   command = add_command(*group, "status", "Show pending tasks, and the last maintenance");
   add_topology_option(*command, options->file);
   add_tasks(*command);
+  add_skip_site_option(*command, options->skipped_sites);
   command->footer(
       format_examples({"config-center deploy maintenance status", "config-center deploy maintenance status -o json"}));
   set_handler(*command, session, [&session, options] { return show_maintenance_status(session, *options); });

@@ -12,7 +12,7 @@ namespace {
 
 struct ScaleOptions {
   std::string file = "topology.yaml", component = "app";
-  std::vector<std::string> hosts;
+  std::vector<std::string> hosts, skipped_sites;
 };
 
 // Changes the topology, checks and deploys it, saves it after a success, and verifies the installation.
@@ -24,7 +24,7 @@ Result<> run_scale(Session& session, const ScaleOptions& options, bool scale_out
       or_usage_error(scale_out ? deploy::add_hosts_to_list(before.topology_yaml, list, options.hosts)
                                : deploy::remove_hosts_from_list(before.topology_yaml, list, options.hosts)));
   TRY(Installation after, or_usage_error(copy_with_topology(before, options.file, text)));
-  TRYV(skip_unreachable_sites(session, after));
+  TRYV(skip_sites(session, after, options.skipped_sites));
   if (!scale_out) {
     TRYV(session.confirm(tr("Really remove {} from {}? Their data is kept.", format_list(options.hosts), list)));
   }
@@ -56,6 +56,7 @@ void add_scale_command(CLI::App& parent, Session& session) {
         ->allow_extra_args(false)
         ->required()
         ->type_name("NAME");
+    add_skip_site_option(*command, options->skipped_sites);
     add_topology_option(*command, options->file);
     if (!scale_out) add_yes_flag(*command, session);
     command->footer(scale_out ? format_examples({"config-center deploy scale out --host app4,app5",

@@ -30,6 +30,9 @@ x-service: &service
     options: {max-size: 10m, max-file: "5"}
 )";
 
+constexpr std::string_view kContainerBackupPath = "/var/lib/config-center-backups";
+constexpr std::string_view kMoveBackupsService = "move-backups";
+
 std::string to_project_name(std::string_view name) {
   std::string out;
   for (const char ch : name) {
@@ -93,6 +96,10 @@ std::string render_config_mount(std::string_view source, std::string_view target
   return render_mount("bind", fmt::format("./config/{}", source), target, true);
 }
 
+std::string render_backup_mount() {
+  return render_mount("bind", fmt::format("./{}", kComposeBackupDirectory), kContainerBackupPath, false);
+}
+
 // --- nodes ---
 
 std::string setting_to_env_name(std::string_view setting) {
@@ -138,6 +145,7 @@ EnvMap common_node_env(const Topology& topology, const ContainerServices& servic
   set_env(out, "monitoring.prometheus_port", std::to_string(app.metrics_port));
   set_secret(out, "security.jwt_secret", "jwt_secret");
   set_secret(out, "security.encryption_key", "encryption_key");
+  if (uses_compose_backup_directory(topology)) set_env(out, "backup.storage.path", std::string(kContainerBackupPath));
   if (services.nodes.size() > 1) {
     set_env(out, "raft.peers", format_compose_peers(topology, services));
     set_env(out, "raft.listen", fmt::format("[::]:{}", app.raft_port));
@@ -152,10 +160,9 @@ EnvMap common_node_env(const Topology& topology, const ContainerServices& servic
     set_env(out, "server.tls.plain_http_from", plain ? "all" : "127.0.0.1");
   }
   if (topology.database) {
-    if (topology.security.tls.enabled) {
-      set_env(out, "database.sslmode", "verify-full");
+    set_env(out, "database.sslmode", topology.security.tls.enabled ? "verify-full" : "prefer");
+    if (topology.security.tls.enabled)
       set_env(out, "database.root_certificate", std::string(kContainerCertificatePath));
-    }
     set_env(out, "database.host", join_service_names(services.databases, ""));
     set_env(out, "database.username", topology.database->username);
     set_env(out, "database.database", topology.database->database);
@@ -183,6 +190,16 @@ EnvMap common_node_env(const Topology& topology, const ContainerServices& servic
   return out;
 }
 
+// The variables that only the node at this position has.
+EnvMap own_node_env(const Topology& topology, const ContainerServices& services, std::size_t position) {
+  EnvMap out;
+  if (services.nodes.size() > 1) set_env(out, "raft.node_id", std::to_string(position + 1));
+  const ContainerNodeSettings configured = container_node_settings(topology.app, services.nodes[position].host);
+  for (const auto& [setting, value] : configured.settings)
+    set_env(out, setting, value);
+  return out;
+}
+
 // The secrets that every node has.
 std::vector<std::string> common_node_secrets(const Topology& topology) {
   std::vector<std::string> secrets;
@@ -202,16 +219,22 @@ std::string render_node_template(const Topology& topology, const ContainerServic
   out += fmt::format("  secrets: [{}]\n", fmt::join(secrets, ", "));
   out += render_healthcheck("  ", healthcheck_command(topology.container), format_duration(health.interval),
                             format_duration(health.timeout), health.retries);
+  std::string dependencies;
+  // Not required, because .env may still name an older image that lacks the command.
+  if (uses_compose_backup_directory(topology))
+    dependencies =
+        fmt::format("    {}: {{condition: service_completed_successfully, required: false}}\n", kMoveBackupsService);
   // Nodes work without PostgreSQL and Redis, so they do not wait until those are healthy.
-  if (topology.database || topology.cache) {
-    out += "  depends_on:\n";
-    for (const std::vector<ContainerService>* entry : {&services.databases, &services.caches, &services.sentinels})
-      for (const ContainerService& service : *entry)
-        out += fmt::format("    {}: {{condition: service_started}}\n", service.name);
-  }
+  for (const std::vector<ContainerService>* entry : {&services.databases, &services.caches, &services.sentinels})
+    for (const ContainerService& service : *entry)
+      dependencies += fmt::format("    {}: {{condition: service_started}}\n", service.name);
+  if (!dependencies.empty()) out += "  depends_on:\n" + dependencies;
   out += render_limits("  ", "${NODE_CPUS:?}", "${NODE_MEMORY:?}", 512);
   out += "\nx-node-environment: &node-environment\n";
-  out += render_env_entries("  ", common_node_env(topology, services));
+  const EnvMap environment = common_node_env(topology, services);
+  if (const std::string name = setting_to_env_name("backup.restore_from"); !environment.contains(name))
+    out += fmt::format("  {}: \"${{RESTORE_FROM:-}}\"\n", name);
+  out += render_env_entries("  ", environment);
   return out;
 }
 
@@ -260,18 +283,27 @@ std::vector<std::string> allocate_node_ports(const Topology& topology, HostPortA
   return out;
 }
 
-// All nodes mount the volumes of the host, but each node has its own data directory there.
-std::string render_node_mounts(const Topology& topology, const ContainerService& node, bool is_single_node,
-                               bool& has_data_mount) {
-  std::string out;
+const Mount* find_data_mount(const Topology& topology) {
+  const auto found = std::ranges::find(topology.container.volumes, topology.app.data_dir, &Mount::container_path);
+  return found == topology.container.volumes.end() ? nullptr : &*found;
+}
+
+// Mounts the data directory of `node` at `target`. Each node has its own, also in a directory of the host.
+std::string render_data_mount(const Topology& topology, const ContainerService& node, std::string_view target) {
+  const Mount* const mount = find_data_mount(topology);
+  if (mount == nullptr) return render_mount("volume", node.name, target, false);
+  const bool is_single_node = topology.app.hosts.size() == 1;
+  return render_mount("bind", is_single_node ? mount->host_path : fmt::format("{}/{}", mount->host_path, node.name),
+                      target, mount->read_only);
+}
+
+std::string render_node_mounts(const Topology& topology, const ContainerService& node) {
+  std::string out = render_data_mount(topology, node, topology.app.data_dir);
+  if (uses_compose_backup_directory(topology)) out += render_backup_mount();
   for (const Mount& volume : topology.container.volumes) {
-    const bool data = volume.container_path == topology.app.data_dir;
-    has_data_mount = has_data_mount || data;
-    const std::string source =
-        data && !is_single_node ? fmt::format("{}/{}", volume.host_path, node.name) : volume.host_path;
-    out += render_mount("bind", source, volume.container_path, volume.read_only);
+    if (volume.container_path != topology.app.data_dir)
+      out += render_mount("bind", volume.host_path, volume.container_path, volume.read_only);
   }
-  if (!has_data_mount) out = render_mount("volume", node.name, topology.app.data_dir, false) + out;
   return out;
 }
 
@@ -287,6 +319,7 @@ class ComposeRenderer {
     // Ports for clients are assigned first. Other services use the next free port if theirs is taken.
     services += render_load_balancers();
     services += render_nodes();
+    if (uses_compose_backup_directory(topology_)) services += render_move_backups();
     services += render_databases();
     for (const ContainerService& cache : services_.caches)
       services += render_redis_service(cache, "redis.sh", "6379", "${CACHE_MEMORY:?}");
@@ -343,17 +376,12 @@ class ComposeRenderer {
 
   std::string render_nodes() {
     std::string out;
-    const bool is_single_node = services_.nodes.size() == 1;
     for (std::size_t i = 0; i < services_.nodes.size(); ++i) {
       const ContainerService& node = services_.nodes[i];
       out += fmt::format("\n  {0}:\n    <<: *node\n    hostname: {0}\n    environment:\n      <<: *node-environment\n",
                          node.name);
-      EnvMap node_env;
-      if (!is_single_node) set_env(node_env, "raft.node_id", std::to_string(i + 1));
+      out += render_env_entries("      ", own_node_env(topology_, services_, i));
       const ContainerNodeSettings configured = container_node_settings(topology_.app, node.host);
-      for (const auto& [setting, value] : configured.settings)
-        set_env(node_env, setting, value);
-      out += render_env_entries("      ", node_env);
       if (!configured.files.empty()) {
         std::vector<std::string> secrets = common_node_secrets(topology_);
         for (const NodeSettingFile& file : configured.files)
@@ -361,11 +389,27 @@ class ComposeRenderer {
         out += fmt::format("    secrets: [{}]\n", fmt::join(secrets, ", "));
       }
       out += render_ports(allocate_node_ports(topology_, ports_));
-      bool has_data_mount = false;
-      out += "    volumes:\n" + render_node_mounts(topology_, node, is_single_node, has_data_mount);
-      if (!has_data_mount) volumes_.push_back(node.name);
+      out += "    volumes:\n" + render_node_mounts(topology_, node);
+      if (find_data_mount(topology_) == nullptr) volumes_.push_back(node.name);
     }
     return out;
+  }
+
+  std::string render_move_backups() const {
+    std::vector<std::string> command{"deploy", "move-backups"};
+    std::string mounts = render_backup_mount();
+    for (const ContainerService& node : services_.nodes) {
+      command.push_back("/nodes/" + node.name);
+      mounts += render_data_mount(topology_, node, command.back());
+    }
+    std::string out = "\n  # Up to version 2.0, the nodes kept their backups with their data.";
+    out += render_service_header(kMoveBackupsService, "${CONFIG_CENTER_IMAGE:?}", "10001:10001");
+    out += fmt::format("    command: {}\n", render_flow_list(command));
+    out += render_environment({{setting_to_env_name("backup.storage.path"), std::string(kContainerBackupPath)}});
+    out += "    restart: \"no\"\n    network_mode: none\n    healthcheck: {disable: true}\n";
+    // The image declares its data directory as a volume, which Docker would create.
+    out += "    tmpfs: [/var/lib/config-center]\n    volumes:\n" + mounts;
+    return out + render_limits("    ", "1", "256m", 64);
   }
 
   std::string render_databases() {
@@ -485,6 +529,26 @@ class ComposeRenderer {
 };
 
 }  // namespace
+
+bool uses_compose_backup_directory(const Topology& topology) {
+  const auto is_set = [&](const std::string& setting, std::string_view unless) {
+    const auto differs = [&](const EnvMap& values, const std::string& name) {
+      const auto found = values.find(name);
+      return found != values.end() && found->second != unless;
+    };
+    return differs(topology.app.settings, setting) ||
+           differs(topology.container.environment, setting_to_env_name(setting));
+  };
+  return !is_set("backup.storage.path", "") && !is_set("backup.storage.type", "local");
+}
+
+EnvMap container_node_environment(const Topology& topology, const std::string& host) {
+  const ContainerServices services = list_container_services(topology);
+  const auto position = std::ranges::find(services.nodes, host, &ContainerService::host) - services.nodes.begin();
+  EnvMap environment = own_node_env(topology, services, static_cast<std::size_t>(position));
+  environment.merge(common_node_env(topology, services));
+  return environment;
+}
 
 std::string render_compose_file(const Topology& topology) {
   return ComposeRenderer(topology).render();

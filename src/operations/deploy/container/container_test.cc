@@ -151,6 +151,14 @@ TEST(Container, CreatesADataDirectoryForEachNodeOnTheHost) {
   EXPECT_THAT(render_compose_file(topology), HasSubstr("source: \"/srv/data\""));
 }
 
+TEST(Container, HasNoBackupDirectoryIfTheTopologyNamesAStorage) {
+  Topology topology = make_single_node_topology();
+  topology.app.settings = {{"backup.storage.type", "local"}};
+  EXPECT_THAT(render_compose_file(topology), HasSubstr("./backups/nodes"));
+  topology.app.settings = {{"backup.storage.type", "s3"}, {"backup.storage.path", "bucket"}};
+  EXPECT_THAT(render_compose_file(topology), Not(HasSubstr("backups")));
+}
+
 TEST(Container, NeedsOnlyTheSecretsOfItsServices) {
   EXPECT_THAT(container_secret_names(make_single_node_topology()),
               ElementsAre("jwt_secret", "encryption_key", "tls.pem", "tls.pem.key"));

@@ -11,7 +11,8 @@ namespace {
 
 constexpr std::string_view kFileSuffix = "_file";
 
-constexpr std::array<std::string_view, 14> kSecretSettings = {"backup.storage.credentials",
+constexpr std::array<std::string_view, 15> kSecretSettings = {"backup.recovery_secret",
+                                                              "backup.storage.credentials",
                                                               "cache.password",
                                                               "cache.sentinel_password",
                                                               "database.password",

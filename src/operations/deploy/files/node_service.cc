@@ -192,6 +192,8 @@ NodeSettings effective_node_settings(const Topology& topology, const Secrets& se
   NodeSettings settings = derived_settings(topology, secrets, host);
   for (const auto& [name, value] : configured_node_settings(app, host.name))
     override_setting(settings, name, value);
+  if (std::string backups = local_backup_directory(app, host.name); app.site.empty() && !backups.empty())
+    settings["backup.storage.path"] = std::move(backups);
   add_trusted_proxies(settings, topology);
   add_anonymous_hosts(settings, topology);
   // Node IDs are computed only from the topology, because all nodes must use the same ones.
@@ -292,6 +294,9 @@ std::string render_data_dirs(const NodeSettings& settings) {
   const bool in_directory = type == settings.end() || type->second == "local";
   if (in_directory && path != settings.end() && path->second.starts_with('/') && !path->second.starts_with(data + "/"))
     out += render_writable_dir(path->second);
+  // "-": after a rollback, the release may lack this command.
+  if (path != settings.end())
+    out += fmt::format("ExecStartPre=-{} deploy move-backups {} --config {}\n", kBinaryPath, data, kNodeSettingsPath);
   return out;
 }
 
@@ -384,6 +389,14 @@ std::string redact_secrets(std::string text, const Topology& topology) {
     text = replace_all(text, secret, "***");
   }
   return text;
+}
+
+std::string local_backup_directory(const AppSpec& app, std::string_view host) {
+  NodeSettings settings = configured_node_settings(app, host);
+  if (const auto type = settings.find("backup.storage.type"); type != settings.end() && type->second != "local")
+    return "";
+  const std::string& path = settings["backup.storage.path"];
+  return path.empty() ? std::string(kDefaultBackupDirectory) : path;
 }
 
 ShellVariables node_shell_variables() {

@@ -17,6 +17,11 @@ inline constexpr std::string_view kInstallDir = "/opt/config-center";
 inline constexpr std::string_view kCurrentReleaseLink = "/opt/config-center/current";
 inline constexpr std::string_view kBinaryPath = "/opt/config-center/current/bin/config-center";
 
+// The directory in which the voter on `host` stores its backups. By default it is outside of the data directory. Empty
+// if they are in an object store.
+std::string local_backup_directory(const AppSpec& app, std::string_view host);
+inline constexpr std::string_view kDefaultBackupDirectory = "/var/lib/config-center-backups";
+
 // All current voters, including those that joined later, in the format of raft.peers:
 // "1@10.0.0.21:7848,2@10.0.0.22:7848".
 std::string format_voters(const Topology& topology);

@@ -188,6 +188,15 @@ TEST(NodeService, CanWriteToItsDataDirectoryAnywhere) {
   EXPECT_THAT(settings_on(topology, "app1"), HasSubstr("data_dir: /srv/center\n"));
 }
 
+TEST(NodeService, StoresBackupsOutsideOfItsDataDirectoryUnlessTheTopologyDecides) {
+  Topology topology = make_full_topology();
+  EXPECT_THAT(settings_on(topology, "app1"), HasSubstr("  storage.path: /var/lib/config-center-backups\n"));
+  topology.app.settings = {{"backup.storage.path", "/backups"}};
+  EXPECT_THAT(settings_on(topology, "app1"), HasSubstr("  storage.path: /backups\n"));
+  topology.app.settings = {{"backup.storage.type", "s3"}};
+  EXPECT_THAT(settings_on(topology, "app1"), Not(HasSubstr("storage.path")));
+}
+
 TEST(NodeService, GetsTheConfiguredTimeToStop) {
   Topology topology = make_full_topology();
   EXPECT_THAT(get_file(node_files_on(topology, "app1"), kUnit).content, HasSubstr("\nTimeoutStopSec=90s\n"));

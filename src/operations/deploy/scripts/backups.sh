@@ -5,7 +5,8 @@ source node.sh
 
 create_backup_directory() {
   : "${directory?}" "${node_user?}"
-  install -d -m 0700 -o "$node_user" -g "$node_user" "$directory"
+  # Its parent is the data directory, which a node that has never run does not have.
+  install -d -m 0700 -o "$node_user" -g "$node_user" "${directory%/*}" "$directory"
 }
 
 # install_upload FILE: all users may write to the directory of $upload_file, so the node uses a copy that only it can read.
@@ -72,7 +73,8 @@ try_downgrade() {
 }
 
 create_backup() {
-  : "${binary?}" "${file?}"
+  : "${binary?}" "${file?}" "${archive?}"
+  export CONFIG_CENTER_BACKUP_ARCHIVE=$archive
   create_backup_directory
   as_node "$binary" backup create "$file" >/dev/null
   verify_backup
@@ -101,7 +103,7 @@ receive_backup() {
 
 receive_and_verify_backup() {
   receive_backup
-  verify_backup --without-archive # only the state is restored, perhaps while the database is down
+  verify_backup --without-archive # the database may be down now; its restore is a transaction that checks each row
 }
 
 show_changes() {
@@ -127,29 +129,58 @@ delete_recorded_changes() {
   rm -f "$changes"
 }
 
-# $run_dir/aside names the directory to which the restore has moved the previous data.
+# $run_dir/restored.json is the output of the restore.
 check_restored() {
   : "${run_dir?}"
-  [[ -s "$run_dir/aside" ]] || pending will_be_restored
+  [[ -e "$run_dir/restored.json" ]] || pending will_be_restored
 }
 
-# $since_file: the place for the uploaded changes since the backup; empty for a backup of another installation.
+# json_text NAME: prints the text with this name in the JSON of the standard input.
+json_text() {
+  sed -n "s/.*\"$1\": *\"\([^\"]*\)\".*/\1/p"
+}
+
+# $since_file: the place for the uploaded changes since the backup; empty if they are unknown.
 restore_data() {
-  : "${target_binary?}" "${file?}" "${since_file?}" "${members?}" "${run_dir?}"
+  : "${target_binary?}" "${file?}" "${since_file?}" "${access_option?}" "${members?}" "${run_dir?}"
   local output
   install -d -m 0700 "$run_dir"
   [[ -z "$since_file" ]] || install_upload "$since_file"
-  output=$(as_node "$target_binary" backup restore "$file" ${since_file:+--since "$since_file"} --peers "$members" --replace --yes -o json)
-  printf %s "$output" | sed -n 's/.*"aside": *"\([^"]*\)".*/\1/p' >"$run_dir/aside"
-  [[ -s "$run_dir/aside" ]] || die previous_data_not_named output="$output"
-  rm -f "$file" ${since_file:+"$since_file"}
+  output=$(as_node "$target_binary" backup restore "$file" ${since_file:+--since "$since_file"} \
+    ${access_option:+"$access_option"} --peers "$members" --replace --yes -o json)
+  [[ "$output" == *'"aside":'* ]] || die previous_data_not_named output="$output"
+  echo "$output" >"$run_dir/restored.json"
+  rm -f ${since_file:+"$since_file"}
+}
+
+# The backup is deleted when the archive is done.
+check_archive_restored() {
+  : "${file?}"
+  [[ ! -e "$file" ]] || pending will_be_restored
+}
+
+# The restore of the state has a note if the archive is missing, another cluster's, or older than the backup. Any other
+# archive stays: it also has the history since the backup, and no longer has the passwords that were encrypted since.
+restore_archive() {
+  : "${target_binary?}" "${file?}" "${run_dir?}"
+  local output previous
+  if ! grep -q '"note": *"[^"]' "$run_dir/restored.json"; then
+    say archive_is_kept
+  elif ! grep -q '"dump_sha256":' "$run_dir/restored.json"; then
+    say backup_has_no_history
+  else
+    output=$(as_node "$target_binary" backup restore "$file" --only-archive --replace --yes -o json)
+    previous=$(json_text set_aside <<<"$output")
+    [[ -z "$previous" ]] || say previous_archive_renamed name="$previous"
+  fi
+  delete_backup
 }
 
 # The node's user can write the names that are used here, so the data is moved with its permissions, not with root's.
 undo_restore() {
   : "${node_user?}" "${node_unit?}" "${data_dir:?}" "${run_dir?}"
   local old_data_dir entry
-  old_data_dir=$(cat "$run_dir/aside" 2>/dev/null) || true
+  old_data_dir=$(json_text aside 2>/dev/null <"$run_dir/restored.json") || true
   # The restore was decided, but has not moved all data yet: see server/node/backup/restore.cc.
   if [[ -e "$data_dir/restoring/ready" ]]; then old_data_dir=$data_dir/$(cat "$data_dir/restoring/ready"); fi
   systemctl stop "$node_unit"
@@ -162,6 +193,8 @@ undo_restore() {
       runuser -u "$node_user" -- mv "$entry" "$data_dir/"
     done
     runuser -u "$node_user" -- rmdir "$old_data_dir"
+  elif [[ -z "$old_data_dir" && -e "$run_dir/restored.json" ]]; then # the node had no data
+    rm -rf "$data_dir/raft" "$data_dir"/state.db*
   fi
-  rm -f "$run_dir/aside"
+  rm -f "$run_dir/restored.json"
 }

@@ -10,6 +10,15 @@ as_node() {
   (cd / && runuser -u "$node_user" -- "$@" --config "$node_settings")
 }
 
+validate_settings() {
+  : "${target_binary?}"
+  as_node "$target_binary" node settings check >/dev/null
+}
+
+check_settings_accepted() {
+  validate_settings 2>/dev/null || pending will_be_checked
+}
+
 is_leader() {
   : "${metrics_port?}" "${metrics_path?}"
   http_get 127.0.0.1 "$metrics_port" "$metrics_path" | grep -q '^config_center_raft_role{role="leader"} 1'

@@ -61,7 +61,13 @@ std::optional<RemoteBackup> parse_backup_info(std::string_view output, const std
       .host = host, .remote_path = file, .name = std::string(name->get_string()), .revision = *revision};
 }
 
-// Downloads to a new file, which appears only when it is complete.
+void append_host_error(Error& error, const std::string& host, const MessageArg& cause) {
+  error =
+      std::move(error).with_advice(errors::OnIndentedLine{.text = errors::ErrorOfHost{.host = host, .cause = cause}});
+}
+
+}  // namespace
+
 Result<> download_backup(const HostContext& hosts, const RemoteBackup& backup, const Path& file) {
   std::error_code error;
   if (std::filesystem::exists(file, error)) return fail(errors::BackupFileExists{.file = file.string()});
@@ -72,13 +78,6 @@ Result<> download_backup(const HostContext& hosts, const RemoteBackup& backup, c
   if (!result) std::filesystem::remove(temp_path, error);
   return result;
 }
-
-void append_host_error(Error& error, const std::string& host, const MessageArg& cause) {
-  error =
-      std::move(error).with_advice(errors::OnIndentedLine{.text = errors::ErrorOfHost{.host = host, .cause = cause}});
-}
-
-}  // namespace
 
 Stage make_backup_stage(const Topology& topology, const DeploymentRun& run,
                         const std::vector<std::uint64_t>& retained_run_numbers) {
@@ -164,7 +163,11 @@ Result<FetchedBackup> create_and_fetch_backup(const HostContext& hosts, const Pa
   Error error = errors::NoNodeMadeBackup{};
   for (const std::string& host : nodes) {
     const std::string remote_path = fmt::format("{}/taken-{}.ccbackup", backups_directory(hosts.topology), random_id());
-    const ShellVariables variables = backup_variables(hosts.topology, remote_path);
+    // Up to version 2.0, the nodes' default left the archive out.
+    auto settings = configured_node_settings(hosts.topology.app, host);
+    const ShellVariables variables =
+        backup_variables(hosts.topology, remote_path) +
+        ShellVariables{{"archive", settings.try_emplace("backup.archive", "included").first->second}};
     const auto result =
         hosts.run_as_root(host, make_host_script("backups", "create_backup", variables), kBackupTimeout);
     if (!result || !result->succeeded()) {
@@ -196,11 +199,14 @@ Result<std::string> describe_changes_since(const HostContext& hosts, const Remot
   return fail(errors::ScriptFailedOnHost{.host = backup.host, .output = script_output_to_message(result.stderr_text)});
 }
 
-RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& backup,
+RestoreStages make_restore_stages(const Topology& topology, const DataRestore& request,
                                   const ProgramRelease& target_release, const DeploymentRun& run,
                                   const Path& work_dir) {
   RestoreStages out;
-  const Path fetched = work_dir / "backup.ccbackup", since = work_dir / "since.json";
+  const RemoteBackup& backup = request.backup;
+  const Path fetched = request.local_file.empty() ? work_dir / "backup.ccbackup" : request.local_file;
+  const Path since = work_dir / "since.json";
+  const bool has_archive = topology.database || has_external_database(topology);
   const std::string uploaded = uploaded_file(topology, run.number);
   const std::string remote_path = fmt::format("{}/restore-{}.ccbackup", backups_directory(topology), run.number);
   const std::string remote_changes_path = fmt::format("{}/restore-{}.json", backups_directory(topology), run.number);
@@ -210,21 +216,24 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
       ShellVariables{{"run_dir", run.state_dir()},
                      {"upload_file", uploaded},
                      {"changes", changes},
-                     {"since_file", backup.from_other_installation ? "" : remote_changes_path},
+                     {"since_file", request.has_later_state ? remote_changes_path : ""},
+                     {"access_option", request.discard_new_access ? "--discard-new-access" : ""},
                      {"target_binary", target_release.install_dir() + "/bin/config-center"},
                      {"members", format_voters(topology)},
                      {"data_dir", topology.app.data_dir}};
   const ShellVariables download{{"marker", run.state_dir() + "/fetched"},
                                 {"phrase", std::string(errors::WillBeDownloaded::kReason)}};
 
-  out.before_configure.push_back(
-      {.name = "download the backup",
-       .steps = {{.host = backup.host,
-                  .name = errors::StepCopyBackup{.backup = backup.name},
-                  .check_script = make_host_script("common", "check_marker", download),
-                  .apply_script = make_host_script("common", "set_marker", download),
-                  .download = FileDownload{.remote_path = backup.remote_path, .local_path = fetched},
-                  .timeout = kBackupTimeout}}});
+  if (request.local_file.empty()) {
+    out.before_configure.push_back(
+        {.name = "download the backup",
+         .steps = {{.host = backup.host,
+                    .name = errors::StepCopyBackup{.backup = backup.name},
+                    .check_script = make_host_script("common", "check_marker", download),
+                    .apply_script = make_host_script("common", "set_marker", download),
+                    .download = FileDownload{.remote_path = backup.remote_path, .local_path = fetched},
+                    .timeout = kBackupTimeout}}});
+  }
   Stage upload{.name = "upload the backup to all nodes"}, stop{.name = "stop"},
       compare{.name = "find the changes that will be lost"};
   Stage restore{.name = std::string(kRestoreStageName)};
@@ -246,15 +255,17 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
          .undo_script = make_host_script("backups", "delete_recorded_changes", variables),
          .download = FileDownload{.remote_path = changes, .local_path = work_dir / ("since-" + host + ".json")},
          .timeout = kBackupTimeout});
-    restore.steps.push_back({.host = host,
-                             .name = errors::StepRestoreBackup{.backup = backup.name},
-                             .check_script = make_host_script("backups", "check_restored", variables),
-                             .apply_script = make_host_script("backups", "restore_data", variables),
-                             .undo_script = make_host_script("backups", "undo_restore", variables),
-                             .upload = backup.from_other_installation
-                                           ? std::nullopt
-                                           : std::optional(FileUpload{.local_path = since, .remote_path = uploaded}),
-                             .timeout = kBackupTimeout});
+    const bool restores_archive = has_archive && host == topology.app.hosts.front();
+    restore.steps.push_back(
+        {.host = host,
+         .name = errors::StepRestoreBackup{.backup = backup.name},
+         .check_script = make_host_script("backups", "check_restored", variables),
+         .apply_script = make_host_script("backups", "restore_data", variables) +
+                         (restores_archive ? "" : make_host_script("backups", "delete_backup", variables)),
+         .undo_script = make_host_script("backups", "undo_restore", variables),
+         .upload = request.has_later_state ? std::optional(FileUpload{.local_path = since, .remote_path = uploaded})
+                                           : std::nullopt,
+         .timeout = kBackupTimeout});
   }
   // All nodes restore the same backup. The report of the node with the highest revision is used, because that node has
   // all acknowledged changes.
@@ -271,10 +282,21 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
     if (!best) return fail(errors::ChangesSinceBackupUnknown{});
     return write_file(since, *best, 0600);
   };
-  out.before_configure.push_back(std::move(upload));
+  // A host without data may not have the node's user before it is installed.
+  (request.local_file.empty() ? out.before_configure : out.after_configure).push_back(std::move(upload));
   out.before_configure.push_back(std::move(stop));
-  if (!backup.from_other_installation) out.before_configure.push_back(std::move(compare));
+  if (request.has_later_state) out.before_configure.push_back(std::move(compare));
   out.after_configure.push_back(std::move(restore));
+  // It has no undo, so it comes after all nodes have their data.
+  if (has_archive) {
+    out.after_configure.push_back(
+        {.name = "restore the archive",
+         .steps = {{.host = topology.app.hosts.front(),
+                    .name = errors::StepRestoreArchive{.backup = backup.name},
+                    .check_script = make_host_script("backups", "check_archive_restored", variables),
+                    .apply_script = make_host_script("backups", "restore_archive", variables),
+                    .timeout = kBackupTimeout}}});
+  }
   return out;
 }
 

@@ -30,8 +30,10 @@ struct RemoteBackup {
   std::string remote_path;
   std::string name;  // "20261128T031500Z-r1042"
   std::uint64_t revision = 0;
-  bool from_other_installation = false;  // If so, its revisions are unrelated to this installation's.
 };
+// Downloads to a new file, which appears only when it is complete. Fails with already_exists if `file` exists.
+Result<> download_backup(const HostContext& hosts, const RemoteBackup& backup, const Path& file);
+
 // Returns the latest of the backups that the run made on the hosts. Fails with not_found if there is none.
 Result<RemoteBackup> find_backup(const HostContext& hosts, std::uint64_t run_number);
 
@@ -42,21 +44,32 @@ struct FetchedBackup {
   RemoteBackup backup;
   Path local_path;
 };
-// Creates and verifies a backup on the leader, which has all data, or on another running node if that fails. Downloads
-// the encrypted file into `directory`. Fails with already_exists if a file of that name is there.
+// Creates and verifies a backup on the leader, which has all data, or on another running node if that fails. It
+// includes the archive, unless the topology sets backup.archive. Downloads the encrypted file into `directory`. Fails
+// with already_exists if a file of that name is there.
 Result<FetchedBackup> create_and_fetch_backup(const HostContext& hosts, const Path& directory);
 
 // Describes the changes made since the backup, as seen by the host that stores it.
 Result<std::string> describe_changes_since(const HostContext& hosts, const RemoteBackup& backup);
 
-// Stops all nodes, records the changes since the backup on the node with the latest data, and restores every node. If
-// the backup is from another installation, clients receive all configs again. `before_configure` runs before the
-// configuration is restored, `after_configure` before the nodes start. The nodes form a new cluster with all of them as
-// members. `work_dir`: a temporary directory on the operator's machine that must exist until the end.
+struct DataRestore {
+  RemoteBackup backup;
+  Path local_file = {};  // If set, the backup is this file on the operator's machine, and only its name is known.
+  // False if the nodes have no data, or if the backup is from another installation. Clients then receive all configs
+  // again, and access is that of the backup.
+  bool has_later_state = true;
+  bool discard_new_access = false;  // as the option of `backup restore`
+};
+
+// Stops all nodes, records the changes since the backup on the node with the latest data, and restores every node. The
+// history in the backup replaces the archive, unless that is this cluster's and reaches up to the backup.
+// `before_configure` runs before the configuration is restored, `after_configure` before the nodes start. The nodes
+// form a new cluster with all of them as members. `work_dir`: a temporary directory on the operator's machine that must
+// exist until the end.
 struct RestoreStages {
   Stages before_configure, after_configure;
 };
-RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& backup,
+RestoreStages make_restore_stages(const Topology& topology, const DataRestore& request,
                                   const ProgramRelease& target_release, const DeploymentRun& run, const Path& work_dir);
 
 // The name of the stage in which the voters get the data of a backup.

@@ -35,6 +35,20 @@ Stage configure_stage(const DesiredState& desired) {
   return stage;
 }
 
+// A new release may refuse a file that has not changed, which configure_stage() therefore does not validate.
+Stage settings_check_stage(const DesiredState& desired) {
+  Stage stage{.name = "settings", .has_host_local_checks = true};
+  const ShellVariables variables =
+      node_shell_variables() + ShellVariables{{"target_binary", desired.release.install_dir() + "/bin/config-center"}};
+  for (const std::string& host : all_node_hosts(desired.topology)) {
+    stage.steps.push_back({.host = host,
+                           .name = errors::StepNodeSettings{},
+                           .check_script = make_host_script("node", "check_settings_accepted", variables),
+                           .apply_script = make_host_script("node", "validate_settings", variables)});
+  }
+  return stage;
+}
+
 // Stops services that no longer belong to their hosts: either the nodes or all others.
 Stage removed_services_stage(const DesiredState& desired, bool nodes) {
   Stage stage{.name = nodes ? "nodes no longer" : std::string(kRemovedServicesStageName)};
@@ -240,7 +254,7 @@ Stages make_deployment_stages(const DesiredState& desired) {
   append_stages(stages, {make_install_stage(topology), make_release_install_stage(topology, desired.release)});
   stages.push_back(make_external_server_check_stage(topology, desired.secrets.local_files,
                                                     desired.release.install_dir() + "/bin/config-center"));
-  stages.push_back(configure_stage(desired));
+  append_stages(stages, {configure_stage(desired), settings_check_stage(desired)});
   // After the files are written, because an older release may not know the settings of a newer one.
   if (desired.take_backup && !desired.restore_from)
     stages.push_back(make_downgrade_check_stage(topology, desired.release, desired.run));

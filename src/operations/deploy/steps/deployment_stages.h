@@ -24,7 +24,7 @@ struct DesiredState {
   std::vector<std::uint64_t> retained_backup_run_numbers = {};  // the runs whose backups must not be deleted
   // Restore the nodes' data from this backup before they start. `work_dir`: a temporary directory on the operator's
   // machine that must exist until the end.
-  std::optional<RemoteBackup> restore_from = {};
+  std::optional<DataRestore> restore_from = {};
   Path work_dir = {};
   std::uint64_t last_restore_run_number = 0;  // From earlier runs; see deployment_history.h.
   bool wait_for_voters = true;                // Restart a healthy voter only while all others are healthy.

@@ -244,16 +244,30 @@ TEST(Stages, RestoreDataBeforeTheNodesStartWithoutJoiningAGroup) {
   DesiredState desired{
       .topology = topology, .secrets = secrets, .release = make_installed_release("0.1.0-1"), .run = {}};
   EXPECT_LT(stage_index(stage_names(desired), "joining"), stage_index(stage_names(desired), "app"));
-  desired.restore_from = RemoteBackup{.host = "app1",
-                                      .remote_path = "/var/lib/config-center/before-deployments/1.ccbackup",
-                                      .name = "x",
-                                      .revision = 7};
+  desired.restore_from = DataRestore{.backup = {.host = "app1",
+                                                .remote_path = "/var/lib/config-center/before-deployments/1.ccbackup",
+                                                .name = "x",
+                                                .revision = 7}};
   const auto names = stage_names(desired);
   EXPECT_LT(stage_index(names, "stop"), stage_index(names, "find the changes that will be lost"));
   EXPECT_LT(stage_index(names, "find the changes that will be lost"), stage_index(names, "configure"));
   EXPECT_LT(stage_index(names, "configure"), stage_index(names, "restore the data"));
-  EXPECT_EQ(stage_index(names, "restore the data") + 1, stage_index(names, "app"));
+  EXPECT_EQ(stage_index(names, "restore the data") + 1, stage_index(names, "restore the archive"));
+  EXPECT_EQ(stage_index(names, "restore the archive") + 1, stage_index(names, "app"));
   EXPECT_THAT(names, Not(Contains("joining")));
+}
+
+TEST(Stages, RestoreOnEmptyHostsOnlyAfterTheInstallation) {
+  const Topology topology = make_full_topology();
+  const Secrets secrets = make_test_secrets();
+  DesiredState desired{
+      .topology = topology, .secrets = secrets, .release = make_installed_release("0.1.0-1"), .run = {}};
+  desired.restore_from = DataRestore{.backup = {}, .local_file = "x.ccbackup", .has_later_state = false};
+  const auto names = stage_names(desired);
+  EXPECT_LT(stage_index(names, "install"), stage_index(names, "upload the backup to all nodes"));
+  EXPECT_LT(stage_index(names, "database"), stage_index(names, "restore the archive"));
+  EXPECT_THAT(names, Not(Contains("download the backup")));
+  EXPECT_THAT(names, Not(Contains("find the changes that will be lost")));
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/local_repository.h"
 #include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/steps/stored_backups.h"
 #include "operations/deploy/topology/sites.h"
 
 namespace cc::deploy {
@@ -14,8 +15,10 @@ std::string delete_data_script(const Topology& topology, const Host& host) {
   const auto clear_directory = [&](const char* directory) {
     script += make_host_script("removal", "clear_directory", {{"directory", directory}});
   };
-  if (is_host_listed(host.name, all_node_hosts(topology)))
+  if (is_host_listed(host.name, all_node_hosts(topology))) {
+    script += move_backups_out_of_data_script(topology, host.name);
     script += make_host_script("removal", "remove_directory", {{"directory", topology.app.data_dir}});
+  }
   if (topology.runs_database(host.name))
     script += make_host_script("removal", "reset_database", {{"settings", "/etc/postgresql/VERSION"}});
   if (topology.runs_cache(host.name)) clear_directory("/var/lib/redis");

@@ -167,7 +167,7 @@ TEST_F(Sites, HaveObserversThatNeitherFoundTheClusterNorBecomeVoters) {
 TEST_F(Sites, AreDeployedAfterTheVotersOneObserverAfterTheOther) {
   const Stages all = stages();
   EXPECT_THAT(stage_names(all),
-              ElementsAre("backup", "install", "package", "configure", "downgrade", "no longer", "app",
+              ElementsAre("backup", "install", "package", "configure", "settings", "downgrade", "no longer", "app",
                           "app, one after the other", "load_balancer", "joining of singapore", "app of singapore",
                           "app of singapore, one after the other", "load_balancer of singapore", "exporters",
                           "alertmanager", "prometheus", "nodes no longer"));

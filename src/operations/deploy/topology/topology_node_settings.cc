@@ -80,7 +80,7 @@ void read_node_settings(YamlFieldReader& fields, std::string_view name, std::map
 }
 
 void read_backup_section(YamlFieldReader& fields, AppSpec& app) {
-  read_as_settings(fields, "backup", {"archive", "priority"}, app.settings);
+  read_as_settings(fields, "backup", {"archive", "priority", "restore_from"}, app.settings);
   const auto archive = app.settings.find("backup.archive");
   if (archive != app.settings.end() && archive->second != "referenced" && archive->second != "included")
     fields.add_error("archive", errors::TopologyNotArchiveMode{});
