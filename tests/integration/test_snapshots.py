@@ -7,6 +7,7 @@ import pytest
 from harness.accounts import make_key
 from harness.changes import start_gray, stop
 from harness.client import Client, config_path, log_in, releases_path
+from harness.encryption import encrypt
 from harness.node import wait_until
 
 # An ambiguous publish is refused otherwise, but stored configs can be ambiguous.
@@ -53,6 +54,12 @@ def test_all_configs_with_keys_are_merged_whatever_their_names_are(program, publ
     publish("application.properties", "size=3\n", headers=EMERGENCY)
     assert program.fetch(resolve=True)["values"] == expected | {"size": 3, "home": 3}
     assert program.fetch(configs=["order-db.toml", "ORDER.YAML"])["values"]["size"] == 1
+
+
+def test_decrypted_parts_are_marked_where_a_reader_could_resolve_them(admin, app, program, publish):
+    odd, plain = (encrypt(admin, f"dev/{app}", value) for value in ("k9${x:y}T2", "hunter2"))
+    publish("order.yaml", f"odd: {odd}\nplain: {plain}\nurl: db://é:{plain}@${{HOST}}\nother: ${{HOST}}\n")
+    assert program.fetch()["decrypted"] == {"/odd": [[0, 10]], "/url": [[8, 15]]}
 
 
 def test_profiles_and_clusters_select_variants(admin, app, program, publish):

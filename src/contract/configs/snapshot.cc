@@ -50,6 +50,10 @@ RecordDescriptor describe(TypeTag<ConfigSnapshotResponse> tag) {
       member<&T::sources>("sources", "The configs and their documents, the one with the highest priority first"),
       member<&T::secret_pointers>("secrets", "JSON Pointers into `values`, of the values that are or contain a secret")
           .omit_empty(),
+      member<&T::decrypted>("decrypted",
+                            "By JSON Pointer into `values`, the decrypted parts of each string that contains ${ or #{, "
+                            "as pairs of UTF-8 byte offsets. Resolve nothing inside them")
+          .omit_empty(),
       member<&T::values>("values", "The merged configs, with the types of their values"),
       member<&T::literals>("literals",
                            "By JSON Pointer into `values`, the text as written of each number and boolean, "

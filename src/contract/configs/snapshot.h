@@ -28,6 +28,7 @@ struct ConfigSnapshotResponse {
   bool secret = false, is_in_progress = false, is_rollback = false;
   std::vector<std::string> sources{};
   std::vector<std::string> secret_pointers{};
+  json::object decrypted{};
   json::object values{}, literals{}, formats{};  // the last members in JSON
 };
 RecordDescriptor describe(TypeTag<ConfigSnapshotResponse>);

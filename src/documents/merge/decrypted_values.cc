@@ -7,7 +7,8 @@
 
 namespace cc {
 
-std::optional<std::string> insert_decrypted_values(std::string_view text, const DecryptedValues& values) {
+std::optional<std::string> insert_decrypted_values(std::string_view text, const DecryptedValues& values,
+                                                   DecryptedRanges* ranges) {
   if (values.empty()) return std::nullopt;
   std::string out;
   std::size_t copied = 0;
@@ -15,6 +16,7 @@ std::optional<std::string> insert_decrypted_values(std::string_view text, const 
     const auto begin = static_cast<std::size_t>(token.data() - text.data());
     if (const auto found = values.find(token); found != values.end()) {
       out.append(text.substr(copied, begin - copied)).append(found->second);
+      if (ranges != nullptr) ranges->push_back({out.size() - found->second.size(), out.size()});
       copied = begin + token.size();
     }
     token = find_encrypted_value(text, begin + token.size());

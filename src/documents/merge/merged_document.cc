@@ -30,8 +30,8 @@ struct DataNode {
   ConfigFormat format = ConfigFormat::json;
   DocumentNode value{.kind = NodeKind::map};  // its children are not used
   std::list<DataNode> items{};
-  bool is_secret = false;     // It is a scalar that is or contains a secret.
-  bool is_decrypted = false;  // Likewise for an encrypted value.
+  bool is_secret = false;       // It is a scalar that is or contains a secret.
+  DecryptedRanges decrypted{};  // The parts of the scalar that were encrypted.
   // The rest is set only for merge_keys().
   std::string key{}, written_key{};  // As flatten_config() names it, and the value that it has got last.
   std::size_t position = 0;          // Among the values of its document.
@@ -169,7 +169,7 @@ class DataMerger {
     node.document = document_;
     node.value = from;
     node.is_secret = from.has_scalar_value() && (is_secret_ || secret_variables_.contains(&from));
-    node.is_decrypted = false;
+    node.decrypted.clear();
     node.written_key = written_key;
     node.position = is_key_value_format(format_) ? from.offset : ++value_count_;
     node.type = is_key_value_format(format_) && !from.is_collection() ? FlatValueType::text : to_flat_type(from.kind);
@@ -192,8 +192,8 @@ class DataMerger {
       value.text = value.value = replaced->second;
     }
     if (const auto plaintext =
-            decrypted_ != nullptr ? insert_decrypted_values(value.text, *decrypted_) : std::nullopt) {
-      node.is_secret = node.is_decrypted = true;
+            decrypted_ != nullptr ? insert_decrypted_values(value.text, *decrypted_, &node.decrypted) : std::nullopt) {
+      node.is_secret = true;
       value.text = value.value = arena_.copy(*plaintext);
       if (!is_key_value_format(format_)) value.style = NodeStyle::quoted;
     }
@@ -377,7 +377,7 @@ void append_data_json(std::string& out, const DataNode& node) {
   out += is_list ? ']' : '}';
 }
 
-// Appends the members of SnapshotValues::literals and ::formats, each after a comma, and collects ::secrets.
+// Appends the members of SnapshotValues::literals and ::formats, each after a comma, and collects the rest.
 void append_annotations(SnapshotValues& out, const DataNode& node, std::string& pointer) {
   constexpr std::size_t kExactDigits = 15;  // of a double
   const DocumentNode& value = node.value;
@@ -388,6 +388,8 @@ void append_annotations(SnapshotValues& out, const DataNode& node, std::string& 
   if (!is_own_text && is_json_literal(value))
     out.literals += fmt::format(",{}:{}", quote_data_string(pointer), quote_data_string(value.text));
   if (node.is_secret) out.secrets.push_back(pointer);
+  if (!node.decrypted.empty() && (value.text.contains("${") || value.text.contains("#{")))
+    out.decrypted.emplace(pointer, node.decrypted);
   const std::size_t length = pointer.size();
   std::size_t index = 0;
   for (const DataNode& item : node.items) {
@@ -395,7 +397,7 @@ void append_annotations(SnapshotValues& out, const DataNode& node, std::string& 
     for (const char c : item.name.text)
       pointer += c == '~' ? "~0" : c == '/' ? "~1" : std::string_view(&c, 1);
     const ConfigFormat format =
-        item.is_decrypted && !is_key_value_format(item.format) ? ConfigFormat::properties : item.format;
+        !item.decrypted.empty() && !is_key_value_format(item.format) ? ConfigFormat::properties : item.format;
     if (format != node.format) out.formats += fmt::format(R"(,{}:"{}")", quote_data_string(pointer), to_string(format));
     append_annotations(out, item, pointer);
     pointer.resize(length);

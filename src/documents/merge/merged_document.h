@@ -74,6 +74,8 @@ struct SnapshotValues {
   std::string literals;  // by JSON Pointer, the text of each number and boolean whose value does not tell it
   std::string formats;   // by JSON Pointer, the format of each value whose parent has another one
   std::vector<std::string> secrets{};  // the JSON Pointers of the scalars that are or contain a secret
+  // By JSON Pointer, the decrypted parts of each string in which a reader could find a placeholder or an expression.
+  std::map<std::string, DecryptedRanges> decrypted{};
 };
 // Like render_merged_document(), but the result is always a map. A value with a part of `decrypted` is untyped, so that
 // it fills a field of any type. `secret_placeholders` is the result of find_values_with_secret_placeholders().

@@ -212,7 +212,8 @@ Result<std::string> render_snapshot_json(const RequestContext& ctx, const Config
       .is_in_progress =
           std::ranges::any_of(snapshot.releases, [](const ReleasePtr& release) { return release->is_candidate; }),
       .is_rollback = is_rollback,
-      .secret_pointers = std::move(merged.secrets)};
+      .secret_pointers = std::move(merged.secrets),
+      .decrypted = boost::json::value_from(merged.decrypted).as_object()};
   for (const PropertySource& source : sources)
     body.sources.push_back(source.name);
   // The values are inserted as text: parsing would round large numbers.
