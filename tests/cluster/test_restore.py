@@ -6,18 +6,19 @@ import signal
 
 import pytest
 
-from harness.client import Client, log_in
+from harness.accounts import make_key
+from harness.client import Client, config_path, log_in
 from harness.cluster.cluster import SECRETS
 from harness.cluster.publishing import publish
 from harness.cluster.restore import restore, restore_command, restore_nodes, restore_stopped_nodes, start
 from harness.command import Command
-from harness.encryption import wait_until_keys_retired
+from harness.encryption import encrypt, wait_until_keys_retired
 from harness.errors import has_reason
 from harness.node import wait_until
 
 
 def decode(members):
-    return base64.b64decode(members["sealed"]) if "sealed" in members else members
+    return base64.b64decode(members["present"]) if "present" in members else members
 
 
 def test_restores_all_nodes_together(make_cluster, tmp_path):
@@ -54,6 +55,34 @@ def test_restores_all_nodes_together(make_cluster, tmp_path):
     assert len(timelines) == 1 and not timelines & {"", created["timeline"]}
 
 
+def test_all_nodes_keep_the_same_present_and_refuse_to_ignore_it(make_cluster, tmp_path):
+    cluster = make_cluster()
+    command, file = restore_command(cluster, tmp_path), tmp_path / "one.ccbackup"
+    admin, address = log_in(cluster[1]), "dev/shop/default/db.yaml"
+    admin.publish(address, "password: Former7Marker\n")
+    cluster.wait_converged()
+    command("backup", "create", file, "--data-dir", cluster[1].data)
+    admin.publish(address, f"password: {encrypt(admin, 'dev/shop', 'Current4Marker')}\n")
+    key = make_key(admin, "shop", environment="dev")["key"]
+    cluster.wait_converged()
+    for node in cluster:
+        node.stop()
+    refusal = command(
+        "backup", "restore", file, "--data-dir", cluster[1].data, "--replace", "--yes", "--node-id", 1, expect=1
+    )
+    assert has_reason(refusal.stderr, "cluster_restore_ignores_present")
+
+    comparison = latest_comparison(
+        [command.json("backup", "compare", file, "--data-dir", node.data) for node in cluster]
+    )
+    restore_stopped_nodes(command, cluster, file, cluster.nodes, comparison, tmp_path)
+    start(cluster)
+    cluster.wait_converged()
+    assert all("Former7Marker" in Client(node, key).read(address).text for node in cluster)
+    stored = {log_in(node).get(config_path(address), headers={"X-Config-Values": "encrypted"}).text for node in cluster}
+    assert len(stored) == 1 and "SEALED(" in stored.pop()
+
+
 def test_node_that_was_not_restored_follows_the_others(make_cluster, tmp_path):
     """The node was stopped, and returns with the log from before the restore. None of that log is applied."""
     cluster = make_cluster()
@@ -87,7 +116,8 @@ def test_node_that_is_restored_alone_is_rejected(make_cluster, tmp_path):
     start(cluster)
     acknowledged = publish(cluster, 3, "since then")
     cluster[3].stop()
-    restore(command, cluster, 3, created["file"], "--replace")
+    cluster[3].wipe()
+    restore(command, cluster, 3, created["file"])
     assert has_reason(cluster[3].expect_start_failure(), "nodes_restored_differently")
     cluster[3].wipe()
     cluster.start()
@@ -142,7 +172,8 @@ def test_nodes_that_are_restored_from_one_backup_in_different_ways_do_not_serve(
             cluster[3].wipe()
             restore(command, cluster, 3, file, "--nothing-newer")
         else:
-            restore(command, cluster, number, file, "--replace")
+            cluster[number].wipe()
+            restore(command, cluster, number, file)
     for node in cluster:
         node.start(wait=False)
     wait_until(lambda: has_reason(cluster[3].log(), "nodes_restored_differently"), "the node says why")

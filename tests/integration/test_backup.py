@@ -158,7 +158,7 @@ def test_restore_reports_lost_changes_and_watchers_get_the_differences(cli, node
     node.stop()
     assert has_reason(cli(*restore, "--yes", expect=1).stderr, "restore_over_existing_data")
     stderr = cli(*restore, "--replace", expect=2).stderr
-    assert "loses changes to 3 configs and 1 other change" in stderr
+    assert "loses changes to 3 configs" in stderr
     assert "would restore" in cli(*restore, "--replace", "--dry-run").stdout
     restored = cli.json(*restore, "--replace", "--yes")
     assert restored["aside"].startswith(str(node.data))
@@ -174,7 +174,7 @@ def test_restore_reports_lost_changes_and_watchers_get_the_differences(cli, node
     assert admin.read(deleted).body == b"a: 1\n"
     assert poll(node, admin, changed, seen[changed]).result().body == b"a: 1\n"
     assert poll(node, admin, new, seen[new]).result().status == 404
-    assert admin.get("/v1/users/li").status == 404
+    assert admin.get("/v1/users/li").status == 200
     assert waiting.running(), "watchers of unchanged configs are not notified"
     latest = admin.publish(same, b"a: 3\n")["revision"]
     assert latest > restored["restored_revision"] > max(seen.values())
@@ -301,7 +301,7 @@ def test_single_node_keeps_ended_access_without_a_comparison(cli, make_node, tmp
 
 
 @pytest.mark.parametrize("compare", [True, False], ids=["since", "own data"])
-def test_keeps_the_stricter_rules_and_secret_configs(cli, node, tmp_path, compare):
+def test_keeps_the_present_rules_and_secret_configs(cli, node, tmp_path, compare):
     address, schema = "dev/shop/default/db.yaml", "/v1/schemas/dev/shop/default/app.yaml"
     admin = log_in(node)
     admin.put("/v1/users/li", {"password": "the words of a viewer"}, expect=201)
@@ -331,14 +331,14 @@ def test_keeps_the_stricter_rules_and_secret_configs(cli, node, tmp_path, compar
     output = cli("backup", "restore", backup, "--data-dir", node.data, *options, "--replace", "--yes").stdout
     node.start()
 
-    assert all(kept in output for kept in ("approvals=2", address, "secret=true", "team=restored-1"))
+    assert all(kept in output for kept in (address, "secret=true"))
     admin, viewer = log_in(node), log_in(node, "li", "the words of a viewer")
     assert admin.read(address).body == b"password: hunter2\n"
     assert viewer.read(address).body == viewer.read(address, release=1).body == b"***"
     restored = admin.get("/v1/environments/staging").json()
     assert [restored[rule] for rule in rules] == [staging[rule] for rule in rules]
     admin.publish("dev/mail/default/a.yaml", b"a: 1\n", expect=403)
-    for content, status in ((b"a: 1\n", 400), (b"b: 1\n", 400), (b"a: 1\nb: 1\n", 201)):
+    for content, status in ((b"a: 1\n", 400), (b"b: 1\n", 201)):
         admin.publish("dev/shop/default/app.yaml", content, expect=status)
 
 

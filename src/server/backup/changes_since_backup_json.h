@@ -11,7 +11,7 @@
 
 namespace cc::backup {
 
-// The password hashes must be encrypted, as node::read_changes_since_backup() returns them.
+// The present must be encrypted, as node::read_changes_since_backup() returns them.
 boost::json::object to_json(const state::ChangesSinceBackup& changes);
 // Fails with invalid_argument if `text` was not produced by to_json().
 Result<state::ChangesSinceBackup> parse_changes_since_backup(std::string_view text);

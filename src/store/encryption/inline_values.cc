@@ -294,6 +294,11 @@ std::string encrypt_value(const Keyring& keyring, const ConfigAddress& address, 
   return encode_token(keyring.encrypt_value(value_scope(address), value));
 }
 
+std::string encrypt_value_deterministically(const Keyring& keyring, const ConfigAddress& address,
+                                            std::string_view value) {
+  return encode_token(keyring.encrypt_value_deterministically(value_scope(address), address.to_string(), value));
+}
+
 std::optional<std::string> reencrypt_values(const Keyring& keyring, std::string_view application_scope,
                                             std::string_view content) {
   if (keyring.key_count() < 2) return std::nullopt;

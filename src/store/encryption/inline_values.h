@@ -31,6 +31,9 @@ bool has_encrypted_values(std::string_view content);
 
 // Returns a token for `value` in the scope of `address`. The nonce is random, so every call yields a different token.
 std::string encrypt_value(const Keyring& keyring, const ConfigAddress& address, std::string_view value);
+// Like encrypt_value(), but yields the same token for the same value in the same config.
+std::string encrypt_value_deterministically(const Keyring& keyring, const ConfigAddress& address,
+                                            std::string_view value);
 
 struct DecryptedDocument {
   std::string content;

@@ -402,6 +402,15 @@ std::string Keyring::encrypt_value(std::string_view application_scope, std::stri
          aead_encrypt(keys_.back().data_key(application_scope), nonce, value_context(application_scope), plain);
 }
 
+std::string Keyring::encrypt_value_deterministically(std::string_view application_scope, std::string_view address,
+                                                     std::string_view value) const {
+  if (!has_data_key(context_environment(application_scope))) return "";
+  const std::string nonce_key =
+      hmac_sha256(keys_.back().data_key(application_scope), "config-center nonce of a restored value");
+  return encrypt_value(application_scope, value,
+                       hmac_sha256(nonce_key, fmt::format("{}\n{}", address, value)).substr(0, kNonceBytes));
+}
+
 std::optional<std::string> Keyring::decrypt_value(std::string_view application_scope,
                                                   std::string_view ciphertext) const {
   if (ciphertext.size() < kEncryptionKeyIdBytes + kNonceBytes) return std::nullopt;

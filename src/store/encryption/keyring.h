@@ -98,6 +98,9 @@ class Keyring {
   // Encrypts an inline value (inline_values.h) with a random nonce. `application_scope` is "environment/application".
   // Returns raw bytes, or "" if the data key is missing.
   std::string encrypt_value(std::string_view application_scope, std::string_view value) const;
+  // Like encrypt_value(), but equal values of the config at `address` get equal ciphertexts, on every node.
+  std::string encrypt_value_deterministically(std::string_view application_scope, std::string_view address,
+                                              std::string_view value) const;
   // Inverts encrypt_value(). Returns nullopt on any failure.
   std::optional<std::string> decrypt_value(std::string_view application_scope, std::string_view ciphertext) const;
   // Re-encrypts a value with the latest key. This is deterministic, so identical documents stay identical. Returns

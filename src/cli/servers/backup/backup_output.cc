@@ -17,7 +17,7 @@ namespace cc::cli {
 namespace {
 
 // Lists the members of the record that have changed, as in "approvals=2", or all of them if its object was removed.
-std::string summarize_kept_change(const AuditRecord& record) {
+std::string summarize_adjustment(const AuditRecord& record) {
   static const std::set<std::string_view> kOmitted{"description", "format", "md5",    "revision",
                                                    "sha256",      "size",   "version"};
   const bool is_removal = record.after_json.empty();
@@ -117,25 +117,20 @@ std::string format_changes_since_backup(const state::ChangesSinceBackup& changes
   return out;
 }
 
-std::string format_stricter_state_notice() {
-  return tr(
-      "These changes since the backup are kept: revoked access, new passwords and encryption keys, stricter rules and "
-      "schemas, and secret configs. An application that has changed teams gets the rules of both, and belongs to "
-      "neither. The audit log lists each with the actor restore.\n");
+std::string format_kept_present_notice() {
+  return tr("Only contents go back. The current users, keys, roles, rules, secrecy and audit log are kept.\n");
 }
 
 std::string format_unknown_changes_warning() {
   return tr(
-      "warning: the changes since the backup are unknown. Access keys that were revoked since then become valid again. "
-      "Deleted and disabled users, removed roles, old passwords and deleted subscriptions come back. Newer approvals, "
-      "freeze times, steps, schemas and other rules are lifted, and configs that were made secret are readable again. "
-      "Newer encryption keys are lost: encrypted values and secret releases in the archive that use them cannot be "
-      "read.\n");
+      "warning: the changes since the backup are unknown, so users, keys, roles, rules, secrecy and the audit log go "
+      "back too. Access keys that were revoked since then become valid again, and newer ones stop working. Values that "
+      "were encrypted with a newer encryption key cannot be read.\n");
 }
 
-boost::json::array kept_changes_to_json(const std::vector<AuditRecord>& kept) {
+boost::json::array adjustments_to_json(const std::vector<AuditRecord>& adjustments) {
   boost::json::array items;
-  for (const AuditRecord& record : kept) {
+  for (const AuditRecord& record : adjustments) {
     items.push_back(boost::json::object{{"action", record.action},
                                         {"target", record.target},
                                         {"before", parse_json_object_or_empty(record.before_json)},
@@ -144,12 +139,12 @@ boost::json::array kept_changes_to_json(const std::vector<AuditRecord>& kept) {
   return items;
 }
 
-std::string format_kept_changes(const std::vector<AuditRecord>& kept) {
-  if (kept.empty()) return {};
+std::string format_adjustments(const std::vector<AuditRecord>& adjustments) {
+  if (adjustments.empty()) return {};
   TextTable table(translate_table_headers({"WHAT", "CHANGED", "DETAILS"}));
-  for (const AuditRecord& record : kept)
-    table.add_row({record.target, record.action, summarize_kept_change(record)});
-  return tr("kept from the time after the backup:\n") + table.render();
+  for (const AuditRecord& record : adjustments)
+    table.add_row({record.target, record.action, summarize_adjustment(record)});
+  return tr("the restore also made these changes:\n") + table.render();
 }
 
 boost::json::array upgrade_findings_to_json(const std::vector<UpgradeFinding>& findings) {

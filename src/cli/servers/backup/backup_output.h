@@ -23,12 +23,12 @@ std::string format_archive_location(const backup::ArchiveSummary& archive);
 boost::json::object backup_to_json(const backup::StoredBackup& stored);
 std::string format_changes_since_backup(const state::ChangesSinceBackup& changes);
 // Explains what a restore keeps from the time after the backup, if it can compare with the current state.
-std::string format_stricter_state_notice();
-// The counterpart of format_stricter_state_notice() for a restore without that comparison.
+std::string format_kept_present_notice();
+// The counterpart of format_kept_present_notice() for a restore without that comparison.
 std::string format_unknown_changes_warning();
-// These two describe state::RestoreOutcome::kept.
-boost::json::array kept_changes_to_json(const std::vector<AuditRecord>& kept);
-std::string format_kept_changes(const std::vector<AuditRecord>& kept);
+// These two describe state::RestoreOutcome::adjustments.
+boost::json::array adjustments_to_json(const std::vector<AuditRecord>& adjustments);
+std::string format_adjustments(const std::vector<AuditRecord>& adjustments);
 boost::json::array upgrade_findings_to_json(const std::vector<UpgradeFinding>& findings);
 std::string format_upgrade_findings(const std::vector<UpgradeFinding>& findings);
 

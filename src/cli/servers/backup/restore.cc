@@ -22,7 +22,7 @@ using ClientState = state::RestoreOptions::PostBackupChanges;
 struct RestoreOptions {
   std::shared_ptr<NodeSettingsOptions> node = std::make_shared<NodeSettingsOptions>();
   std::string file, since;
-  bool nothing_newer = false, replace = false, with_archive = false, only_archive = false;
+  bool nothing_newer = false, replace = false, with_archive = false, only_archive = false, discard_new_access = false;
 };
 
 std::string restore_instructions() {
@@ -94,7 +94,8 @@ Result<node::RestoreRequest> build_restore_request(const RestoreOptions& options
                                                 : !options.since.empty() ? ClientState::known
                                                                          : ClientState::unknown,
                                .replace_existing = options.replace,
-                               .restore_archive = options.with_archive};
+                               .restore_archive = options.with_archive,
+                               .discards_new_access = options.discard_new_access};
   if (request.later_changes == ClientState::known) {
     TRY(const std::string text, read_file_or_stdin(options.since));
     TRY(request.changes_since_backup, or_usage_error(backup::parse_changes_since_backup(text)));
@@ -132,12 +133,10 @@ std::string format_restore_question(const node::RestoreRequest& request, const b
 
 std::string describe_restore_losses(const node::RestoreRequest& request) {
   const auto& changes = request.changes_since_backup;
-  if (request.later_changes != ClientState::known ||
-      (changes.config_changes.empty() && changes.non_config_changes.empty()))
-    return "";
-  const std::size_t configs = changes.changed_config_count(), others = changes.non_config_changes.size();
-  return tr("the restore loses changes to {} and {}\n", tr_plural(configs, "{} config", "{} configs", configs),
-            tr_plural(others, "{} other change", "{} other changes", others));
+  const std::size_t configs = changes.changed_config_count();
+  if (request.later_changes != ClientState::known || configs == 0) return "";
+  return tr_plural(configs, "the restore loses changes to {} config\n", "the restore loses changes to {} configs\n",
+                   configs);
 }
 
 std::string describe_access_impact(const node::Settings& settings, const node::RestoreRequest& request,
@@ -147,9 +146,9 @@ std::string describe_access_impact(const node::Settings& settings, const node::R
   if (known.revocation_coverage != Access::all) {
     std::string text;
     if (known.revocation_coverage == Access::until_corruption) {
-      text =
-          tr("Revoked access, stricter rules and secret configs from before the node set its state aside are kept: "
-             "they are read from damaged-state. The following applies to later changes.\n");
+      text = tr(
+          "Access, rules, secrecy and the audit log are kept as they were when the node set its state aside: they are "
+          "read from damaged-state. The following applies to later changes.\n");
     }
     text += format_unknown_changes_warning();
     if (!known.knows_issued_revisions)
@@ -158,10 +157,10 @@ std::string describe_access_impact(const node::Settings& settings, const node::R
                      "there, and restore all nodes with --since.\n");
   }
   if (request.later_changes == ClientState::none) return {};
-  std::string note = format_stricter_state_notice();
-  if (request.later_changes == ClientState::known) return note;
-  return note + tr("They are read from the data directory. If the node was killed, start and stop it "
-                   "first: its last changes may be only in its log.\n");
+  if (!request.discards_new_access) return format_kept_present_notice();
+  return format_kept_present_notice() +
+         tr("Access that was granted since the backup is discarded. Passwords and rules that were changed since then "
+            "stay: check them with config-center audit.\n");
 }
 
 // Restores only the archive, and does not change the state. Nodes may run meanwhile.
@@ -191,13 +190,14 @@ Result<> restore_archive(Session& session, const RestoreOptions& options, const 
 }
 
 Result<> restore_node(Session& session, const RestoreOptions& options) {
-  TRY(const node::Settings settings, load_node_settings(*options.node));
+  TRY(const node::Settings settings, load_settings_to_restore(*options.node, options.file));
   if (options.only_archive) return restore_archive(session, options, settings);
   TRY(const node::RestoreRequest request, build_restore_request(options, settings));
   TRY(const std::string key, node::find_backup_encryption_key(settings, request.backup));
   TRY(const backup::Manifest manifest, backup::read_manifest(request.backup, key));
   if (request.restore_archive)
     TRYV(node::check_can_restore_history(settings, manifest, request.replace_existing, SystemClock()));
+  TRYV(node::check_present_not_ignored(settings, request, manifest));
   fmt::print(stderr, "{}{}", describe_restore_losses(request), describe_access_impact(settings, request, manifest));
   if (session.dry_run) return session.print_dry_run(describe_restore(request, manifest, settings));
   if (!session.assume_yes) fmt::print(stderr, "{}", restore_instructions());
@@ -211,14 +211,20 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
                   "the backup. Restore again with it, or start the node and run: config-center user "
                   "reset-password admin"));
   }
+  if (result.has_new_administrator) {
+    fmt::print(
+        stderr, "{}\n",
+        tr("warning: no administrator of the backup is left, so admin is one again, without a password. Start the "
+           "node and run: config-center user reset-password admin"));
+  }
   boost::json::object output = backup_to_json(result.manifest);
   output["restored_revision"] = result.applied_position.revision;
   output["aside"] = result.old_data_dir.string();
-  output["kept"] = kept_changes_to_json(result.kept);
+  output["kept"] = adjustments_to_json(result.adjustments);
   HistoryOutput history = describe_history(settings, result);
   output["history"] = std::move(history.json);
   return session.print(output, [&] {
-    return format_kept_changes(result.kept) +
+    return format_adjustments(result.adjustments) +
            tr("restored {}; the node will be at revision {}", result.manifest.backup_name(),
               result.applied_position.revision) +
            (result.old_data_dir.empty() ? ""
@@ -244,12 +250,13 @@ void add_restore_command(CLI::App& parent, Session& session) {
                      "All nodes of the cluster; default: from the settings", "PEERS");
   command
       ->add_option("--since", options->since,
-                   "Changes since the backup, from `backup compare -o json`: clients receive only the configs that "
-                   "differ, and revoked access, stricter rules and secret configs are kept. Without this option "
-                   "clients receive all configs again")
+                   "The output of `backup compare -o json`. It has the current access, rules and audit log, which a "
+                   "cluster needs. With it, clients receive only the configs that differ")
       ->type_name("FILE|-");
   command->add_flag("--nothing-newer", options->nothing_newer,
                     "Clients have no data newer than the backup: restore the state unchanged");
+  command->add_flag("--discard-new-access", options->discard_new_access,
+                    "After an intrusion: also discard the users, keys and roles that were added since the backup");
   command->add_flag("--replace", options->replace,
                     "Replace existing data, keeping a copy; with --with-archive or --only-archive, the old archive is "
                     "kept as a separate schema");

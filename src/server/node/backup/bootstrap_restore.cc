@@ -40,7 +40,7 @@ Result<> restore_configured_backup(const Settings& settings, const Clock& clock,
                                                    .peers_will_join = true,
                                                    .stop = stop},
                                                   clock));
-  for (const AuditRecord& record : result.kept)
+  for (const AuditRecord& record : result.adjustments)
     kBackupLog.info("kept a change from the latest backup", {{"action", record.action}, {"target", record.target}});
   return {};
 }

@@ -2,7 +2,9 @@
 
 #include "server/node/backup/backup_keys.h"
 #include "server/node/backup/backup_scheduler.h"
+#include "server/node/backup/complete_state.h"
 #include "server/node/backup/errors.h"
+#include "server/node/backup/key_recovery.h"
 
 namespace cc::node {
 
@@ -13,16 +15,22 @@ Result<Path> find_state_file(const Settings& settings) {
   return fail(errors::DataDirectoryHasNoState{.directory = settings.data_dir.string()});
 }
 
-Result<backup::CreateBackupResult> create_backup(const Settings& settings, const Path& destination, bool encrypt,
-                                                 const Clock& clock, const backup::ProgressCallback& on_progress,
-                                                 const backup::ProgressCallback& on_upload_progress) {
+Result<ManualBackup> create_backup(const Settings& settings, const Path& destination, bool encrypt, const Clock& clock,
+                                   const backup::ProgressCallback& on_progress,
+                                   const backup::ProgressCallback& on_upload_progress) {
   TRY(const Path state, find_state_file(settings));
-  TRY(const backup::CreateBackupOptions source, make_backup_options(settings, state, clock));
+  TRY(const CompleteState complete, complete_state(state, settings.temp_dir));
+  TRY(const backup::CreateBackupOptions source, make_backup_options(settings, complete.file, clock));
   TRY(const std::string key, encrypt ? load_encryption_key(settings) : std::string());
   if (encrypt && key.empty()) return fail(errors::BackupEncryptionNeedsKey{});
-  if (!destination.empty()) return backup::create_backup(source, destination, key, clock.wall_time(), on_progress);
-  TRY(const auto storage, open_backup_storage(settings));
-  return backup::create_backup(source, storage, key, clock.wall_time(), on_progress, on_upload_progress);
+  TRY(const RecoveryPasswords passwords, find_recovery_passwords(settings, complete.file));
+  const auto write_backup = [&]() -> Result<backup::CreateBackupResult> {
+    if (!destination.empty()) return backup::create_backup(source, destination, key, clock.wall_time(), on_progress);
+    TRY(const auto storage, open_backup_storage(settings));
+    return backup::create_backup(source, storage, key, clock.wall_time(), on_progress, on_upload_progress);
+  };
+  TRY(const backup::CreateBackupResult created, write_backup());
+  return ManualBackup{created, passwords.users};
 }
 
 }  // namespace cc::node

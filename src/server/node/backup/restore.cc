@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <array>
 #include <functional>
+#include <memory>
 #include <utility>
 #include <vector>
 
@@ -22,12 +23,15 @@
 #include "model/encrypted_content.h"
 #include "server/backup/scratch_directory.h"
 #include "server/node/backup/backup_scheduler.h"
+#include "server/node/backup/complete_state.h"
 #include "server/node/backup/errors.h"
 #include "server/node/logger.h"
 #include "server/node/settings/peers.h"
 #include "server/node/state_quarantine.h"
+#include "server/service/secrets/concealment.h"
 #include "store/consensus/log.h"
 #include "store/encryption/keyring.h"
+#include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/inspect_file.h"
 
 namespace cc::node {
@@ -57,23 +61,43 @@ Result<> check_directory_owner(const Path& directory) {
 // Adds the keys of the backup to the keyring of the later state, which may have retired them. The leader then retires
 // them again. Returns the keyring that the restored state will have, which is empty if the later one is unknown.
 Result<encryption::Keyring> merge_keyrings(const std::vector<std::string>& keys, const Path& restored,
-                                           state::AccessControlSnapshot& access) {
-  if (access.wrapped_keyring.empty()) return encryption::Keyring();
-  const auto later = encryption::Keyring::unwrap(access.wrapped_keyring, keys);
+                                           state::ChangesSinceBackup& changes) {
+  if (changes.wrapped_keyring.empty()) return encryption::Keyring();
+  const auto later = encryption::Keyring::unwrap(changes.wrapped_keyring, keys);
   if (!later) {
     return fail(later.error().code, errors::RestoreWouldLoseKeys{});
   }
   TRY(const std::string wrapped, state::read_wrapped_keyring_from_file(restored));
-  if (extract_packed_key_ids(access.wrapped_keyring).contains(extract_packed_key_ids(wrapped))) return *later;
+  if (extract_packed_key_ids(changes.wrapped_keyring).contains(extract_packed_key_ids(wrapped))) return *later;
   const auto earlier = encryption::Keyring::unwrap(wrapped, keys);
   if (!earlier) return fail(errors::RestoreNeedsPreviousKey{});
   std::vector<std::string> matching_keys = keys;
   std::erase_if(matching_keys,
-                [&](const std::string& key) { return !encryption::can_unwrap_keyring(access.wrapped_keyring, key); });
+                [&](const std::string& key) { return !encryption::can_unwrap_keyring(changes.wrapped_keyring, key); });
   // Without the parts of observers, which would differ between the nodes. The leader adds them again.
   encryption::Keyring merged = later->merged_with(*earlier).with_observer_grants({});
-  access.wrapped_keyring = merged.wrap(matching_keys);
+  changes.wrapped_keyring = merged.wrap(matching_keys);
   return merged;
+}
+
+// Only the voters can decrypt it.
+std::string present_encryption_context() {
+  return fmt::format("{}/present", kVotersOnlyKeyScope);
+}
+
+// `keyring` must outlive the result.
+state::RestoreOptions::Conceal learn_present_secrets(const encryption::Keyring& keyring, const ConfigAddress& address,
+                                                     std::span<const state::ContentWithSecrets> contents) {
+  const auto secrets = std::make_shared<service::ConfigSecrets>(service::ConfigSecrets::for_restore(keyring, address));
+  for (const state::ContentWithSecrets& known : contents) {
+    secrets->learn(known.format, known.content);
+    if (known.is_published) secrets->keep_in_clear_text(known.format, known.content);
+  }
+  return [&keyring, secrets](ConfigFormat format, const std::string& content) -> std::optional<std::string> {
+    auto concealed = secrets->conceal(format, content, service::ConfigSecrets::Comparison::everywhere);
+    if (concealed == content) return std::nullopt;
+    return concealed ? *std::move(concealed) : keyring.encrypt(secrets->address().to_string(), content);
+  };
 }
 
 // The latest state of a cluster in the data directory whose position can be read.
@@ -150,36 +174,52 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
   TRY(const auto keys, current_and_previous_keys(settings));
   const Path state = directory / "state.db";
   RestoreResult out;
-  const auto before = find_replaced_state(settings);
+  std::optional<ReplacedState> before = find_replaced_state(settings);
+  TRY(const CompleteState complete,
+      before && !before->quarantined ? complete_state(before->file, directory) : CompleteState());
+  if (complete.scratch) {
+    before->file = complete.file;
+    TRY(before->position, state::read_position_from_file(complete.file));
+  }
   TRY(out.manifest, backup::extract_backup(request.backup, key, state, on_progress,
                                            request.restore_archive ? archive_dump_path(directory) : Path()));
+  TRYV(check_present_not_ignored(settings, request, out.manifest));
   state::RestoreOptions options{.post_backup_changes = request.later_changes,
                                 .known_changes = request.changes_since_backup,
                                 .backup_name = out.manifest.backup_name(),
                                 .backup_time = out.manifest.created_at,
-                                .pre_restore_position = before ? before->position : state::AppliedPosition()};
+                                .pre_restore_position = before ? before->position : state::AppliedPosition(),
+                                .discards_new_access = request.discards_new_access};
   std::optional<state::ChangesSinceBackup> changes;
   if (request.later_changes == LaterChanges::unknown && is_restored_as_single_node(settings))
     changes = compare_replaced_data(before, out.manifest, clock.wall_time());
   if (!changes && request.later_backup) {
     TRY(changes, compare_later_backup(settings, *request.later_backup, out.manifest, directory, clock.wall_time()));
   }
-  if (changes) {  // Both sources can lack the last changes. Those of a killed node may be only in its log.
+  if (changes) {  // Both sources can lack the last changes, as when the log is corrupt.
     options.post_backup_changes = LaterChanges::partially_known;
     options.known_changes = *std::move(changes);
   }
-  TRY(const encryption::Keyring keyring, merge_keyrings(keys, state, options.known_changes.access_snapshot));
-  if (keyring.has_root_keys()) options.encrypt = std::bind_front(&encryption::Keyring::encrypt, &keyring);
+  TRY(const encryption::Keyring keyring, merge_keyrings(keys, state, options.known_changes));
+  if (std::string& present = options.known_changes.present; is_encrypted(present)) {
+    TRY(encryption::DecryptedContent decrypted, keyring.decrypt(present_encryption_context(), present));
+    present = std::move(decrypted.content);
+  }
+  if (keyring.has_root_keys()) {
+    options.encrypt = std::bind_front(&encryption::Keyring::encrypt, &keyring);
+    options.learn_secrets = std::bind_front(learn_present_secrets, std::cref(keyring));
+  }
   TRY(state::RestoreOutcome outcome, state::restore_state(state, options));
   out.applied_position = outcome.position;
-  out.kept = std::move(outcome.kept);
+  out.adjustments = std::move(outcome.adjustments);
+  out.has_new_administrator = outcome.has_new_administrator;
   TRY(out.has_dropped_passwords, check_keyring(keys, state));
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
   const consensus::Index index = out.applied_position.applied_index;
   // Everything that decides the restored state. Nodes with different states must not form a cluster.
-  const std::string restore_id =
-      fmt::format("{} {} {} {}", options.backup_name, std::to_underlying(request.later_changes),
-                  request.changes_since_backup.compared_at.time_since_epoch().count(), out.applied_position.revision);
+  const std::string restore_id = fmt::format(
+      "{} {} {} {} {}", options.backup_name, std::to_underlying(request.later_changes), request.discards_new_access,
+      request.changes_since_backup.compared_at.time_since_epoch().count(), out.applied_position.revision);
   // The index doubles as the term. It exceeds every term of the old log, which had fewer terms than entries, and fewer
   // entries than this.
   TRYV(consensus::Log::create_from_snapshot({.directory = directory / "raft",
@@ -200,7 +240,24 @@ Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& sett
   TRY(const Path state, find_state_file(settings));
   TRY(const std::string key, find_backup_encryption_key(settings, backup));
   TRY(const backup::Manifest manifest, backup::read_manifest(backup, key));
-  return state::compute_changes_since_backup(state, manifest.state_summary.position, clock.wall_time());
+  TRY(const CompleteState complete, complete_state(state, settings.temp_dir));
+  TRY(state::ChangesSinceBackup changes,
+      state::compute_changes_since_backup(complete.file, manifest.state_summary.position, clock.wall_time()));
+  if (changes.wrapped_keyring.empty()) return changes;
+  TRY(const auto keys, current_and_previous_keys(settings));
+  TRY(const encryption::Keyring keyring, encryption::Keyring::unwrap(changes.wrapped_keyring, keys));
+  changes.present = keyring.encrypt(present_encryption_context(), changes.present);
+  return changes;
+}
+
+Result<> check_present_not_ignored(const Settings& settings, const RestoreRequest& request,
+                                   const backup::Manifest& manifest) {
+  if (request.later_changes != state::RestoreOptions::PostBackupChanges::unknown ||
+      is_restored_as_single_node(settings))
+    return {};
+  const auto replaced = find_replaced_state(settings);
+  if (!replaced || replaced->quarantined || !compare_replaced_data(replaced, manifest, Timestamp{})) return {};
+  return fail(errors::ClusterRestoreIgnoresPresent{});
 }
 
 PostBackupChangeCoverage compute_post_backup_change_coverage(const Settings& settings, const RestoreRequest& request,

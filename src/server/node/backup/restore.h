@@ -21,8 +21,8 @@ namespace cc::node {
 // Prefix of the directories in the data directory to which a restore has moved the previous data.
 inline constexpr std::string_view kPreRestoreDirPrefix = "before-restore-";
 
-// The changes in the node's state that the backup lacks. A restore would lose them. Password hashes in
-// the result are encrypted, because it is written to a file.
+// The changes in the node's state that the backup lacks. This includes those that are only in
+// its log. The present in the result is encrypted, because it is written to a file.
 Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings,
                                                             const backup::StorageFileRef& backup, const Clock& clock);
 
@@ -36,20 +36,22 @@ struct RestoreRequest {
   bool replace_existing = false;
   // Also restores the history of the backup into the archive of the settings. Set it on one of the nodes only.
   bool restore_archive = false;
-  bool peers_will_join = false;  // only this node restores; the others of raft.peers get the state from it
+  bool discards_new_access = false;  // see state::RestoreOptions
+  bool peers_will_join = false;      // only this node restores; the others of raft.peers get the state from it
   std::stop_token stop = {};  // once it is requested, copying ends early, with `unavailable`, and nothing has changed
 };
 struct RestoreResult {
   backup::Manifest manifest;
   state::AppliedPosition applied_position;  // the revision after the restore
-  std::vector<AuditRecord> kept;            // see state::RestoreOutcome
+  std::vector<AuditRecord> adjustments;     // see state::RestoreOutcome
+  bool has_new_administrator = false;       // likewise
   Path old_data_dir;                        // where the previous data are; empty if there were none
   std::optional<HistoryRestoreResult> history;
   bool has_dropped_passwords = false;  // they were encrypted with a key that this node does not have
 };
 // What restore_data_directory() can carry over from the time after the backup.
 struct PostBackupChangeCoverage {
-  // How completely the later access, rules, secret flags and encryption keys are known. They come from the request's
+  // How completely the present (store/state/restore/present.h) is known. They come from the request's
   // `changes_since_backup`, or from a single node's own data. A cluster member's data is not used, because another node
   // may have more changes and all nodes must end up with the same state. until_corruption means that the source is a
   // quarantined state.
@@ -59,6 +61,10 @@ struct PostBackupChangeCoverage {
 };
 PostBackupChangeCoverage compute_post_backup_change_coverage(const Settings& settings, const RestoreRequest& request,
                                                              const backup::Manifest& manifest);
+
+// Fails with conflict if this member of a cluster has the present, and the request would ignore it.
+Result<> check_present_not_ignored(const Settings& settings, const RestoreRequest& request,
+                                   const backup::Manifest& manifest);
 
 // Replaces the node's data with the backup. All initial members of the cluster (raft.peers, or a single node) must
 // restore the same backup with the same options before any of them starts. The switch is atomic: after a crash the

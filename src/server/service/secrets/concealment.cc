@@ -104,12 +104,20 @@ Result<ConfigSecrets> ConfigSecrets::load(const state::Queries& queries, const e
   for (const ReleasePtr& variant : variants) {
     if (!variant->is_secret) secrets.learn(variant->format, variant->content.unchecked_bytes());
   }
-  if (is_published) {
-    secrets.published_text_ = (*own)->content.unchecked_bytes();
-    for (KeyedValue& entry : list_keyed_values((*own)->format, secrets.published_text_))
-      secrets.published_values_.insert(std::move(entry.value));
-  }
+  if (is_published) secrets.keep_in_clear_text((*own)->format, (*own)->content.unchecked_bytes());
   return secrets;
+}
+
+ConfigSecrets ConfigSecrets::for_restore(const encryption::Keyring& keyring, const ConfigAddress& address) {
+  ConfigSecrets secrets(&keyring, address);
+  secrets.is_deterministic_ = true;
+  return secrets;
+}
+
+void ConfigSecrets::keep_in_clear_text(ConfigFormat format, std::string_view content) {
+  published_text_ = content;
+  for (KeyedValue& entry : list_keyed_values(format, content))
+    published_values_.insert(std::move(entry.value));
 }
 
 void ConfigSecrets::learn(ConfigFormat format, std::string_view content) {
@@ -130,7 +138,10 @@ std::string ConfigSecrets::encrypt(const std::string& value, Comparison comparis
   if (comparison == Comparison::none) return encryption::encrypt_value(*keyring_, address_, value);
   // Equal values get equal ciphertexts, so that releases differ only where they did.
   const auto [known, is_new] = tokens_.try_emplace(value);
-  if (is_new) known->second = encryption::encrypt_value(*keyring_, address_, value);
+  if (is_new) {
+    known->second = is_deterministic_ ? encryption::encrypt_value_deterministically(*keyring_, address_, value)
+                                      : encryption::encrypt_value(*keyring_, address_, value);
+  }
   return known->second;
 }
 

@@ -28,6 +28,8 @@ class ConfigSecrets {
   // must outlive the result.
   static Result<ConfigSecrets> load(const state::Queries& queries, const encryption::Keyring* keyring,
                                     const ConfigAddress& address);
+  // Starts with no secrets, and gives the same results on every node. `keyring` must outlive the result.
+  static ConfigSecrets for_restore(const encryption::Keyring& keyring, const ConfigAddress& address);
 
   const ConfigAddress& address() const { return address_; }
   // Returns true if the config is secret, or is not published and has a secret variant.
@@ -39,6 +41,8 @@ class ConfigSecrets {
 
   // Adds the encrypted values of a content, and their keys.
   void learn(ConfigFormat format, std::string_view content);
+  // Sets the published content. What it has in clear text is no secret.
+  void keep_in_clear_text(ConfigFormat format, std::string_view content);
 
   // Comparing a text with the secrets confirms a guess, so that depends on who could have written the text, and when.
   enum class Comparison : unsigned char {
@@ -65,7 +69,7 @@ class ConfigSecrets {
 
   const encryption::Keyring* keyring_;
   ConfigAddress address_;
-  bool is_secret_ = false;
+  bool is_secret_ = false, is_deterministic_ = false;
   ReleaseNumber published_number_ = 0;
   Revision latest_revision_ = 0;
   std::set<std::string, std::less<>> keys_{}, last_segments_{};  // The latter are what a line of text shows of a key.

@@ -148,8 +148,7 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& op);
 Result<> apply(ApplyContext& context, const log::PutTeamRules& op);
 Result<> apply(ApplyContext& context, const log::PutImportMarks& op);
 
-// These three store and audit a change without any check, and create the applications that it names. A restore uses
-// them, because the rules of two states together can exceed the limits of a command.
+// These three store and audit a change without any check, and create the applications that it names.
 void store_environment(ApplyContext& context, const std::optional<Environment>& before, const Environment& after);
 void store_team_rules(ApplyContext& context, const std::string& team, const TeamRules& before, const TeamRules& after);
 void store_schema(ApplyContext& context, const std::string& pattern, const std::string& content);

@@ -7,6 +7,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
+#include "model/encrypted_content.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/apply_state.h"
 #include "store/state/apply/json_text.h"
@@ -15,11 +16,13 @@
 #include "store/state/changes/publish.h"
 #include "store/state/changes/transitions.h"
 #include "store/state/changes/withholding.h"
+#include "store/state/restore/new_access.h"
 #include "store/state/restore/timeline.h"
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"
 #include "store/state/sqlite/reader_pool.h"
 #include "store/state/tables/audit_columns.h"
+#include "store/state/tables/concealment_rows.h"
 #include "store/state/tables/release_rows.h"
 
 namespace cc::state {
@@ -73,10 +76,10 @@ void add_known_changes(ChangesSinceBackup& assumed, const ChangesSinceBackup& kn
   assumed.compared_at = known.compared_at;
   assumed.last_change_number = std::max(assumed.last_change_number, known.last_change_number);
   assumed.release_number_floor = std::max(assumed.release_number_floor, known.release_number_floor);
-  assumed.access_snapshot = known.access_snapshot;
-  assumed.policy_snapshot = known.policy_snapshot;
-  assumed.secret_configs = known.secret_configs;
-  assumed.secret_drafts = known.secret_drafts;
+  assumed.revision = std::max(assumed.revision, known.revision);
+  assumed.last_release_id = std::max(assumed.last_release_id, known.last_release_id);
+  assumed.last_audit_id = std::max(assumed.last_audit_id, known.last_audit_id);
+  assumed.wrapped_keyring = known.wrapped_keyring;
   assumed.purge_watermark = known.purge_watermark;
   std::map<std::string, ChangesSinceBackup::ConfigChange> configs;
   for (const ChangesSinceBackup::ConfigChange& entry : assumed.config_changes)
@@ -110,65 +113,101 @@ std::string encrypt_for_restore(const RestoreOptions& options, const std::string
   return options.encrypt ? options.encrypt(address, content) : std::string(content);
 }
 
+// What the present knows about the secrecy of one config.
+struct PresentSecrecy {
+  bool is_secret = false;
+  RestoreOptions::Conceal conceal = {};  // Empty unless the config has encrypted values.
+};
+
 // A config cannot be secret for some instances only. Open edits are always encrypted.
-void make_edits_in_progress_secret(Database& db, const RestoreOptions& options, const std::string& address) {
+void hide_edits_in_progress(Database& db, const RestoreOptions& options, const std::string& address,
+                            const PresentSecrecy& secrecy) {
   std::map<ChangeNumber, std::string> contents;
-  for (RowCursor rows = db.query("SELECT number, content FROM change_edit e CROSS JOIN change c ON c.number = e.change "
-                                 "WHERE key = ? AND active AND state <> 'open' AND NOT secret AND NOT remove",
-                                 address);
-       rows.next();)
-    contents[rows.get_uint(0)] = encrypt_for_restore(options, address, rows.get_string_view(1));
+  for (RowCursor rows =
+           db.query("SELECT number, content, format FROM change_edit e CROSS JOIN change c ON c.number = e.change "
+                    "WHERE key = ? AND active AND state <> 'open' AND NOT secret AND NOT remove",
+                    address);
+       rows.next();) {
+    const std::optional<std::string> hidden =
+        secrecy.is_secret
+            ? encrypt_for_restore(options, address, rows.get_string_view(1))
+            : secrecy.conceal(parse_format(rows.get_string_view(2)).value_or(ConfigFormat::text), rows.get_string(1));
+    if (hidden && (secrecy.is_secret || !is_encrypted(*hidden))) contents[rows.get_uint(0)] = *hidden;
+  }
   for (const auto& [number, content] : contents) {
     db.execute(
-        "UPDATE change_edit SET secret = 1, masked = 1, content = ?, size = ?, md5 = ?, sha256 = ?, warnings = '' "
-        "WHERE change = ? AND key = ?",
-        Blob{content}, std::uint64_t{content.size()}, md5_hex(content), sha256_hex(content), number, address);
+        "UPDATE change_edit SET secret = ?1, masked = masked OR ?1, content = ?2, size = ?3, md5 = ?4, sha256 = ?5, "
+        "warnings = '' WHERE change = ?6 AND key = ?7",
+        secrecy.is_secret, Blob{content}, std::uint64_t{content.size()}, md5_hex(content), sha256_hex(content), number,
+        address);
   }
 }
 
-// Encrypts the release that is about to be published. Earlier releases are hidden by the flag of the latest one, as
-// after any publish that makes a config secret.
-Result<> make_secret(ApplyContext& context, const RestoreOptions& options, Release& release) {
-  const std::string& address = release.address_text;
-  release.is_secret = true;
-  if (!release.load_error) {
-    release.content = encrypt_for_restore(options, address, release.content.unchecked_bytes());
-    TRYV(check_content_encryption(context, address, release.content.unchecked_bytes(), true));
-    release.md5 = md5_hex(release.content.unchecked_bytes());
-    release.sha256 = sha256_hex(release.content.unchecked_bytes());
-  }
-  return {};
+// The leader would do this only for the secrets that the restored release has.
+void hide_past_contents(ApplyContext& context, const ConfigAddress& address, const RestoreOptions::Conceal& conceal) {
+  std::vector<std::pair<EncryptedItem, std::string>> replacements;
+  static_cast<void>(visit_past_contents(context.db, address, [&](const PastContent& past) -> Result<> {
+    const std::string& stored = past.release->content.unchecked_bytes();
+    if (auto hidden = is_encrypted(stored) ? std::nullopt : conceal(past.release->format, stored)) {
+      replacements.emplace_back(
+          EncryptedItem{
+              .kind = past.kind, .key = address.to_string(), .number = past.number, .bytes = *std::move(hidden)},
+          sha256(stored));
+    }
+    return {};
+  }));
+  for (const auto& [item, old_sha256] : replacements)
+    replace_past_content(context.db, item, old_sha256);
+  // This makes each node drop the old bytes.
+  if (!replacements.empty()) context.db.execute("UPDATE concealment SET generation = generation + 1");
 }
 
-// A draft can be secret before its config is. All drafts are stored encrypted.
-void make_drafts_secret(ApplyContext& context, const std::set<std::string>& addresses) {
-  for (const std::string& address : addresses) {
-    if (context.db.execute("UPDATE draft SET secret = 1 WHERE key = ? AND secret = 0", address) != 0)
-      context.audit_change(AuditAction::draft_save, address, "", R"({"secret":true})");
+// Encrypts the release that is about to be published, or its secret values. Returns whether that has changed it.
+// Earlier releases of a secret config are hidden by the flag of the latest one, as after any such publish.
+Result<bool> hide_secrets(ApplyContext& context, const RestoreOptions& options, const PresentSecrecy& secrecy,
+                          Release& release) {
+  if (release.is_secret) return false;
+  if (release.load_error) return release.is_secret = secrecy.is_secret;
+  const std::string& stored = release.content.unchecked_bytes();
+  std::optional<std::string> hidden;
+  if (secrecy.is_secret) {
+    hidden = encrypt_for_restore(options, release.address_text, stored);
+  } else if (secrecy.conceal) {
+    hidden = secrecy.conceal(release.format, stored);
   }
+  if (!hidden) return false;
+  release.is_secret = secrecy.is_secret || is_encrypted(*hidden);
+  if (release.is_secret) TRYV(check_content_encryption(context, release.address_text, *hidden, true));
+  release.md5 = md5_hex(*hidden);
+  release.sha256 = sha256_hex(*hidden);
+  release.content = *std::move(hidden);
+  return true;
 }
 
 // Publishes the config of the state again for clients that have seen it as `seen`. A config that does not exist in the
 // state becomes a tombstone, also when clients have seen its deletion, because the ids of rows that were seen must not
-// be reused. Returns true if the config is secret now, but was not in the backup.
+// be reused. Returns true if it hides something that was readable in the backup.
 Result<bool> restore_config(ApplyContext& context, const RestoreOptions& options,
-                            const ChangesSinceBackup::ConfigChange& seen, bool is_secret_later) {
+                            const ChangesSinceBackup::ConfigChange& seen, PresentSecrecy secrecy) {
   auto current = find_latest_release(context, seen.address);
   const bool is_secret_in_backup = current && current->is_secret;
-  const bool becomes_secret = is_secret_later && !is_secret_in_backup;
-  const std::string before_json = becomes_secret ? state::to_audit_json(current) : "";
+  const std::string before_json = secrecy.is_secret || secrecy.conceal ? state::to_audit_json(current) : "";
+  bool hides_more = secrecy.is_secret && !is_secret_in_backup;
   if (current) current->number = std::max(current->number, seen.release_number);
   Release release;
   if (is_published(current)) {
     release = load_latest_live_release(context, seen.address, current->config_id);
-    if (becomes_secret) TRYV(make_secret(context, options, release));
+    TRY(hides_more, hide_secrets(context, options, secrecy, release));
+    secrecy.is_secret = release.is_secret;
   } else {
     release.address_text = seen.address;
     release.address = ConfigAddress::from_parts(split_config_address(seen.address));
     release.deleted = true;
-    release.is_secret = is_secret_in_backup || is_secret_later;  // hides its history and its draft
+    release.is_secret = is_secret_in_backup || secrecy.is_secret;  // hides its history and its draft
   }
-  if (becomes_secret) make_edits_in_progress_secret(context.db, options, seen.address);
+  if (!is_secret_in_backup && (secrecy.is_secret || secrecy.conceal))
+    hide_edits_in_progress(context.db, options, seen.address, secrecy);
+  const ConfigAddress address = release.address;
   release.comment = "restored: " + options.backup_name;
   release.rolled_back_from.reset();
   release.draft_author.clear();
@@ -180,19 +219,21 @@ Result<bool> restore_config(ApplyContext& context, const RestoreOptions& options
                        context.apply_state.last_release_id);
     context.db.execute("UPDATE config SET version = ? WHERE key = ?", seen.release_number, seen.address);
   }
-  if (becomes_secret && is_published(current)) {
+  if (hides_more && is_published(current)) {
     context.audit_change(AuditAction::config_publish, seen.address, before_json,
                          state::to_audit_json(*context.apply_state.pending_changes.events.back().release));
   }
+  if (secrecy.conceal) hide_past_contents(context, address, secrecy.conceal);
   // Events are not needed without watchers, and they contain all contents.
   context.apply_state.pending_changes.events.clear();
   context.outcome.clear_published();
-  return becomes_secret;
+  return hides_more;
 }
 
 // Republishes the configs. Drafts and edits based on a config's latest release are rebased onto the new one, which is
-// safe because only the number differs.
-Result<> restore_configs(ApplyContext& context, const RestoreOptions& options, const ChangesSinceBackup& changes) {
+// safe because only the number differs. `present` may be null.
+Result<> restore_configs(ApplyContext& context, const RestoreOptions& options, const ChangesSinceBackup& changes,
+                         Present* present) {
   context.db.execute_script(
       "CREATE TEMP TABLE current_draft AS SELECT d.key FROM draft d JOIN config c ON c.key = d.key "
       "WHERE c.deleted = 0 AND d.base_version = c.version;"
@@ -201,11 +242,17 @@ Result<> restore_configs(ApplyContext& context, const RestoreOptions& options, c
       "h.number JOIN config c ON c.key = e.key JOIN release r ON r.id = c.release "
       "WHERE h.active AND c.deleted = 0 AND e.base_revision = r.revision");
   for (const ChangesSinceBackup::ConfigChange& seen : changes.config_changes) {
-    TRY(const bool became_secret,
-        restore_config(context, options, seen, changes.secret_configs.contains(seen.address)));
-    // An open change was reviewed for a plain config, and could make it plain again. It stays outdated.
-    if (became_secret)
-      context.db.execute("DELETE FROM temp.current_edit WHERE key = ? AND state = 'open'", seen.address);
+    PresentSecrecy secrecy{.is_secret = present != nullptr && present->is_secret(seen.address)};
+    if (present != nullptr && !secrecy.is_secret && options.learn_secrets) {
+      if (const auto contents = present->list_contents_with_secrets(seen.address); !contents.empty())
+        secrecy.conceal =
+            options.learn_secrets(ConfigAddress::from_parts(split_config_address(seen.address)), contents);
+    }
+    TRY(const bool hides_more, restore_config(context, options, seen, std::move(secrecy)));
+    if (!hides_more) continue;
+    // These were written for the clear text, and would bring it back unless they are merged like any older edit.
+    context.db.execute("DELETE FROM temp.current_edit WHERE key = ? AND state = 'open'", seen.address);
+    context.db.execute("DELETE FROM temp.current_draft WHERE key = ?", seen.address);
   }
   context.db.execute_script(
       "UPDATE draft SET base_version = (SELECT c.version FROM config c WHERE c.key = draft.key) "
@@ -254,18 +301,9 @@ std::vector<AuditRecord> load_changes_after(Database& database, std::uint64_t au
   return records;
 }
 
-// The later state no longer has a secret config that was deleted and purged, but its audit log may still tell.
-std::set<std::string> read_secret_configs(Database& database, Revision backup_revision) {
-  return database.query_column<std::set<std::string>>(
-      "SELECT c.key FROM config c JOIN release r ON r.id = c.release WHERE r.secret AND r.revision > ?1 UNION "
-      "SELECT target FROM audit WHERE revision > ?1 AND action = 'config.delete' AND "
-      R"(instr(before, '"secret":true') AND target NOT IN (SELECT key FROM config))",
-      backup_revision);
-}
-
-// Returns RestoreOutcome::kept.
-Result<std::vector<AuditRecord>> restore(Database& database, ApplyState& apply_state, const RestoreOptions& options,
-                                         const ChangesSinceBackup& changes) {
+// Returns the outcome without its position.
+Result<RestoreOutcome> restore(Database& database, ApplyState& apply_state, const RestoreOptions& options,
+                               const ChangesSinceBackup& changes) {
   log::Command command;
   command.set_actor("restore");  // not a user of the cluster, and equal on all nodes
   command.set_time_ms(to_unix_ms(changes.compared_at));
@@ -277,14 +315,23 @@ Result<std::vector<AuditRecord>> restore(Database& database, ApplyState& apply_s
   raise_number_floors(database, apply_state, changes);
   advance_purge_watermark(database, changes.purge_watermark);  // the archive still has their releases
   const std::uint64_t last_earlier_audit_id = apply_state.last_audit_id;
+  RestoreOutcome outcome;
+  std::optional<Present> present;
   if (options.post_backup_changes != RestoreOptions::PostBackupChanges::unknown) {
-    TRYV(restrict_access_to_snapshot(context, changes.access_snapshot));
-    TRYV(merge_policy_snapshot(context, changes.policy_snapshot));
-    make_drafts_secret(context, changes.secret_drafts);
+    present.emplace(options.known_changes.present);
+    if (!present->includes_backup()) return fail(errors::PresentLacksBackup{});
+    const AccessControlSnapshot access_in_backup = read_access_control_snapshot(database);
+    if (!changes.wrapped_keyring.empty() &&
+        changes.wrapped_keyring != database.query_string("SELECT wrapped FROM keyring"))
+      put_keyring(context, changes.wrapped_keyring);
+    TRYV(present->carry_over(context));
+    if (options.discards_new_access) {
+      TRY(outcome.has_new_administrator, discard_new_access(context, access_in_backup));
+    }
   }
   context.set_audit_action(AuditAction::cluster_restore, options.backup_name);
-  TRYV(restore_configs(context, options, changes));
-  std::vector<AuditRecord> kept = load_changes_after(database, last_earlier_audit_id);
+  TRYV(restore_configs(context, options, changes, present ? &*present : nullptr));
+  outcome.adjustments = load_changes_after(database, last_earlier_audit_id);
   database.execute("REPLACE INTO restore VALUES (?, ?, ?)", context.get_or_assign_revision(), changes.backup_revision,
                    to_unix_ms(options.backup_time));
   database.execute("UPDATE user SET token_epoch = ?", context.get_or_assign_revision());
@@ -294,7 +341,7 @@ Result<std::vector<AuditRecord>> restore(Database& database, ApplyState& apply_s
       "", to_json_string({{"from_revision", changes.backup_revision}, {"configs", changes.config_changes.size()}}));
   write_new_changes(context);
   restart_overlays(context);
-  return kept;
+  return outcome;
 }
 
 Result<> check_changes_complete(const ChangesSinceBackup& changes, const RestoreOptions& options) {
@@ -330,10 +377,8 @@ Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, 
     }
     const ApplyState apply_state = read_apply_state(*database);
     ChangesSinceBackup changes = make_empty_changes(*database, apply_state);
-    changes.access_snapshot = read_access_control_snapshot(*database, backup_position.revision);
-    changes.policy_snapshot = read_policy_snapshot(*database, backup_position.revision);
-    changes.secret_configs = read_secret_configs(*database, backup_position.revision);
-    changes.secret_drafts = database->query_column<std::set<std::string>>("SELECT key FROM draft WHERE secret");
+    changes.present = export_present(*database, backup_position.revision);
+    changes.wrapped_keyring = database->query_string("SELECT wrapped FROM keyring");
     changes.backup_revision = backup_position.revision;
     changes.compared_at = now;
     if (const PurgeWatermark latest = read_purge_watermark(*database); latest.revision > backup_position.revision)
@@ -399,9 +444,9 @@ Result<RestoreOutcome> restore_state(const Path& state_file, const RestoreOption
     TRYV(check_changes_complete(
         options.post_backup_changes == PostBackupChanges::known ? options.known_changes : changes, options));
     database.execute_script("BEGIN IMMEDIATE");
-    std::vector<AuditRecord> kept;
+    RestoreOutcome outcome;
     if (options.post_backup_changes != PostBackupChanges::none) {
-      TRY(kept, restore(database, apply_state, options, changes));
+      TRY(outcome, restore(database, apply_state, options, changes));
     }
     apply_state.position.applied_index =
         changes.applied_index + compute_sequence_gap(changes.applied_index, options.pre_restore_position.applied_index);
@@ -411,7 +456,8 @@ Result<RestoreOutcome> restore_state(const Path& state_file, const RestoreOption
     database.execute_script("COMMIT");
     // Leave nothing in the -wal, because the file will be moved.
     database.execute_script("PRAGMA wal_checkpoint(TRUNCATE)");
-    return RestoreOutcome{.position = apply_state.position, .kept = std::move(kept)};
+    outcome.position = apply_state.position;
+    return outcome;
   });
 }
 

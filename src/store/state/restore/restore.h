@@ -1,11 +1,12 @@
 // Turns a backup into a cluster's current state in a way that clients notice. Revisions continue above all earlier
 // ones, release numbers are not reused, and every difference from what clients have seen becomes a new release, which
-// wakes their watchers. The result is the stricter of the backup and the later state: revoked access stays revoked
-// (access_control_snapshot.h), rules stay in force (policy_snapshot.h), and secret configs stay secret.
+// wakes their watchers. Only contents go back: access, rules, secrecy and the audit log are those of the present
+// (present.h), if it is known.
 #pragma once
 
 #include <functional>
-#include <set>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,8 +15,7 @@
 #include "base/result.h"
 #include "base/system/file.h"
 #include "store/state/purge_watermark.h"
-#include "store/state/restore/access_control_snapshot.h"
-#include "store/state/restore/policy_snapshot.h"
+#include "store/state/restore/present.h"
 #include "store/state/state.h"
 
 namespace cc::state {
@@ -51,10 +51,8 @@ struct ChangesSinceBackup {
     Timestamp time{};
   };
   std::vector<NonConfigChange> non_config_changes;  // other changes: users, environments, drafts, …; oldest first
-  AccessControlSnapshot access_snapshot;
-  PolicySnapshot policy_snapshot{};
-  std::set<std::string> secret_configs{};  // the addresses of those that have changed, even if they were deleted
-  std::set<std::string> secret_drafts{};
+  std::string present;                              // see export_present()
+  std::string wrapped_keyring;                      // see store/encryption/keyring.h; empty if there is none
   // Set if the later state has purged deletions made after the backup. They are missing from `config_changes`, so the
   // restore republishes every config.
   PurgeWatermark purge_watermark{};
@@ -71,7 +69,7 @@ struct RestoreOptions {
     none,             // the state stays unchanged
     known,            // exactly those in `known_changes`
     unknown,          // all configs are published again, with much higher numbers
-    partially_known,  // `known_changes` and maybe more; like `unknown`, but the stricter state is kept
+    partially_known,  // `known_changes` and maybe more; like `unknown`, but their present is kept
   };
   PostBackupChanges post_backup_changes = PostBackupChanges::unknown;
   ChangesSinceBackup known_changes = {};
@@ -83,11 +81,18 @@ struct RestoreOptions {
   // Encrypts the content of a config that has become secret, with the latest key of the later state. It must be
   // deterministic. Required if that state has a keyring.
   std::function<std::string(std::string_view address, std::string_view content)> encrypt = {};
+  // Returns a content with the secrets of its config encrypted, or nullopt if it has none in clear text. It must be
+  // deterministic too.
+  using Conceal = std::function<std::optional<std::string>(ConfigFormat format, const std::string& content)>;
+  // Learns the secrets of a config from the contents that it has in the present.
+  std::function<Conceal(const ConfigAddress& address, std::span<const ContentWithSecrets> contents)> learn_secrets = {};
+  bool discards_new_access = false;  // see new_access.h
 };
 
 struct RestoreOutcome {
-  AppliedPosition position;         // above every entry of the old log
-  std::vector<AuditRecord> kept{};  // the changes that made the state stricter than the backup, oldest first
+  AppliedPosition position;                // above every entry of the old log
+  std::vector<AuditRecord> adjustments{};  // what was hidden again, closed again or discarded, oldest first
+  bool has_new_administrator = false;      // see discard_new_access()
 };
 
 // Rewrites the backup in `state_file`, which must not be open, as the initial state of a new log and a new timeline
@@ -98,7 +103,7 @@ struct RestoreOutcome {
 //
 // Fails with conflict if `known_changes` was computed for another backup, or if the replaced state has changes that
 // `post_backup_changes` does not cover. Their revisions would be reused, so clients would keep lost contents and miss
-// later ones.
+// later ones. Also fails with conflict unless Present::includes_backup().
 Result<RestoreOutcome> restore_state(const Path& state_file, const RestoreOptions& options);
 
 }  // namespace cc::state

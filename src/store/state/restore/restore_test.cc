@@ -12,6 +12,7 @@
 #include "model/changes/overlay.h"
 #include "model/encrypted_content.h"
 #include "store/state/commands/environment_change.h"
+#include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/inspect_file.h"
 #include "store/state/state_fixture.h"
 
@@ -48,6 +49,11 @@ class RestoreTest : public StateTest {
     std::filesystem::rename(backup, file);
     reopen();
     return restored ? restored->position : AppliedPosition{};
+  }
+  void restore_present(const Path& backup, Revision at_backup, bool discards_new_access = false) {
+    restore(backup, {.post_backup_changes = LaterChanges::known,
+                     .known_changes = since(at_backup),
+                     .discards_new_access = discards_new_access});
   }
   void create_key(const std::string& id) {
     log::Command command = commands.make_command();
@@ -255,7 +261,7 @@ TEST_F(RestoreTest, EndsSessionsAndIsRecordedInTheAuditLog) {
   EXPECT_GT(latest.id, newer.last_audit_id);
 }
 
-TEST_F(RestoreTest, DoesNotBringBackUsersRolesOrPasswords) {
+TEST_F(RestoreTest, KeepsThePresentUsersRolesAndPasswords) {
   for (const char* name : {"deleted", "demoted", "disabled", "recreated", "renewed", "same"}) {
     run_ok(commands.put_user(name, "old"));
     run_ok(commands.change_grant(name, "viewer"));
@@ -274,13 +280,19 @@ TEST_F(RestoreTest, DoesNotBringBackUsersRolesOrPasswords) {
   run_ok(commands.change_grant("same", "admin"));
   run_ok(commands.put_user("intruder"));
 
-  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
+  const Path second = directory.path() / "second.db";
+  std::filesystem::copy_file(backup, second);
+  const std::vector<std::string> present = enabled_users();
+  restore_present(backup, at_backup);
+  EXPECT_EQ(enabled_users(), present);
+
+  restore_present(second, at_backup, true);
 
   EXPECT_THAT(enabled_users(),
               ElementsAre("admin, $argon2id$of-admin, 1", "demoted, old, 0", "renewed, new, 1", "same, old, 1"));
 }
 
-TEST_F(RestoreTest, DoesNotBringBackMembersGroupsOrRolesOfTeams) {
+TEST_F(RestoreTest, DiscardsNewMembersGroupsAndRolesOfTeamsAndBringsNoneBack) {
   const auto change_member = [&](const std::string& name, bool group, bool admin, bool remove) {
     log::Command command = commands.make_command();
     log::ChangeTeamMember& op = *command.mutable_change_team_member();
@@ -322,7 +334,7 @@ TEST_F(RestoreTest, DoesNotBringBackMembersGroupsOrRolesOfTeams) {
   change_member("leads", true, false, true);
   set_groups({"new", "staff"});
 
-  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
+  restore_present(backup, at_backup, true);
 
   const IdentityData identity = state->read_identity_data().value();
   const Team& sales = identity.teams.at(0);
@@ -343,14 +355,14 @@ TEST_F(RestoreTest, KeepsAPersonOutWhoCameAndWasDisabledAfterTheBackup) {
     run_ok(command);
   }
 
-  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
+  restore_present(backup, at_backup, true);
 
   const std::vector<User> users = state->read_identity_data().value().users;
   ASSERT_THAT(users, ElementsAre(Field(&User::name, "admin"), Field(&User::external_account, "account-1")));
   EXPECT_TRUE(users.back().disabled);
 }
 
-TEST_F(RestoreTest, DoesNotGiveAnApplicationOrASharedConfigBackToItsTeam) {
+TEST_F(RestoreTest, DiscardsTheMoveOfAnApplicationOrASharedConfigToAnotherTeam) {
   const auto give = [&](const std::string& application, const std::string& team) {
     log::Command command = commands.make_command();
     command.mutable_put_application()->set_name(application);
@@ -368,60 +380,46 @@ TEST_F(RestoreTest, DoesNotGiveAnApplicationOrASharedConfigBackToItsTeam) {
   const Revision at_backup = revision();
   give("moved", "travel");
 
-  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
+  restore_present(backup, at_backup, true);
 
   const IdentityData identity = state->read_identity_data().value();
   for (const Application& entry : identity.applications) {
-    EXPECT_EQ(entry.team, entry.name == "kept" ? "sales" : "") << entry.name;
-    EXPECT_EQ(entry.config_teams.contains("a.yaml"), entry.name == "kept") << entry.name;
+    EXPECT_EQ(entry.team, "sales") << entry.name;
+    EXPECT_EQ(entry.config_teams.at("a.yaml"), "sales") << entry.name;
   }
 }
 
-TEST_F(RestoreTest, GivesAMovedApplicationToATeamWithTheRulesOfBothAndNoMembers) {
-  const auto give = [&](const std::string& team, const std::string& environment) {
-    run_ok(commands.put_team(team));
-    log::Command rules = commands.make_command();
-    rules.mutable_put_team_rules()->set_team(team);
-    to_proto(EnvironmentUpdate{.name = environment, .approvals = 2}, *rules.mutable_put_team_rules()->mutable_rules());
-    run_ok(rules);
-    log::Command move = commands.make_command();
-    move.mutable_put_application()->set_name("shop");
-    move.mutable_put_application()->set_team(team);
-    run_ok(move);
-  };
-  give("sales", "prod");
+TEST_F(RestoreTest, KeepsEveryAuditRecordOnce) {
+  EXPECT_NE(run(commands.delete_config("dev/shop/default/before.yaml")).code(), 0);
   const Path backup = copy("backup.db");
   const Revision at_backup = revision();
-  give("travel", "staging");
-
-  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
-
-  const IdentityData identity = state->read_identity_data().value();
-  ASSERT_THAT(identity.teams, ElementsAre(Field(&Team::name, "restored-1"), Field(&Team::name, "sales")));
-  EXPECT_THAT(identity.applications, ElementsAre(Field(&Application::team, "restored-1")));
-  EXPECT_TRUE(identity.teams[0].members.empty());
-  EXPECT_THAT(identity.teams[0].rules, ElementsAre(TeamRules{.environment = "prod", .approvals = 2},
-                                                   TeamRules{.environment = "staging", .approvals = 2}));
+  EXPECT_NE(run(commands.delete_config("dev/shop/default/after.yaml")).code(), 0);
+  run_ok(commands.publish(kTestConfigAddress, "a: 1"));
+  const auto targets = [&] {
+    std::vector<std::string> found;
+    for (const AuditRecord& record : audit_records()) {
+      if (record.actor != "restore") found.push_back(record.action + " " + record.target);
+    }
+    return found;
+  };
+  const std::vector<std::string> present = targets();
+  restore_present(backup, at_backup);
+  EXPECT_EQ(targets(), present);
 }
 
-TEST_F(RestoreTest, KeepsTheFreezeTimesOfBothStatesBeyondTheLimitOfACommand) {
-  const auto freeze = [&](int first_day) {
-    EnvironmentUpdate update{.name = "prod", .freezes = std::vector<FreezeWindow>()};
-    for (int day = first_day; day < first_day + 100; ++day)
-      update.freezes->push_back({.starts_at = wall_at(86400 * day), .ends_at = wall_at(86400 * day + 60)});
-    log::Command command = commands.make_command();
-    to_proto(update, *command.mutable_put_environment());
-    run_ok(command);
-  };
-  freeze(1);
+TEST_F(RestoreTest, EndsTheApprovalsAndAuthorshipOfADeletedUser) {
+  run_ok(commands.put_user("li"));
+  log::Command open = commands.open_change(kTestConfigAddress, "a: 2\n");
+  open.set_actor("li");
+  run_ok(open);
   const Path backup = copy("backup.db");
   const Revision at_backup = revision();
-  freeze(51);
-
-  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
-
-  EXPECT_THAT(state->read_identity_data().value().environments,
-              testing::Contains(Field(&Environment::freezes, testing::SizeIs(150))));
+  delete_user("li");
+  run_ok(commands.put_user("li", "of another person"));
+  const std::string author = change(1).author;
+  restore_present(backup, at_backup);
+  EXPECT_EQ(change(1).author, author);
+  EXPECT_NE(author, "li");
 }
 
 TEST_F(RestoreTest, EncryptsAConfigThatBecameSecretWithItsGrayReleasesAndOutdatesItsChanges) {
@@ -468,25 +466,32 @@ TEST_F(RestoreTest, DoesNotOpenAnApplicationAgainThatWasClosed) {
     EXPECT_EQ(entry.anonymous_read_environments.size(), entry.name == "kept" ? 1u : 0u) << entry.name;
 }
 
-TEST_F(RestoreTest, TakesNoPasswordFromAnOlderBackupThatWasRestoredBefore) {
+TEST_F(RestoreTest, TakesThePresentOfAnEarlierRestoreOnlyIfItKnowsTheBackup) {
   run_ok(commands.put_user("li", "old"));
-  const Path older = copy("older.db");
+  const Path older = copy("older.db"), older_again = copy("older-again.db");
+  const Revision at_older = revision();
   run_ok(commands.put_user("li", "new"));
-  const Path newer = copy("newer.db");
+  const Path newer = copy("newer.db"), newer_again = copy("newer-again.db");
   const Revision at_newer = revision();
-  restore(older, {.post_backup_changes = LaterChanges::unknown});
-  restore(newer, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_newer)});
+  restore_present(older, at_older);
+  restore_present(newer, at_newer);
   EXPECT_THAT(enabled_users(), ElementsAre("admin, $argon2id$of-admin, 1", "li, new, 0"));
+
+  restore(older_again, {.post_backup_changes = LaterChanges::unknown});
+  const auto refused =
+      restore_state(newer_again, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_newer)});
+  ASSERT_FALSE(refused);
+  EXPECT_TRUE(refused.error().is<errors::PresentLacksBackup>());
 }
 
-TEST_F(RestoreTest, KeepsTheNewAdministratorIfNoOtherIsLeft) {
+TEST_F(RestoreTest, DiscardsAnAdministratorWhoHasRemovedAllOthers) {
   const Path backup = copy("backup.db");
   const Revision at_backup = revision();
-  run_ok(commands.put_user("li", "of li"));
-  run_ok(commands.change_grant("li", "admin"));
+  run_ok(commands.put_user("intruder"));
+  run_ok(commands.change_grant("intruder", "admin"));
   delete_user("admin");
-  restore(backup, {.post_backup_changes = LaterChanges::known, .known_changes = since(at_backup)});
-  EXPECT_THAT(enabled_users(), ElementsAre("li, of li, 1"));
+  restore_present(backup, at_backup, true);
+  EXPECT_THAT(enabled_users(), ElementsAre("admin, , 1"));
 }
 
 TEST_F(RestoreTest, DoesNotGiveADeletedApplicationBackToAKey) {

@@ -1,4 +1,4 @@
-// The property of a restore: what the backup or the later state refuses is refused afterwards.
+// The property of a restore: it refuses and allows what the present does.
 #include <algorithm>
 #include <array>
 #include <map>
@@ -25,7 +25,7 @@
 namespace cc::state {
 namespace {
 
-class StricterState : public StateTest {
+class PresentAfterRestore : public StateTest {
  protected:
   using Names = std::vector<std::string>;
   struct Probe {
@@ -34,7 +34,7 @@ class StricterState : public StateTest {
   };
   using Refusals = std::map<Probe, bool>;
 
-  StricterState() {
+  PresentAfterRestore() {
     for (const std::string& user : users_)
       run_ok(commands.put_user(user));
     log::Command command = commands.make_command();
@@ -228,11 +228,13 @@ class StricterState : public StateTest {
   std::mt19937 random_{93};
 };
 
-TEST_F(StricterState, RefusesAfterARestoreWhatEitherStateRefused) {
+TEST_F(PresentAfterRestore, RefusesAndAllowsWhatThePresentDid) {
   std::set<std::string> kinds, kinds_only_refused_later;
   for (int round = 0; round < 40; ++round) {
     run_random_history();
     const Refusals in_backup = probe();
+    const auto old_applications =
+        open_read_connection(file)->query_column<std::set<std::string>>("SELECT name FROM application");
     const AppliedPosition position = state->applied_position();
     const Path backup = directory.path() / "backup.db";
     ASSERT_TRUE(state->begin_snapshot().value()->write_to(backup));
@@ -240,11 +242,15 @@ TEST_F(StricterState, RefusesAfterARestoreWhatEitherStateRefused) {
     const Refusals later = probe();
     const ChangesSinceBackup changes = compute_changes_since_backup(file, position, day(0)).value();
 
+    const auto applications =
+        open_read_connection(file)->query_column<std::set<std::string>>("SELECT name FROM application");
+    const bool discards_new_access = round % 4 == 0;
     using Knowledge = RestoreOptions::PostBackupChanges;
     const auto restored =
         restore_state(backup, {.post_backup_changes = flip() ? Knowledge::known : Knowledge::partially_known,
                                .known_changes = changes,
-                               .encrypt = encrypt});
+                               .encrypt = encrypt,
+                               .discards_new_access = discards_new_access});
     ASSERT_TRUE(restored) << restored.error().message;
     state.reset();
     std::filesystem::rename(backup, file);
@@ -253,12 +259,18 @@ TEST_F(StricterState, RefusesAfterARestoreWhatEitherStateRefused) {
 
     for (const auto& [asked, is_refused] : probe()) {
       SCOPED_TRACE(fmt::format("round {}: {}: {}", round, asked.kind, asked.details));
-      // An application that was deleted since returns with its team, and so with the permissions of that team.
-      const bool exists_later = changes.policy_snapshot.applications.contains(asked.application);
-      if (in_backup.at(asked) || (later.at(asked) && (exists_later || asked.kind != "permission"))) {
-        ASSERT_TRUE(is_refused);
-      } else if (exists_later && asked.application != "common" && asked.kind != "permission") {
-        ASSERT_FALSE(is_refused) << "a restore invents no rules";
+      const bool is_open_access =
+          asked.kind == "anonymous read" || asked.kind == "open environment" || asked.kind == "shared secrets";
+      if (asked.kind == "read without reveal") {  // A content that was secret stays so.
+        ASSERT_EQ(is_refused, later.at(asked) || in_backup.at(asked));
+      } else if (is_open_access) {
+        ASSERT_EQ(is_refused, later.at(asked) || (discards_new_access && in_backup.at(asked)));
+      } else if (discards_new_access) {
+        // A new application has no contents, and keeps its team.
+        if (asked.kind == "permission" && in_backup.at(asked) && old_applications.contains(asked.application))
+          ASSERT_TRUE(is_refused);
+      } else if (applications.contains(asked.application)) {  // A deleted one returns with its team and its rules.
+        ASSERT_EQ(is_refused, later.at(asked));
       }
       kinds.insert(asked.kind);
       if (later.at(asked) && !in_backup.at(asked)) kinds_only_refused_later.insert(asked.kind);

@@ -1,5 +1,5 @@
 // Revokes access through the regular command handlers, so whatever depends on a user or an access key ends with it.
-#include "store/state/restore/access_control_snapshot.h"
+#include "store/state/restore/new_access.h"
 
 #include <algorithm>
 #include <array>
@@ -9,24 +9,18 @@
 #include "store/state/apply/apply_context.h"
 #include "store/state/commands/grant_change.h"
 #include "store/state/sqlite/database.h"
-#include "store/state/sqlite/errors.h"
 #include "store/state/tables/environment_rows.h"
 #include "store/state/tables/record_table.h"
+#include "store/state/tables/team_rows.h"
 
 namespace cc::state {
 namespace {
 
 std::map<std::string, AccessControlSnapshot::Account> read_accounts(Database& database) {
   std::map<std::string, AccessControlSnapshot::Account> result;
-  for (RowCursor rows = database.query(
-           "SELECT name, created, disabled, password_hash, group_names, disabled_by_directory, account FROM user");
-       rows.next();)
-    result[rows.get_string(0)] = {.created_at_ms = rows.get_int(1),
-                                  .disabled = rows.get_bool(2),
-                                  .password_hash = rows.get_string(3),
-                                  .encoded_groups = rows.get_string(4),
-                                  .disabled_by_directory = rows.get_bool(5),
-                                  .external_id = rows.get_string(6)};
+  for (RowCursor rows = database.query("SELECT name, created, disabled, group_names FROM user"); rows.next();)
+    result[rows.get_string(0)] = {
+        .created_at_ms = rows.get_int(1), .disabled = rows.get_bool(2), .encoded_groups = rows.get_string(3)};
   return result;
 }
 
@@ -66,12 +60,8 @@ std::set<AccessControlSnapshot::TeamMembership> read_team_members(Database& data
   return result;
 }
 
-std::map<std::string, AccessControlSnapshot::AccessKeyInfo> read_unrevoked_keys(Database& database) {
-  std::map<std::string, AccessControlSnapshot::AccessKeyInfo> result;
-  for (RowCursor rows = database.query("SELECT id, sealed, applications FROM access_key WHERE revoked = 0");
-       rows.next();)
-    result[rows.get_string(0)] = {.encrypted_key = rows.get_string(1), .encoded_applications = rows.get_string(2)};
-  return result;
+std::set<std::string> read_unrevoked_keys(Database& database) {
+  return database.query_column<std::set<std::string>>("SELECT id FROM access_key WHERE revoked = 0");
 }
 
 // Returns two hashes per subscription name. The second survives a key rotation, which changes the receiver's ciphertext
@@ -85,19 +75,6 @@ std::map<std::string, std::array<std::string, 2>> read_receiver_hashes(Database&
     result[rows.get_string(0)] = {sha256_hex(rows.get_string_view(1)), sha256_hex(rows.get_string_view(2))};
   }
   return result;
-}
-
-std::set<std::uint64_t> read_change_numbers(Database& database, const std::string& state, bool only_sent_back = false) {
-  return database.query_column<std::set<std::uint64_t>>("SELECT number FROM change WHERE state = ? AND sent_back >= ?",
-                                                        state, only_sent_back);
-}
-
-std::string read_wrapped_keyring(Database& database) {
-  return database.query_string("SELECT wrapped FROM keyring");
-}
-
-AccessControlSnapshot::RoleGrant full_admin_grant(const std::string& user) {
-  return {.grantee = user, .role = "admin"};
 }
 
 // Bypasses ChangeGrant, which protects the last administrator. This is safe because ensure_administrator() runs
@@ -114,81 +91,58 @@ void remove_revoked_grants(ApplyContext& context, const AccessControlSnapshot& s
   }
 }
 
-// requires: all users of the state are in `snapshot`
-Result<> ensure_administrator(ApplyContext& context, const AccessControlSnapshot& snapshot) {
+// The present's administrators may be the intruder, so the way back in is `user reset-password` on a node's machine.
+Result<bool> ensure_administrator(ApplyContext& context, const AccessControlSnapshot& snapshot) {
   const auto grants = read_role_grants(context.db);
-  const auto accounts = read_accounts(context.db);
-  for (const auto& [name, account] : accounts) {
-    if (!account.disabled && !snapshot.accounts_by_name.at(name).disabled && grants.contains(full_admin_grant(name)))
-      return {};
+  for (const auto& [name, account] : read_accounts(context.db)) {
+    if (grants.contains({.grantee = name, .role = "admin"}) && !account.disabled &&
+        !snapshot.accounts_by_name.at(name).disabled)
+      return false;
   }
-  bool added = false;
-  for (const auto& [name, account] : snapshot.accounts_by_name) {
-    if (account.disabled || !snapshot.grants.contains(full_admin_grant(name))) continue;
-    if (account.password_hash.empty() && !accounts.contains(name)) continue;  // a user of single sign-on
-    added = true;
-    log::PutUser user;
-    user.set_name(name);
-    user.set_password_hash(account.password_hash);
-    user.set_disabled(false);
-    TRYV(apply(context, user));
-    log::ChangeGrant grant;
-    grant.set_user(name);
-    grant.set_role("admin");
-    TRYV(apply(context, grant));
-  }
-  if (added) return {};
-  return fail(errors::RestoreLeavesNoAdministrator{});
+  context.db.execute(
+      "REPLACE INTO user (name, display_name, password_hash, disabled, created, token_epoch, revision) "
+      "VALUES ('admin', '', x'', 0, ?1, ?2, ?2)",
+      to_unix_ms(context.now()), context.get_or_assign_revision());
+  log::ChangeGrant grant;
+  grant.set_user("admin");
+  grant.set_role("admin");
+  TRYV(apply(context, grant));
+  return true;
 }
 
-Result<> restrict_users(ApplyContext& context, const AccessControlSnapshot& snapshot) {
-  std::set<std::string> deleted;
+Result<bool> restrict_users(ApplyContext& context, const AccessControlSnapshot& snapshot) {
+  std::set<std::string> added;
   for (const auto& [name, account] : read_accounts(context.db)) {
     const auto found = snapshot.accounts_by_name.find(name);
     if (found == snapshot.accounts_by_name.end() || found->second.created_at_ms != account.created_at_ms)
-      deleted.insert(name);
+      added.insert(name);
   }
-  remove_revoked_grants(context, snapshot, deleted);
-  for (const std::string& name : deleted) {
-    log::DeleteUser op;
-    op.set_name(name);
-    TRYV(apply(context, op));
-  }
-  TRYV(ensure_administrator(context, snapshot));
+  remove_revoked_grants(context, snapshot, added);
+  TRY(const bool has_new_administrator, ensure_administrator(context, snapshot));
   for (const auto& [name, account] : read_accounts(context.db)) {
-    const AccessControlSnapshot::Account& newer = snapshot.accounts_by_name.at(name);
+    if (has_new_administrator && name == "admin") continue;
+    if (added.contains(name)) {
+      // Without its row, the next single sign-on would create a disabled user again, enabled.
+      if (account.disabled) continue;
+      log::DeleteUser op;
+      op.set_name(name);
+      TRYV(apply(context, op));
+      continue;
+    }
+    const AccessControlSnapshot::Account& earlier = snapshot.accounts_by_name.at(name);
     log::PutUser op;
     op.set_name(name);
-    if (newer.password_hash != account.password_hash) op.set_password_hash(newer.password_hash);
-    if (newer.disabled && (!account.disabled || (account.disabled_by_directory && !newer.disabled_by_directory))) {
-      op.set_disabled(true);
-      op.set_disabled_by_directory(newer.disabled_by_directory);
-    }
-    if (newer.encoded_groups != account.encoded_groups) {
-      const std::vector<std::string> remaining = LineListCodec::parse(newer.encoded_groups);
+    if (earlier.disabled && !account.disabled) op.set_disabled(true);
+    if (earlier.encoded_groups != account.encoded_groups) {
+      const std::vector<std::string> remaining = LineListCodec::parse(earlier.encoded_groups);
       log::PutUser::Groups& groups = *op.mutable_groups();
       for (const std::string& group : LineListCodec::parse(account.encoded_groups)) {
         if (std::ranges::binary_search(remaining, group)) groups.add_names(group);
       }
     }
-    if (!op.password_hash().empty() || op.has_disabled() || op.has_groups()) TRYV(apply(context, op));
+    if (op.has_disabled() || op.has_groups()) TRYV(apply(context, op));
   }
-  return {};
-}
-
-// Without a disabled row, an external user's next login would recreate the user as enabled.
-Result<> add_disabled_external_users(ApplyContext& context, const AccessControlSnapshot& snapshot) {
-  const auto known = read_accounts(context.db);
-  for (const auto& [name, account] : snapshot.accounts_by_name) {
-    if (!account.disabled || account.disabled_by_directory || account.external_id.empty() || known.contains(name))
-      continue;
-    log::PutUser op;
-    op.set_name(name);
-    op.set_account(account.external_id);
-    op.set_disabled(true);
-    TRYV(apply(context, op));
-  }
-  return {};
+  return has_new_administrator;
 }
 
 Result<> restrict_teams(ApplyContext& context, const AccessControlSnapshot& snapshot) {
@@ -225,34 +179,51 @@ Result<> restrict_teams(ApplyContext& context, const AccessControlSnapshot& snap
 }
 
 Result<> restrict_applications(ApplyContext& context, const AccessControlSnapshot& snapshot) {
+  const auto existing = [&](const std::string& team) { return find_team(context.db, team) ? team : std::string(); };
   for (const Application& application : load_applications(context.db)) {
+    const auto found = snapshot.applications.find(application.name);
+    // A new application has no contents, so its team gives access to nothing, and its rules should stay.
+    const Application earlier =
+        found != snapshot.applications.end() ? found->second : Application{.team = application.team};
     log::PutApplication op;
     op.set_name(application.name);
     for (const std::string& environment : application.anonymous_read_environments) {
-      if (!snapshot.anonymous_read_scopes.contains(environment + "/" + application.name))
+      if (std::ranges::count(earlier.anonymous_read_environments, environment) == 0)
         op.add_deny_anonymous_read(environment);
     }
     for (const std::string& environment : application.shared_secret_environments) {
-      if (!snapshot.shared_secret_scopes.contains(environment + "/" + application.name))
+      if (std::ranges::count(earlier.shared_secret_environments, environment) == 0)
         op.add_deny_shared_secrets(environment);
     }
-    if (op.deny_anonymous_read_size() != 0 || op.deny_shared_secrets_size() != 0) TRYV(apply(context, op));
+    if (!application.team.empty() && application.team != earlier.team) op.set_team(existing(earlier.team));
+    for (const auto& [config, team] : application.config_teams) {
+      const auto owner = earlier.config_teams.find(config);
+      if (owner != earlier.config_teams.end() && owner->second == team) continue;
+      log::PutApplication::ConfigTeam& entry = *op.add_config_teams();
+      entry.set_config(config);
+      entry.set_team(owner == earlier.config_teams.end() ? "" : existing(owner->second));
+    }
+    if (op.deny_anonymous_read_size() + op.deny_shared_secrets_size() + op.config_teams_size() != 0 || op.has_team())
+      TRYV(apply(context, op));
   }
   return {};
 }
 
+void restrict_environments(ApplyContext& context, const AccessControlSnapshot& snapshot) {
+  for (const Environment& environment : load_environments(context.db)) {
+    if (!environment.anonymous_read || snapshot.open_environments.contains(environment.name)) continue;
+    Environment closed = environment;
+    closed.anonymous_read = false;
+    store_environment(context, environment, closed);
+  }
+}
+
 Result<> restrict_access_keys(ApplyContext& context, const AccessControlSnapshot& snapshot) {
-  for (const auto& [id, key] : read_unrevoked_keys(context.db)) {
-    const auto found = snapshot.access_keys_by_id.find(id);
-    if (found == snapshot.access_keys_by_id.end()) {
-      log::RevokeAccessKey op;
-      op.set_id(id);
-      TRYV(apply(context, op));
-    } else if (found->second != key) {
-      // A rotation has encrypted it with another key, or one of its applications was deleted.
-      context.db.execute("UPDATE access_key SET sealed = ?, applications = ? WHERE id = ?",
-                         Blob{found->second.encrypted_key}, found->second.encoded_applications, id);
-    }
+  for (const std::string& id : read_unrevoked_keys(context.db)) {
+    if (snapshot.access_key_ids.contains(id)) continue;
+    log::RevokeAccessKey op;
+    op.set_id(id);
+    TRYV(apply(context, op));
   }
   return {};
 }
@@ -267,57 +238,32 @@ Result<> restrict_subscriptions(ApplyContext& context, const AccessControlSnapsh
   return {};
 }
 
-// Gives the verdict to the open changes that are among `numbers`.
-Result<> replay_verdict(ApplyContext& context, const std::set<ChangeNumber>& numbers, const std::string& verdict) {
-  const auto sent_back = read_change_numbers(context.db, "open", true);
-  for (const ChangeNumber number : read_change_numbers(context.db, "open")) {
-    if (!numbers.contains(number) || (verdict == "send_back" && sent_back.contains(number))) continue;
-    log::ReviewChange op;
-    op.set_number(number);
-    op.set_verdict(verdict);
-    op.set_text("as before the restore");
-    TRYV(apply(context, op));
-  }
-  return {};
-}
-
 }  // namespace
 
-AccessControlSnapshot read_access_control_snapshot(Database& database, Revision backup_revision) {
+AccessControlSnapshot read_access_control_snapshot(Database& database) {
   AccessControlSnapshot snapshot{.accounts_by_name = read_accounts(database),
                                  .grants = read_role_grants(database),
-                                 .access_keys_by_id = read_unrevoked_keys(database),
-                                 .closed_changes = read_change_numbers(database, "closed"),
-                                 .sent_back_changes = read_change_numbers(database, "open", true),
-                                 .wrapped_keyring = read_wrapped_keyring(database),
+                                 .access_key_ids = read_unrevoked_keys(database),
                                  .team_members = read_team_members(database),
                                  .team_grants = read_team_grants(database)};
-  // Do not use token_epoch: restoring an older backup raises it, although that backup has older passwords.
-  for (RowCursor rows = database.query("SELECT name FROM user WHERE revision <= ?", backup_revision); rows.next();)
-    snapshot.accounts_by_name.at(rows.get_string(0)).password_hash.clear();
   for (const auto& [name, hashes] : read_receiver_hashes(database))
     snapshot.subscription_hashes.insert(hashes.begin(), hashes.end());
-  for (const Application& application : load_applications(database)) {
-    for (const std::string& environment : application.anonymous_read_environments)
-      snapshot.anonymous_read_scopes.insert(environment + "/" + application.name);
-    for (const std::string& environment : application.shared_secret_environments)
-      snapshot.shared_secret_scopes.insert(environment + "/" + application.name);
-  }
+  for (const Application& application : load_applications(database))
+    snapshot.applications.emplace(application.name, application);
+  snapshot.open_environments =
+      database.query_column<std::set<std::string>>("SELECT name FROM environment WHERE anonymous_read");
   return snapshot;
 }
 
-Result<> restrict_access_to_snapshot(ApplyContext& context, const AccessControlSnapshot& snapshot) {
-  TRYV(restrict_users(context, snapshot));
-  TRYV(add_disabled_external_users(context, snapshot));
-  TRYV(restrict_teams(context, snapshot));
-  TRYV(restrict_applications(context, snapshot));
-  TRYV(restrict_access_keys(context, snapshot));
-  TRYV(restrict_subscriptions(context, snapshot));
-  TRYV(replay_verdict(context, snapshot.sent_back_changes, "send_back"));
-  TRYV(replay_verdict(context, snapshot.closed_changes, "close"));
-  if (!snapshot.wrapped_keyring.empty() && snapshot.wrapped_keyring != read_wrapped_keyring(context.db))
-    put_keyring(context, snapshot.wrapped_keyring);
-  return {};
+Result<bool> discard_new_access(ApplyContext& context, const AccessControlSnapshot& backup) {
+  // This comes first, because a change of a subscription's owner gives it a new revision.
+  TRYV(restrict_subscriptions(context, backup));
+  TRY(const bool has_new_administrator, restrict_users(context, backup));
+  TRYV(restrict_teams(context, backup));
+  TRYV(restrict_applications(context, backup));
+  restrict_environments(context, backup);
+  TRYV(restrict_access_keys(context, backup));
+  return has_new_administrator;
 }
 
 }  // namespace cc::state
