@@ -62,7 +62,9 @@ class RestoreDrill:
     def _read_everything(self):
         """A restore may publish the contents again, so only the releases from before it are compared."""
         return {
-            "configs": {address: self._read_as_program(self._new_key, address).stdout for address in (DATABASE, TOKENS)},
+            "configs": {
+                address: self._read_as_program(self._new_key, address).stdout for address in (DATABASE, TOKENS)
+            },
             "releases": [self._as("admin", "get", DATABASE, "--release", str(n), "--reveal") for n in (1, 2, 3)],
             "users": [(user["name"], user["disabled"], user["grants"]) for user in self._json("user", "list")],
             "keys": [key["id"] for key in self._json("key", "list")],

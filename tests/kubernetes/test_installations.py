@@ -70,7 +70,9 @@ def test_first_sync_of_argo_cd_brings_the_secret_under_a_limit_range(namespace):
     namespace.apply({"apiVersion": "v1", "kind": "LimitRange", "metadata": {"name": "a"}, "spec": {"limits": [limit]}})
     resources = {"requests": {"memory": "1Gi"}, "limits": {"cpu": "200m"}}
     values = json.dumps({"replicas": 1, "existingSecret": "own", "resources": resources})
-    text = run("helm", "template", "config-center", CHART, "-n", namespace.name, "--values=-", *DECISIONS, input=values).stdout
+    text = run(
+        "helm", "template", "config-center", CHART, "-n", namespace.name, "--values=-", *DECISIONS, input=values
+    ).stdout
     objects = [*filter(None, yaml.safe_load_all(text))]
 
     def annotation(item, name):
