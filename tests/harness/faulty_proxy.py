@@ -39,7 +39,7 @@ class FaultyProxy:
     def fault(self, kind, times=1, method="", path=""):
         """The next `times` requests with this method and `path` in their path fail. Kinds:
 
-        cut: the connection is closed; lost: processed without a response; 500, 503, 429: rejected with this status;
+        cut: the connection is closed; lost: processed without a response; 403, 429, 500, 503: has this status;
         slow: not answered before the end of the test; half: half of the response's body; changed: the body of the
         request is changed; other sum: another ETag or MD5; old: the start time in the response is years ago; forged:
         one changed byte in the response; held: waits until it is released."""
@@ -75,6 +75,8 @@ class FaultyProxy:
             self.release.wait(60)
             if kind == "slow":
                 return handler.disconnect()
+        if kind == "403":
+            return handler.reply(403, {}, b"<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>")
         if kind in ("500", "503", "429"):
             extra = {"Retry-After": "1"} if kind == "429" else {}
             return handler.reply(

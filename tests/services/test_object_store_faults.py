@@ -94,6 +94,17 @@ def test_killed_upload_leaves_no_backup(make_storage):
     )
 
 
+def test_prunes_without_the_permission_to_list_uploads(make_storage):
+    storage = make_storage("s3")
+    storage.cli.variables["CONFIG_CENTER_BACKUP_RETENTION_MAX_BACKUPS"] = "1"
+    name = storage.cli.json("backup", "create")["name"]
+    storage.cli("backup", "verify", name)
+    storage.store.put(f"{storage.prefix}/20200102T030000Z-r1.ccbackup", b"corrupt")
+    storage.proxy.fault("403", path="uploads=")
+    assert len(storage.cli.json("backup", "prune", "--yes")["removed"]) == 1
+    assert storage.proxy.clear() == 0 and storage.names() == [f"{name}.ccbackup", f"{name}.ccbackup.verified"]
+
+
 def test_replaces_a_revoked_token(make_storage):
     storage = make_storage("gcs")
     storage.proxy.fault("held", path="upload_id=")

@@ -97,10 +97,12 @@ def test_rejects_an_unusable_storage(make_storage, tmp_path):
         ("{type: s3, path: bucket, credentials: a b, endpoint: nowhere}", "store_endpoint_invalid"),
         ("{type: azure, path: bucket, credentials: a b}", "azure_credentials_invalid"),
         ("{type: gcs, path: bucket, credentials: '{}'}", "service_account_incomplete"),
+        ("""{type: gcs, path: bucket, credentials: '{"type": "external_account"}'}""", "google_credentials_type_unsupported"),
+        ("{type: s3, path: bucket, credentials: a b, endpoint: 'http://a:hunter2@127.0.0.1'}", "store_endpoint_has_credentials"),
     ):
         file.write_text(f"backup: {{schedule: {{enabled: true}}, storage: {storage}}}\n")
         output = Command(tmp_path / "home")("node", "settings", "check", "--config", file, expect=2).stderr
-        assert has_reason(output, reason) and "backup.storage" in output
+        assert has_reason(output, reason) and "backup.storage" in output and "hunter2" not in output
 
 
 def test_stores_verifies_and_prunes_scheduled_backups(make_storage, make_node, tmp_path):

@@ -1,12 +1,12 @@
 #include "server/backup/storage.h"
 
 #include <boost/algorithm/string.hpp>
-#include <fmt/format.h>
 
 #include "base/text/text.h"
 #include "server/backup/credentials.h"
 #include "server/backup/errors.h"
 #include "server/backup/local_storage.h"
+#include "server/backup/object_store/aws_endpoint.h"
 #include "server/backup/object_store/azure.h"
 #include "server/backup/object_store/cloud_identity.h"
 #include "server/backup/object_store/gcs.h"
@@ -33,11 +33,11 @@ Result<std::shared_ptr<Storage>> open_s3(const StorageOptions& options, const St
     TRY(s3.signing_key, parse_signing_key(options));
   }
   const bool has_endpoint = !options.endpoint.empty();
-  TRY(s3.endpoint,
-      parse_endpoint(has_endpoint ? options.endpoint : fmt::format("https://s3.{}.amazonaws.com", options.region)));
+  TRY(s3.endpoint, parse_endpoint(has_endpoint ? options.endpoint : aws_service_url("s3", options.region)));
   if (!s3.endpoint.path.empty()) return fail(errors::S3EndpointHasPath{.endpoint = options.endpoint});
   s3.use_virtual_host =
-      options.addressing_style == "virtual" || (options.addressing_style == "automatic" && !has_endpoint);
+      options.addressing_style == "virtual" ||
+      (options.addressing_style == "automatic" && !has_endpoint && is_virtual_hostable(store.bucket.name));
   return make_s3_storage(store, std::move(s3), clock);
 }
 
@@ -79,7 +79,10 @@ Result<std::shared_ptr<Storage>> open_storage(const StorageOptions& options, con
     return fail(errors::StorageTypeUnknown{.type = options.type});
   TRY(BucketPath bucket, parse_bucket_path(options.path));
   const StoreOptions store{.bucket = std::move(bucket),
-                           .http = {.ca_file = options.ca_file, .timeout = options.timeout, .stop = stop},
+                           .http = {.ca_file = options.ca_file,
+                                    .timeout = options.timeout,
+                                    .max_attempts = options.max_attempts,
+                                    .stop = stop},
                            .cloud_identity = find_cloud_identity(normalized)};
   if (options.type == "s3") return open_s3(normalized, store, {}, clock);
   if (options.type == "azure") return open_azure(normalized, store, clock);

@@ -40,7 +40,7 @@ class Storage {
   virtual Result<> put_file(const std::string& name, const Path& source_file, const ProgressCallback& on_progress) = 0;
   virtual Result<> put_text(const std::string& name, const std::string& text) = 0;
   virtual Result<> remove(const std::string& name) = 0;  // no error if it does not exist
-  // Deletes the remains of uploads that were interrupted long ago.
+  // Deletes the remains of uploads that were interrupted long ago, as far as the credentials allow it.
   virtual Result<> remove_stale_uploads() = 0;
 };
 
@@ -56,10 +56,11 @@ struct StorageOptions {
   std::string path;                            // a directory; or a bucket, with /prefix or without
   std::string endpoint;                        // http://… or https://…; empty for the provider's default
   std::string region;                          // for S3
-  std::string addressing_style = "automatic";  // for S3: path, virtual, or automatic (path if there is an endpoint)
-  std::string credentials;                     // docs/operators/backup.md; empty: the identity of the pod
+  std::string addressing_style = "automatic";  // for S3: path, virtual, or automatic (virtual if Amazon allows it)
+  std::string credentials;                     // docs/operators/backup.md; see also find_cloud_identity()
   std::string ca_file;                         // PEM; empty for the system's CA certificates
   std::chrono::milliseconds timeout{30'000};   // for a response without progress
+  int max_attempts = 8;                        // of one request
 };
 // Creates the storage without connecting. Fails with invalid_argument if an option is missing or invalid. Once `stop`
 // is requested, transfers fail with unavailable. `clock` must outlive the storage.

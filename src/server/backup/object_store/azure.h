@@ -23,7 +23,7 @@ std::string extract_azure_account_name(const Endpoint& endpoint);
 Result<AzureAccount> parse_azure_connection_string(std::string_view text, std::string_view endpoint_override);
 
 // Large files are uploaded in blocks, which become visible when their list is committed. The store deletes uncommitted
-// blocks after a week. With the identity of a pod, `account` has no key or SAS token.
+// blocks after a week. With an identity from the cloud, `account` has no key or SAS token.
 std::shared_ptr<Storage> make_azure_storage(const StoreOptions& store, AzureAccount account, const Clock& clock);
 
 }  // namespace cc::backup

@@ -6,6 +6,8 @@
 namespace cc::backup {
 
 Result<Endpoint> parse_endpoint(std::string_view url) {
+  // The other error quotes the URL, so it must have neither a password nor a signature.
+  if (url.find_first_of("?@") != std::string_view::npos) return fail(errors::StoreEndpointHasCredentials{});
   const std::size_t colon = url.find("://");
   const std::string_view scheme = url.substr(0, colon);
   std::string_view rest = colon == std::string_view::npos ? "" : url.substr(colon + 3);
@@ -13,7 +15,7 @@ Result<Endpoint> parse_endpoint(std::string_view url) {
     rest.remove_suffix(1);
   const std::string_view authority = rest.substr(0, rest.find('/'));
   if ((scheme != "http" && scheme != "https") || authority.empty() ||
-      rest.find_first_of("?#@ ") != std::string_view::npos) {
+      rest.find_first_of("# ") != std::string_view::npos) {
     return fail(errors::StoreEndpointInvalid{.endpoint = escape_unprintable(url, 200)});
   }
   return Endpoint{.scheme = std::string(scheme),

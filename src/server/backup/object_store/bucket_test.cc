@@ -15,6 +15,11 @@ TEST(Endpoint, ParsesAHostWithOrWithoutAPath) {
     EXPECT_FALSE(parse_endpoint(parse_error)) << parse_error;
 }
 
+TEST(Endpoint, IsNotQuotedIfItMayHaveCredentials) {
+  for (const char* url : {"https://user:hunter2@store", "https://store/account?sig=hunter2", "user:hunter2@store"})
+    EXPECT_FALSE(parse_endpoint(url).error().message.contains("hunter2")) << url;
+}
+
 TEST(Bucket, EndsItsPrefixWithASlash) {
   EXPECT_EQ(parse_bucket_path("backups").value().key_prefix, "");
   EXPECT_EQ(parse_bucket_path("backups/").value().key_prefix, "");

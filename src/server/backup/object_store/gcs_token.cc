@@ -46,6 +46,8 @@ Result<GcsServiceAccount> parse_service_account(std::string_view json) {
     const auto* found = parsed.get_object().if_contains(name);
     return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
   };
+  if (const std::string type = text("type"); !type.empty() && type != "service_account")
+    return fail(errors::GoogleCredentialsTypeUnsupported{.type = type});
   GcsServiceAccount out{.email = text("client_email"),
                         .key_id = text("private_key_id"),
                         .private_key = text("private_key"),

@@ -1,8 +1,11 @@
 #include "server/backup/object_store/http_client.h"
 
 #include <algorithm>
+#include <iterator>
 #include <optional>
+#include <vector>
 
+#include <boost/algorithm/string/replace.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
 #include <pugixml.hpp>
@@ -15,7 +18,6 @@
 namespace cc::backup {
 namespace {
 
-constexpr int kMaxAttempts = 8;
 constexpr std::chrono::seconds kMaxRetryDelay{30};
 
 bool is_retryable_status(unsigned status) {
@@ -28,8 +30,23 @@ bool is_range_from(const HttpResponse& response, std::uint64_t first) {
          (response.status == 200 && response.header("content-range").starts_with(fmt::format("bytes {}-", first)));
 }
 
-std::string strip_query(std::string_view url) {
-  return std::string(url.substr(0, url.find('?')));  // the query may contain a signature
+// Returns the tokens and signatures that `request` sends.
+std::vector<std::string> find_sent_credentials(const HttpRequest& request) {
+  std::vector<std::string> found;
+  std::vector<std::string_view> fields = split(std::string_view(request.url).substr(request.url.find('?') + 1), '&');
+  for (const auto& [name, value] : request.headers) {
+    if (name == "authorization" || name.ends_with("-token")) found.push_back(value.substr(value.rfind(' ') + 1));
+    if (value == "application/x-www-form-urlencoded")
+      std::ranges::copy(split(request.body, '&'), std::back_inserter(fields));
+  }
+  for (const std::string_view field : fields) {
+    for (const std::string_view name : {"sig=", "assertion=", "client_assertion=", "WebIdentityToken="}) {
+      if (!field.starts_with(name)) continue;
+      found.emplace_back(field.substr(name.size()));
+      found.push_back(percent_decode(field.substr(name.size())).value_or(""));
+    }
+  }
+  return found;
 }
 
 bool is_permanent_failure(curl::TransferFailure failure) {
@@ -40,17 +57,18 @@ bool is_permanent_failure(curl::TransferFailure failure) {
 std::unexpected<Error> transport_error(const curl::TransferResult& transfer, const std::string& url,
                                        const curl::TransferOptions& options) {
   if (transfer.failure == curl::TransferFailure::unreadable_ca_file)
-    return fail(errors::StoreCaFileUnreadable{.url = strip_query(url), .file = options.ca_file});
+    return fail(errors::StoreCaFileUnreadable{.url = display_url(url), .file = options.ca_file});
   const Code code = transfer.failure == curl::TransferFailure::untrusted_certificate ? Code::permission_denied
                     : is_permanent_failure(transfer.failure)                         ? Code::invalid_argument
                                                                                      : Code::unavailable;
-  return fail(code, errors::StoreUnreachable{.url = strip_query(url), .cause = transfer.error_message});
+  return fail(code, errors::StoreUnreachable{.url = display_url(url), .cause = transfer.error_message});
 }
 
-void wait_before_retry(const curl::TransferResult& transfer, Backoff& backoff, const std::stop_token& stop) {
+void wait_before_retry(const curl::TransferResult& transfer, Backoff& backoff, const curl::TransferOptions& options) {
+  const std::chrono::milliseconds requested = std::min(transfer.response.retry_after(), kMaxRetryDelay);
   if (transfer.failure == curl::TransferFailure::none)
-    interruptible_sleep(std::min(transfer.response.retry_after(), kMaxRetryDelay), stop);
-  backoff.sleep(stop);
+    interruptible_sleep(std::min(requested, options.timeout), options.stop);
+  backoff.sleep(options.stop);
 }
 
 std::string parse_xml_error_message(const std::string& body) {
@@ -75,7 +93,8 @@ std::string parse_json_error_message(const std::string& body) {
 }  // namespace
 
 HttpClient::HttpClient(const Options& options)
-    : options_{.ca_file = options.ca_file,
+    : max_attempts_(options.max_attempts),
+      options_{.ca_file = options.ca_file,
                .trust_policy = curl::TrustPolicy::file_and_system,
                .timeout = options.timeout,
                .timeout_only_if_stalled = true,
@@ -83,21 +102,30 @@ HttpClient::HttpClient(const Options& options)
   if (options.bypass_proxy) options_.proxy = "";
 }
 
+// A server may quote the credentials that it rejects, and its message is logged and shown in the console.
+curl::TransferResult HttpClient::send_once(const HttpRequest& request) {
+  curl::TransferResult result = client_.transfer(request, options_);
+  if (result.response.is_success()) return result;
+  for (const std::string& secret : find_sent_credentials(request))
+    boost::replace_all(result.response.body, secret, "***");
+  return result;
+}
+
 Result<HttpResponse> HttpClient::send(const RequestFactory& make_request, const RetryPredicate& should_retry) {
   Backoff backoff;
   for (int attempt = 1;; ++attempt) {
     TRY(const HttpRequest request, make_request());
-    curl::TransferResult transfer = client_.transfer(request, options_);
+    curl::TransferResult transfer = send_once(request);
     if (options_.stop.stop_requested()) return fail(errors::StopRequested{});
     HttpResponse& response = transfer.response;
     const bool complete = transfer.failure == curl::TransferFailure::none;
     const bool retryable =
         !complete || is_retryable_status(response.status) || (should_retry && should_retry(response));
     if (!retryable) return std::move(response);
-    if (!complete && (is_permanent_failure(transfer.failure) || attempt == kMaxAttempts))
+    if (!complete && (is_permanent_failure(transfer.failure) || attempt == max_attempts_))
       return transport_error(transfer, request.url, options_);
-    if (attempt == kMaxAttempts) return std::move(response);
-    wait_before_retry(transfer, backoff, options_.stop);
+    if (attempt == max_attempts_) return std::move(response);
+    wait_before_retry(transfer, backoff, options_);
   }
 }
 
@@ -108,7 +136,7 @@ Result<HttpResponse> HttpClient::get_range(const std::function<Result<HttpReques
   for (int attempt = 1;; ++attempt) {
     const std::size_t received = out ? out->body.size() : 0;
     TRY(const HttpRequest request, make_request(fmt::format("bytes={}-{}", offset + received, offset + max_bytes - 1)));
-    curl::TransferResult transfer = client_.transfer(request, options_);
+    curl::TransferResult transfer = send_once(request);
     if (options_.stop.stop_requested()) return fail(errors::StopRequested{});
     HttpResponse& response = transfer.response;
     const bool complete = transfer.failure == curl::TransferFailure::none;
@@ -121,13 +149,18 @@ Result<HttpResponse> HttpClient::get_range(const std::function<Result<HttpReques
       return *std::move(out);  // the connection broke after the last byte
     } else if (complete && !is_retryable_status(response.status)) {
       if (response.status != 200) return std::move(response);
-      return fail(errors::StoreWithoutRanges{.url = strip_query(request.url)});
+      return fail(errors::StoreWithoutRanges{.url = display_url(request.url)});
     }
-    if (!complete && (is_permanent_failure(transfer.failure) || attempt >= kMaxAttempts))
+    if (!complete && (is_permanent_failure(transfer.failure) || attempt >= max_attempts_))
       return transport_error(transfer, request.url, options_);
-    if (attempt >= kMaxAttempts) return std::move(response);
-    wait_before_retry(transfer, backoff, options_.stop);
+    if (attempt >= max_attempts_) return std::move(response);
+    wait_before_retry(transfer, backoff, options_);
   }
+}
+
+std::string display_url(const std::string& url) {
+  const auto parsed = curl::parse_url_origin(url);
+  return parsed ? parsed->origin : "***";
 }
 
 std::unexpected<Error> http_response_error(const HttpResponse& response, const MessageArg& failed_operation) {

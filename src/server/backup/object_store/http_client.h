@@ -22,6 +22,7 @@ class HttpClient {
   struct Options {
     std::string ca_file;
     std::chrono::milliseconds timeout;
+    int max_attempts;
     std::stop_token stop;
     bool bypass_proxy = false;  // ignores http_proxy and https_proxy
   };
@@ -34,7 +35,7 @@ class HttpClient {
 
   // Sends a request, and retries with backoff (or after Retry-After) on a missing or retryable response. Returns the
   // last response, or fails with unavailable if there was none. An untrusted certificate fails immediately with
-  // permission_denied.
+  // permission_denied. Neither errors nor the bodies of unsuccessful responses have the request's credentials.
   Result<HttpResponse> send(const RequestFactory& make_request, const RetryPredicate& should_retry = {});
 
   // Reads part of a body; `make_request` is called with a Range ("bytes=5-9"). After a broken connection it continues
@@ -43,9 +44,15 @@ class HttpClient {
                                  std::uint64_t offset, std::size_t max_bytes);
 
  private:
+  curl::TransferResult send_once(const HttpRequest& request);
+
+  const int max_attempts_;
   curl::TransferOptions options_;
   curl::Client client_;
 };
+
+// Returns the scheme, host and port of `url`, for messages. The other parts may be secret.
+std::string display_url(const std::string& url);
 
 // Builds the error for an unsuccessful response, including the server's message. `failed_operation` is a location or a
 // phrase that describes what was requested.

@@ -105,6 +105,8 @@ class S3Storage final : public ObjectStorage {
 
   Result<> remove_stale_uploads() override {
     TRY(const HttpResponse response, send({.query = {{"uploads", ""}, {"prefix", bucket_.key_prefix}}}));
+    // Amazon cannot limit the permission for this list to a prefix, so the users of a shared bucket often lack it.
+    if (response.status == 403) return {};
     // rclone responds with NoSuchUpload until the bucket has had one.
     if (response.status == 501 || (response.status == 404 && response.body.contains("NoSuchUpload"))) return {};
     if (!response.is_success()) return response_error(response, errors::StoreUploadListing{.location = location("")});
@@ -115,7 +117,8 @@ class S3Storage final : public ObjectStorage {
       const std::string_view name = strip_bucket_prefix(bucket_, key);
       const auto started = upload_start_time(upload.child_value("Initiated"), name);
       if (name.empty() || !started || *started + kAbandonedUploadAge > clock_.wall_time()) continue;
-      TRYV(abort(key, upload.child_value("UploadId")));
+      const Result<> aborted = abort(key, upload.child_value("UploadId"));
+      if (!aborted && aborted.error().code != Code::permission_denied) return aborted;
     }
     return {};
   }

@@ -13,7 +13,7 @@ struct S3Options {
   std::string display_scheme = "s3";  // for messages
   Endpoint endpoint;
   bool use_virtual_host = false;  // the bucket is part of the host name instead of the path
-  S3SigningKey signing_key;       // with the identity of a pod, it has only the region
+  S3SigningKey signing_key;       // with an identity from the cloud, it has only the region
 };
 // Large files are uploaded in parts, and become visible when the last one is complete. The checksum that the store
 // reports for each part is compared, and a part with a wrong one is sent again.
