@@ -71,6 +71,10 @@ export function formatProblem({
   return translateError(short) ?? (reason || message);
 }
 
+// A node names the kind of each failure. These statuses without one come from a load balancer that reaches no node.
+export const isNodeAway = (error: unknown) =>
+  !(error instanceof ApiError) || (error.status >= 502 && error.code === "internal");
+
 export const isConflict = (error: unknown): error is ApiError => error instanceof ApiError && error.status === 412;
 export const isNotFound = (error: unknown): error is ApiError => error instanceof ApiError && error.status === 404;
 export const isForbidden = (error: unknown): error is ApiError => error instanceof ApiError && error.status === 403;

@@ -4,7 +4,7 @@ import { Notifications } from "@mantine/notifications";
 import { QueryClient, QueryClientProvider } from "@tanstack/react-query";
 import { RouterProvider } from "@tanstack/react-router";
 
-import { ApiError } from "../api/errors";
+import { ApiError, isNodeAway } from "../api/errors";
 import { session, type Session } from "../api/session";
 import { useStore } from "../api/store";
 import { useMessages } from "../i18n";
@@ -15,12 +15,18 @@ import { router } from "./router";
 import { messages } from "./messages";
 import { createAppTheme } from "./theme";
 
+const maxUnavailableRetries = 8; // about 30 s, in which a cluster has a new leader
+
+// A node that is away comes back. What a node refuses it will refuse again, and if it stays unable to respond, the user
+// must see its reason.
+const shouldRetry = (failures: number, error: Error) =>
+  isNodeAway(error) || (error instanceof ApiError && error.status >= 502 && failures < maxUnavailableRetries);
+
 const queryClient = new QueryClient({
   defaultOptions: {
     queries: {
       staleTime: 5000,
-      // What a node refuses it will refuse again; one that is away comes back.
-      retry: (_, error) => !(error instanceof ApiError) || error.status >= 502,
+      retry: shouldRetry,
       retryDelay: (attempt) => Math.min(500 * 2 ** attempt, 5000),
       networkMode: "always",
     },

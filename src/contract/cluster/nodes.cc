@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "contract/cluster/errors.h"
+#include "contract/configs/publish_response.h"
 
 namespace cc::contract {
 namespace {
@@ -135,6 +136,17 @@ RecordDescriptor describe(TypeTag<StateChecksum> tag) {
                          member<&T::sha256>("sha256"));
 }
 
+RecordDescriptor describe(TypeTag<BackupStatus> tag) {
+  using T = BackupStatus;
+  return make_descriptor(
+      tag, {.name = "BackupStatus"}, member<&T::is_scheduled>("scheduled"),
+      member<&T::last_success_at>("last_success", "The time of the latest verified backup in the leader's storage"),
+      member<&T::failing_since>("failing_since", "When this leader first noticed the failure"),
+      member<&T::failure>("failure",
+                          "Why the latest backup or trial restore failed, or why the storage cannot be read; absent: "
+                          "nothing fails"));
+}
+
 RecordDescriptor describe(TypeTag<NodeStatus> tag) {
   using T = NodeStatus;
   return make_descriptor(
@@ -167,7 +179,10 @@ RecordDescriptor describe(TypeTag<NodeStatus> tag) {
                            "the same one. Only with ?checksum=true"),
       member<&T::missing_nodes>("missing_nodes",
                                 "The members whose state is unknown, because there is no response from a leader")
-          .omit_empty());
+          .omit_empty(),
+      member<&T::backups>("backups",
+                          "The scheduled backups, which the leader makes. Absent without `operate`, or if there is no "
+                          "response from a leader"));
 }
 
 RecordDescriptor describe(TypeTag<NodeStatusRequest> tag) {

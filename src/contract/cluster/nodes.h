@@ -63,6 +63,15 @@ struct StateChecksum {
 };
 RecordDescriptor describe(TypeTag<StateChecksum>);
 
+// The scheduled backups of one node. Only the leader makes them.
+struct BackupStatus {
+  bool is_scheduled = false;
+  std::optional<Timestamp> last_success_at{};
+  std::optional<Timestamp> failing_since{};  // set if and only if `failure` is
+  std::optional<Error> failure{};
+};
+RecordDescriptor describe(TypeTag<BackupStatus>);
+
 struct NodeStatus {
   ClusterStatus cluster;
   std::string cluster_id;
@@ -72,6 +81,7 @@ struct NodeStatus {
   std::optional<ObjectCounts> counts{};
   std::optional<StateChecksum> checksum{};
   std::vector<NodeId> missing_nodes{};
+  std::optional<BackupStatus> backups{};  // of the leader
 };
 RecordDescriptor describe(TypeTag<NodeStatus>);
 

@@ -89,7 +89,7 @@ export function MetricsPanel({ members }: { members: Member[] }) {
           onChange={setView}
         />
       </Group>
-      <MissingNodesAlert nodes={recent?.missing_nodes} />
+      <MissingNodesAlert gaps={{ missingNodes: recent?.missing_nodes }} />
       {nodes.length > 1 && !node && (
         <Text size="sm" c="dimmed" mb="xs">
           {t("combined")}

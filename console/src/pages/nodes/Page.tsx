@@ -8,6 +8,7 @@ import { ErrorAlert } from "../../components/ErrorAlert";
 import { Page as Frame } from "../../components/Page";
 import { useMessages } from "../../i18n";
 import { AddNodeDialog } from "./AddNodeDialog";
+import { BackupAlert } from "./BackupAlert";
 import { StorageCards } from "./StorageCards";
 import { EncryptionCard } from "./EncryptionCard";
 import { nodeName } from "./clusterHealth";
@@ -50,10 +51,11 @@ function Nodes() {
       {!status && !error && <Skeleton h={320} />}
       {status && (
         <>
+          {!error && <BackupAlert status={status} />}
           {!error && <HealthSummary status={status} onAddNode={() => setAdding(true)} />}
           <MemberTable status={status} />
           <MetricsPanel members={status.members} />
-          <StorageCards isSingleNode={isSingleNode} />
+          <StorageCards status={status} />
           <EncryptionCard />
         </>
       )}

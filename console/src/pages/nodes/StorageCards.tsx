@@ -4,6 +4,7 @@ import { Badge, Loader, Paper, SimpleGrid, Text, Title } from "@mantine/core";
 import { useQuery } from "@tanstack/react-query";
 
 import type { Schemas } from "../../api/client";
+import { formatError } from "../../api/errors";
 import { ErrorAlert } from "../../components/ErrorAlert";
 import { OmittedCount } from "../../components/Pagination";
 import { formatSize } from "../../components/size";
@@ -11,7 +12,7 @@ import { formatDateTime, RelativeTime } from "../../components/RelativeTime";
 import { useMessages } from "../../i18n";
 import { CodeBlock } from "./AddNodeDialog";
 import classes from "./Nodes.module.css";
-import { archiveQuery, backupsQuery, edgeQuery } from "./queries";
+import { archiveQuery, backupsQuery, edgeQuery, type NodeStatus } from "./queries";
 import { messages } from "./messages";
 
 function Card({
@@ -78,16 +79,8 @@ function Backups({ status, isSingleNode }: { status: Schemas["Backups"]; isSingl
   const t = useMessages(messages);
   // Unlike an object store, a directory can be a different one on each node.
   const isPartial = !isSingleNode && !status.location.includes("://");
-  const latest = status.items.find((backup) => backup.time);
-  const hasFailed =
-    status.failures > 0 && status.last_attempt !== undefined && status.last_attempt > (latest?.time ?? "");
   return (
     <>
-      {hasFailed && (
-        <Text size="sm" c="failure">
-          {t("last_failed")}
-        </Text>
-      )}
       {status.items.length === 0 && <Text size="sm">{t(isPartial ? "backups_none_here" : "backups_none")}</Text>}
       <ul className={classes.list}>
         {status.items.slice(0, 5).map((backup) => (
@@ -123,7 +116,7 @@ function Backups({ status, isSingleNode }: { status: Schemas["Backups"]; isSingl
   );
 }
 
-export function StorageCards({ isSingleNode }: { isSingleNode: boolean }) {
+export function StorageCards({ status }: { status: NodeStatus }) {
   const t = useMessages(messages);
   const archive = useQuery(archiveQuery);
   const edge = useQuery(edgeQuery);
@@ -131,10 +124,20 @@ export function StorageCards({ isSingleNode }: { isSingleNode: boolean }) {
   return (
     <SimpleGrid cols={{ base: 1, md: 3 }} spacing="md" mt="lg">
       <Card title={t("backups")} {...backups}>
-        {backups.data ? (
-          <Backups status={backups.data} isSingleNode={isSingleNode} />
+        {status.backups?.failure && (
+          <Text size="sm" c="failure">
+            {t("backups_see_top")}
+          </Text>
+        )}
+        {!status.backups && <Text size="sm">{t("backups_leader_silent")}</Text>}
+        {backups.data?.list ? (
+          <Backups status={backups.data.list} isSingleNode={status.members.length === 1} />
         ) : (
-          <Text size="sm">{t("backups_unknown")}</Text>
+          <Text size="sm" style={{ overflowWrap: "anywhere" }}>
+            {backups.data?.failure
+              ? t("backups_list_failed", { reason: formatError(backups.data.failure) })
+              : t("backups_unknown")}
+          </Text>
         )}
       </Card>
       <Card title={t("archive")} {...archive}>

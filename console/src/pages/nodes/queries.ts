@@ -1,6 +1,6 @@
 import { api, unwrap, type Schemas } from "../../api/client";
 import { dependsOn } from "../../api/dependencies";
-import { isNotFound } from "../../api/errors";
+import { isNodeAway, isNotFound } from "../../api/errors";
 
 export type NodeStatus = Schemas["Node"];
 export type Member = Schemas["Member"];
@@ -41,10 +41,23 @@ export const edgeQuery = {
   meta: { live: false },
 };
 
-// Lists the backups. This reads the backup storage, so it is polled rarely and ignores commits.
+export interface BackupListing {
+  list?: Schemas["Backups"] | null;
+  failure?: unknown; // why the node cannot list them
+}
+
+// Lists the backups. This reads the backup storage, so it is polled rarely and ignores commits. A failure is a result:
+// it is shown at once, and stays while the next attempt runs.
 export const backupsQuery = {
   queryKey: ["backups"],
-  queryFn: () => nullIfNotFound(unwrap(api.GET("/v1/backups"))),
+  queryFn: async (): Promise<BackupListing> => {
+    try {
+      return { list: await nullIfNotFound(unwrap(api.GET("/v1/backups"))) };
+    } catch (failure) {
+      if (isNodeAway(failure)) throw failure;
+      return { failure };
+    }
+  },
   refetchInterval: 60_000,
   meta: { live: false },
 };

@@ -7,12 +7,14 @@
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 
+#include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/commands.h"
 #include "cli/i18n.h"
 #include "cli/servers/cluster/cluster_client.h"
 #include "cli/servers/cluster/member_plan.h"
 #include "cli/session.h"
+#include "cli/table_output.h"
 #include "contract/cluster/nodes.h"
 
 namespace cc::cli {
@@ -82,6 +84,18 @@ std::string format_node_counts(const contract::ObjectCounts& held) {
   return tr("holds     {}\n", format_list(counts));
 }
 
+std::string format_backup_status(const contract::BackupStatus& backups) {
+  if (!backups.is_scheduled) return tr("backups   not scheduled\n");
+  std::string out;
+  if (backups.failure && backups.failing_since) {
+    out = tr("backups   failing since {}: {}\n", format_display_time(*backups.failing_since),
+             escape_for_terminal(localize_error(*backups.failure)));
+  }
+  if (backups.last_success_at)
+    return out + tr("backups   the latest verified one is from {}\n", format_display_time(*backups.last_success_at));
+  return out.empty() ? tr("backups   scheduled, but the leader knows of none yet\n") : out;
+}
+
 std::string format_node_status(const contract::NodeStatus& node) {
   const contract::ClusterStatus& cluster = node.cluster;
   const std::string leader =
@@ -99,6 +113,7 @@ std::string format_node_status(const contract::NodeStatus& node) {
     if (is_degraded(member)) out += tr("error     {}\n", describe_sync_problem(member));
     out += format_clock_skew(member);
   }
+  if (node.backups) out += format_backup_status(*node.backups);
   if (node.counts) out += format_node_counts(*node.counts);
   if (const auto& checksum = node.checksum) {
     out += tr("checksum  {} at revision {}, entry {}\n", checksum->sha256, checksum->revision, checksum->applied_index);

@@ -10,6 +10,7 @@
 #include "base/system/thread_name.h"
 #include "base/text/text.h"
 #include "server/node/backup/archive_backup.h"
+#include "server/node/backup/errors.h"
 #include "server/node/backup/restore.h"
 #include "server/node/backup/trial_restore.h"
 #include "server/node/logger.h"
@@ -23,6 +24,7 @@ namespace {
 constexpr std::chrono::milliseconds kMinBackupRetryDelay = std::chrono::seconds(30);
 constexpr std::chrono::milliseconds kMaxBackupRetryDelay = std::chrono::minutes(15);
 constexpr std::chrono::milliseconds kBackupListInterval = std::chrono::minutes(15);
+constexpr std::chrono::milliseconds kStorageCheckInterval = std::chrono::minutes(1);
 
 std::string getenv_or_empty(const char* name) {
   const char* value = std::getenv(name);
@@ -57,9 +59,9 @@ ClusterClone find_newer_clone(const std::vector<backup::StoredBackup>& backups, 
   return {.timeline = backup_timeline.id, .restored_at = original->ended_at};
 }
 
-}  // namespace
-
-Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& settings, const std::stop_token& stop) {
+Result<std::shared_ptr<backup::Storage>> open_storage_with_limits(const Settings& settings, int max_attempts,
+                                                                  std::chrono::milliseconds timeout,
+                                                                  const std::stop_token& stop) {
   const auto& config = settings.backup;
   backup::StorageOptions options{.type = config.type,
                                  .path = config.path,
@@ -68,7 +70,8 @@ Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& set
                                  .addressing_style = config.addressing,
                                  .credentials = config.credentials,
                                  .ca_file = config.ca_file,
-                                 .timeout = config.timeout};
+                                 .timeout = timeout,
+                                 .max_attempts = max_attempts};
   if (config.type == "local" && config.path.empty()) options.path = (settings.data_dir / "backups").string();
   if (options.credentials.empty()) {
     TRY(options.credentials, read_credentials_from_env(config.type));
@@ -76,6 +79,18 @@ Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& set
   // The storage keeps a reference to the clock, and an object store accepts only signatures with the real time.
   static const SystemClock clock;
   return backup::open_storage(options, clock, stop);
+}
+
+}  // namespace
+
+Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& settings, const std::stop_token& stop) {
+  return open_storage_with_limits(settings, backup::StorageOptions().max_attempts, settings.backup.timeout, stop);
+}
+
+Result<std::shared_ptr<backup::Storage>> open_backup_storage_for_request(const Settings& settings) {
+  constexpr int kMaxAttempts = 2;
+  constexpr std::chrono::milliseconds kMaxTimeout = std::chrono::seconds(3);
+  return open_storage_with_limits(settings, kMaxAttempts, std::min(settings.backup.timeout, kMaxTimeout), {});
 }
 
 Result<std::vector<backup::StoredBackup>> list_current_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
@@ -108,10 +123,48 @@ BackupScheduler::BackupScheduler(const Settings& settings, const Path& state_fil
 // A backup in a local directory is known only to the node that has made it, which may no longer be the leader.
 void BackupScheduler::run_refresh_loop(const std::stop_token& stop) {
   set_thread_name("cc-backup-list");
-  const auto storage = open_backup_storage(settings_, stop);
-  if (!storage) return;  // run() logs it
-  while (!stop.stop_requested())
-    interruptible_sleep(refresh_backup_list(*storage) ? kBackupListInterval : kMinBackupRetryDelay, stop);
+  constexpr int kMaxAttempts = 3;  // this loop repeats them anyway
+  const auto storage = open_storage_with_limits(settings_, kMaxAttempts, settings_.backup.timeout, stop);
+  if (!storage) return;  // run() reports it
+  SteadyTime next_refresh_at = clock_.now();
+  // A refresh reads each backup's manifest, so the checks in between only list the names.
+  const auto read_storage = [&]() -> Result<> {
+    if (clock_.now() >= next_refresh_at) {
+      TRYV(refresh_backup_list(*storage));
+      next_refresh_at = clock_.now() + kBackupListInterval;
+    } else if (is_running_) {
+      TRYV((*storage)->list_files());
+    }
+    return {};
+  };
+  while (!stop.stop_requested()) {
+    const Result<> outcome = read_storage();
+    if (!outcome && !stop.stop_requested()) {
+      set_failure(kListing, Error(outcome.error()).with_context(errors::BackupStorageNotRead{}));
+      next_refresh_at = clock_.now();
+    }
+    interruptible_sleep(outcome ? kStorageCheckInterval : kMinBackupRetryDelay, stop);
+  }
+}
+
+void BackupScheduler::set_failure(Activity activity, Error error) {
+  const MutexLock lock(mutex_);
+  std::optional<Failure>& failure = failures_[activity];
+  const Timestamp since = failure ? failure->since : clock_.wall_time();
+  failure = Failure{.since = since, .error = std::move(error)};
+}
+
+void BackupScheduler::clear_failure(Activity activity) {
+  const MutexLock lock(mutex_);
+  failures_[activity].reset();
+}
+
+std::optional<BackupScheduler::Failure> BackupScheduler::current_failure() const {
+  const MutexLock lock(mutex_);
+  for (const std::optional<Failure>& failure : failures_) {
+    if (failure) return failure;
+  }
+  return std::nullopt;
 }
 
 BackupScheduler::Status BackupScheduler::status() const {
@@ -141,6 +194,7 @@ Result<std::vector<backup::StoredBackup>> BackupScheduler::refresh_backup_list(c
     return last;
   };
   const auto best = std::ranges::find_if(backups, &backup::StoredBackup::is_verified);
+  clear_failure(kListing);
   const MutexLock lock(mutex_);
   if (number >= applied_refresh_sequence_) {  // otherwise the other thread has a newer list
     applied_refresh_sequence_ = number;
@@ -176,19 +230,22 @@ void BackupScheduler::trial_restore_if_due(const std::vector<backup::StoredBacku
   const auto is_recent = [&](const backup::StoredBackup& stored) {
     return stored.restore_tested_at && *stored.restore_tested_at <= now && *stored.restore_tested_at + interval > now;
   };
-  if (interval.count() == 0 || latest == backups.end() || std::ranges::any_of(backups, is_recent)) return;
+  if (interval.count() == 0 || latest == backups.end() || std::ranges::any_of(backups, is_recent))
+    return clear_failure(kRestoring);
   auto result = run_trial_restore(settings_, latest->file, settings_.temp_dir, clock_, {}, stop);
   if (stop.stop_requested()) return;  // the next leader repeats it
   Result<> recorded;
   if (result) recorded = backup::mark_restore_tested(latest->file, clock_.wall_time());
   if (!result || !recorded) {
-    kBackupLog.error("trial restore of a backup failed",
-                     {{"file", latest->file.location()}, {"reason", result ? recorded.error() : result.error()}});
+    const Error& cause = result ? recorded.error() : result.error();
+    kBackupLog.error("trial restore of a backup failed", {{"file", latest->file.location()}, {"reason", cause}});
+    set_failure(kRestoring, Error(cause).with_context(errors::TrialRestoreFailed{}));
     const MutexLock lock(mutex_);
     ++status_.failure_count;
     status_.last_restore_test_failure_at = clock_.wall_time();
     return;
   }
+  clear_failure(kRestoring);
   kBackupLog.info("trial restore of a backup succeeded", {{"file", latest->file.location()}});
 }
 
@@ -252,36 +309,40 @@ Result<> BackupScheduler::create_and_verify(const StoragePtr& storage, const std
 }
 
 void BackupScheduler::run(const std::stop_token& stop) {
-  const auto cron = backup::CronSchedule::parse(settings_.backup.cron);
-  if (!cron) return kBackupLog.error("scheduled backups are disabled: invalid schedule", {{"reason", cron.error()}});
-  const auto storage = open_backup_storage(settings_, stop);
-  if (!storage)
-    return kBackupLog.error("scheduled backups are disabled: cannot open the storage", {{"reason", storage.error()}});
-  if (const Path key = generated_encryption_key_path(settings_); !key.empty()) {
-    kBackupLog.warn("the encryption key of the backups exists only on this machine: store a copy of it elsewhere",
-                    {{"key_file", key.string()}});
-  }
+  // Another node may have made backups since this one was last the leader.
+  clear_failure(kBackingUp);
+  clear_failure(kRestoring);
+  is_running_ = true;
+  const Result<> outcome = run_schedule(stop);
+  is_running_ = false;
+  if (outcome) return;
+  kBackupLog.error("scheduled backups are disabled", {{"reason", outcome.error()}});
+  set_failure(kBackingUp, Error(outcome.error()).with_context(errors::NoBackupIsScheduled{}));
+}
+
+Result<> BackupScheduler::run_schedule(const std::stop_token& stop) {
+  TRY(const backup::CronSchedule cron, backup::CronSchedule::parse(settings_.backup.cron));
+  TRY(const StoragePtr storage, open_backup_storage(settings_, stop));
   // Without backups the first one is made at the next scheduled time, not at each start.
   Timestamp since = clock_.wall_time();
   std::chrono::milliseconds retry = kMinBackupRetryDelay;
-  if (const auto found = refresh_backup_list(*storage); found && status().last_success_at)
+  if (const auto found = refresh_backup_list(storage); found && status().last_success_at)
     since = *status().last_success_at;
   SteadyTime next_supersede_at = clock_.now();  // if listing fails after a backup, the clone still looks newer
   const auto is_supersede_due = [&] { return should_supersede_clone() && clock_.now() >= next_supersede_at; };
   while (!stop.stop_requested()) {
-    if (const auto due = sleep_until_due(*cron, since, clock_, stop, is_supersede_due); !due)
-      return kBackupLog.error("scheduled backups are disabled: the schedule has no next time",
-                              {{"reason", due.error()}});
-    if (stop.stop_requested()) return;
+    TRYV(sleep_until_due(cron, since, clock_, stop, is_supersede_due));
+    if (stop.stop_requested()) break;
     const Timestamp now = clock_.wall_time();
     {
       const MutexLock lock(mutex_);
       status_.last_attempt_at = now;
     }
-    if (const auto created = create_and_verify(*storage, stop); !created) {
-      if (stop.stop_requested()) return;
+    if (const auto created = create_and_verify(storage, stop); !created) {
+      if (stop.stop_requested()) break;
       kBackupLog.error("a backup failed and will be retried",
                        {{"reason", created.error()}, {"after_s", retry.count() / 1000}});
+      set_failure(kBackingUp, Error(created.error()).with_context(errors::LatestBackupFailed{}));
       {
         const MutexLock lock(mutex_);
         ++status_.failure_count;
@@ -289,17 +350,19 @@ void BackupScheduler::run(const std::stop_token& stop) {
       // The delay ends at the next scheduled time at the latest. The next iteration reports an error of the schedule.
       const SteadyTime retry_at = clock_.now() + retry;
       static_cast<void>(
-          sleep_until_due(*cron, clock_.wall_time(), clock_, stop, [&] { return clock_.now() >= retry_at; }));
+          sleep_until_due(cron, clock_.wall_time(), clock_, stop, [&] { return clock_.now() >= retry_at; }));
       retry = std::min(2 * retry, kMaxBackupRetryDelay);
       continue;
     }
+    clear_failure(kBackingUp);
     retry = kMinBackupRetryDelay;
     next_supersede_at = clock_.now() + kBackupListInterval;
-    run_post_backup_tasks(*storage, stop);
+    run_post_backup_tasks(storage, stop);
     since = clock_.wall_time();
-    if (const auto next = cron->next_run_time(now); next && *next <= since)
+    if (const auto next = cron.next_run_time(now); next && *next <= since)
       kBackupLog.warn("skipped a backup that was due while another was running", {{"due", format_timestamp(*next)}});
   }
+  return {};
 }
 
 }  // namespace cc::node

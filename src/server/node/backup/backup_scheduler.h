@@ -1,6 +1,7 @@
 // Scheduled backups: the leader runs them as backup.schedule says, and reports their status.
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <memory>
 #include <optional>
@@ -22,6 +23,8 @@ namespace cc::node {
 // of an object store that are not configured are read from the environment variables of the provider's programs.
 Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& settings,
                                                              const std::stop_token& stop = {});
+// Like open_backup_storage(), but requests give up within seconds, because a user is waiting.
+Result<std::shared_ptr<backup::Storage>> open_backup_storage_for_request(const Settings& settings);
 // Lists the stored backups that belong to the timeline of `state_file`, plus any unreadable ones.
 Result<std::vector<backup::StoredBackup>> list_current_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
                                                                         const std::string& encryption_key,
@@ -32,7 +35,8 @@ backup::RevisionAgeFn make_revision_age_function(const Path& state_file);
 
 class BackupScheduler {
  public:
-  // Starts a thread that reads the status from the storage: now, and then every 15 minutes.
+  // Starts a thread that reads the status from the storage: now, and then every 15 minutes. During run(),
+  // it also checks each minute that the storage responds.
   BackupScheduler(const Settings& settings, const Path& state_file, const Clock& clock);
 
   // Runs as a leader job. Creates and verifies the scheduled backups, periodically does a trial restore, and applies
@@ -41,6 +45,10 @@ class BackupScheduler {
   // while the latest one comes from a clone of this cluster.
   void run(const std::stop_token& stop);
 
+  struct Failure {
+    Timestamp since;
+    Error error;  // the latest one, which says what has failed
+  };
   // Counts since the node's start, and figures of the backups in the storage. Thread-safe.
   struct Status {
     std::optional<Timestamp> last_success_at, last_attempt_at, last_verified_at;
@@ -50,9 +58,17 @@ class BackupScheduler {
     std::uint64_t success_count = 0, failure_count = 0;
   };
   Status status() const;
+  // Returns the gravest failure that has not been followed by a success. It only describes the cluster while this node
+  // leads. Thread-safe.
+  std::optional<Failure> current_failure() const;
 
  private:
   using StoragePtr = std::shared_ptr<backup::Storage>;
+  enum Activity : unsigned char { kBackingUp, kListing, kRestoring, kActivityCount };  // the gravest first
+  void set_failure(Activity activity, Error error);
+  void clear_failure(Activity activity);
+  // Fails if backups cannot be scheduled at all.
+  Result<> run_schedule(const std::stop_token& stop);
   void run_refresh_loop(const std::stop_token& stop);
   Result<> create_and_verify(const StoragePtr& storage, const std::stop_token& stop);
   Result<std::vector<backup::StoredBackup>> refresh_backup_list(const StoragePtr& storage);
@@ -67,12 +83,14 @@ class BackupScheduler {
   std::string unverified_backup_name_;  // name of the latest backup, if its verification has failed; only for run()
   mutable Mutex mutex_;
   Status status_ GUARDED_BY(mutex_);
+  std::array<std::optional<Failure>, kActivityCount> failures_ GUARDED_BY(mutex_);
   std::uint64_t applied_refresh_sequence_ GUARDED_BY(mutex_) = 0;
   // Ids of timelines.
   std::string newer_clone_timeline_ GUARDED_BY(mutex_);
   std::string reported_clone_timeline_ GUARDED_BY(mutex_);
   Timestamp clone_restored_at_ GUARDED_BY(mutex_){};  // when newer_clone_timeline_ began
   std::atomic<std::uint64_t> refresh_sequence_ = 0;
+  std::atomic<bool> is_running_ = false;
   std::jthread refresh_thread_;
 };
 

@@ -1,4 +1,4 @@
-// The response of GET /v1/backups: the backups in the storage, and the time of the next one.
+// What the API says about backups: those in the storage, the time of the next one, and whether they fail.
 #pragma once
 
 #include "server/node/backup/backup_scheduler.h"
@@ -18,6 +18,7 @@ class StoredBackupCatalog final : public service::BackupCatalog {
       : settings_(settings), scheduler_(scheduler), clock_(clock) {}
 
   Result<contract::ListBackupsResponse> list_backups() override;
+  contract::BackupStatus status() const override;
 
  private:
   const Settings& settings_;

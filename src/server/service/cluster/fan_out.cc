@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "server/service/access/key_usage.h"
+#include "server/service/cluster/backup_status.h"
 #include "server/service/cluster/cluster_metrics.h"
 #include "server/service/cluster/status.h"
 #include "server/service/context.h"
@@ -40,6 +41,8 @@ Result<std::string> handle_peer_request(const FanOutDependencies& dependencies, 
       return handle_changed_configs_request(dependencies, parsed->changed_configs());
     case peer::Query::kKeyUses:
       return handle_key_usage_request(dependencies, parsed->key_uses());
+    case peer::Query::kBackupStatus:
+      return handle_backup_status_request(dependencies.backups);
     case peer::Query::TOPIC_NOT_SET:  // also a topic of a later release
       break;
   }
@@ -51,7 +54,8 @@ FanOut::FanOut(const ServiceContext& services, Deadline deadline, const NodeId& 
                                 .cluster = *services.raft_cluster,
                                 .instances = services.instances,
                                 .metrics = services.recent_metrics,
-                                .key_usage = services.sessions.key_usage_tracker()},
+                                .key_usage = services.sessions.key_usage_tracker(),
+                                .backups = services.backups},
              std::move(deadline), only_node) {}
 
 FanOut::FanOut(const FanOutDependencies& local_dependencies, Deadline deadline, const NodeId& only_node)

@@ -26,6 +26,7 @@ class Keyring;
 
 namespace cc::service {
 
+class BackupCatalog;
 class InstanceRegistry;
 class AccessKeyUsageTracker;
 class RecentMetrics;
@@ -38,6 +39,7 @@ struct FanOutDependencies {
   const InstanceRegistry* instances = nullptr;
   const RecentMetrics* metrics = nullptr;
   const AccessKeyUsageTracker* key_usage = nullptr;
+  const BackupCatalog* backups = nullptr;
 };
 // Returns the environments whose secrets `node` is known to hold; encryption::kAllEnvironments stands for all.
 // `keyring` is null if contents are not encrypted.

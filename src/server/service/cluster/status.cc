@@ -11,6 +11,7 @@
 #include "server/service/access/login.h"
 #include "server/service/audit/audit_writer.h"
 #include "server/service/authorization.h"
+#include "server/service/cluster/backup_status.h"
 #include "server/service/cluster/fan_out.h"
 #include "server/service/run_on_worker.h"
 #include "store/consensus/wire.h"
@@ -153,6 +154,12 @@ Task<Result<contract::NodeStatus>> read_node_status(ServiceContext& services, co
   co_await fetch_peer_statuses(services, ctx, status.cluster);
   for (const contract::MemberInfo& member : status.cluster.members) {
     if (!member.reachable.has_value()) status.missing_nodes.push_back(member.node);
+  }
+  // A failure names the storage, which is for operators only.
+  if (!status.cluster.leader_id.empty() && status.missing_nodes.empty() &&
+      ctx.caller->has_permission(Permission::operate)) {
+    const SteadyTime deadline = std::min<SteadyTime>(ctx.deadline, services.clock.now() + std::chrono::seconds(1));
+    status.backups = co_await fetch_backup_status(services, status.cluster.leader_id, deadline);
   }
   if (!request.include_checksum) co_return status;
   CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::cluster_checksum, "state"));

@@ -23,8 +23,8 @@ contract::ClusterStatus to_cluster_status(const consensus::Status& raft_status);
 std::string handle_members_request(const consensus::Status& raft_status);
 
 // Returns this node's status, with reachability fetched from the leader and details from slow or stalled members.
-// Requires a login or an access key. The optional checksum reads the whole state, and requires the permission
-// `operate`.
+// Requires a login or an access key. The status of backups and the optional checksum, which reads the whole state,
+// require the permission `operate`.
 Task<Result<contract::NodeStatus>> read_node_status(ServiceContext& services, const RequestContext& ctx,
                                                     contract::NodeStatusRequest request = {});
 
