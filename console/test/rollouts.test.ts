@@ -366,6 +366,16 @@ test("the form of an environment sets the steps, the guard and the exempt applic
   assert.deepEqual(await prod(), { steps: undefined, exempt: undefined });
 });
 
+test("a list from a node with too many instances does not say that no instance reads the config", async () => {
+  await node.publish("dev/crowded/default/a.yaml", "pool: 5\n");
+  const page = await console.open("/apps");
+  await page.route(/\/v1\/instances(\/counts)?\?/, (route) => route.fulfill({ json: { items: [], overflow: true } }));
+  await page.goto(`${console.url}/console/apps/crowded/dev/default/a.yaml?tab=instances`);
+  await page.getByRole("tabpanel").getByText("Incomplete: a node has more instances").waitFor();
+  await page.getByRole("link", { name: /Incomplete: a node has more instances/ }).waitFor();
+  assert.equal(await page.getByText(/No instances are reading/).count(), 0);
+});
+
 test("a list that is still filling does not say that no instance reads the config", async () => {
   await node.publish("dev/late/default/a.yaml", "pool: 5\n");
   await node.stop();

@@ -25,11 +25,12 @@ export interface InstanceList {
   items: Instance[];
   missingNodes: NodeId[]; // nodes that did not answer
   isFilling: boolean; // a node has just started, and has not heard from all instances yet
+  hasOverflow: boolean; // a node has more instances than it can track
   isTruncated: boolean; // there are more than a browser should load
 }
 
-export const isComplete = ({ missingNodes, isFilling, isTruncated }: InstanceList) =>
-  missingNodes.length === 0 && !isFilling && !isTruncated;
+export const isComplete = ({ missingNodes, isFilling, hasOverflow, isTruncated }: InstanceList) =>
+  missingNodes.length === 0 && !isFilling && !hasOverflow && !isTruncated;
 
 // Selects instances by change, config, application or environment. An empty filter selects all that the user can see.
 export interface InstanceFilter {
@@ -52,10 +53,11 @@ async function fetchInstances(
     cursor = page.next;
   } while (cursor && pages.length < maxPages);
   return mergeLists(
-    pages.map(({ items, missing_nodes = [], filling = false }) => ({
+    pages.map(({ items, missing_nodes = [], filling = false, overflow = false }) => ({
       items,
       missingNodes: missing_nodes,
       isFilling: filling,
+      hasOverflow: overflow,
       isTruncated: Boolean(cursor),
     })),
   );
@@ -65,6 +67,7 @@ const mergeLists = (parts: InstanceList[]): InstanceList => ({
   items: parts.flatMap(({ items }) => items),
   missingNodes: [...new Set(parts.flatMap(({ missingNodes }) => missingNodes))],
   isFilling: parts.some(({ isFilling }) => isFilling),
+  hasOverflow: parts.some(({ hasOverflow }) => hasOverflow),
   isTruncated: parts.some(({ isTruncated }) => isTruncated),
 });
 

@@ -301,7 +301,7 @@ export function IncompleteListAlerts({ instances }: { instances: InstanceList })
   const t = useMessages(messages);
   return (
     <>
-      <MissingNodesAlert nodes={instances.missingNodes} isFilling={instances.isFilling} />
+      <MissingNodesAlert gaps={instances} />
       {instances.isTruncated && (
         <Alert color="gray" title={t("cut", { number: instances.items.length })} role="status" mb="md" />
       )}

@@ -96,7 +96,7 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
   std::map<std::string, std::uint64_t> foreign_reader_counts;
   InstanceStateCounts states;
   std::set<NodeId> missing;
-  bool is_warming_up = false;
+  bool is_warming_up = false, has_overflow = false;
   do {
     TRY(auto page, session.call(contract::kListInstances, filter));
     for (std::size_t i = 0; i < page.items.size(); ++i) {
@@ -112,6 +112,7 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
     }
     missing.insert(page.missing_nodes.begin(), page.missing_nodes.end());
     is_warming_up = is_warming_up || page.warming_up;
+    has_overflow = has_overflow || page.overflow;
     filter.page.cursor = page.next;
   } while (!filter.page.cursor.empty());
 
@@ -140,6 +141,8 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
   }
   if (is_warming_up)
     session.add_notice(tr("incomplete: a node started within the last minute, so instances may be missing"));
+  if (has_overflow)
+    session.add_notice(tr("incomplete: a node has more instances than it can track; spread them over more nodes"));
   return session.print_list(
       rows,
       translate_table_headers({"CONFIG", "RELEASE", "STATE", "BEHIND", "CHANGE", "IP", "INSTANCE", "APPLICATION",
@@ -160,6 +163,7 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
       },
       !missing.empty()      ? tr("none on the nodes that responded")
       : is_warming_up       ? tr("none so far")
+      : has_overflow        ? tr("none among the tracked instances")
       : states.total() == 0 ? tr("no client is watching it or has read it in the last 15 minutes")
                             : tr("all have the latest release"));
 }

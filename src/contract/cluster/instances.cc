@@ -135,7 +135,8 @@ RecordDescriptor describe(TypeTag<InstancePage> tag) {
   return make_descriptor(tag, make_page_metadata(get_descriptor<Instance>()), member<&T::items>("items"),
                          member<&T::next>("next", "The cursor for the next page").omit_empty(),
                          member<&T::missing_nodes>("missing_nodes", kMissingNodesDescription).omit_empty(),
-                         member<&T::warming_up>("filling", kWarmingUpFieldDescription).omit_empty());
+                         member<&T::warming_up>("filling", kWarmingUpFieldDescription).omit_empty(),
+                         member<&T::overflow>("overflow", kOverflowFieldDescription).omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<InstanceCountsRequest> tag) {
@@ -169,7 +170,8 @@ RecordDescriptor describe(TypeTag<InstanceCountsResponse> tag) {
       member<&T::items>("items"),
       member<&T::applications>("applications", "The same instances by their application").omit_empty(),
       member<&T::missing_nodes>("missing_nodes", kMissingNodesDescription).omit_empty(),
-      member<&T::warming_up>("filling", kWarmingUpFieldDescription).omit_empty());
+      member<&T::warming_up>("filling", kWarmingUpFieldDescription).omit_empty(),
+      member<&T::overflow>("overflow", kOverflowFieldDescription).omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<UnusedKeysRequest> tag) {

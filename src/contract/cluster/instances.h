@@ -20,6 +20,9 @@ RecordDescriptor describe(TypeTag<InstanceStateCounts>);
 // The description of a member "filling".
 inline constexpr std::string_view kWarmingUpFieldDescription =
     "A node has started within the last minute: instances that have not asked again since may be missing";
+// The description of a member "overflow".
+inline constexpr std::string_view kOverflowFieldDescription =
+    "A node has more instances than it can track: some of the requested ones may be missing";
 
 // The last content that an instance has refused.
 struct InstanceConfigRefusal {
@@ -67,6 +70,7 @@ struct InstancePage {
   std::string next{};
   std::vector<NodeId> missing_nodes{};
   bool warming_up = false;
+  bool overflow = false;
 };
 RecordDescriptor describe(TypeTag<InstancePage>);
 
@@ -96,6 +100,7 @@ struct InstanceCountsResponse {
   std::vector<ApplicationInstanceCount> applications{};
   std::vector<NodeId> missing_nodes{};
   bool warming_up = false;
+  bool overflow = false;
 };
 RecordDescriptor describe(TypeTag<InstanceCountsResponse>);
 

@@ -176,6 +176,16 @@ TEST_F(StepperTest, TakesNoStepWhileTheListOfInstancesIsCutOff) {
   EXPECT_EQ(canary()->audience.share(), 5000u);
 }
 
+TEST_F(StepperTest, TakesNoStepWhileANodeHasForgottenInstances) {
+  fleet_.has_forgotten = true;
+  start({.shares = {5000}, .publish = false});
+  run();
+  EXPECT_EQ(canary()->audience.share(), 1000u);
+  fleet_.has_forgotten = false;
+  run();
+  EXPECT_EQ(canary()->audience.share(), 5000u);
+}
+
 TEST_F(StepperTest, PausesIfAMemberNeverReports) {
   ClientInstance& instance = add_instance("shop-1");
   start(Steps::defaults());

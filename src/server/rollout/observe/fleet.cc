@@ -40,7 +40,7 @@ void Fleet::observe(const Change& change, const Survey& survey) {
   }
   const bool is_early = now_ - started_at_ < kMaxReconnectTime;
   is_empty_ = true;
-  can_return_ = is_truncated_ = false;
+  can_return_ = is_truncated_ = has_forgotten_ = false;
   for (const Edit& edit : change.edits) {
     const std::string address = edit.address.to_string();
     const CanaryAnalysis::Subject subject{.content_id = edit.content_id,
@@ -78,6 +78,7 @@ void Fleet::observe(const Change& change, const Survey& survey) {
                             });
     can_return_ = can_return_ || (can_return && is_early);
     is_truncated_ = is_truncated_ || fleet.is_truncated;
+    has_forgotten_ = has_forgotten_ || fleet.has_forgotten;
     is_empty_ = is_empty_ && fleet.is_known_to_have_no_instances();
     config.refusal_reasons = fleet.refusal_reasons;
   }
@@ -176,6 +177,7 @@ std::uint64_t Fleet::count_spared() const {
 
 std::optional<StepBlocker> Fleet::find_blocker(bool is_last_step) const {
   // Otherwise a caller could hide refusals behind many instances of its own.
+  if (has_forgotten_) return StepBlocker{.cause = errors::StepInstancesUntracked{}};
   if (is_truncated_) return StepBlocker{.cause = errors::StepNodeTruncated{}, .patience = StepBlocker::Patience::some};
   const bool is_for_some = audience_.has_selector() || (first_step_size_ == 0 && !selected_at_.empty());
   const AudienceMatcher matcher(audience_);

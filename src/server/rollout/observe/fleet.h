@@ -82,6 +82,7 @@ class Fleet {
   Timestamp started_at_{}, now_{};
   bool is_empty_ = false, is_paused_ = false;
   bool is_truncated_ = false;    // see service::ConfigInstancesSnapshot
+  bool has_forgotten_ = false;   // likewise
   bool can_return_ = false;      // instances that are not listed as running
   bool has_taken_over_ = false;  // from another leader
 };

@@ -144,6 +144,28 @@ TEST_F(FanOutTest, AnInstanceThatWasEvictedForLackOfRoomIsNotAbsent) {
   node.services().instances = &tables[1];
 }
 
+TEST_F(FanOutTest, AListIsIncompleteForThoseWhoCanReadAnApplicationWithEvictedInstances) {
+  InstanceRegistry small(1);
+  node.services().instances = &small;
+  for (const char* name : {"a", "b"})
+    small.record_read({.instance_name = name, .credential_id = "key:1"}, kKey, {}, true,
+                      {.time = node.clock().wall_time()});
+  const auto viewer_of = [&](std::string_view application) {
+    Grant grant{.role = Role::viewer, .scope = {}};
+    grant.scope.application = application;
+    return call_with({grant});
+  };
+  EXPECT_TRUE(list(admin).is_incomplete());
+  EXPECT_TRUE(list(viewer_of(split_config_address(kKey).application)).has_forgotten);
+  EXPECT_FALSE(list(viewer_of("bill")).is_incomplete());
+  const FanOutDependencies own{.clock = node.clock(), .cluster = node.cluster(), .instances = &small};
+  const InstancesByConfig fleets =
+      query_config_instances(own, {{kKey, std::nullopt}, {"dev/bill/default/a", std::nullopt}});
+  EXPECT_TRUE(fleets.at(kKey).has_forgotten);
+  EXPECT_FALSE(fleets.at("dev/bill/default/a").has_forgotten);
+  node.services().instances = &tables[1];
+}
+
 TEST_F(FanOutTest, AConfigHasInstancesUntilAWholeListHasNotEvenLostOnes) {
   const auto without = [&] {
     return node.run(find_configs_without_instances(node.services(), admin, {{kKey, std::nullopt}}));

@@ -10,6 +10,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/text/text.h"
 #include "documents/keys/flat_keys.h"
 #include "server/service/context.h"
 #include "server/service/instances/instance_codec.h"
@@ -58,7 +59,7 @@ class InstanceScanner {
       }
       const std::map<std::string, Group> linked = fetch_linked(groups);
       const InstanceMergeContext scope{.now = clock_.wall_time(),
-                                       .is_coverage_incomplete = coverage().is_incomplete(),
+                                       .is_coverage_incomplete = !has_heard_from_all(),
                                        .last_node_started_at = last_start_};
       for (const Group& group : groups) {
         const auto link = linked.empty() ? linked.end() : linked.find(linked_record_key(group));
@@ -77,8 +78,12 @@ class InstanceScanner {
     if (wants_more) visit(rest);
   }
   InstanceQueryCoverage coverage() const {
-    return {.missing_nodes = fan_out_.missing_nodes(), .is_warming_up = is_warming_up_};
+    return {.missing_nodes = fan_out_.missing_nodes(),
+            .is_warming_up = is_warming_up_,
+            .has_forgotten = !forgotten_scopes_.empty()};
   }
+  // Whether all nodes have responded, and none has just started.
+  bool has_heard_from_all() const { return !is_warming_up_ && fan_out_.missing_nodes().empty(); }
   // Whether a node lacked the room for instances whose addresses start with `prefix`, which was part of a query.
   bool has_forgotten(std::string_view prefix) const {
     return std::ranges::any_of(forgotten_scopes_, [&](const std::string& scope) {
@@ -454,14 +459,25 @@ std::vector<ReleaseInstanceCounts> aggregate_counts(const ServiceContext& servic
   return {sums.begin(), sums.end()};
 }
 
+// `scope` is as from leading_scope().
+bool overlaps_readable(std::string_view scope, const ScopeSet& readable) {
+  const std::vector<std::string_view> parts = split(scope, '/');  // the last one is empty
+  return std::ranges::any_of(readable, [&](const auto& entry) {
+    return (parts.size() < 2 || entry.first.empty() || entry.first == parts[0]) &&
+           (parts.size() < 3 || entry.second.empty() || entry.second == parts[1]);
+  });
+}
+
 // Returns the bytes that it has added to `out`.
-std::size_t add_forgotten_scopes(const InstanceRegistry& registry, const peer::InstancesQuery& request, Timestamp now,
-                                 peer::InstancesResponse& out) {
+std::size_t add_forgotten_scopes(const InstanceRegistry& registry, const peer::InstancesQuery& request,
+                                 const ScopeSet& readable, Timestamp now, peer::InstancesResponse& out) {
   constexpr std::size_t kMaxScopes = 20;
+  const std::size_t limit = readable.contains({"", ""}) ? kMaxScopes + 1 : SIZE_MAX;
   std::set<std::string> scopes;
   for (const std::string& prefix : request.prefixes()) {
-    for (std::string& scope : registry.forgotten_scopes(prefix, kMaxScopes + 1, now))
-      scopes.insert(std::move(scope));
+    for (std::string& scope : registry.forgotten_scopes(prefix, limit, now)) {
+      if (overlaps_readable(scope, readable)) scopes.insert(std::move(scope));
+    }
   }
   if (scopes.size() > kMaxScopes) scopes = {""};
   const std::size_t bytes_before = out.ByteSizeLong();
@@ -694,7 +710,7 @@ Task<std::set<std::string>> find_configs_without_instances(ServiceContext& servi
         return !part.empty();
       });
       std::erase_if(part, [&](const std::string& address) { return instances.has_forgotten(address); });
-      return !instances.coverage().is_incomplete();
+      return instances.has_heard_from_all();
     };
     const RequestContext short_ctx = with_short_fan_out_deadline(services, ctx);
     const Result<bool> is_complete = co_await run_on_worker(services, short_ctx, WorkKind::fan_out, query_nodes);
@@ -735,7 +751,7 @@ Task<bool> visit_all_readers(ServiceContext& services, const RequestContext& ctx
       if (!instance.was_replaced) visitor(instance);
       return true;
     });
-    return !instances.coverage().is_incomplete() && !instances.has_forgotten(prefix);
+    return instances.has_heard_from_all() && !instances.has_forgotten(prefix);
   };
   const Result<bool> is_complete = co_await run_on_worker(services, ctx, WorkKind::fan_out, query_nodes);
   co_return is_complete.value_or(false);
@@ -772,9 +788,8 @@ InstancesByConfig query_config_instances(const FanOutDependencies& dependencies,
   }
   InstanceScanner::Query without_instances{.is_brief = true};
   for (auto& [address, fleet] : fleets) {
-    if (!fleet.instances.empty()) continue;
-    without_instances.with_bulk_readers.insert(address);
-    fleet.has_unlisted_readers = instances.has_forgotten(address);
+    fleet.has_forgotten = instances.has_forgotten(address);
+    if (fleet.instances.empty()) without_instances.with_bulk_readers.insert(address);
   }
   const bool is_truncated = instances.is_truncated();
   instances.run(without_instances, [&](const MergedInstance& instance) {
@@ -862,8 +877,7 @@ std::string handle_instances_request(const FanOutDependencies& dependencies, con
   out.set_started_at(encode_relative_timestamp(dependencies.instances->started_at(), now));
   out.set_is_warming_up(dependencies.instances->is_warming_up(now));
   const std::size_t reserved_bytes =
-      kReserveBytes +
-      (scopes.contains({"", ""}) ? add_forgotten_scopes(*dependencies.instances, request, now, out) : 0);
+      kReserveBytes + add_forgotten_scopes(*dependencies.instances, request, scopes, now, out);
   InstanceRecordEncoder encoder(out, now, request.is_brief(), request.with_unused_keys());
   const auto add = [&](const InstanceRecord& record) {
     encoder.add(record);

@@ -42,8 +42,9 @@ struct RequestContext;
 struct InstanceQueryCoverage {
   std::vector<NodeId> missing_nodes{};  // their instances may be absent, or appear with an older content
   bool is_warming_up = false;           // see InstanceRegistry::start()
+  bool has_forgotten = false;           // a node lacked the room for some instances in the queried applications
 
-  bool is_incomplete() const { return is_warming_up || !missing_nodes.empty(); }
+  bool is_incomplete() const { return is_warming_up || !missing_nodes.empty() || has_forgotten; }
 };
 
 // Selects the instances to list.
@@ -149,12 +150,13 @@ struct ConfigInstancesSnapshot {
   std::vector<std::string> missing_sites{};  // see FanOut::missing_sites()
   bool is_warming_up = false;
   bool is_truncated = false;          // a node sent only part of its records, perhaps for lack of time
-  bool has_unlisted_readers = false;  // it has no `instances`, but a bulk record, or a node has forgotten some
+  bool has_forgotten = false;         // a node lacked the room for some instances of its application
+  bool has_unlisted_readers = false;  // it has no `instances`, but a bulk record
 
   // Returns true if the config certainly has no instances. A stopped one still counts: a proxy may only have
   // disconnected it, and Apollo's client then waits up to two minutes before retrying.
   bool is_known_to_have_no_instances() const {
-    return instances.empty() && !has_missing_nodes && !is_warming_up && !has_unlisted_readers;
+    return instances.empty() && !has_missing_nodes && !is_warming_up && !has_forgotten && !has_unlisted_readers;
   }
 };
 // A config that a change creates, or gives keys to. The programs that would read it are its instances.

@@ -106,7 +106,7 @@ Task<Result<contract::NameMappingPreview>> preview_mapping(ServiceContext& servi
   InstanceQueryRange range{.address = "", .is_prefix = true};
   do {
     CO_TRY(const InstancePage page, co_await list_instances(services, ctx, range, kPageSize));
-    if (page.is_warming_up || !page.missing_nodes.empty()) preview.instances_incomplete = true;
+    if (page.is_incomplete()) preview.instances_incomplete = true;
     for (const MergedInstance& instance : page.items) {
       const std::string replacement = co_await after.resolve(instance);
       if (replacement == instance.config_address) continue;

@@ -12,7 +12,7 @@ import { messages } from "./messages";
 export function ConnectionStatus({ app, environment }: { app: string; environment: string }) {
   const t = useMessages(messages);
   const { data } = useInstances({ application: app, environment });
-  const incomplete = useMissingNodesMessage(data?.missingNodes, data?.isFilling);
+  const incomplete = useMissingNodesMessage(data);
   if (!data) return null;
   const result = data.items.filter(({ state }) => state !== "lost");
   const last = result.reduce((a, b) => (a && a.seen > b.seen ? a : b), result[0]);

@@ -120,7 +120,8 @@ Task<Result<contract::InstancePage>> handle_list_instances(service::ServiceConte
   const auto make_page = [](const auto& found) {
     return contract::InstancePage{.next = to_base64url(found.next_cursor),
                                   .missing_nodes = found.missing_nodes,
-                                  .warming_up = found.is_warming_up};
+                                  .warming_up = found.is_warming_up,
+                                  .overflow = found.has_forgotten};
   };
   if (filter.address) {
     CO_TRY(const service::InstancePage found,
@@ -151,7 +152,8 @@ Task<Result<contract::InstanceCountsResponse>> handle_count_instances(service::S
   CO_TRYV(service::authorize_in_any_scope(services, ctx, Permission::read, AuditAction::instances_list));
   CO_TRY(service::CountInstancesResult found, co_await service::count_instances(services, ctx, {request.address}));
   contract::InstanceCountsResponse counts{.missing_nodes = std::move(found.missing_nodes),
-                                          .warming_up = found.is_warming_up};
+                                          .warming_up = found.is_warming_up,
+                                          .overflow = found.has_forgotten};
   for (const service::ReleaseInstanceCounts& item : found.items)
     counts.items.push_back({.release_number = item.release_number,
                             .change = item.change,
