@@ -41,9 +41,8 @@ test("a page never acts as another user who has logged in on another tab", async
   await page.keyboard.type("1");
   await page.getByText("Not saved").waitFor();
 
+  await page.context().clearCookies(); // the login has expired; a logout would remove the text
   const other = await console.openIn(page.context(), "/apps");
-  await other.getByRole("button", { name: "Account: 王芳" }).click();
-  await other.getByRole("menuitem", { name: "Log out" }).click();
   await other.getByRole("textbox", { name: "Username" }).fill("anna");
   await other.getByRole("textbox", { name: "Password" }).fill("a password of anna");
   await other.getByRole("button", { name: "Log in" }).click();

@@ -34,12 +34,13 @@ import {
 
 import { useWaitingChanges } from "../api/changes";
 import { useLiveUpdates } from "../api/liveUpdates";
-import { logOut, renewSession, session, useUser } from "../api/session";
+import { renewSession, session, useUser } from "../api/session";
 import { useStore } from "../api/store";
 import { offlineSince } from "../api/transport";
 import { useNavigation } from "../components/navigation";
 import { formatDateTime } from "../components/RelativeTime";
 import { getLanguage, languages, setLanguage, useMessages, type Language } from "../i18n";
+import { isAskingBeforeLogout, requestLogout } from "../pages/login/logout";
 import { ReloginDialog } from "../pages/login/ReloginDialog";
 import { openPalette, CommandPalette } from "../palette/CommandPalette";
 import classes from "./Shell.module.css";
@@ -47,6 +48,7 @@ import { messages } from "./messages";
 import { consoleBasePath, basePath } from "../api/basePath";
 
 const ChangePasswordDialog = lazy(() => import("./ChangePasswordDialog"));
+const LogoutDialog = lazy(() => import("../pages/login/LogoutDialog"));
 
 function Preferences() {
   const t = useMessages(messages);
@@ -54,6 +56,7 @@ function Preferences() {
   const user = useUser();
   const hasPassword = useStore(session)?.password;
   const [isChangingPassword, setChangingPassword] = useState(false);
+  const isLoggingOut = useStore(isAskingBeforeLogout);
   const mark = (selected: boolean) => (selected ? <IconCheck size={14} /> : null);
   return (
     <Group gap={4} wrap="nowrap">
@@ -123,7 +126,7 @@ function Preferences() {
               {t("change_password")}
             </Menu.Item>
           )}
-          <Menu.Item leftSection={<IconLogout size={15} />} onClick={() => void logOut()}>
+          <Menu.Item leftSection={<IconLogout size={15} />} onClick={requestLogout}>
             {t("log_out")}
           </Menu.Item>
         </Menu.Dropdown>
@@ -131,6 +134,11 @@ function Preferences() {
       {isChangingPassword && (
         <Suspense fallback={null}>
           <ChangePasswordDialog onClose={() => setChangingPassword(false)} />
+        </Suspense>
+      )}
+      {isLoggingOut && (
+        <Suspense fallback={null}>
+          <LogoutDialog onClose={() => isAskingBeforeLogout.set(false)} />
         </Suspense>
       )}
     </Group>

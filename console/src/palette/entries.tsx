@@ -24,10 +24,10 @@ import { formatAddress, configRouteParams, type ConfigAddress } from "../api/add
 import { useRecentConfigs } from "../api/recentConfigs";
 import { applicationsQuery, useCan, useCanEverywhere } from "../api/authorization";
 import { tokenizeQuery, type SearchHit } from "../api/search";
-import { logOut } from "../api/session";
 import { ApplicationName } from "../components/ApplicationName";
 import { EnvironmentBadge } from "../components/EnvironmentBadge";
 import { SearchHitLine } from "../components/SearchHitLine";
+import { requestLogout } from "../pages/login/logout";
 import { useNavigation } from "../components/navigation";
 import { getLanguage, setLanguage, useMessages } from "../i18n";
 import classes from "./CommandDialog.module.css";
@@ -117,7 +117,7 @@ function useCommands(show: (dialog: Dialog) => void): (PaletteEntry & { names: s
     command("language", IconLanguage, t("language"), () => setLanguage(getLanguage() === "zh" ? "en" : "zh")),
     command("dark light", IconSunMoon, t(other), () => setColorScheme(other)),
     command("shortcuts", IconKeyboard, t("shortcuts"), () => show("shortcuts")),
-    command("log out", IconLogout, t("log_out"), () => void logOut()),
+    command("log out", IconLogout, t("log_out"), requestLogout),
   ];
 }
 

@@ -1,6 +1,6 @@
 // Text that was typed and neither saved nor published yet: kept in this browser for its user, so that closing the page
-// loses nothing. That of secrets stays in memory.
-import { formatAddress, type ConfigAddress } from "../../api/address";
+// loses nothing. That of secrets stays in memory. A logout removes it.
+import { formatAddress, parseAddress, type ConfigAddress } from "../../api/address";
 import { session } from "../../api/session";
 
 // The release and draft on which unsaved text is based. Each base has a separate autosave.
@@ -15,8 +15,11 @@ export interface Autosave extends AutosaveBase {
 }
 
 const memory = new Map<string, Autosave[]>();
-export const storageKey = (address: ConfigAddress) =>
-  `typed:${session.get()?.user?.name ?? ""}:${formatAddress(address)}`;
+const userPrefix = () => `typed:${session.get()?.user?.name ?? ""}:`;
+export const storageKey = (address: ConfigAddress) => userPrefix() + formatAddress(address);
+
+// For each open editor of this tab, a function that brings it and the autosaves up to date with each other.
+export const editorSyncs = new Set<() => void>();
 
 export const isSameBase = (a: AutosaveBase, b: AutosaveBase) =>
   a.draft === b.draft && (!a.from || !b.from || a.from.revision === b.from.revision);
@@ -59,3 +62,20 @@ export const findAutosave = (address: ConfigAddress, base?: AutosaveBase): Autos
 
 // Whether closing the page would lose something.
 export const isOnlyInMemory = (address: ConfigAddress) => memory.has(storageKey(address));
+
+export interface UnsavedText {
+  address: ConfigAddress;
+  autosave: Autosave;
+}
+
+// Returns all autosaves of the current user, with what was typed a moment ago. The latest of a config comes first.
+export function listUnsavedTexts(): UnsavedText[] {
+  for (const sync of editorSyncs) sync();
+  const keys = new Set([...Object.keys(localStorage), ...memory.keys()].filter((key) => key.startsWith(userPrefix())));
+  return [...keys].sort().flatMap((key) => {
+    const address = parseAddress(key.slice(userPrefix().length));
+    return read(address)
+      .toReversed()
+      .map((autosave) => ({ address, autosave }));
+  });
+}

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from "react";
 
 import type { ConfigAddress } from "../../api/address";
-import { isOnlyInMemory, storageKey } from "./autosave";
+import { editorSyncs, isOnlyInMemory, storageKey } from "./autosave";
 import type { BufferState, createBuffer } from "./buffer";
 
 // Stores unsaved text in the browser, and synchronizes it between tabs that edit the same config from the same base.
@@ -24,9 +24,12 @@ export function useAutosave(
       syncAutosave(secret.current);
       if (isOnlyInMemory(address)) event.preventDefault();
     };
+    const sync = () => syncAutosave(secret.current);
+    editorSyncs.add(sync);
     window.addEventListener("storage", follow);
     window.addEventListener("beforeunload", leave);
     return () => {
+      editorSyncs.delete(sync);
       window.removeEventListener("storage", follow);
       window.removeEventListener("beforeunload", leave);
       syncAutosave(secret.current);

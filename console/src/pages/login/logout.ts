@@ -1,0 +1,14 @@
+// A logout leaves no unsaved text in the browser, where the next person could read it.
+import { logOut } from "../../api/session";
+import { createStore } from "../../api/store";
+import { notifyError } from "../../components/notify";
+import { listUnsavedTexts } from "../config/autosave";
+
+// LogoutDialog is open while this is set.
+export const isAskingBeforeLogout = createStore(false);
+
+// Logs out at once, unless the user must first save or discard text.
+export function requestLogout() {
+  if (listUnsavedTexts().length > 0) isAskingBeforeLogout.set(true);
+  else logOut().catch(notifyError);
+}
