@@ -72,7 +72,8 @@ spec:
       volumes:
         - {name: copy, emptyDir: {medium: Memory}}
         - {name: settings, configMap: {name: config-agent}}
-        - {name: token, projected: {sources: [{serviceAccountToken: {path: token, audience: config-center}}]}}
+        # The audience must be in workloads.audiences of the nodes.
+        - {name: token, projected: {sources: [{serviceAccountToken: {path: token, audience: config-center-prod}}]}}
 ---
 apiVersion: apps/v1
 kind: Deployment

@@ -52,4 +52,5 @@ spec:
     - {name: config, emptyDir: {medium: Memory}}
     - {name: copy, emptyDir: {medium: Memory}}
     - {name: settings, configMap: {name: shop-sidecar}}
-    - {name: token, projected: {sources: [{serviceAccountToken: {path: token, audience: config-center}}]}}
+    # The audience must be in workloads.audiences of the nodes.
+    - {name: token, projected: {sources: [{serviceAccountToken: {path: token, audience: config-center-prod}}]}}

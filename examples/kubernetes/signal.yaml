@@ -46,4 +46,5 @@ spec:
   volumes:
     - {name: config, emptyDir: {medium: Memory}}
     - {name: copy, emptyDir: {medium: Memory}}
-    - {name: token, projected: {sources: [{serviceAccountToken: {path: token, audience: config-center}}]}}
+    # The audience must be in workloads.audiences of the nodes.
+    - {name: token, projected: {sources: [{serviceAccountToken: {path: token, audience: config-center-prod}}]}}

@@ -109,6 +109,8 @@ def test_program_follows_a_server_that_begins_again(start, make_node, closing, t
     shutil.rmtree(node.data)
     if mode == "restore":
         cli("backup", "restore", backup, "--data-dir", node.data, "--yes")
+    else:
+        node.settings["backup_restore_from"] = "none"
     shop.admin = log_in(node.start())
     if mode == "new installation":
         shop.publish("in the backup")

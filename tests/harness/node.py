@@ -93,6 +93,8 @@ class Node:
         self.program = None  # for the next start, in place of BINARY
         self.flags = list(flags)
         self.settings = {**self.default_settings, **settings}
+        if "workloads_issuers" in settings:
+            self.settings.setdefault("workloads_audiences", "config-center")  # that of harness.token_issuer
         self.variables = {"DATA_DIR": str(self.data), **(variables or {})}
         if admin_password:
             self.variables["CONFIG_CENTER_ADMIN_PASSWORD"] = admin_password

@@ -246,6 +246,16 @@ def test_production_starts_with_good_secrets_from_files(make_node, tmp_path):
     assert not (node.data / "secrets").exists()
 
 
+def test_production_refuses_plain_http_to_other_machines(command, tmp_path):
+    path = tmp_path / "config.yaml"
+    secrets = f"jwt_secret: '{SECRET}', encryption_key: '{SECRET[::-1]}'"
+    path.touch(0o600)
+    path.write_text(f"{{app_env: production, server: {{host: 0.0.0.0}}, security: {{{secrets}}}}}")
+    assert has_reason(command("node", "settings", "check", path, expect=2).stderr, "plain_http_in_production")
+    path.write_text(path.read_text().replace("jwt_secret", "trusted_network: true, jwt_secret"))
+    assert command.json("node", "settings", "check", path)["warnings"] == []
+
+
 @pytest.fixture
 def public_directory():
     """Others get there: those of pytest are closed."""

@@ -52,6 +52,8 @@ def test_agent_and_watch_read_again_when_revisions_are_repeated(make, cli, tmp_p
         shutil.rmtree(node.data)
         if mode == "second restore":
             cli("backup", "restore", backup, "--data-dir", node.data, "--yes")
+        else:
+            node.settings["backup_restore_from"] = "none"
         return log_in(node.start())
 
     admin = start_new_timeline()

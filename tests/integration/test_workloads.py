@@ -6,10 +6,12 @@ import contextlib
 import hashlib
 import hmac
 import json
+import subprocess
 import time
 
 import pytest
 
+from harness import ROOT
 from harness.changes import open_change, publish, read, review
 from harness.client import Client, config_path, draft_path, log_in
 from harness.command import Command
@@ -280,6 +282,28 @@ def test_a_key_reveals_only_in_its_own_applications(node, admin, issuer, app, ad
     assert b"hidden" not in web.get(config_path(address)).body
     create_key(admin, app, {"sub": app}, secrets=True)
     assert web.read(address).body == b"a: hidden\n"
+
+
+def test_each_new_installation_has_its_own_audience(make_node, issuer):
+    nodes = [make_node(workloads_issuers=issuer.setting, workloads_audiences="") for _ in range(2)]
+    own, other = (next(record["audience"] for record in node.records() if "audience" in record) for node in nodes)
+    create_key(log_in(nodes[0]), "shop", {"sub": "shop"})
+    assert get_when_keys_loaded(Client(nodes[0], issuer.token(sub="shop", aud=own))).status == 200
+    for audience in ("config-center", other):
+        rejection = get_rejection(nodes[0], issuer.token(sub="shop", aud=audience))
+        assert has_reason(rejection, "workload_other_audience") and own in rejection
+
+
+def test_an_upgraded_installation_keeps_the_shared_audience_and_is_told_its_own(make_node, issuer):
+    node = make_node(start=False, workloads_issuers=issuer.setting, workloads_audiences="")
+    subprocess.run(["tar", "--no-same-owner", "-xzf", ROOT / "tests/data/releases/2.0.0/data.tar.gz", "-C", node.directory], check=True)
+    [warning] = [record for record in node.start().records() if "audience" in record]
+    assert warning["level"] == "warn" and "set workloads.audiences" in warning["message"]
+    create_key(log_in(node), "shop", {"sub": "shop"})
+    for audience in ("config-center", warning["audience"]):
+        assert get_when_keys_loaded(Client(node, issuer.token(sub="shop", aud=audience))).status == 200
+    node.restart(workloads_audiences=warning["audience"])
+    assert has_reason(get_rejection(node, issuer.token(sub="shop")), "workload_other_audience")
 
 
 def test_an_issuer_names_its_claim_for_the_owner_and_its_longest_lifetime(make_node, issuer):

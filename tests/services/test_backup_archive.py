@@ -207,7 +207,8 @@ def test_backup_and_restore_show_where_the_archive_is(make_archiving_node, make_
     cli = make_command(node)
     publish(admin, 1, 2)
     wait_until_archived(admin)
-    created = cli.json("backup", "create", tmp_path / "today.ccbackup")
+    assert cli.json("backup", "create", tmp_path / "default.ccbackup")["archive"]["dump_bytes"] > 0
+    created = cli.json("backup", "create", tmp_path / "today.ccbackup", "--archive", "referenced")
     assert "dump_bytes" not in created["archive"]
     assert (created["archive"]["hosts"], created["archive"]["database"]) == (postgres.hosts, DATABASE)
     assert created["archive"]["revision"] == created["revision"] and PASSWORD not in json.dumps(created)
@@ -239,13 +240,13 @@ def test_backup_and_restore_show_where_the_archive_is(make_archiving_node, make_
     assert f"the history is in the archive at {postgres.hosts}" in without(*restore).stdout
 
 
-def test_unavailable_archive_does_not_prevent_a_backup_that_refers_to_it(make_archiving_node, make_command, tmp_path):
+def test_unavailable_archive_prevents_only_a_backup_that_asks_for_it(make_archiving_node, make_command, tmp_path):
     postgres, node, admin = make_archiving_node()
     cli = make_command(node)
     publish(admin, 1)
     postgres.primary.stop()
     result = cli("backup", "create", tmp_path / "today.ccbackup")
-    assert "warning: cannot get the position of the archive: PostgreSQL at" in result.stderr
+    assert "warning: the backup has nothing of the archive: " in result.stderr
     assert has_reason(cli.json("backup", "show", tmp_path / "today.ccbackup")["archive"]["trouble"], "database_failed")
     assert "unknown: PostgreSQL at" in cli("backup", "show", tmp_path / "today.ccbackup").stdout
     included = ("backup", "create", tmp_path / "other.ccbackup", "--archive", "included")
@@ -485,4 +486,4 @@ def test_explains_invalid_arguments(make_archiving_node, make_command, tmp_path)
     assert "referenced, included" in cli("backup", "create", tmp_path / "x", "--archive", "both", expect=2).stderr
     output = cli("backup", "restore", "--help").stdout
     assert "--with-archive" in output.split("Examples")[-1] and "--only-archive" in output.split("Examples")[-1]
-    assert "--archive included" in cli("backup", "create", "--help").stdout
+    assert "--archive referenced" in cli("backup", "create", "--help").stdout

@@ -20,6 +20,7 @@
 #include "server/backup/errors.h"
 #include "server/backup/local_storage.h"
 #include "server/backup/scratch_directory.h"
+#include "server/backup/wrapped_key.h"
 #include "store/encryption/keyring.h"
 #include "store/state/sqlite/snapshot.h"
 
@@ -111,8 +112,10 @@ std::uint64_t payload_bytes(const Manifest& manifest) {
 
 // Packs the files of `scratch` that the manifest names.
 Result<> pack(const Manifest& manifest, const ScratchDirectory& scratch, const Path& file,
-              std::string_view encryption_key, const ProgressCallback& on_progress, const std::stop_token& stop) {
-  TRY(EncryptedFileWriter writer, EncryptedFileWriter::create(file, encryption_key));
+              std::string_view encryption_key, const ProgressCallback& on_progress,
+              const CreateBackupOptions& options) {
+  const std::string wrapped_key = encryption_key.empty() ? "" : wrap_key(encryption_key, options.recovery_hashes);
+  TRY(EncryptedFileWriter writer, EncryptedFileWriter::create(file, encryption_key, wrapped_key));
   TarWriter tar(writer, manifest.created_at);
   TRYV(tar.open());
   const std::string text = manifest.encode();
@@ -130,7 +133,7 @@ Result<> pack(const Manifest& manifest, const ScratchDirectory& scratch, const P
           if (on_progress) on_progress(done, payload_bytes(manifest));
           throttle_background_work();
         },
-        stop));
+        options.stop));
     return packed;
   };
   TRYV(add(kStateEntry, scratch.state_file(), manifest.state_bytes));
@@ -312,7 +315,7 @@ Result<CreateBackupResult> create_backup(const CreateBackupOptions& options, con
   TRYV(require_absent(file));
   const Path temp_file = file.string() + std::string(kTempSuffix);
   std::filesystem::remove(temp_file, error);  // left by a killed process
-  TRYV(pack(manifest, scratch, temp_file, encryption_key, on_progress, options.stop));
+  TRYV(pack(manifest, scratch, temp_file, encryption_key, on_progress, options));
   const std::uint64_t bytes = std::filesystem::file_size(temp_file, error);
   if (auto moved = move_file(temp_file, file); !moved) {
     std::filesystem::remove(temp_file, error);
@@ -331,7 +334,7 @@ Result<CreateBackupResult> create_backup(const CreateBackupOptions& options,
   TRY(const auto existing, destination->list_files());
   if (std::ranges::find(existing, file.name, &FileInfo::name) != existing.end())
     return file_exists_error(file.location());
-  TRYV(pack(manifest, scratch, scratch.backup_file(), encryption_key, on_progress, options.stop));
+  TRYV(pack(manifest, scratch, scratch.backup_file(), encryption_key, on_progress, options));
   std::error_code error;
   const std::uint64_t bytes = std::filesystem::file_size(scratch.backup_file(), error);
   std::filesystem::remove(scratch.state_file(), error);  // frees the space before a long upload

@@ -33,6 +33,8 @@ struct CreateBackupOptions {
   // Set if there is an archive. Returns its summary for the manifest, and may create the file `dump` to have it
   // included. `state_copy` is the state being backed up. An error aborts create_backup().
   std::function<Result<ArchiveSummary>(const Path& state_copy, const Path& dump)> write_archive_dump = {};
+  // An encrypted backup carries its key, wrapped for the secrets with these hashes; see wrap_key().
+  std::vector<std::string> recovery_hashes = {};
   // A stop request makes create_backup() fail with unavailable and leave no file behind.
   std::stop_token stop = {};
 };

@@ -144,17 +144,21 @@ std::vector<StoredBackup> select_expired_backups(const std::vector<StoredBackup>
   std::vector<StoredBackup> out;
   std::size_t verified_count = 0;
   bool have_old = false;
+  bool lacks_history = true;  // each backup that is kept so far has failed to read the archive
   for (const StoredBackup& entry : backups) {
     if (!entry.manifest) {
       if (verified_count > 0 && !entry.is_incompatible) out.push_back(entry);
       continue;
     }
     const bool old = get_revision_age(entry.manifest->state_summary.position.revision) >= retention.max_age;
-    const bool keep = verified_count == 0 || (verified_count < retention.max_backups && !(old && have_old));
+    const auto& history = entry.manifest->archive;
+    const bool keep = verified_count == 0 || (verified_count < retention.max_backups && !(old && have_old)) ||
+                      (lacks_history && history && history->has_dump());
     if (!keep) out.push_back(entry);
     if (!keep || !entry.is_verified()) continue;
     ++verified_count;
     have_old = have_old || old;
+    lacks_history = lacks_history && history && !history->position_read_error.empty();
   }
   return out;
 }

@@ -66,7 +66,8 @@ using RevisionAgeFn = std::function<std::chrono::milliseconds(Revision)>;
 // Selects the backups to delete from `backups`, which must be ordered from the latest. Keeps at most max_backups. Of
 // the backups older than max_age it keeps only the latest, so that a restore to that time is possible. Only verified
 // backups count, and the latest of them is always kept. An unverified backup is kept as long as a verified one would
-// be. A corrupt one is deleted if there is a newer verified one.
+// be. A corrupt one is deleted if there is a newer verified one. The latest backup with the archive is kept for as long
+// as the newer ones could not read the archive.
 std::vector<StoredBackup> select_expired_backups(const std::vector<StoredBackup>& backups,
                                                  const RetentionPolicy& retention,
                                                  const RevisionAgeFn& get_revision_age);

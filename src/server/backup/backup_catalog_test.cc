@@ -55,6 +55,20 @@ TEST(Retention, KeepsOneExpiredBackupToCoverTheWholePeriod) {
   EXPECT_THAT(removed({make_verified(1), make_verified(25)}, 10, 30), IsEmpty());
 }
 
+TEST(Retention, KeepsTheLatestArchiveWhileNewerBackupsCannotReadIt) {
+  const auto with_archive = [](int days_ago, bool is_readable) {
+    StoredBackup stored = make_verified(days_ago);
+    ArchiveSummary& history = stored.manifest->archive.emplace();
+    (is_readable ? history.dump_sha256 : history.position_read_error) = "set";
+    return stored;
+  };
+  EXPECT_THAT(
+      removed({with_archive(0, false), with_archive(1, false), with_archive(2, true), with_archive(3, true)}, 1, 100),
+      ElementsAre("1", "3"));
+  EXPECT_THAT(removed({with_archive(0, true), with_archive(1, true)}, 1, 100), ElementsAre("1"));
+  EXPECT_THAT(removed({make_verified(0), with_archive(1, true)}, 1, 100), ElementsAre("1"));
+}
+
 TEST(Retention, NeverDeletesTheLatestGoodBackup) {
   EXPECT_THAT(removed({make_verified(400)}, 1, 30), IsEmpty());
   EXPECT_THAT(removed({not_verified(0), make_verified(400)}, 1, 30), IsEmpty());

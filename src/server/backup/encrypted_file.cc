@@ -18,7 +18,8 @@ namespace {
 using State = crypto_secretstream_xchacha20poly1305_state;
 using StreamKey = std::array<unsigned char, crypto_secretstream_xchacha20poly1305_KEYBYTES>;
 
-constexpr std::string_view kMagic = "CCSEAL01";
+constexpr std::string_view kMagic = "CCSEAL01", kMagicWithKey = "CCSEAL02";
+constexpr std::size_t kMaxWrappedKeyBytes = 1u << 20;
 constexpr std::size_t kKeyIdBytes = 16;
 constexpr std::size_t kHeaderBytes = crypto_secretstream_xchacha20poly1305_HEADERBYTES;
 constexpr std::size_t kTagBytes = crypto_secretstream_xchacha20poly1305_ABYTES;
@@ -62,23 +63,27 @@ struct EncryptedFileWriter::Impl {
     std::string out(sizeof(std::uint32_t) + chunk.size() + kTagBytes, '\0');
     put_little_endian(out.data(), static_cast<std::uint32_t>(chunk.size() + kTagBytes));
     crypto_secretstream_xchacha20poly1305_push(&state, as_uchars(out) + sizeof(std::uint32_t), nullptr,
-                                               as_uchars(chunk), chunk.size(), nullptr, 0, tag);
+                                               as_uchars(chunk), chunk.size(), as_uchars(wrapped_key),
+                                               wrapped_key.size(), tag);
     chunk.clear();
+    wrapped_key.clear();
     return file.write(out);
   }
 
   FileWriter file;
   const bool encrypted;
   State state{};
-  std::string chunk;  // encrypted backups: not written yet
-  Sha256 checksum;    // unencrypted backups: the checksum so far
+  std::string wrapped_key;  // until the first chunk has authenticated it
+  std::string chunk;        // encrypted backups: not written yet
+  Sha256 checksum;          // unencrypted backups: the checksum so far
 };
 
 EncryptedFileWriter::EncryptedFileWriter(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 EncryptedFileWriter::~EncryptedFileWriter() = default;
 EncryptedFileWriter::EncryptedFileWriter(EncryptedFileWriter&&) noexcept = default;
 
-Result<EncryptedFileWriter> EncryptedFileWriter::create(const Path& file, std::string_view encryption_key) {
+Result<EncryptedFileWriter> EncryptedFileWriter::create(const Path& file, std::string_view encryption_key,
+                                                        std::string_view wrapped_key) {
   TRY(FileWriter new_file, FileWriter::create(file, 0600));
   auto impl = std::make_unique<Impl>(std::move(new_file), !encryption_key.empty());
   if (impl->encrypted) {
@@ -86,7 +91,14 @@ Result<EncryptedFileWriter> EncryptedFileWriter::create(const Path& file, std::s
     const StreamKey stream = derive_stream_key(encryption_key);
     std::string header(kHeaderBytes, '\0');
     crypto_secretstream_xchacha20poly1305_init_push(&impl->state, as_uchars(header), stream.data());
-    TRYV(impl->file.write(fmt::format("{}{}{}", kMagic, derive_key_id(encryption_key), header)));
+    std::string start(kMagic);
+    if (!wrapped_key.empty()) {
+      std::string length(sizeof(std::uint32_t), '\0');
+      put_little_endian(length.data(), static_cast<std::uint32_t>(wrapped_key.size()));
+      start = fmt::format("{}{}{}", kMagicWithKey, length, wrapped_key);
+      impl->wrapped_key = wrapped_key;
+    }
+    TRYV(impl->file.write(start + derive_key_id(encryption_key) + header));
   }
   return EncryptedFileWriter(std::move(impl));
 }
@@ -139,6 +151,8 @@ struct EncryptedFileReader::Impl {
     return {};
   }
 
+  // Reads the magic and any wrapped key. The start of an unencrypted file stays in `in`.
+  Result<> read_start();
   Result<std::string_view> next_encrypted();
   Result<std::string_view> next_plain();
 
@@ -150,6 +164,7 @@ struct EncryptedFileReader::Impl {
   bool encrypted = false;
   bool eof = false;
   State state{};
+  std::string wrapped_key;  // until the first chunk has authenticated it
   std::string in, out;
   Sha256 checksum;
 };
@@ -158,20 +173,43 @@ EncryptedFileReader::EncryptedFileReader(std::unique_ptr<Impl> impl) : impl_(std
 EncryptedFileReader::~EncryptedFileReader() = default;
 EncryptedFileReader::EncryptedFileReader(EncryptedFileReader&&) noexcept = default;
 
+Result<> EncryptedFileReader::Impl::read_start() {
+  TRYV(read(in, kMagic.size()));
+  if (in.starts_with(kZstdMagic)) return {};
+  if (in != kMagic && in != kMagicWithKey) return fail(errors::NotABackup{.file = file.location()});
+  encrypted = true;
+  if (in == kMagic) return {};
+  in.clear();
+  TRYV(read(in, sizeof(std::uint32_t)));
+  if (in.size() < sizeof(std::uint32_t)) return corruption_error(file.location(), errors::CorruptionTruncated{});
+  const std::size_t size = get_little_endian<std::uint32_t>(in);
+  if (size > kMaxWrappedKeyBytes) return corruption_error(file.location(), errors::CorruptionHeader{});
+  TRYV(read(wrapped_key, size));
+  if (wrapped_key.size() < size) return corruption_error(file.location(), errors::CorruptionTruncated{});
+  return {};
+}
+
+Result<std::string> EncryptedFileReader::read_wrapped_key(const StorageFileRef& file) {
+  Impl impl(file);
+  TRYV(impl.read_start());
+  return impl.wrapped_key;
+}
+
 Result<EncryptedFileReader> EncryptedFileReader::open(const StorageFileRef& file, std::string_view encryption_key) {
   const std::string location = file.location();
   auto impl = std::make_unique<Impl>(file);
+  TRYV(impl->read_start());
+  if (!impl->encrypted) return EncryptedFileReader(std::move(impl));
   std::string& header = impl->in;
-  TRYV(impl->read(header, kMagic.size()));
-  if (header.starts_with(kZstdMagic)) return EncryptedFileReader(std::move(impl));
-  if (header != kMagic) return fail(errors::NotABackup{.file = location});
-  impl->encrypted = true;
   header.clear();
   TRYV(impl->read(header, kKeyIdBytes + kHeaderBytes));
   if (header.size() < kKeyIdBytes + kHeaderBytes) return corruption_error(location, errors::CorruptionTruncated{});
-  if (encryption_key.empty()) return fail(errors::BackupEncrypted{.backup = location});
-  if (header.substr(0, kKeyIdBytes) != derive_key_id(encryption_key))
-    return fail(errors::BackupEncryptedWithOtherKey{.backup = location});
+  if (encryption_key.empty() || header.substr(0, kKeyIdBytes) != derive_key_id(encryption_key)) {
+    Error error = encryption_key.empty() ? Error(errors::BackupEncrypted{.backup = location})
+                                         : Error(errors::BackupEncryptedWithOtherKey{.backup = location});
+    if (impl->wrapped_key.empty()) return fail(std::move(error));
+    return fail(std::move(error).with_advice(errors::OrGiveRecoverySecret{}));
+  }
   if (sodium_init() < 0) return fail(Code::internal, "cannot initialise libsodium on this machine");
   const StreamKey stream = derive_stream_key(encryption_key);
   if (crypto_secretstream_xchacha20poly1305_init_pull(&impl->state, as_uchars(header) + kKeyIdBytes, stream.data()) !=
@@ -199,9 +237,10 @@ Result<std::string_view> EncryptedFileReader::Impl::next_encrypted() {
   out.resize(size - kTagBytes);
   unsigned char tag = 0;
   if (crypto_secretstream_xchacha20poly1305_pull(&state, as_uchars(out), nullptr, &tag, as_uchars(in), in.size(),
-                                                 nullptr, 0) != 0) {
+                                                 as_uchars(wrapped_key), wrapped_key.size()) != 0) {
     return corruption_error(file.location(), errors::CorruptionChunkChanged{});
   }
+  wrapped_key.clear();
   if (tag == crypto_secretstream_xchacha20poly1305_TAG_FINAL) {
     eof = true;
     in.clear();

@@ -3,6 +3,10 @@
 //
 //   "CCSEAL01" | key ID (16 bytes) | header (24 bytes) | { length (4 bytes, little-endian) | encrypted chunk }…
 //
+// A backup that carries its key (wrapped_key.h) starts differently. Its first chunk authenticates the wrapped key:
+//
+//   "CCSEAL02" | length (4 bytes) | wrapped key | key ID | …
+//
 // An unencrypted backup is a .tar.zst that any tar can open, followed by a skippable Zstandard frame with the SHA-256
 // of everything before it.
 #pragma once
@@ -21,8 +25,10 @@ namespace cc::backup {
 // Writes a new file, which is kept only if finish() succeeds. Blocks, and is not thread-safe.
 class EncryptedFileWriter {
  public:
-  // `encryption_key` is security.encryption_key, or empty to disable encryption.
-  static Result<EncryptedFileWriter> create(const Path& file, std::string_view encryption_key);
+  // `encryption_key` is security.encryption_key, or empty to disable encryption. An encrypted file carries
+  // `wrapped_key`, unless that is empty.
+  static Result<EncryptedFileWriter> create(const Path& file, std::string_view encryption_key,
+                                            std::string_view wrapped_key = {});
   ~EncryptedFileWriter();
   EncryptedFileWriter(EncryptedFileWriter&&) noexcept;
   EncryptedFileWriter& operator=(EncryptedFileWriter&&) = delete;
@@ -42,6 +48,8 @@ class EncryptedFileReader {
   // Fails with corruption if the file is not a backup, and with invalid_argument if it is encrypted and
   // `encryption_key` is empty or does not match.
   static Result<EncryptedFileReader> open(const StorageFileRef& file, std::string_view encryption_key);
+  // Returns the wrapped key that the file carries, or "" if it has none. Fails with corruption if it is not a backup.
+  static Result<std::string> read_wrapped_key(const StorageFileRef& file);
   ~EncryptedFileReader();
   EncryptedFileReader(EncryptedFileReader&&) noexcept;
   EncryptedFileReader& operator=(EncryptedFileReader&&) = delete;

@@ -97,7 +97,7 @@ Result<> check_audience(const WorkloadClaims& claims, const std::vector<std::str
   if (first == last) return workload_token_error(errors::IdTokenMissingClaim{.claim = "aud"});
   if (std::any_of(first, last, [&](const auto& entry) { return std::ranges::count(accepted, entry.second) > 0; }))
     return {};
-  return workload_token_error(errors::WorkloadOtherAudience{.audience = first->second});
+  return workload_token_error(errors::WorkloadOtherAudience{.audience = first->second, .accepted = accepted});
 }
 
 Result<WorkloadIdentityPtr> parse_workload(const json::object& claims, const WorkloadVerifier::Issuer& issuer,
@@ -141,13 +141,16 @@ Result<> WorkloadIdentity::validate(Timestamp now) const {
   return {};
 }
 
-WorkloadVerifier::WorkloadVerifier(std::vector<Issuer> issuers, std::vector<std::string> audiences,
-                                   std::function<void(std::size_t)> request_key_refresh)
+WorkloadVerifier::WorkloadVerifier(std::vector<Issuer> issuers, std::function<void(std::size_t)> request_key_refresh)
     : issuers_(std::move(issuers)),
-      audiences_(std::move(audiences)),
       request_key_refresh_(std::move(request_key_refresh)),
       key_sets_(issuers_.size()),
       token_cache_(kTokenCacheBytes) {}
+
+void WorkloadVerifier::set_audiences(std::vector<std::string> audiences) {
+  const MutexLock lock(mutex_);
+  audiences_ = std::move(audiences);
+}
 
 Result<WorkloadIdentityPtr> WorkloadVerifier::verify(std::string_view token, std::string_view client_ip,
                                                      Timestamp now) {
@@ -161,8 +164,13 @@ Result<WorkloadIdentityPtr> WorkloadVerifier::verify(std::string_view token, std
   const auto claims = decode_jwt_segment(token, 1);
   if (!claims || !claims->contains("iss")) return nullptr;
   TRY(const Signer signer, check_signature(token, get_string_member(*claims, "iss"), client_ip, now));
+  std::vector<std::string> audiences;
+  {
+    const MutexLock lock(mutex_);
+    audiences = audiences_;
+  }
   // Rejections are cached too, because anyone can obtain a token signed by GitHub.
-  Result<WorkloadIdentityPtr> workload = parse_workload(*claims, issuers_[signer.issuer_index], signer.key, audiences_);
+  Result<WorkloadIdentityPtr> workload = parse_workload(*claims, issuers_[signer.issuer_index], signer.key, audiences);
   const MutexLock lock(mutex_);
   token_cache_.put(hash, workload, workload ? workload_bytes(**workload) : token.size());
   return workload;

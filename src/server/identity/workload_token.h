@@ -62,10 +62,12 @@ class WorkloadVerifier {
   };
   // `request_key_refresh` is called with the index of an issuer that may have a new key. It must not block or call this
   // object.
-  WorkloadVerifier(std::vector<Issuer> issuers, std::vector<std::string> audiences,
-                   std::function<void(std::size_t issuer)> request_key_refresh);
+  WorkloadVerifier(std::vector<Issuer> issuers, std::function<void(std::size_t issuer)> request_key_refresh);
 
   const std::vector<Issuer>& issuers() const { return issuers_; }
+
+  // Sets the accepted audiences. Call it before the first verify(), whose results are cached.
+  void set_audiences(std::vector<std::string> audiences);
 
   // Verifies the signature and audience, which takes about 0.1 ms and is cached. The caller must still call
   // WorkloadIdentity::validate(). Returns null if `token` is not a JWT with an issuer.
@@ -103,11 +105,11 @@ class WorkloadVerifier {
                                  Timestamp now);
 
   const std::vector<Issuer> issuers_;
-  const std::vector<std::string> audiences_;
   const std::function<void(std::size_t)> request_key_refresh_;
-  Mutex mutex_;                                                           // not held while a signature is verified
-  std::vector<IssuerKeySet> key_sets_ GUARDED_BY(mutex_);                 // parallel to issuers_
-  LruCache<Result<WorkloadIdentityPtr>> token_cache_ GUARDED_BY(mutex_);  // by the hash of the token
+  Mutex mutex_;  // not held while a signature is verified
+  std::vector<std::string> audiences_ GUARDED_BY(mutex_);
+  std::vector<IssuerKeySet> key_sets_ GUARDED_BY(mutex_);                                 // parallel to issuers_
+  LruCache<Result<WorkloadIdentityPtr>> token_cache_ GUARDED_BY(mutex_);                  // by the hash of the token
   std::array<FailureCounter, kFailureCounters> signature_failures_ GUARDED_BY(mutex_){};  // by the hash of the network
 };
 

@@ -77,13 +77,11 @@ Result<> save_key_set(const Path& file, const std::string& text) {
 
 }  // namespace
 
-IssuerKeyRefresher::IssuerKeyRefresher(std::vector<IssuerSettings> issuers, std::vector<std::string> audiences,
-                                       Path cache_dir)
+IssuerKeyRefresher::IssuerKeyRefresher(std::vector<IssuerSettings> issuers, Path cache_dir)
     : issuers_(std::move(issuers)),
       cache_dir_(std::move(cache_dir)),
       refresh_requested_(issuers_.size()),
-      verifier_(to_verifier_issuers(issuers_), std::move(audiences),
-                [this](std::size_t issuer) { request_refresh(issuer); }) {
+      verifier_(to_verifier_issuers(issuers_), [this](std::size_t issuer) { request_refresh(issuer); }) {
   for (std::size_t i = 0; i < issuers_.size(); ++i) {
     const IssuerSettings& issuer = issuers_[i];
     const auto text = read_file(issuer.jwks_file.empty() ? cache_path(issuer) : Path(issuer.jwks_file));

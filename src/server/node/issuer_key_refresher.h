@@ -23,7 +23,7 @@ namespace cc::node {
 class IssuerKeyRefresher {
  public:
   // Loads the keys that are stored in files. Sends no requests.
-  IssuerKeyRefresher(std::vector<IssuerSettings> issuers, std::vector<std::string> audiences, Path cache_dir);
+  IssuerKeyRefresher(std::vector<IssuerSettings> issuers, Path cache_dir);
 
   identity::WorkloadVerifier& verifier() { return verifier_; }
 

@@ -56,6 +56,7 @@
 #include "server/node/settings/peers.h"
 #include "server/node/state_machine.h"
 #include "server/node/thread_preemption_policy.h"
+#include "server/node/token_audiences.h"
 #include "server/service/access/login_queue.h"
 #include "server/service/audit/audit_writer.h"
 #include "server/service/cluster/fan_out.h"
@@ -163,7 +164,8 @@ struct Node::Impl {
             .cluster = *raft_cluster,
             .instances = &instances,
             .metrics = &recent_metrics,
-            .key_usage = &key_usage};
+            .key_usage = &key_usage,
+            .backups = backup_list ? &*backup_list : nullptr};
   }
   std::string cluster_id() {
     const MutexLock lock(cluster_mutex);
@@ -240,12 +242,12 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state_from_pee
   has_served_before = !state->applied_position().cluster_id.empty() ||
                       (!std::filesystem::is_empty(data_dir.path() / "raft", no_log) && !no_log);
   TRY(auto issuers, load_issuers(settings.workloads.issuers));
-  TRY(auto audiences, parse_audiences(settings.workloads.audiences));
   identity::AuthPolicy policy = make_auth_policy(settings);
-  policy.workload_verifier =
-      &issuer_keys.emplace(std::move(issuers), std::move(audiences), data_dir.path() / "issuers").verifier();
+  policy.workload_verifier = &issuer_keys.emplace(std::move(issuers), data_dir.path() / "issuers").verifier();
   state_machine =
       std::make_unique<StateMachine>(*state, counters, commit_notifier, std::move(policy), encryption_keys(settings));
+  // The log forms no cluster while it waits for a restore, so a node with an obstacle waits for one that never starts.
+  const bool awaits_restore = settings.restores_at_start() || callbacks.get_new_cluster_obstacle().has_value();
   TRY(log, consensus::Log::open(
                {.directory = data_dir.path() / "raft",
                 .node_id = settings.raft.node_id,
@@ -255,7 +257,7 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state_from_pee
                 .join_existing = settings.raft.join,
                 .join_as = requested_membership(settings),
                 .observer_only = settings.security.jwt_secret.empty(),
-                .restore_from_backup = !settings.backup.restore_from.empty(),
+                .restore_from_backup = awaits_restore,
                 .fetch_state_from_peers = fetch_state_from_peers,
                 .listen_address = settings.raft.listen,
                 .cluster_secret = settings.raft.secret,
@@ -291,7 +293,10 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state_from_pee
                                                 consensus::Term term) { jobs.on_leadership_changed(is_leader, term); },
                 .on_rejected_by_peers = [this](const Error& error) { callbacks.on_fatal_error(error); },
                 .on_state_diverged = [this](auto index) { on_state_diverged(index); },
-                .on_ready_to_restore_backup = callbacks.on_bootstrap_restore_needed}));
+                .on_ready_to_restore_backup =
+                    [this] {
+                      if (settings.restores_at_start()) callbacks.on_bootstrap_restore_needed();
+                    }}));
   raft_cluster = service::make_raft_cluster(*log);
   // Connections are opened on demand. With one for each thread, no rollback or automatic stop waits for a search.
   constexpr std::size_t kLeaderJobConnections = 16;
@@ -362,11 +367,14 @@ Result<> Node::Impl::listen() {
                    .ldap_login_queue = &ldap_logins},
       .resource_usage = usage,
       .tls = std::move(tls),
-      .get_not_ready_reason =
-          [this] {
-            return node::not_ready_reason(
-                log->status(), settings.raft.join && (!requested_membership(settings) || settings.raft.peers.empty()));
-          },
+      .get_not_ready_reason = [this]() -> LocalizedMessage {
+        const consensus::Status status = log->status();
+        if (auto obstacle = callbacks.get_new_cluster_obstacle();
+            obstacle && status.members.empty() && status.leader_id.empty())
+          return *std::move(obstacle);
+        return node::not_ready_reason(
+            status, settings.raft.join && (!requested_membership(settings) || settings.raft.peers.empty()));
+      },
       .rate_limiters = rate_limiters,
       .access_key_usage = key_usage,
       .health_check_tracker = health_checkers,
@@ -500,6 +508,7 @@ void Node::Impl::broadcast(const StateUpdatePtr& message, std::move_only_functio
   if (!message->cluster_id.empty() && cluster_id().empty()) {
     const MutexLock lock(cluster_mutex);
     current_cluster_id = message->cluster_id;
+    issuer_keys->verifier().set_audiences(accepted_audiences(settings, current_cluster_id));
     on_done = [this, revision = message->revision, on_done = std::move(on_done)]() mutable {
       if (on_done) on_done();
       callbacks.on_ready(revision);

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -32,6 +33,11 @@ class Node {
     // Called at most once, if backup.restore_from is set, no node has data, and this node was chosen to restore. See
     // backup/bootstrap_restore.h.
     std::function<void()> on_bootstrap_restore_needed = [] {};
+    // If this returns a reason when the node starts, the node forms no cluster, but still joins one. Until then, it
+    // tells clients the current reason. See backup/new_cluster_guard.h.
+    std::function<std::optional<LocalizedMessage>()> get_new_cluster_obstacle = [] {
+      return std::optional<LocalizedMessage>();
+    };
   };
 
   // Opens the state and the log, and starts listening. The node becomes ready once its state belongs to a cluster:

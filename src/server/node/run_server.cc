@@ -24,7 +24,10 @@
 #include "base/mutex.h"
 #include "base/system/host_port.h"
 #include "base/system/thread_name.h"
+#include "server/node/backup/backup_keys.h"
 #include "server/node/backup/bootstrap_restore.h"
+#include "server/node/backup/key_recovery.h"
+#include "server/node/backup/new_cluster_guard.h"
 #include "server/node/disk_reserve.h"
 #include "server/node/errors.h"
 #include "server/node/leader/bootstrap_cluster.h"
@@ -37,6 +40,7 @@
 #include "server/node/state_quarantine.h"
 #include "server/node/systemd_notify.h"
 #include "server/node/tls_file_watcher.h"
+#include "server/node/token_audiences.h"
 
 namespace cc::node {
 namespace {
@@ -123,6 +127,8 @@ void print_startup_banner(const Node& node, const Settings& settings) {
   } else if (on_terminal) {
     text = first_line;
   }
+  if (password && !generated_encryption_key_path(settings).empty() && settings.backup.recovery_secret.empty())
+    text += "  Keep admin's password on another machine: if this one is lost, it opens the backups.\n\n";
   const bool printed = std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0;
   if (password && printed) mark_admin_password_shown(settings.data_dir);
 }
@@ -153,9 +159,8 @@ void call_after(boost::asio::steady_timer& timer, std::chrono::milliseconds dela
 // Runs on the main thread while a node runs: handles signals and the events of the node.
 class NodeRunner {
  public:
-  NodeRunner(const Settings& settings, const SettingSources& sources, const Clock& clock,
-             const ServingCallback& on_serving)
-      : settings_(settings), sources_(sources), clock_(clock), on_serving_(on_serving) {}
+  NodeRunner(Settings settings, const SettingSources& sources, const Clock& clock, const ServingCallback& on_serving)
+      : settings_(std::move(settings)), sources_(sources), clock_(clock), on_serving_(on_serving) {}
 
   Result<> run(DataDirectory data_dir);
 
@@ -164,6 +169,7 @@ class NodeRunner {
   void serve();  // until the node has stopped
   void start_restore();
   Result<> start_after_restore();
+  void on_storage_has_no_backups();
   std::optional<std::string> take_corruption_reason();
   Result<> quarantine(const std::string& reason);
   Result<> start_without_state();
@@ -180,7 +186,7 @@ class NodeRunner {
   void warn_about_certificates();  // checks now, and once a day
   void warn_about_host_names();    // compares the host names in them; blocks while DNS does not respond
 
-  const Settings& settings_;
+  Settings settings_;  // a restore may replace the encryption key
   const SettingSources& sources_;
   const Clock& clock_;
   const ServingCallback& on_serving_;
@@ -197,6 +203,8 @@ class NodeRunner {
   std::optional<std::string> corruption_reason_ GUARDED_BY(corruption_mutex_);  // the first reason
   std::string reported_problem_;                                                // to systemd
   unsigned generation_ = 0;
+  NewClusterGuard new_cluster_guard_{settings_};
+  bool may_form_cluster_ = false;  // the node was stopped because the guard has released it
   std::unique_ptr<Node> node_;
   bool waited_ = false;         // for other nodes
   bool shutting_down_ = false;  // a signal requested the stop
@@ -209,8 +217,14 @@ class NodeRunner {
 Result<> NodeRunner::run(DataDirectory data_dir) {
   await_signal();
   Result<> started = start(std::move(data_dir), false);
+  new_cluster_guard_.watch_storage([this] { boost::asio::post(io_, [this] { on_storage_has_no_backups(); }); });
   for (;;) {
     if (started) serve();
+    if (std::exchange(may_form_cluster_, false) && !shutting_down_ && outcome_) {
+      TRY(DataDirectory reopened, DataDirectory::open(settings_.data_dir));
+      started = start(std::move(reopened), false);
+      continue;
+    }
     if (std::exchange(restored_, false) && !shutting_down_) {
       TRYV(start_after_restore());
       continue;
@@ -248,7 +262,8 @@ Result<> NodeRunner::start(DataDirectory data_dir, bool fetch_state) {
                          if (!corruption_reason_) corruption_reason_ = reason;
                          io_.stop();
                        },
-                   .on_bootstrap_restore_needed = [=, this] { post_to_main([this] { start_restore(); }); }},
+                   .on_bootstrap_restore_needed = [=, this] { post_to_main([this] { start_restore(); }); },
+                   .get_new_cluster_obstacle = [this] { return new_cluster_guard_.obstacle(); }},
                   {}, fetch_state));
   return {};
 }
@@ -271,8 +286,13 @@ void NodeRunner::serve() {
 void NodeRunner::start_restore() {
   restore_thread_ = std::jthread([this, generation = generation_](const std::stop_token& stop) {
     set_thread_name("cc-restore");
-    boost::asio::post(io_, [this, generation, prepared = prepare_bootstrap_restore(settings_, clock_, stop)] {
+    Settings settings = settings_;
+    Result<> prepared =
+        recover_encryption_key(settings, settings.backup.restore_from, {.is_for_restore = true, .stop = stop});
+    if (prepared) prepared = prepare_bootstrap_restore(settings, clock_, stop);
+    boost::asio::post(io_, [this, generation, prepared, key = settings.security.encryption_key] {
       if (generation != generation_) return;
+      if (prepared) settings_.security.encryption_key = key;
       restored_ = prepared.has_value();
       if (!prepared && outcome_ && !shutting_down_) outcome_ = prepared;
       io_.stop();
@@ -284,6 +304,14 @@ Result<> NodeRunner::start_after_restore() {
   TRY(DataDirectory data_dir, DataDirectory::open(settings_.data_dir));
   TRYV(commit_bootstrap_restore(settings_, data_dir));
   return start(std::move(data_dir), false);
+}
+
+// The log learns only at its start whether it may form a cluster, so the empty node is started again.
+void NodeRunner::on_storage_has_no_backups() {
+  if (!new_cluster_guard_.obstacle() || !node_->cluster_id().empty()) return;  // it has joined one
+  new_cluster_guard_.release();
+  may_form_cluster_ = true;
+  io_.stop();
 }
 
 std::optional<std::string> NodeRunner::take_corruption_reason() {
@@ -386,14 +414,17 @@ void NodeRunner::report_status_to_systemd() {
 
 void NodeRunner::on_ready(Revision revision) {
   not_ready_timer_.cancel();
+  new_cluster_guard_.release();
   if (shutting_down_) return;
   remove_stale_admin_password(settings_.data_dir, node_->cluster_id());
-  if (waited_ && !read_initial_admin_password(settings_.data_dir) && settings_.backup.restore_from.empty()) {
+  if (waited_ && !read_initial_admin_password(settings_.data_dir) && !settings_.restores_at_start()) {
     kLog.info(
         "the leader has created the cluster. The administrator's password is CONFIG_CENTER_ADMIN_PASSWORD of that "
         "node, or in the file admin-password in its data directory",
         {{"leader", node_->leader().text()}});
   }
+  log_recovery_secret(settings_);
+  log_default_audiences(settings_, node_->cluster_id());
   notify_systemd("READY=1");
   if (on_serving_) {
     on_serving_(node_->port());

@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/system/thread_priority.h"
 #include "base/text/text.h"
@@ -23,6 +24,7 @@
 #include "server/node/backup/archive_backup.h"
 #include "server/node/backup/backup_lookup.h"
 #include "server/node/backup/backup_scheduler.h"
+#include "server/node/backup/key_recovery.h"
 #include "server/node/backup/restore.h"
 #include "server/node/backup/stored_backup_catalog.h"
 #include "server/node/backup/trial_restore.h"
@@ -68,17 +70,25 @@ Result<> create_backup(Session& session, const BackupOptions& options) {
   if (!created) return fail(std::move(created).error());
   const auto& history = created->manifest.archive;
   if (history && !history->position_read_error.empty())
-    session.add_notice(tr("warning: cannot get the position of the archive: {}", history->position_read_error));
+    session.add_notice(tr("warning: the backup has nothing of the archive: {}", history->position_read_error));
   boost::json::object output = backup_to_json(created->manifest);
   output["file"] = created->file.location();
   output["bytes"] = created->size_bytes;
+  std::string recovery;
   if (const Path key = node::generated_encryption_key_path(settings); !options.unencrypted && !key.empty()) {
     output["key_file"] = key.string();
-    session.add_notice(tr(
-        "warning: the encryption key of this backup is only in {} on this machine: keep a copy of that file elsewhere",
-        key.string()));
+    output["recovery_users"] = boost::json::value_from(created->recovery_users);
+    if (!created->recovery_users.empty()) {
+      recovery = tr("it carries its encryption key: on another machine, the current password of {} opens it\n",
+                    fmt::to_string(fmt::join(created->recovery_users, ", ")));
+    } else if (settings.backup.recovery_secret.empty()) {
+      session.add_notice(
+          tr("warning: no administrator has a password, so only the key in {} opens this backup: set "
+             "backup.recovery_secret_file",
+             key.string()));
+    }
   }
-  return session.print(output, [&] { return format_created_backup(*created, !options.unencrypted); });
+  return session.print(output, [&] { return format_created_backup(*created, !options.unencrypted) + recovery; });
 }
 
 // A backup from the command line, and its decryption key.
@@ -94,7 +104,7 @@ Result<BackupRef> resolve_backup(const node::Settings& settings, const BackupOpt
 }
 
 Result<> show_backup(Session& session, const BackupOptions& options) {
-  TRY(const node::Settings settings, load_node_settings(*options.node));
+  TRY(const node::Settings settings, load_settings_to_read(*options.node, options.file));
   TRY(const BackupRef ref, resolve_backup(settings, options));
   TRY(const backup::Manifest manifest, backup::read_manifest(ref.file, ref.key));
   return session.print(backup_to_json(manifest), [&] { return format_backup_manifest(manifest); });
@@ -128,7 +138,7 @@ Result<std::vector<UpgradeFinding>> check_upgrade(const BackupRef& ref, const Pa
 }
 
 Result<> run_backup_verify(Session& session, const BackupOptions& options) {
-  TRY(const node::Settings settings, load_node_settings(*options.node));
+  TRY(const node::Settings settings, load_settings_to_read(*options.node, options.file));
   TRY(const BackupRef ref, resolve_backup(settings, options));
   TRY(const TempDirectory scratch, TempDirectory::create());
   const Path temp_path = scratch.path() / "tmp";
@@ -170,7 +180,10 @@ Result<> run_backup_verify(Session& session, const BackupOptions& options) {
 
 // Renames the file when it is complete. If the key is available, verifies it like `backup verify --level checksums`.
 Result<> run_backup_download(Session& session, const BackupOptions& options) {
-  TRY(const node::Settings settings, load_node_settings(*options.node));
+  // The key is needed only to find the latest backup.
+  TRY(const node::Settings settings, options.file == node::kLatestBackup
+                                         ? load_settings_to_read(*options.node, options.file)
+                                         : load_node_settings(*options.node));
   TRY(const BackupRef ref, resolve_backup(settings, options));
   Path destination = options.destination.empty() ? Path(ref.file.name) : Path(options.destination);
   std::error_code error;
@@ -183,8 +196,22 @@ Result<> run_backup_download(Session& session, const BackupOptions& options) {
                           ref.file.location(), destination.string(), format_byte_size(bytes), destination.string()));
 }
 
+Result<> write_backup_key(Session& session, const BackupOptions& options) {
+  TRY(const node::Settings settings, load_settings_to_read(*options.node, options.file));
+  TRY(const BackupRef ref, resolve_backup(settings, options));
+  TRYV(backup::read_manifest(ref.file, ref.key));
+  if (backup::read_manifest(ref.file, "")) return usage_error(tr("{} is not encrypted", ref.file.location()));
+  if (options.destination == "-") return write_stdout(ref.key + "\n");
+  TRY(FileWriter file, FileWriter::create(options.destination, 0600));  // another key must not be overwritten
+  TRYV(file.write(ref.key + "\n"));
+  TRYV(file.finish());
+  return session.print(
+      {{"file", options.destination}},
+      tr("wrote the encryption key to {}; use it as security.encryption_key_file\n", options.destination));
+}
+
 Result<> run_backup_compare(Session& session, const BackupOptions& options) {
-  TRY(const node::Settings settings, load_node_settings(*options.node));
+  TRY(const node::Settings settings, load_settings_to_read(*options.node, options.file));
   TRY(const backup::StorageFileRef file, find_named_backup(settings, options.file));
   TRYV(node::flush_state_file_if_running(settings.data_dir));
   TRY(const auto since, node::read_changes_since_backup(settings, file, SystemClock()));
@@ -231,7 +258,7 @@ bool has_node_location(const NodeSettingsOptions& options) {
 
 Result<> list_backups(Session& session, const BackupOptions& options) {
   if (!session.server_option.empty()) return list_remote_backups(session);
-  TRY(const node::Settings settings, load_node_settings(*options.node));
+  TRY(node::Settings settings, load_node_settings(*options.node));
   TRY(const auto storage, node::open_backup_storage(settings));
   // On the machine of a node, a missing directory means that there are no backups yet. Elsewhere it means nothing.
   std::error_code error;
@@ -239,6 +266,11 @@ Result<> list_backups(Session& session, const BackupOptions& options) {
     const auto state = node::find_state_file(settings);
     if (!state && has_node_location(*options.node)) return fail(state.error());
     if (!state) return list_remote_backups(session);
+  }
+  // The files are worth listing even if they cannot be opened.
+  if (const auto recovered = node::recover_encryption_key(settings, std::string(node::kLatestBackup), {}); !recovered) {
+    if (recovered.error().code != Code::invalid_argument) return recovered;
+    session.add_notice(tr("warning: {}", localize_message(recovered.error())));
   }
   TRY(const std::string key, node::load_encryption_key(settings));
   TRY(auto backups, backup::list_backups(storage, key, SystemClock().wall_time()));
@@ -323,7 +355,7 @@ ConfigTree build_config_tree(const std::vector<ReleasePtr>& configs, std::size_t
 }
 
 Result<> export_from_backup(Session& session, const BackupOptions& options) {
-  TRY(const node::Settings settings, load_node_settings(*options.node));
+  TRY(const node::Settings settings, load_settings_to_read(*options.node, options.file));
   TRY(const BackupRef backup, resolve_backup(settings, options));
   TRY(const AddressFilter filter, parse_address_filter(options.scope));
   if (filter.environment.empty()) {
@@ -387,7 +419,7 @@ void add_backup_command(CLI::App& root, Session& session) {
   command->footer(format_examples({
       "config-center backup create /backups --config /etc/config-center/config.yaml",
       "config-center backup create --data-dir ./data",
-      "config-center backup create --config /etc/config-center/config.yaml --archive included",
+      "config-center backup create --config /etc/config-center/config.yaml --archive referenced",
       "config-center backup create today.tar.zst --data-dir ./data --unencrypted",
   }));
   set_handler(*command, session, [&session, options] { return create_backup(session, *options); });
@@ -469,6 +501,15 @@ void add_backup_command(CLI::App& root, Session& session) {
       format_examples({"config-center backup export today.ccbackup dev/shop ./shop --data-dir ./data",
                        "config-center backup export today.ccbackup dev/shop/application.yaml - --data-dir ./data"}));
   set_handler(*command, session, [&session, options] { return export_from_backup(session, *options); });
+
+  command = add_command(*group, "key", "Recover the encryption key that a backup carries, with its recovery secret");
+  add_backup_argument(*command, options);
+  command->add_option("to", options->destination, "File to create, or - for standard output")
+      ->required()
+      ->type_name("FILE|-");
+  command->footer(
+      format_examples({"config-center backup key today.ccbackup encryption_key --recovery-secret-file secret"}));
+  set_handler(*command, session, [&session, options] { return write_backup_key(session, *options); });
 
   command = add_command(*group, "compare", "Show the changes since a backup, which a restore would lose");
   add_backup_argument(*command, options);

@@ -22,6 +22,10 @@ void add_node_options(CLI::App& command, const std::shared_ptr<NodeSettingsOptio
       ->type_name("FILE");
   add_setting_option(command, options, "--data-dir", "data_dir",
                      "The node's data directory; default: from its settings", "DIR");
+  if (command.get_parent() == nullptr || command.get_parent()->get_name() != "backup") return;
+  add_setting_option(command, options, "--recovery-secret-file", "backup.recovery_secret_file",
+                     "File with the secret that opens backups without their key; by default, the password of admin",
+                     "FILE");
 }
 
 Result<node::Settings> load_node_settings(const NodeSettingsOptions& options) {

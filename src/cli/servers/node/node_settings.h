@@ -19,7 +19,7 @@ struct NodeSettingsOptions {
   std::string config_path;
   std::map<std::string, std::string> overrides;  // setting → value from an option
 };
-// --config and --data-dir.
+// --config and --data-dir; for the commands of `backup`, also --recovery-secret-file.
 void add_node_options(CLI::App& command, const std::shared_ptr<NodeSettingsOptions>& options);
 // An option for a setting of the node.
 CLI::Option* add_setting_option(CLI::App& command, const std::shared_ptr<NodeSettingsOptions>& options,

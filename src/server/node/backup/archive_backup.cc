@@ -5,10 +5,12 @@
 
 #include <fmt/format.h>
 
+#include "base/async/check_stop.h"
 #include "base/async/interruptible_sleep.h"
 #include "server/archive/dump.h"
 #include "server/backup/scratch_directory.h"
 #include "server/node/backup/errors.h"
+#include "server/node/backup/key_recovery.h"
 #include "server/node/backup/restore.h"
 #include "server/node/logger.h"
 #include "store/state/feed/change_feed.h"
@@ -75,13 +77,8 @@ std::unexpected<Error> history_not_included_error(Error error) {
   return fail(std::move(error).with_context(errors::HistoryNotIncluded{}));
 }
 
-Result<HistoryCollector> make_history_collector(const Settings& settings, const Path& state_file, const Clock& clock,
-                                                const std::stop_token& stop) {
-  if (settings.database.host.empty()) return HistoryCollector();
-  if (settings.backup.archive != "included") {
-    return HistoryCollector(
-        [settings, &clock](const Path& copy, const Path&) { return read_history_reference(settings, copy, clock); });
-  }
+Result<HistoryCollector> make_dump_collector(const Settings& settings, const Path& state_file, const Clock& clock,
+                                             const std::stop_token& stop) {
   const archive::ArchiveOptions options = make_archive_options(settings);
   auto first = archive::ArchiveSnapshot::acquire(options, clock);
   if (!first) return history_not_included_error(std::move(first).error());
@@ -106,6 +103,29 @@ Result<HistoryCollector> make_history_collector(const Settings& settings, const 
   });
 }
 
+Result<HistoryCollector> make_history_collector(const Settings& settings, const Path& state_file, const Clock& clock,
+                                                const std::stop_token& stop) {
+  if (settings.database.host.empty()) return HistoryCollector();
+  if (settings.backup.archive != "included") {
+    return HistoryCollector(
+        [settings, &clock](const Path& copy, const Path&) { return read_history_reference(settings, copy, clock); });
+  }
+  Result<HistoryCollector> collect_dump = make_dump_collector(settings, state_file, clock, stop);
+  if (settings.origin_by_setting.at("backup.archive") != "default") return collect_dump;
+  // An outage of PostgreSQL must not leave the configs without backups.
+  return HistoryCollector([collect_dump, stop, reference = make_history_reference(settings)](
+                              const Path& copy, const Path& dump) -> Result<backup::ArchiveSummary> {
+    Result<backup::ArchiveSummary> dumped =
+        collect_dump ? (*collect_dump)(copy, dump) : Result<backup::ArchiveSummary>(fail(collect_dump.error()));
+    if (dumped) return dumped;
+    TRYV(check_not_stopped(stop));
+    TRYV(remove_tree(dump));
+    backup::ArchiveSummary out = reference;
+    out.position_read_error = dumped.error().message;
+    return out;
+  });
+}
+
 }  // namespace
 
 archive::ArchiveOptions make_archive_options(const Settings& settings) {
@@ -123,11 +143,13 @@ archive::ArchiveOptions make_archive_options(const Settings& settings) {
 
 Result<backup::CreateBackupOptions> make_backup_options(const Settings& settings, const Path& state_file,
                                                         const Clock& clock, const std::stop_token& stop) {
+  TRY(auto recovery_hashes, list_recovery_hashes(settings, state_file));
   TRY(auto history, make_history_collector(settings, state_file, clock, stop));
   return backup::CreateBackupOptions{.state_file = state_file,
                                      .scratch_dir = settings.temp_dir,
                                      .node_id = settings.raft.node_id,
                                      .write_archive_dump = std::move(history),
+                                     .recovery_hashes = std::move(recovery_hashes),
                                      .stop = stop};
 }
 

@@ -19,9 +19,9 @@ namespace cc::node {
 archive::ArchiveOptions make_archive_options(const Settings& settings);
 
 // Returns the options for backing up `state_file`. If an archive is configured, backup.archive selects how its history
-// is handled. With "referenced", an unreachable archive is only recorded in the manifest. With "included", this call
-// takes a snapshot of the archive. That snapshot is no newer than the backed-up state, so a restored node has every
-// change that it lacks. `clock` must outlive the result.
+// is handled. With "included", this call takes a snapshot of the archive. That snapshot is no newer than the backed-up
+// state, so a restored node has every change that it lacks. An unusable archive is only recorded in the manifest,
+// unless "included" was set explicitly. `clock` must outlive the result.
 Result<backup::CreateBackupOptions> make_backup_options(const Settings& settings, const Path& state_file,
                                                         const Clock& clock, const std::stop_token& stop = {});
 

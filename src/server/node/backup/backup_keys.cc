@@ -1,6 +1,10 @@
 #include "server/node/backup/backup_keys.h"
 
+#include <algorithm>
+
+#include "base/crypto/crypto.h"
 #include "base/system/file.h"
+#include "base/text/text.h"
 
 namespace cc::node {
 
@@ -34,9 +38,14 @@ Result<> persist_encryption_key(const Settings& settings) {
   const Path file = settings.data_dir / "secrets" / "encryption_key";
   const std::string& key = settings.security.encryption_key;
   if (!settings.vault.url.empty()) return {};  // the key must not be on a disk
-  std::error_code error;
-  if (key.empty() || settings.is_production() || !settings.raft.secret.empty() || std::filesystem::exists(file, error))
-    return {};
+  if (key.empty() || settings.is_production() || !settings.raft.secret.empty()) return {};
+  const auto existing = read_file(file);
+  if (!existing && existing.error().code != Code::not_found) return fail(existing.error());
+  if (existing) {
+    if (std::ranges::count(encryption_keys(settings), std::string(trim(*existing))) > 0) return {};
+    // The data that the restore moves aside, and their backups, still need this key.
+    TRYV(write_file(file.string() + ".before-restore-" + random_id(), *existing, 0600));
+  }
   TRYV(make_directories(file.parent_path(), 0700));
   return write_file(file, key + "\n", 0600);
 }

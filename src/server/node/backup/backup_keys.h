@@ -18,15 +18,14 @@ Result<std::string> load_encryption_key(Settings settings);
 // matches, returns the former, so that reading the backup reports the mismatch.
 Result<std::string> find_backup_encryption_key(const Settings& settings, const backup::StorageFileRef& backup);
 
-// Returns the file that holds a generated encryption key, without which no backup can be decrypted. Empty if the key is
-// configured or derived from raft.secret.
+// Returns the file that holds a generated encryption key. Empty if the key is configured or derived from raft.secret.
 Path generated_encryption_key_path(const Settings& settings);
 
 // Returns load_encryption_key(), followed by the previous keys.
 Result<std::vector<std::string>> current_and_previous_keys(Settings settings);
 
 // A node without configured secrets generates them. Restored data are encrypted with the key of the restoring command,
-// so this makes the node use the same key.
+// so this makes the node use the same key. Another key that the node has generated is kept under a new name.
 Result<> persist_encryption_key(const Settings& settings);
 
 }  // namespace cc::node

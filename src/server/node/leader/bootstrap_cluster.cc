@@ -6,6 +6,7 @@
 #include "server/identity/password.h"
 #include "server/node/errors.h"
 #include "server/node/raft_future.h"
+#include "server/node/token_audiences.h"
 #include "store/encryption/keyring.h"
 #include "store/proto/command.pb.h"
 #include "store/state/outcome_error.h"
@@ -41,7 +42,7 @@ Result<GeneratedPassword> load_or_generate_password(const Path& data_dir) {
   const auto password = read_file(password_file(data_dir));
   if (id && password && !trim(*id).empty())
     return GeneratedPassword{.cluster_id = std::string(trim(*id)), .password = std::string(trim(*password))};
-  GeneratedPassword result{.cluster_id = random_id(), .password = random_password(kPasswordLength)};
+  GeneratedPassword result{.cluster_id = make_cluster_id(), .password = random_password(kPasswordLength)};
   TRYV(write_file(password_marker_path(data_dir), result.cluster_id + "\n", 0600));
   TRYV(write_file(password_file(data_dir), result.password + "\n", 0600));
   return result;
@@ -126,7 +127,7 @@ Result<> bootstrap_cluster(const BootstrapClusterOptions& options, const std::st
           configured.file.empty() ? InitialAdminPassword::kEnvVariable : InitialAdminPassword::kFileEnvVariable;
       return fail(Code::invalid_argument, std::move(password).error().with_context(variable));
     }
-    credentials = {.cluster_id = random_id(), .password = *std::move(password)};
+    credentials = {.cluster_id = make_cluster_id(), .password = *std::move(password)};
   }
   auto result = propose_initialization(options, credentials, stop);
   // Another node may have created the cluster while the password was stored.

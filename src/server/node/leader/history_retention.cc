@@ -65,7 +65,7 @@ Result<bool> purge_batch(const LeaderJobContext& context, const state::Queries::
   if (is_empty && archived == expired.archive_progress && !clock_update) return false;
 
   log::Command command = make_purge_command(expired, archived, now);
-  command.mutable_purge_history()->set_outcome_ttl_ms(static_cast<std::uint64_t>(policy.history_ttl.count()));
+  command.mutable_purge_history()->set_outcome_ttl_ms(static_cast<std::uint64_t>(context.settings.history.age.count()));
   if (clock_update) command.mutable_purge_history()->set_elapsed_ms(static_cast<std::uint64_t>(clock_update->count()));
   RaftFuture<std::string> future;
   context.log.propose(command.SerializeAsString(), kRetentionTimeout, future.make_completion_callback());
@@ -94,13 +94,21 @@ log::Command make_purge_command(const state::Queries::PurgeCandidates& expired, 
   return command;
 }
 
+state::Queries::RetentionPolicy make_history_retention_policy(const Settings& settings) {
+  // These are the largest values of the settings. Greater ones could overflow in the queries.
+  constexpr std::uint64_t kAllReleases = 1'000'000'000;
+  constexpr milliseconds kForever = std::chrono::days(36500);
+  const auto applies = [&](const char* setting) {
+    return !settings.database.host.empty() || settings.origin_by_setting.at(setting) != "default";
+  };
+  return {.max_releases_per_config = applies("history.releases") ? settings.history.releases : kAllReleases,
+          .audit_ttl = applies("history.audit") ? settings.history.audit : kForever,
+          .history_ttl = applies("history.age") ? settings.history.age : kForever,
+          .revoked_token_ttl = std::max<milliseconds>(settings.security.jwt_expiration, std::chrono::hours(24))};
+}
+
 void run_history_retention(const LeaderJobContext& context, const std::stop_token& stop) {
-  const Settings& settings = context.settings;
-  const state::Queries::RetentionPolicy policy{
-      .max_releases_per_config = settings.history.releases,
-      .audit_ttl = settings.history.audit,
-      .history_ttl = settings.history.age,
-      .revoked_token_ttl = std::max<milliseconds>(settings.security.jwt_expiration, std::chrono::hours(24))};
+  const state::Queries::RetentionPolicy policy = make_history_retention_policy(context.settings);
   const milliseconds min_age = std::min(policy.audit_ttl, policy.history_ttl);
   ElapsedTimeTracker elapsed(context.clock, std::clamp(min_age / 50, kPurgeInterval, kClusterClockInterval));
   std::string cursor;

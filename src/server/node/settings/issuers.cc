@@ -142,9 +142,10 @@ Result<> validate_jwks_url(const std::string& url) {
 
 Result<std::vector<std::string>> parse_audiences(std::string_view text) {
   std::vector<std::string> audiences;
+  if (trim(text).empty()) return audiences;
   for (const std::string_view entry : split(text, ','))
     audiences.emplace_back(trim(entry));
-  if (audiences.empty() || std::ranges::any_of(audiences, &std::string::empty)) return fail(errors::AudienceEmpty{});
+  if (std::ranges::any_of(audiences, &std::string::empty)) return fail(errors::AudienceEmpty{});
   return audiences;
 }
 

@@ -37,6 +37,7 @@ Result<> configure_in_cluster_issuer(IssuerSettings& issuer, const Path& service
 // Keys must come over HTTPS, or from this machine.
 Result<> validate_jwks_url(const std::string& url);
 
+// Parses a comma-separated list, which may be empty.
 Result<std::vector<std::string>> parse_audiences(std::string_view text);
 
 }  // namespace cc::node

@@ -1,30 +1,16 @@
 #include "server/node/settings/security_warnings.h"
 
-#include <boost/asio/ip/address.hpp>
-
 #include "server/node/settings/errors.h"
+#include "server/node/settings/network_protection.h"
 #include "server/node/settings/secret_strength.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::node {
-namespace {
-
-bool is_loopback(const std::string& host) {
-  boost::system::error_code parse_error;
-  const auto address = boost::asio::ip::make_address(host, parse_error);
-  return parse_error ? host == "localhost" : address.is_loopback();
-}
-
-}  // namespace
 
 std::vector<MessageArg> collect_security_warnings(const Settings& settings) {
   std::vector<MessageArg> warnings;
-  const auto& server = settings.server;
-  if (settings.is_production() && server.tls_certificate_file.empty() && !server.tls_ends_at_proxy &&
-      !is_loopback(server.host)) {
-    warnings.emplace_back(errors::WarningPlainHttp{});
-  }
-  if (settings.security.anonymous_read && !is_loopback(server.host)) {
+  if (has_unverified_observers(settings)) warnings.emplace_back(errors::WarningObserversWithoutCertificates{});
+  if (settings.security.anonymous_read && !is_loopback_host(settings.server.host)) {
     warnings.emplace_back(errors::WarningAnonymousRead{});
   }
   if (settings.ldap.plain_text && settings.ldap.servers.contains("ldap://"))

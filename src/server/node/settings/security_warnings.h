@@ -10,7 +10,7 @@ namespace cc::node {
 struct Settings;
 
 // Warnings with what to do: about reading without a login on an address that other machines reach. In production also
-// about plain HTTP there, and about weak secrets.
+// about observers without certificates, and about weak secrets.
 std::vector<MessageArg> collect_security_warnings(const Settings& settings);
 
 }  // namespace cc::node

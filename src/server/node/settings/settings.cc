@@ -15,6 +15,7 @@
 #include "base/text/text.h"
 #include "documents/settings/yaml_field_reader.h"
 #include "server/node/settings/errors.h"
+#include "server/node/settings/network_protection.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/secret_strength.h"
 #include "store/consensus/errors.h"
@@ -327,6 +328,7 @@ Result<Settings> load_settings(const SettingSources& sources) {
   derive_raft_address(settings);
   TRYV(derive_join_settings(settings));
   adapt_defaults(settings, sources);
+  derive_database_sslmode(settings);
   read_admin_password_env(settings, sources);
   TRYV(validate_combinations(settings));
   return settings;

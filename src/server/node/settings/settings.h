@@ -82,7 +82,7 @@ struct Settings {
   struct {
     std::string jwt_secret, previous_jwt_secret, encryption_key, previous_encryption_key;
     std::chrono::milliseconds jwt_expiration;
-    bool local_passwords, anonymous_read;
+    bool local_passwords, anonymous_read, trusted_network;
     std::string anonymous_hosts;
     std::string shared_application;
     unsigned login_failures;
@@ -134,7 +134,7 @@ struct Settings {
   struct {
     std::string cron;
     bool enabled;
-    std::string restore_from;
+    std::string restore_from, recovery_secret;
     std::chrono::milliseconds restored_every;  // 0 for never
     unsigned max_backups;
     std::chrono::milliseconds max_age;
@@ -157,6 +157,7 @@ struct Settings {
   // An observer needs no security.jwt_secret.
   bool is_observer() const { return raft.join_as == "observer"; }
   bool is_production() const { return app_env == "production"; }
+  bool restores_at_start() const { return !backup.restore_from.empty() && backup.restore_from != "none"; }
   Path state_file() const { return data_dir / "state.db"; }
 
   // Setting → "default", or its file, variable or flag.
@@ -197,8 +198,8 @@ Result<Settings> load_settings(const SettingSources& sources);
 // Rejects short secrets, and a missing raft.secret if there are other nodes. In production, also rejects missing and
 // well-known secrets. Writes nothing.
 Result<> validate_secrets(const Settings& settings);
-// Rejects everything else that would keep a node from starting: invalid peers and addresses, and missing or invalid
-// files and secrets. Writes nothing.
+// Rejects everything else that would keep a node from starting: invalid peers and addresses, missing or invalid
+// files and secrets, and unprotected connections in production. Writes nothing.
 Result<> validate_settings(const Settings& settings);
 
 // Rejects files with secrets, including the settings file, that are world-writable or, in production, world-readable.

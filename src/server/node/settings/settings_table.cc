@@ -156,7 +156,8 @@ std::vector<SettingDescriptor> make_table() {
                                   "IP addresses that may use plain HTTP on the HTTPS port, or all",
                                   AT(server.tls_plain_http_from)),
                      http::validate_plain_http_allowlist),
-      make_setting("server.tls.ends_at_proxy", "false", "a proxy terminates TLS, so do not warn about plain HTTP",
+      make_setting("server.tls.ends_at_proxy", "false",
+                   "a proxy terminates TLS, so production may serve plain HTTP to other machines",
                    AT(server.tls_ends_at_proxy)),
 
       with_validator(
@@ -170,7 +171,9 @@ std::vector<SettingDescriptor> make_table() {
       make_setting("database.username", "", "PostgreSQL user name", AT(database.username)),
       make_secret_setting("database.password", "PostgreSQL password", AT(database.password)),
       make_setting("database.database", "", "database name", AT(database.database)),
-      make_choice_setting("database.sslmode", "prefer", "whether to use TLS and what to verify, as in libpq",
+      make_choice_setting("database.sslmode", "prefer",
+                          "whether to use TLS and what to verify, as in libpq. Unless set, verify-full for other "
+                          "machines in production or with root_certificate, except on a trusted network",
                           AT(database.sslmode), {"disable", "allow", "prefer", "require", "verify-ca", "verify-full"}),
       make_setting("database.root_certificate", "", "PEM CA certificates for verify-ca and verify-full",
                    AT(database.root_certificate)),
@@ -180,14 +183,15 @@ std::vector<SettingDescriptor> make_table() {
                          24h * 365),
 
       make_range_setting("history.releases", "100000",
-                         "how many releases a node keeps per config; with an archive, only archived history is removed",
+                         "how many releases a node keeps per config; unless set, all that are not archived",
                          AT(history.releases), 1, 1'000'000'000),
-      make_range_setting(
-          "history.age", "730d",
-          "how long a node keeps replaced releases, deleted configs, ended changes and revoked access keys",
-          AT(history.age), 1s, 24h * 36500),
+      make_range_setting("history.age", "730d",
+                         "how long a node keeps replaced releases, deleted configs, ended changes and revoked access "
+                         "keys; unless set, until they are archived too",
+                         AT(history.age), 1s, 24h * 36500),
       make_range_setting("history.audit", "3650d",
-                         "how long a node keeps audit records, up to a million changes and 100,000 refused requests",
+                         "how long a node keeps audit records, up to a million changes and 100,000 refused requests; "
+                         "unless set, until they are archived too",
                          AT(history.audit), 1s, 24h * 36500),
 
       make_setting("cache.host", "",
@@ -301,6 +305,10 @@ std::vector<SettingDescriptor> make_table() {
           "that it "
           "can be removed",
           AT(security.previous_encryption_key)),
+      make_setting("security.trusted_network", "false",
+                   "nobody else can read or join the network, so production may do without certificates for HTTP, "
+                   "PostgreSQL and observers",
+                   AT(security.trusted_network)),
       make_setting("security.anonymous_read", "false",
                    "allow anonymous clients to read and watch all configs except secret ones",
                    AT(security.anonymous_read)),
@@ -417,8 +425,9 @@ std::vector<SettingDescriptor> make_table() {
                                   "mappings with name and issuer",
                                   AT(workloads.issuers)),
                      parse_issuers),
-      with_validator(make_setting("workloads.audiences", "config-center",
-                                  "audiences accepted in workload tokens; add the URLs that your CI jobs use",
+      with_validator(make_setting("workloads.audiences", "",
+                                  "audiences accepted in workload tokens; empty: config-center-CLUSTER_ID, and "
+                                  "config-center if the cluster was created before 2.1",
                                   AT(workloads.audiences)),
                      parse_audiences),
 
@@ -524,14 +533,18 @@ std::vector<SettingDescriptor> make_table() {
           "idle: backups use only spare CPU time, which can be very slow on a busy machine; normal: backups run at "
           "full speed",
           AT(backup.priority), {"idle", "normal"})),
-      make_choice_setting("backup.archive", "referenced",
-                          "referenced: backups hold only the archive's location and position; included: also its rows",
+      make_choice_setting("backup.archive", "included",
+                          "included: backups hold the archive's rows; referenced: only its location and position. "
+                          "Unless set, a backup is also made while the archive is unavailable",
                           AT(backup.archive), {"referenced", "included"}),
-      make_setting(
-          "backup.restore_from", "",
-          "start a new cluster from this backup: latest, a name in backup.storage, or a file. Ignored if any node in "
-          "raft.peers has data",
-          AT(backup.restore_from)),
+      make_setting("backup.restore_from", "",
+                   "start a new cluster from this backup: latest, a name in backup.storage, or a file; none: start "
+                   "empty although there are backups. Ignored if any node in raft.peers has data",
+                   AT(backup.restore_from)),
+      make_secret_setting(
+          "backup.recovery_secret",
+          "opens backups without the encryption key; empty: the password of admin, if the node generated its key",
+          AT(backup.recovery_secret)),
       make_setting("backup.verify.restored_every", "0s",
                    "how often the leader runs a trial restore, which needs three times the size of the state in "
                    "temp_dir; 0s: never",

@@ -11,7 +11,9 @@
 #include "base/crypto/crypto.h"
 #include "base/test_errors.h"
 #include "base/test_source_path.h"
+#include "server/node/leader/history_retention.h"
 #include "server/node/settings/allowed_hosts.h"
+#include "server/node/settings/network_protection.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/secret_strength.h"
 #include "server/node/settings/security_warnings.h"
@@ -176,18 +178,53 @@ TEST_F(SettingsTest, FindsErrorsBeforeTheStart) {
   EXPECT_THAT(checked("monitoring: {alert_rules: /nowhere}"), HasSubstr("/nowhere"));
 }
 
-TEST_F(SettingsTest, WarnsOfANodeInProductionWithoutTls) {
-  const auto exposures = [&](const std::string& server) {
-    return english_security_warnings(load("app_env: production\nserver: {" + server + "}").value());
+TEST_F(SettingsTest, ProductionProtectsConnectionsToOtherMachines) {
+  flags_["data_dir"] = directory_.path().string();
+  const auto checked = [&](const std::string& yaml) {
+    const auto protection = check_network_protection(load("app_env: production\n" + yaml).value());
+    return protection ? std::string("fine") : protection.error().message;
   };
-  EXPECT_THAT(exposures("host: 0.0.0.0"), testing::ElementsAre(HasReason("warning_plain_http")));
-  EXPECT_THAT(exposures("host: 10.0.0.21"), testing::SizeIs(1));
-  EXPECT_THAT(exposures("host: 127.0.0.1"), testing::IsEmpty());
-  EXPECT_THAT(exposures("host: localhost"), testing::IsEmpty());
-  EXPECT_THAT(exposures("host: 0.0.0.0, tls: {ends_at_proxy: true}"), testing::IsEmpty());
-  EXPECT_THAT(exposures("host: 0.0.0.0, tls: {certificate_file: a, key_file: b}"), testing::IsEmpty());
-  EXPECT_THAT(english_security_warnings(load("server: {host: 0.0.0.0}").value()), testing::IsEmpty())
-      << "it is a development's";
+  const std::string observer = "raft: {node_id: 2, address: 'b:1', join_as: observer, peers: '1@a:1'}";
+  const std::map<std::string, std::string> refused{
+      {"server: {host: 0.0.0.0}", "server.tls.certificate_file"},
+      {"server: {host: 10.0.0.21}", "server.tls.ends_at_proxy"},
+      {"database: {host: '127.0.0.1,db:5433'}", "database.root_certificate"},
+      {"database: {host: db, sslmode: prefer}", "verify-full"},
+      {"database: {host: db, sslmode: disable}", "verify-full"},
+      {observer, "raft.tls"}};
+  for (const auto& [yaml, advice] : refused) {
+    EXPECT_THAT(checked(yaml), HasSubstr(advice)) << yaml;
+    EXPECT_EQ(checked(yaml + "\nsecurity: {trusted_network: true}"), "fine") << yaml;
+    EXPECT_TRUE(check_network_protection(load(yaml).value())) << "in development: " << yaml;
+  }
+  for (const char* yaml : {"server: {host: localhost}", "server: {host: 0.0.0.0, tls: {ends_at_proxy: true}}",
+                           "server: {host: '::', tls: {certificate_file: a, key_file: b}}",
+                           "database: {host: '127.0.0.1:5433,[::1]:5432,/run/postgresql'}",
+                           "database: {host: db, root_certificate: ca}", "database: {host: db, sslmode: require}"})
+    EXPECT_EQ(checked(yaml), "fine") << yaml;
+
+  ASSERT_TRUE(write_file(directory_.path() / "state.db", ""));
+  EXPECT_EQ(checked(observer), "fine") << "an upgrade must not lock it out";
+  EXPECT_THAT(english_security_warnings(load("app_env: production\n" + observer).value()),
+              testing::ElementsAre(HasReason("warning_observers_without_certificates")));
+}
+
+TEST_F(SettingsTest, VerifiesADatabaseOnAnotherMachineByDefault) {
+  const auto mode = [&](const std::string& yaml) { return load(yaml).value().database.sslmode; };
+  EXPECT_EQ(mode("{app_env: production, database: {host: db}}"), "verify-full");
+  EXPECT_EQ(mode("database: {host: db, root_certificate: ca}"), "verify-full");
+  EXPECT_EQ(mode("{app_env: production, database: {host: localhost}}"), "prefer");
+  EXPECT_EQ(mode("{app_env: production, database: {host: db}, security: {trusted_network: true}}"), "prefer");
+}
+
+TEST_F(SettingsTest, HistoryExpiresByDefaultOnlyWithAnArchive) {
+  const auto policy = [&](const std::string& yaml) { return make_history_retention_policy(load(yaml).value()); };
+  EXPECT_EQ(policy("").history_ttl, std::chrono::days(36500));
+  EXPECT_EQ(policy("").audit_ttl, std::chrono::days(36500));
+  EXPECT_EQ(policy("").max_releases_per_config, 1'000'000'000u);
+  EXPECT_EQ(policy("history: {age: 730d}").history_ttl, std::chrono::days(730));
+  EXPECT_EQ(policy("database: {host: db}").history_ttl, std::chrono::days(730));
+  EXPECT_EQ(policy("database: {host: db}").max_releases_per_config, 100'000u);
 }
 
 TEST_F(SettingsTest, WarnsOfLoginsThatAvoidTheSecondFactor) {

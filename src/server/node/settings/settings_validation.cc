@@ -12,12 +12,14 @@
 
 #include "base/clock.h"
 #include "net/http/server.h"
+#include "server/identity/password.h"
 #include "server/node/backup/backup_scheduler.h"
 #include "server/node/data_directory.h"
 #include "server/node/monitoring/alert_sender.h"
 #include "server/node/settings/errors.h"
 #include "server/node/settings/issuers.h"
 #include "server/node/settings/ldap_options.h"
+#include "server/node/settings/network_protection.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/settings.h"
 #include "server/node/settings/vault.h"
@@ -119,6 +121,11 @@ Result<> validate_settings(const Settings& settings) {
   TRYV(check_tls("server.tls", server.tls_certificate_file, server.tls_key_file, server.tls_client_ca_file));
   TRYV(check_tls("raft.tls", raft.tls_certificate_file, raft.tls_key_file, raft.tls_ca_file));
   TRYV(check_name_in_certificate(settings));
+  TRYV(check_network_protection(settings));
+  if (const std::string& secret = settings.backup.recovery_secret; !secret.empty()) {
+    if (auto strong = identity::validate_password_strength(secret); !strong)
+      return fail(std::move(strong).error().with_context("backup.recovery_secret"));
+  }
   if (settings.backup.enabled) {
     if (auto opened = open_backup_storage(settings); !opened)
       return fail(std::move(opened).error().with_context("backup.storage"));

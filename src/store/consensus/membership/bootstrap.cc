@@ -61,7 +61,7 @@ BootstrapStatus evaluate_bootstrap(const Options& options, MemberId self,
       const NodeInfo& other = found->second;
       reason = other.initial_members_text != names ? ", which has other raft.peers than this node"
                : other.restoring != options.restore_from_backup
-                   ? ", which differs from this node in backup.restore_from"
+                   ? ", which differs from this node in backup.restore_from, or in whether it finds backups"
                : other.initial_member_ids != ids ? ", which is not connected to all other nodes yet"
                                                  : "";
       if (reason.empty()) continue;
