@@ -10,9 +10,10 @@ as_node() {
   (cd / && runuser -u "$node_user" -- "$@" --config "$node_settings")
 }
 
+# As root, because the node's user cannot create the data directory: systemd does that.
 validate_settings() {
-  : "${target_binary?}"
-  as_node "$target_binary" node settings check >/dev/null
+  : "${target_binary?}" "${node_settings?}"
+  "$target_binary" node settings check "$node_settings" >/dev/null
 }
 
 check_settings_accepted() {

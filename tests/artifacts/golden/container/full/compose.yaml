@@ -27,6 +27,7 @@ x-node: &node
     retries: 3
     start_period: 20s
   depends_on:
+    move-backups: {condition: service_completed_successfully, required: false}
     postgresql-db1: {condition: service_started}
     postgresql-db2: {condition: service_started}
     postgresql-db3: {condition: service_started}
@@ -40,7 +41,9 @@ x-node: &node
       limits: {cpus: "${NODE_CPUS:?}", memory: "${NODE_MEMORY:?}", pids: 512}
 
 x-node-environment: &node-environment
+  CONFIG_CENTER_BACKUP_RESTORE_FROM: "${RESTORE_FROM:-}"
   APP_ENV: "production"
+  CONFIG_CENTER_BACKUP_STORAGE_PATH: "/var/lib/config-center-backups"
   CONFIG_CENTER_CACHE_PASSWORD_FILE: "/run/secrets/cache_password"
   CONFIG_CENTER_CACHE_SENTINELS: "sentinel-cache1:26379,sentinel-cache2:26379,sentinel-mon:26379"
   CONFIG_CENTER_CACHE_SENTINEL_PASSWORD_FILE: "/run/secrets/cache_password"
@@ -130,6 +133,7 @@ services:
     ports: ["8850:8849/tcp"]
     volumes:
       - {type: volume, source: "config-center-app1", target: "/var/lib/config-center"}
+      - {type: bind, source: "./backups/nodes", target: "/var/lib/config-center-backups"}
       - {type: bind, source: "/etc/ssl/certs", target: "/etc/ssl/certs", read_only: true}
 
   config-center-app2:
@@ -142,6 +146,7 @@ services:
     ports: ["8851:8849/tcp"]
     volumes:
       - {type: volume, source: "config-center-app2", target: "/var/lib/config-center"}
+      - {type: bind, source: "./backups/nodes", target: "/var/lib/config-center-backups"}
       - {type: bind, source: "/etc/ssl/certs", target: "/etc/ssl/certs", read_only: true}
 
   config-center-app3:
@@ -153,7 +158,30 @@ services:
     ports: ["8852:8849/tcp"]
     volumes:
       - {type: volume, source: "config-center-app3", target: "/var/lib/config-center"}
+      - {type: bind, source: "./backups/nodes", target: "/var/lib/config-center-backups"}
       - {type: bind, source: "/etc/ssl/certs", target: "/etc/ssl/certs", read_only: true}
+
+  # Up to version 2.0, the nodes kept their backups with their data.
+  move-backups:
+    <<: *service
+    image: "${CONFIG_CENTER_IMAGE:?}"
+    user: "10001:10001"
+    hostname: move-backups
+    command: ["deploy", "move-backups", "/nodes/config-center-app1", "/nodes/config-center-app2", "/nodes/config-center-app3"]
+    environment:
+      CONFIG_CENTER_BACKUP_STORAGE_PATH: "/var/lib/config-center-backups"
+    restart: "no"
+    network_mode: none
+    healthcheck: {disable: true}
+    tmpfs: [/var/lib/config-center]
+    volumes:
+      - {type: bind, source: "./backups/nodes", target: "/var/lib/config-center-backups"}
+      - {type: volume, source: "config-center-app1", target: "/nodes/config-center-app1"}
+      - {type: volume, source: "config-center-app2", target: "/nodes/config-center-app2"}
+      - {type: volume, source: "config-center-app3", target: "/nodes/config-center-app3"}
+    deploy:
+      resources:
+        limits: {cpus: "1", memory: "256m", pids: 64}
 
   postgresql-db1:
     <<: *service

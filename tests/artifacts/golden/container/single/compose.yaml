@@ -26,12 +26,16 @@ x-node: &node
     timeout: 3s
     retries: 3
     start_period: 20s
+  depends_on:
+    move-backups: {condition: service_completed_successfully, required: false}
   deploy:
     resources:
       limits: {cpus: "${NODE_CPUS:?}", memory: "${NODE_MEMORY:?}", pids: 512}
 
 x-node-environment: &node-environment
+  CONFIG_CENTER_BACKUP_RESTORE_FROM: "${RESTORE_FROM:-}"
   APP_ENV: "production"
+  CONFIG_CENTER_BACKUP_STORAGE_PATH: "/var/lib/config-center-backups"
   CONFIG_CENTER_MONITORING_PROMETHEUS_PORT: "8849"
   CONFIG_CENTER_SECURITY_ENCRYPTION_KEY_FILE: "/run/secrets/encryption_key"
   CONFIG_CENTER_SECURITY_JWT_SECRET_FILE: "/run/secrets/jwt_secret"
@@ -53,6 +57,27 @@ services:
     ports: ["8848:8848/tcp", "9848:9848/tcp"]
     volumes:
       - {type: volume, source: "config-center", target: "/var/lib/config-center"}
+      - {type: bind, source: "./backups/nodes", target: "/var/lib/config-center-backups"}
+
+  # Up to version 2.0, the nodes kept their backups with their data.
+  move-backups:
+    <<: *service
+    image: "${CONFIG_CENTER_IMAGE:?}"
+    user: "10001:10001"
+    hostname: move-backups
+    command: ["deploy", "move-backups", "/nodes/config-center"]
+    environment:
+      CONFIG_CENTER_BACKUP_STORAGE_PATH: "/var/lib/config-center-backups"
+    restart: "no"
+    network_mode: none
+    healthcheck: {disable: true}
+    tmpfs: [/var/lib/config-center]
+    volumes:
+      - {type: bind, source: "./backups/nodes", target: "/var/lib/config-center-backups"}
+      - {type: volume, source: "config-center", target: "/nodes/config-center"}
+    deploy:
+      resources:
+        limits: {cpus: "1", memory: "256m", pids: 64}
 
 volumes:
   config-center: {}

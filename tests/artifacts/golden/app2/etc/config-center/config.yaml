@@ -4,6 +4,9 @@
 app_env: production
 data_dir: /var/lib/config-center
 
+backup:
+  storage.path: /var/lib/config-center-backups
+
 cache:
   password_file: /etc/config-center/secrets/cache.password
   sentinel_password_file: /etc/config-center/secrets/cache.sentinel_password
