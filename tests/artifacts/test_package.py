@@ -313,11 +313,13 @@ def test_upgrade_fails_if_the_running_node_would_not_start_again(deb_root, tmp_p
     secrets = {name: os.urandom(32).hex() for name in ("jwt_secret", "encryption_key")}
     settings = json.dumps({"app_env": "production", "server": {"host": "0.0.0.0"}, "security": secrets})
     script = f"""set -e
-        mount -t tmpfs -o mode=755 none /run; mkdir -p /run/systemd/system /run/bin /run/deb /run/etc
+        mount -t tmpfs -o mode=755 none /run; mkdir -p /run/systemd/system /run/bin /run/deb /run/etc; mkdir -m 777 /run/data
         cp -a /etc/. /run/etc; mount --bind /run/etc /etc; mount --bind {deb_root} /run/deb; chmod 755 /run/deb
         mount -t overlay -o lowerdir=/run/deb/usr:/usr none /usr
         mkdir -p /etc/config-center; echo '{settings}' >/etc/config-center/config.yaml
-        env -i DATA_DIR=/run/data {variable} /bin/sleep 600 &
+        adduser --system --group --quiet --no-create-home config-center
+        chgrp config-center /etc/config-center/config.yaml; chmod 640 /etc/config-center/config.yaml
+        env -i DATA_DIR=/run/data/node {variable} /bin/sleep 600 &
         until [ "$(cat /proc/$!/comm)" = sleep ]; do sleep 0.05; done
         printf '#!/bin/sh\\n[ "$1" != show ] || echo %s\\n' $! >/run/bin/systemctl; chmod 755 /run/bin/systemctl
         PATH=/run/bin:/usr/sbin:/usr/bin sh {ROOT}/packaging/debian/postinst configure 2.0.0"""

@@ -285,16 +285,14 @@ def undo_failures(small, broken, first_release, key):
     assert_undone(*upgrade, topology="".join(line for line in TOPOLOGY.splitlines(True) if "load_balancer" not in line))
 
     # The data cannot be restored: the file is too large for the node.
-    limits = pathlib.Path("/etc/security/limits.d/test.conf")
-    limits.write_text("config-center hard fsize 50\n")
-    assert_undone(*rollback)
-    limits.unlink()
-
-    # The data is restored, but the node does not start with it.
     program = first_release / "bin/config-center"
     real = program.rename(program.with_name("real"))
-    program.write_text(f'#!/bin/sh\n[ "$1" != serve ] && exec {real} "$@"\n')
+    program.write_text(f'#!/bin/sh\n[ "$2" != restore ] || ulimit -f 100\nexec {real} "$@"\n')
     program.chmod(0o755)
+    assert_undone(*rollback)
+
+    # The data is restored, but the node does not start with it.
+    program.write_text(f'#!/bin/sh\n[ "$1" != serve ] && exec {real} "$@"\n')
     assert_undone(*rollback)
     real.replace(program)
     slow.unlink()
