@@ -10,7 +10,14 @@ from harness.accounts import make_key
 from harness.client import Client, config_path, log_in
 from harness.cluster.cluster import SECRETS
 from harness.cluster.publishing import publish
-from harness.cluster.restore import restore, restore_command, restore_nodes, restore_stopped_nodes, start
+from harness.cluster.restore import (
+    latest_comparison,
+    restore,
+    restore_command,
+    restore_nodes,
+    restore_stopped_nodes,
+    start,
+)
 from harness.command import Command
 from harness.encryption import encrypt, wait_until_keys_retired
 from harness.errors import has_reason

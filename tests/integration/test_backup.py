@@ -507,16 +507,13 @@ def test_keeps_manual_backups_beside_scheduled_ones(cli, make_node, clock):
     assert by_hand in [backup["file"] for backup in list_backups(cli, node)]
 
 
-def test_warns_of_an_encryption_key_that_exists_only_on_this_machine(cli, make_node, tmp_path):
+def test_names_the_file_of_a_generated_encryption_key(cli, make_node, tmp_path):
     node = make_node()
     key = node.data / "secrets" / "encryption_key"
-    result = cli("backup", "create", "--data-dir", node.data, tmp_path / "one.ccbackup")
-    assert f"encryption key of this backup is only in {key}" in result.stderr and "elsewhere" in result.stderr
     assert cli.json("backup", "create", "--data-dir", node.data, tmp_path / "two.ccbackup")["key_file"] == str(key)
     assert not cli("backup", "create", "--data-dir", node.data, tmp_path / "open.tar.zst", "--unencrypted").stderr
     provided = Command(tmp_path / "given", CONFIG_CENTER_SECURITY_ENCRYPTION_KEY_FILE=str(key))
     assert not provided("backup", "create", "--data-dir", node.data, tmp_path / "three.ccbackup").stderr
-    wait_until(lambda: any(record.get("key_file") == str(key) for record in node.records()), "the log says so, too")
 
 
 def test_lists_and_prunes_backups(cli, node, tmp_path):

@@ -113,7 +113,7 @@ def test_a_deleted_application_returns_with_its_rules_but_without_its_access(cli
     admin = log_in(node)
     admin.publish(ADDRESS, "pool: 4\n")
     admin.put("/v1/schemas/dev/shop/default/db.yaml", {"required": ["pool"]}, expect=201)
-    admin.put("/v1/applications/shop", {"anonymous_read": ["dev"]}, expect=200)
+    admin.put("/v1/applications/shop", {"anonymous_read": {"dev": True}}, expect=200)
     key = make_key(admin, "shop", environment="dev")
     backup = back_up(cli, node, tmp_path)
     admin.delete(config_path(ADDRESS), expect=200)
@@ -139,7 +139,7 @@ def test_access_that_an_intruder_has_granted_can_be_discarded(cli, make_node, tm
     add_viewer(admin, "intruder")
     admin.post("/v1/users/li/grants", {"role": "admin"}, expect=200)
     admin.put("/v1/users/li", {"password": "the new words of li"}, expect=200)
-    admin.put("/v1/applications/shop", {"anonymous_read": ["dev"]}, expect=200)
+    admin.put("/v1/applications/shop", {"anonymous_read": {"dev": True}}, expect=200)
     before = audit_log(admin)
     node.stop()
     output = restore(cli, node, backup, "--discard-new-access").stdout

@@ -41,7 +41,8 @@ Result<> restore_configured_backup(const Settings& settings, const Clock& clock,
                                                    .stop = stop},
                                                   clock));
   for (const AuditRecord& record : result.adjustments)
-    kBackupLog.info("kept a change from the latest backup", {{"action", record.action}, {"target", record.target}});
+    kBackupLog.info("adjusted the restored data to the latest backup",
+                    {{"action", record.action}, {"target", record.target}});
   return {};
 }
 

@@ -176,7 +176,7 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
   RestoreResult out;
   std::optional<ReplacedState> before = find_replaced_state(settings);
   TRY(const CompleteState complete,
-      before && !before->quarantined ? complete_state(before->file, directory) : CompleteState());
+      before && !before->quarantined ? complete_state(before->file, directory / "replaced") : CompleteState());
   if (complete.scratch) {
     before->file = complete.file;
     TRY(before->position, state::read_position_from_file(complete.file));
