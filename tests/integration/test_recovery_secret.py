@@ -61,7 +61,7 @@ def test_password_of_admin_restores_the_data_and_the_key(lost, operator, with_se
     assert has_reason(operator(*restore, *with_secret(OTHER_SECRET), expect=1).stderr, "recovery_secret_wrong")
     operator(*restore, *with_secret(ADMIN_PASSWORD))
     assert generated_key(lost) == lost.key
-    assert log_in(lost.start()).read(ADDRESS, reveal="true").body == CONTENT
+    assert log_in(lost.start()).read(ADDRESS).body == CONTENT
 
 
 def test_all_commands_accept_the_secret(lost, operator, with_secret, tmp_path):
@@ -92,9 +92,9 @@ def test_restore_at_startup_accepts_the_secret(lost):
         lost.start()
     assert has_reason(failed.value.output, "or_give_recovery_secret")
     lost.settings["backup_recovery_secret"] = ADMIN_PASSWORD
-    assert log_in(lost.start()).read(ADDRESS, reveal="true").body == CONTENT
+    assert log_in(lost.start()).read(ADDRESS).body == CONTENT
     assert generated_key(lost) == lost.key
-    assert log_in(lost.restart()).read(ADDRESS, reveal="true").body == CONTENT
+    assert log_in(lost.restart()).read(ADDRESS).body == CONTENT
 
 
 def test_restore_over_a_new_installation_keeps_its_key_too(lost, operator, with_secret):
@@ -102,7 +102,7 @@ def test_restore_over_a_new_installation_keeps_its_key_too(lost, operator, with_
     lost.start().stop()
     replaced_key = generated_key(lost)
     operator("backup", "restore", "latest", "--data-dir", lost.data, "--replace", "--yes", *with_secret(ADMIN_PASSWORD))
-    assert log_in(lost.start()).read(ADDRESS, reveal="true").body == CONTENT
+    assert log_in(lost.start()).read(ADDRESS).body == CONTENT
     assert [path.read_text() for path in (lost.data / "secrets").glob("encryption_key.*")] == [replaced_key]
 
 

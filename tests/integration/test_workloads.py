@@ -296,7 +296,10 @@ def test_each_new_installation_has_its_own_audience(make_node, issuer):
 
 def test_an_upgraded_installation_keeps_the_shared_audience_and_is_told_its_own(make_node, issuer):
     node = make_node(start=False, workloads_issuers=issuer.setting, workloads_audiences="")
-    subprocess.run(["tar", "--no-same-owner", "-xzf", ROOT / "tests/data/releases/2.0.0/data.tar.gz", "-C", node.directory], check=True)
+    subprocess.run(
+        ["tar", "--no-same-owner", "-xzf", ROOT / "tests/data/releases/2.0.0/data.tar.gz", "-C", node.directory],
+        check=True,
+    )
     [warning] = [record for record in node.start().records() if "audience" in record]
     assert warning["level"] == "warn" and "set workloads.audiences" in warning["message"]
     create_key(log_in(node), "shop", {"sub": "shop"})
@@ -383,7 +386,7 @@ def test_reports_clusters_with_the_same_issuer_apart_by_their_key_files(make_nod
         "https://kubernetes.default.svc.cluster.local",
         {name: SigningKey("same") for name in ("east", "west")},
     )
-    settings = "workloads:\n  issuers:\n"
+    settings = "workloads:\n  audiences: [config-center]\n  issuers:\n"
     for name, signer in signers.items():
         (tmp_path / name).write_text(json.dumps({"keys": [signer.public()]}))
         settings += f"    - name: {name}\n      issuer: {url}\n      jwks_file: {tmp_path / name}\n"

@@ -248,7 +248,8 @@ def test_unavailable_archive_prevents_only_a_backup_that_asks_for_it(make_archiv
     result = cli("backup", "create", tmp_path / "today.ccbackup")
     assert "warning: the backup has nothing of the archive: " in result.stderr
     assert has_reason(cli.json("backup", "show", tmp_path / "today.ccbackup")["archive"]["trouble"], "database_failed")
-    assert "unknown: PostgreSQL at" in cli("backup", "show", tmp_path / "today.ccbackup").stdout
+    shown = cli("backup", "show", tmp_path / "today.ccbackup").stdout
+    assert f"unknown: {format_message('history_not_included')}: PostgreSQL at" in shown
     included = ("backup", "create", tmp_path / "other.ccbackup", "--archive", "included")
     rejected = cli(*included, expect=1).stderr
     assert has_reason(rejected.partition(format_message("history_not_included") + ": ")[2], "database_failed")
