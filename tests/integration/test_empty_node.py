@@ -27,7 +27,9 @@ def waiting(make_node, tmp_path):
     """A node that has lost its directory, and was started again."""
     node = make_node(server_port=free_port(), backup_storage_path=tmp_path / "backups")
     log_in(node).publish(ADDRESS, b"a=1")
-    node.cli = Command(tmp_path / "cli", DATA_DIR=str(node.data), CONFIG_CENTER_BACKUP_STORAGE_PATH=str(tmp_path / "backups"))
+    node.cli = Command(
+        tmp_path / "cli", DATA_DIR=str(node.data), CONFIG_CENTER_BACKUP_STORAGE_PATH=str(tmp_path / "backups")
+    )
     node.cli("backup", "create")
     node.kill()
     shutil.rmtree(node.data)
