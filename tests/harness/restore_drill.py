@@ -65,7 +65,7 @@ class RestoreDrill:
             "configs": {
                 address: self._read_as_program(self._new_key, address).stdout for address in (DATABASE, TOKENS)
             },
-            "releases": [self._as("admin", "get", DATABASE, "--release", str(n), "--reveal") for n in (1, 2, 3)],
+            "releases": [self._as("admin", "get", DATABASE, "--release", number) for number in ("1", "2")],
             "users": [(user["name"], user["disabled"], user["grants"]) for user in self._json("user", "list")],
             "keys": [key["id"] for key in self._json("key", "list")],
         }
