@@ -38,7 +38,9 @@ def test_lists_are_marked_and_steps_pause(make_node, tmp_path):
     assert "more instances than it can track" in cli("instances", ADDRESS).stderr
 
     def roll_out(address):
-        change = start_gray(admin, address, "new", steps={"percents": [50, 100], "interval": "1s"})
+        change = start_gray(
+            admin, address, "new", steps={"percents": [50, 100], "interval": "1s", "then_publish": True}
+        )
         return wait_until(lambda: (now := read(admin, change))["state"] != "rolling_out" and now, "its end", 120)
 
     paused = roll_out(ADDRESS)

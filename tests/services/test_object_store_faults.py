@@ -62,7 +62,8 @@ def test_detects_a_changed_response(make_storage):
     """The stored backup is correct: the corrupt response is not used, and the next one is."""
     storage = make_storage("s3")
     created = storage.cli.json("backup", "create")
-    storage.proxy.fault("forged", method="GET", path=f"{created['name']}.ccbackup")
+    # The first request only finds out which key opens the backup.
+    storage.proxy.fault("forged", times=2, method="GET", path=f"{created['name']}.ccbackup")
     assert has_reason(storage.cli("backup", "verify", created["name"], expect=1).stderr, "backup_corrupt")
     assert storage.proxy.clear() == 0 and not storage.list()[0]["verified"]
     storage.cli("backup", "verify", created["name"])

@@ -87,7 +87,11 @@ class Cloud(InMemoryStore):
                 and form == {"api-version": "2018-02-01", "resource": "https://storage.azure.com/"},
                 # As from its cache: the lifetime counts from when the token was issued.
                 json.dumps(
-                    {"access_token": FakeAzure.BEARER, "expires_in": "86400", "expires_on": f"{expires.timestamp():.0f}"}
+                    {
+                        "access_token": FakeAzure.BEARER,
+                        "expires_in": "86400",
+                        "expires_on": f"{expires.timestamp():.0f}",
+                    }
                 ),
             ),
             "/tenant/oauth2/v2.0/token": (

@@ -97,8 +97,14 @@ def test_rejects_an_unusable_storage(make_storage, tmp_path):
         ("{type: s3, path: bucket, credentials: a b, endpoint: nowhere}", "store_endpoint_invalid"),
         ("{type: azure, path: bucket, credentials: a b}", "azure_credentials_invalid"),
         ("{type: gcs, path: bucket, credentials: '{}'}", "service_account_incomplete"),
-        ("""{type: gcs, path: bucket, credentials: '{"type": "external_account"}'}""", "google_credentials_type_unsupported"),
-        ("{type: s3, path: bucket, credentials: a b, endpoint: 'http://a:hunter2@127.0.0.1'}", "store_endpoint_has_credentials"),
+        (
+            """{type: gcs, path: bucket, credentials: '{"type": "external_account"}'}""",
+            "google_credentials_type_unsupported",
+        ),
+        (
+            "{type: s3, path: bucket, credentials: a b, endpoint: 'http://a:hunter2@127.0.0.1'}",
+            "store_endpoint_has_credentials",
+        ),
     ):
         file.write_text(f"backup: {{schedule: {{enabled: true}}, storage: {storage}}}\n")
         output = Command(tmp_path / "home")("node", "settings", "check", "--config", file, expect=2).stderr

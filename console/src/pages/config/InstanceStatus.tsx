@@ -22,7 +22,11 @@ function useInstanceStats(address: ConfigAddress, releaseNumber: number, fastPol
   const states = sum(items);
   return {
     isKnown: counts !== undefined,
-    incomplete: useMissingNodesMessage({ missingNodes: counts?.missing_nodes, isFilling: counts?.filling, hasOverflow: counts?.overflow }),
+    incomplete: useMissingNodesMessage({
+      missingNodes: counts?.missing_nodes,
+      isFilling: counts?.filling,
+      hasOverflow: counts?.overflow,
+    }),
     states,
     total: totalInstances(states),
     current: countActive(items.filter((item) => !item.change && item.release >= releaseNumber)),

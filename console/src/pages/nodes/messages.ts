@@ -130,7 +130,7 @@ export const messages = defineMessages("nodes", {
     backups_last: "The latest verified backup is from {{time}}.",
     backups_retried: "Fix the cause; the leader tries again by itself.",
     backups_see_top: "Backups are failing. The reason is at the top of this page.",
-    backups_list_failed: "No list: {{reason}}",
+    backups_list_failed: "The list is unavailable: {{reason}}",
     backups_leader_silent: "It is unknown whether backups succeed, because no leader has reported on them.",
 
     // the last hour
