@@ -3,6 +3,7 @@
 import gzip
 import hashlib
 import json
+import shutil
 import os
 import re
 import subprocess
@@ -137,7 +138,8 @@ def test_restores_a_lost_archive_while_the_node_runs(make_archiving_node, make_c
     assert "--replace" in cli(*restore, "--yes", expect=1).stderr
 
 
-def test_restores_nodes_and_archive_on_another_machine(make_archiving_node, make_command, make_node, tmp_path):
+@pytest.mark.parametrize("options", [["--with-archive"], []], ids=["asked", "by default"])
+def test_restores_nodes_and_archive_on_another_machine(make_archiving_node, make_command, make_node, tmp_path, options):
     """Nodes and database have the old content, and the numbers continue from there."""
     postgres, node, admin = make_archiving_node(backup_archive="included")
     publish_and_purge(admin)
@@ -153,7 +155,7 @@ def test_restores_nodes_and_archive_on_another_machine(make_archiving_node, make
         security_encryption_key=(node.data / "secrets" / "encryption_key").read_text().strip(),
     )
     restored = make_command(target).json(
-        "backup", "restore", tmp_path / "today.ccbackup", "--with-archive", "--nothing-newer", "--yes"
+        "backup", "restore", tmp_path / "today.ccbackup", *options, "--nothing-newer", "--yes"
     )
     assert restored["history"] == {
         "location": f"{postgres.hosts}/{DATABASE}",
@@ -170,6 +172,18 @@ def test_restores_nodes_and_archive_on_another_machine(make_archiving_node, make
     now.assert_complete()
     assert now.releases[:-1] == earlier.releases
     assert "the archive is older than before" not in target.log()
+
+
+def test_restore_at_startup_fills_an_empty_database(make_archiving_node, make_command, tmp_path):
+    postgres, node, admin = make_archiving_node()
+    publish_and_purge(admin)
+    make_command(node)("backup", "create", file := tmp_path / "today.ccbackup")
+    node.stop()
+    lose(postgres)
+    shutil.rmtree(node.data)
+    node.settings["backup_restore_from"] = file
+    admin = log_in(node.start())
+    wait_until(lambda: versions(admin)[-7:] == list(range(7, 0, -1)), "it has the purged releases")
 
 
 def test_rolls_back_the_nodes_together_with_the_archive(make_archiving_node, make_command, tmp_path):

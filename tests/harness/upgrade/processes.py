@@ -81,13 +81,13 @@ class ManualCluster:
     def roll_back_cluster(self, backup):
         """Returns the keys of the configs that `backup compare` has listed."""
         self.cluster.stop()
+        for node in self.cluster:
+            install(node, upgraded=False)
         comparisons = [self._local_cli(self.cluster[voter]).json("backup", "compare", backup) for voter in VOTERS]
         latest = latest_comparison(comparisons)
         since = self._directory / "since.json"
         since.write_text(json.dumps(latest))
         self._move_data_away(self.cluster[OBSERVER])
-        for node in self.cluster:
-            install(node, upgraded=False)
         self._start_from(backup, "--since", since, "--replace")
         self.balancer.wait_ready()  # it has taken all nodes out
         return {config["key"] for config in latest["configs"]}

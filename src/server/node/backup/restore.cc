@@ -293,15 +293,26 @@ Result<RestoreResult> prepare_restore(const Settings& settings, const RestoreReq
                                       const backup::ProgressCallback& on_progress) {
   const Path staging_dir = settings.data_dir / "restoring";
   const auto build_all = [&]() -> Result<RestoreResult> {
-    if (request.restore_archive) {
-      TRY(const std::string key, find_backup_encryption_key(settings, request.backup));
-      TRY(const backup::Manifest manifest, backup::read_manifest(request.backup, key));
-      TRYV(check_can_restore_history(settings, manifest, request.replace_existing, clock));
+    TRY(const std::string key, find_backup_encryption_key(settings, request.backup));
+    TRY(const backup::Manifest manifest, backup::read_manifest(request.backup, key));
+    if (request.restore_archive) TRYV(check_can_restore_history(settings, manifest, request.replace_existing, clock));
+    // The members of a cluster restore one by one, so there the operator says which of them fills an empty database.
+    RestoreRequest complete = request;
+    complete.restore_archive =
+        request.restore_archive || ((request.peers_will_join || is_restored_as_single_node(settings)) &&
+                                    check_can_restore_history(settings, manifest, false, clock));
+    TRY(RestoreResult result, stage_restore(settings, complete, staging_dir, clock, on_progress));
+    if (!complete.restore_archive) return result;
+    auto history = restore_history_dump(settings, result.manifest, archive_dump_path(staging_dir),
+                                        request.restore_archive && request.replace_existing, clock);
+    if (history) {
+      result.history = *std::move(history);
+    } else if (request.restore_archive) {
+      return fail(std::move(history).error());
+    } else {
+      kBackupLog.warn("cannot restore the history to the empty archive, so only the state is restored",
+                      {{"error", history.error().message}});
     }
-    TRY(RestoreResult result, stage_restore(settings, request, staging_dir, clock, on_progress));
-    if (!request.restore_archive) return result;
-    TRY(result.history, restore_history_dump(settings, result.manifest, archive_dump_path(staging_dir),
-                                             request.replace_existing, clock));
     TRYV(remove_tree(archive_dump_path(staging_dir)));
     return result;
   };

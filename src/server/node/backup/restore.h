@@ -34,7 +34,8 @@ struct RestoreRequest {
   std::optional<backup::StorageFileRef> later_backup = {};
   // Moves existing data in the data directory and in the archive aside instead of failing.
   bool replace_existing = false;
-  // Also restores the history of the backup into the archive of the settings. Set it on one of the nodes only.
+  // Also restores the history of the backup into the archive of the settings. Set it on one of the nodes only. If no
+  // other node restores, an empty database gets the history without it.
   bool restore_archive = false;
   bool discards_new_access = false;  // see state::RestoreOptions
   bool peers_will_join = false;      // only this node restores; the others of raft.peers get the state from it

@@ -10,6 +10,7 @@
 
 #include "base/result.h"
 #include "model/types.h"
+#include "store/state/restore/restore.h"
 
 namespace cc::state {
 
@@ -19,13 +20,6 @@ class Database;
 // Returns the present of a state as a compressed SQLite database. Of the audit log, it has only the records that a
 // backup at `backup_revision` lacks.
 std::string export_present(Database& state, Revision backup_revision);
-
-// A content of the present that has encrypted values.
-struct ContentWithSecrets {
-  ConfigFormat format = ConfigFormat::text;
-  std::string content;
-  bool is_published = false;
-};
 
 // The methods throw like those of Database.
 class Present {

@@ -17,6 +17,7 @@
 #include "store/state/changes/transitions.h"
 #include "store/state/changes/withholding.h"
 #include "store/state/restore/new_access.h"
+#include "store/state/restore/present.h"
 #include "store/state/restore/timeline.h"
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"

@@ -15,7 +15,6 @@
 #include "base/result.h"
 #include "base/system/file.h"
 #include "store/state/purge_watermark.h"
-#include "store/state/restore/present.h"
 #include "store/state/state.h"
 
 namespace cc::state {
@@ -62,6 +61,13 @@ struct ChangesSinceBackup {
 // belong to different clusters or the backup is newer.
 Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, const AppliedPosition& backup_position,
                                                         Timestamp now);
+
+// A content of the present that has encrypted values.
+struct ContentWithSecrets {
+  ConfigFormat format = ConfigFormat::text;
+  std::string content;
+  bool is_published = false;
+};
 
 struct RestoreOptions {
   // The changes that clients may have seen.
