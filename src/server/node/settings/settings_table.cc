@@ -565,10 +565,12 @@ std::vector<SettingDescriptor> make_table() {
       make_setting("backup.storage.region", "us-east-1", "bucket region, for s3", AT(backup.region)),
       as_advanced(make_choice_setting(
           "backup.storage.addressing", "automatic",
-          "for s3: whether the bucket goes in the path or the host name; automatic: in the path if endpoint is set",
+          "for s3: whether the bucket goes in the path or the host name; automatic: in the path if endpoint is set "
+          "or the bucket's name has a dot",
           AT(backup.addressing), {"automatic", "path", "virtual"})),
       make_secret_setting("backup.storage.credentials",
-                          "s3: KEY_ID SECRET; gcs: the same, or a JSON key; azure: a connection string. Empty: the "
+                          "s3: KEY_ID SECRET; gcs: the same, or a JSON key; azure: a connection string; machine_role: "
+                          "the role of the virtual machine. Empty: the "
                           "provider's environment variables, or the pod's identity",
                           AT(backup.credentials)),
       make_setting("backup.storage.ca_file", "",
