@@ -187,6 +187,35 @@ def test_restore_in_place_and_after_the_volumes_are_deleted(start, tmp_path):
     drill.check_nothing_is_missing()
 
 
+def test_three_nodes_are_restored_from_the_directory_that_they_share(start, tmp_path):
+    shop = start(generated_files(tmp_path, THREE_NODES), "https://localhost:8848")
+    nodes = [f"config-center-{host}" for host in "abc"]
+
+    def back_up(node):
+        return json.loads(shop.compose("exec", "-T", node, "config-center", "backup", "create", "-o", "json"))["name"]
+
+    def run_backup_command(node, *arguments, input=""):
+        return shop.compose("run", "--rm", "-T", node, "backup", *arguments, input=input)
+
+    drill = RestoreDrill(tmp_path, shop.variables, wait_until(shop.password, "the first password"), shop.docker.run)
+    drill.fill()
+    backup = back_up(nodes[1])
+    drill.change_access()
+    shop.compose("stop")
+    reports = [run_backup_command(node, "compare", backup, "-o", "json") for node in nodes]
+    since = max(reports, key=lambda report: json.loads(report)["revision"])
+    for node in nodes:
+        run_backup_command(node, "restore", backup, "--since", "-", "--replace", "--yes", input=since)
+    shop.up()
+    drill.check_present_is_kept()
+
+    drill.remember()
+    back_up(nodes[2])
+    shop.compose("down", "-v")
+    shop.run_guide_section("restore-lost")
+    drill.check_nothing_is_missing()
+
+
 def test_upgrade_moves_the_backups_off_the_data_volume(start, tmp_path):
     like_2_0 = generated_files(tmp_path) / "compose.override.yaml"
     like_2_0.write_text('services: {config-center: {environment: {CONFIG_CENTER_BACKUP_STORAGE_PATH: ""}}}')
