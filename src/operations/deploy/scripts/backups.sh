@@ -116,11 +116,11 @@ check_changes_recorded() {
   [[ -e "$changes" ]] || pending will_be_recorded
 }
 
-# Uses the current release, because the release that wrote the state must also read it.
+# Uses the release that restores, because another one may not read what it writes.
 record_changes() {
-  : "${binary?}" "${file?}" "${changes?}" "${run_dir?}"
+  : "${target_binary?}" "${file?}" "${changes?}" "${run_dir?}"
   install -d -m 0700 "$run_dir"
-  as_node "$binary" backup compare "$file" -o json >"$changes.new"
+  as_node "$target_binary" backup compare "$file" -o json >"$changes.new"
   mv "$changes.new" "$changes"
 }
 
@@ -164,7 +164,9 @@ check_archive_restored() {
 restore_archive() {
   : "${target_binary?}" "${file?}" "${run_dir?}"
   local output previous
-  if ! grep -q '"note": *"[^"]' "$run_dir/restored.json"; then
+  if grep -q '"set_aside":' "$run_dir/restored.json"; then
+    : # A single node has filled the empty database itself.
+  elif ! grep -q '"note": *"[^"]' "$run_dir/restored.json"; then
     say archive_is_kept
   elif ! grep -q '"dump_sha256":' "$run_dir/restored.json"; then
     say backup_has_no_history

@@ -285,7 +285,7 @@ RestoreStages make_restore_stages(const Topology& topology, const DataRestore& r
   // A host without data may not have the node's user before it is installed.
   (request.local_file.empty() ? out.before_configure : out.after_configure).push_back(std::move(upload));
   out.before_configure.push_back(std::move(stop));
-  if (request.has_later_state) out.before_configure.push_back(std::move(compare));
+  if (request.has_later_state) out.after_configure.push_back(std::move(compare));
   out.after_configure.push_back(std::move(restore));
   // It has no undo, so it comes after all nodes have their data.
   if (has_archive) {
