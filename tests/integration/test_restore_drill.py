@@ -11,7 +11,7 @@ from harness.changes import open_change, publish
 from harness.client import Client, config_path, log_in
 from harness.command import Command
 from harness.encryption import encrypt, wait_until_files_lack
-from harness.node import wait_until
+from harness.node import ADMIN_PASSWORD, wait_until
 
 pytestmark = pytest.mark.ci
 
@@ -151,3 +151,25 @@ def test_access_that_an_intruder_has_granted_can_be_discarded(cli, make_node, tm
     assert admin.get("/v1/users/intruder").status == 404
     assert li.read(ADDRESS).text == "pool: 4\n" and li.publish(ADDRESS, "pool: 5\n", expect=403)
     assert set(before) <= set(audit_log(admin))
+
+
+def test_an_older_backup_gets_the_access_of_the_latest_once_the_data_is_lost(make_node, tmp_path):
+    storage = tmp_path / "backups"
+    node = make_node(backup_storage_path=storage)
+    cli = Command(
+        tmp_path / "home", CONFIG_CENTER_BACKUP_STORAGE_PATH=str(storage), CONFIG_CENTER_ADMIN_PASSWORD=ADMIN_PASSWORD
+    )
+    admin = log_in(node)
+    admin.publish(ADDRESS, "pool: 4\n")
+    old_key = make_key(admin, "shop", environment="dev")
+    older = cli.json("backup", "create", "--data-dir", node.data)["name"]
+    new_key = make_key(admin, "shop", environment="dev")
+    admin.delete(f"/v1/keys/{old_key['id']}", expect=200)
+    admin.publish(ADDRESS, "pool: 0\n")
+    latest = cli.json("backup", "create", "--data-dir", node.data)["name"]
+    node.stop()
+    shutil.rmtree(node.data)
+
+    assert f"as of the later backup {latest}" in restore(cli, node, older).stderr
+    assert read_status(node, old_key) == 401
+    assert Client(node, new_key["key"]).read(ADDRESS).text == "pool: 4\n"

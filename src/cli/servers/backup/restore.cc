@@ -150,6 +150,12 @@ std::string describe_access_impact(const node::Settings& settings, const node::R
           "Access, rules, secrecy and the audit log are kept as they were when the node set its state aside: they are "
           "read from damaged-state. The following applies to later changes.\n");
     }
+    if (known.revocation_coverage == Access::until_later_backup) {
+      text =
+          tr("Access, rules, secrecy and the audit log are kept as of the later backup {}. The following applies to "
+             "changes after that.\n",
+             request.later_backup->name);
+    }
     text += format_unknown_changes_warning();
     if (!known.knows_issued_revisions)
       text += tr("If this backup was restored before, revision and release numbers from that time may be reused.\n");
@@ -192,9 +198,15 @@ Result<> restore_archive(Session& session, const RestoreOptions& options, const 
 Result<> restore_node(Session& session, const RestoreOptions& options) {
   TRY(const node::Settings settings, load_settings_to_restore(*options.node, options.file));
   if (options.only_archive) return restore_archive(session, options, settings);
-  TRY(const node::RestoreRequest request, build_restore_request(options, settings));
+  TRY(node::RestoreRequest request, build_restore_request(options, settings));
   TRY(const std::string key, node::find_backup_encryption_key(settings, request.backup));
   TRY(const backup::Manifest manifest, backup::read_manifest(request.backup, key));
+  // A file is restored without the storage, which may be lost.
+  if (std::error_code error;
+      request.later_changes == ClientState::unknown && !std::filesystem::exists(options.file, error)) {
+    TRY(const auto backups, node::list_backups_with_any_key(settings, SystemClock(), {}));
+    request.later_backup = node::find_later_backup(manifest, backups);
+  }
   if (request.restore_archive)
     TRYV(node::check_can_restore_history(settings, manifest, request.replace_existing, SystemClock()));
   TRYV(node::check_present_not_ignored(settings, request, manifest));

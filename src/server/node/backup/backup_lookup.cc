@@ -1,5 +1,6 @@
 #include "server/node/backup/backup_lookup.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <utility>
 
@@ -51,6 +52,15 @@ Result<backup::StorageFileRef> select_latest_backup(const std::vector<backup::St
       return fail(errors::BackupsOfSeveralClusters{.first = latest.file.name, .second = stored.file.name});
   }
   return latest.file;
+}
+
+std::optional<backup::StorageFileRef> find_later_backup(const backup::Manifest& restored,
+                                                        const std::vector<backup::StoredBackup>& backups) {
+  const auto later = std::ranges::find_if(backups, [&](const backup::StoredBackup& stored) {
+    return stored.manifest && stored.manifest->state_summary.timeline.id == restored.state_summary.timeline.id &&
+           stored.manifest->state_summary.position.revision > restored.state_summary.position.revision;
+  });
+  return later == backups.end() ? std::nullopt : std::optional(later->file);
 }
 
 }  // namespace cc::node

@@ -1,6 +1,7 @@
 // Finds the backup that a command or backup.restore_from names.
 #pragma once
 
+#include <optional>
 #include <stop_token>
 #include <string>
 #include <string_view>
@@ -27,5 +28,9 @@ Result<std::vector<backup::StoredBackup>> list_backups_with_any_key(const Settin
 // Selects among `backups`, which come from backup::list_backups(). Fails if there is none or the choice is ambiguous: a
 // later file is unreadable, or the backups come from several clusters, such as an original and its clone.
 Result<backup::StorageFileRef> select_latest_backup(const std::vector<backup::StoredBackup>& backups);
+
+// Returns the backup with the highest revision in the timeline of `restored`, if that is another one.
+std::optional<backup::StorageFileRef> find_later_backup(const backup::Manifest& restored,
+                                                        const std::vector<backup::StoredBackup>& backups);
 
 }  // namespace cc::node

@@ -14,16 +14,6 @@
 namespace cc::node {
 namespace {
 
-// The backup with the highest revision in the timeline of `restored`, if that is another one.
-std::optional<backup::StorageFileRef> find_later_backup(const backup::Manifest& restored,
-                                                        const std::vector<backup::StoredBackup>& backups) {
-  const auto later = std::ranges::find_if(backups, [&](const backup::StoredBackup& stored) {
-    return stored.manifest && stored.manifest->state_summary.timeline.id == restored.state_summary.timeline.id &&
-           stored.manifest->state_summary.position.revision > restored.state_summary.position.revision;
-  });
-  return later == backups.end() ? std::nullopt : std::optional(later->file);
-}
-
 Result<> restore_configured_backup(const Settings& settings, const Clock& clock, const std::stop_token& stop) {
   auto found = find_backup(settings, settings.backup.restore_from, clock, stop);
   if (!found && found.error().is<errors::NoBackupToRestore>())

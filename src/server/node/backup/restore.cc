@@ -150,6 +150,15 @@ bool is_restored_as_single_node(const Settings& settings) {
   return peers && peers->size() <= 1 && !settings.raft.join;
 }
 
+bool is_only_restoring_node(const Settings& settings, const RestoreRequest& request) {
+  return request.peers_will_join || is_restored_as_single_node(settings);
+}
+
+bool uses_later_backup(const Settings& settings, const RestoreRequest& request) {
+  return request.later_backup && request.later_changes == state::RestoreOptions::PostBackupChanges::unknown &&
+         is_only_restoring_node(settings, request);
+}
+
 // Without a matching key the node could not start. `keys`: those of the node; the first is empty if the node will
 // generate it. Returns whether the keyring was dropped, and the passwords with it.
 Result<bool> check_keyring(const std::vector<std::string>& keys, const Path& state) {
@@ -193,7 +202,7 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
   std::optional<state::ChangesSinceBackup> changes;
   if (request.later_changes == LaterChanges::unknown && is_restored_as_single_node(settings))
     changes = compare_replaced_data(before, out.manifest, clock.wall_time());
-  if (!changes && request.later_backup) {
+  if (!changes && uses_later_backup(settings, request)) {
     TRY(changes, compare_later_backup(settings, *request.later_backup, out.manifest, directory, clock.wall_time()));
   }
   if (changes) {  // Both sources can lack the last changes, as when the log is corrupt.
@@ -273,6 +282,8 @@ PostBackupChangeCoverage compute_post_backup_change_coverage(const Settings& set
   if ((request.later_changes == LaterChanges::none || is_restored_as_single_node(settings)) &&
       compare_replaced_data(replaced, manifest, Timestamp{}))
     carry_over.revocation_coverage = replaced->quarantined ? Coverage::until_corruption : Coverage::all;
+  else if (uses_later_backup(settings, request))
+    carry_over.revocation_coverage = Coverage::until_later_backup;
   return carry_over;
 }
 
@@ -298,9 +309,8 @@ Result<RestoreResult> prepare_restore(const Settings& settings, const RestoreReq
     if (request.restore_archive) TRYV(check_can_restore_history(settings, manifest, request.replace_existing, clock));
     // The members of a cluster restore one by one, so there the operator says which of them fills an empty database.
     RestoreRequest complete = request;
-    complete.restore_archive =
-        request.restore_archive || ((request.peers_will_join || is_restored_as_single_node(settings)) &&
-                                    check_can_restore_history(settings, manifest, false, clock));
+    complete.restore_archive = request.restore_archive || (is_only_restoring_node(settings, request) &&
+                                                           check_can_restore_history(settings, manifest, false, clock));
     TRY(RestoreResult result, stage_restore(settings, complete, staging_dir, clock, on_progress));
     if (!complete.restore_archive) return result;
     auto history = restore_history_dump(settings, result.manifest, archive_dump_path(staging_dir),

@@ -31,6 +31,7 @@ struct RestoreRequest {
   state::RestoreOptions::PostBackupChanges later_changes = state::RestoreOptions::PostBackupChanges::unknown;
   state::ChangesSinceBackup changes_since_backup = {};  // from read_changes_since_backup()
   // A newer backup of the same timeline, which stands in for the later state if nothing else is known about that.
+  // The members of a cluster could find different ones, so it is used only if no other node restores.
   std::optional<backup::StorageFileRef> later_backup = {};
   // Moves existing data in the data directory and in the archive aside instead of failing.
   bool replace_existing = false;
@@ -56,7 +57,7 @@ struct PostBackupChangeCoverage {
   // `changes_since_backup`, or from a single node's own data. A cluster member's data is not used, because another node
   // may have more changes and all nodes must end up with the same state. until_corruption means that the source is a
   // quarantined state.
-  enum class Coverage { all, until_corruption, none };
+  enum class Coverage { all, until_corruption, until_later_backup, none };
   Coverage revocation_coverage = Coverage::none;
   bool knows_issued_revisions = false;  // revisions and release numbers used by an earlier restore of the same backup
 };
