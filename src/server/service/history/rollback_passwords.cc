@@ -312,8 +312,10 @@ bool is_secret_word(const Release& latest, std::string_view current, std::string
          (equals == std::string_view::npos || !earlier.starts_with(current.substr(0, equals + 1)));
 }
 
-bool is_changed_credential_file(const Release& latest, std::string_view current, std::string_view earlier) {
-  return current != earlier &&
+bool is_changed_credential_file(const Release& latest, const Release& target, std::string_view current,
+                                std::string_view earlier) {
+  // What a Nacos client has encrypted is a whole config, and opens only with its own data key.
+  return current != earlier && latest.encrypted_data_key.empty() && target.encrypted_data_key.empty() &&
          (is_credential_file(latest.address.name, current) || is_secret_word(latest, current, earlier));
 }
 
@@ -323,7 +325,7 @@ std::vector<Error> collect_restored_password_warnings(const RequestContext& ctx,
                                                       const Release& target) {
   const std::string &current = reveal_content(ctx, latest), &earlier = reveal_content(ctx, target);
   std::map<OldPassword::Kind, std::vector<std::string>> names;
-  if (is_changed_credential_file(latest, current, earlier)) {
+  if (is_changed_credential_file(latest, target, current, earlier)) {
     names[OldPassword::Kind::replaces].push_back(latest.address.name);
   } else {
     const PasswordSearch search({latest.format, current}, {target.format, earlier});
@@ -380,7 +382,7 @@ Result<KeptPasswords> keep_current_passwords(const RequestContext& ctx, const Hi
     kept.release = std::move(result);
     return kept;
   };
-  if (is_changed_credential_file(*latest, current, earlier)) return keep(current, {latest->address.name});
+  if (is_changed_credential_file(*latest, *target, current, earlier)) return keep(current, {latest->address.name});
   const auto find_replaced = [&](std::string_view content) {
     OldPasswords found = PasswordSearch({latest->format, current}, {target->format, content}).found;
     std::erase_if(found, [](const OldPassword& entry) { return entry.kind == OldPassword::Kind::added; });
