@@ -64,6 +64,12 @@ def test_password_of_admin_restores_the_data_and_the_key(lost, operator, with_se
     assert log_in(lost.start()).read(ADDRESS).body == CONTENT
 
 
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_secret_can_be_saved_as_on_windows(lost, operator, tmp_path, encoding):
+    (file := tmp_path / "secret").write_bytes(f"{ADMIN_PASSWORD}\r\n".encode(encoding))
+    assert "is good" in operator("backup", "verify", "latest", "--recovery-secret-file", file).stdout
+
+
 def test_all_commands_accept_the_secret(lost, operator, with_secret, tmp_path):
     secret = with_secret(ADMIN_PASSWORD)
     [listed] = operator.json("backup", "list", *secret)

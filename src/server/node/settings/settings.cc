@@ -12,6 +12,7 @@
 #include "base/errors.h"
 #include "base/log.h"
 #include "base/system/resources.h"
+#include "base/text/decode_text.h"
 #include "base/text/text.h"
 #include "documents/settings/yaml_field_reader.h"
 #include "server/node/settings/errors.h"
@@ -68,6 +69,11 @@ Result<> apply_setting(Settings& settings, std::string_view name, std::string_vi
     // The error then shows that a relative path starts at the working directory, and not at the settings file.
     auto content = read_file(text.empty() ? Path() : std::filesystem::absolute(text));
     if (!content) return fail_with_name(fail(Code::invalid_argument, std::move(content).error()).error());
+    // People type this secret too. The others must stay the same bytes, because data is encrypted with them.
+    if (setting->name == "backup.recovery_secret") {
+      content = decode_text(*content).value_or(*content);
+      if (content->starts_with(kByteOrderMark)) content->erase(0, kByteOrderMark.size());
+    }
     if (auto result = setting->set(settings, trim(*content)); !result) return fail_with_name(std::move(result).error());
     settings.origin_by_setting[std::string(setting->name)] = fmt::format("{} ({})", origin, text);
     settings.secret_files.push_back({.setting_name = std::string(name), .file = Path(text)});
