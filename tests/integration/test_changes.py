@@ -24,7 +24,7 @@ from harness.changes import (
 from harness.client import Client, config_path, draft_path, log_in, releases_path
 from harness.command import Command
 from harness.errors import has_reason
-from harness.node import wait_until
+from harness.node import ADMIN_PASSWORD, wait_until
 
 __all__ = ["clock", "protected_config", "address", "node"]  # fixtures: pytest finds them by their names
 
@@ -435,11 +435,11 @@ def test_backup_contains_rules_and_changes(make_node, tmp_path):
     change = open_change(admin, config_address)
     command = Command(tmp_path / "home")
     created = command.json("backup", "create", tmp_path / "one.ccbackup", "--data-dir", node.data)
-    admin.put("/v1/environments/prod", {"approvals": 0, "freezes": []}, expect=200)
     node.stop()
-    command("backup", "restore", created["file"], "--data-dir", node.data, "--replace", "--yes")
-    node.start()
-    admin = log_in(node)
+    node = make_node(start=False)
+    secret = {"CONFIG_CENTER_ADMIN_PASSWORD": ADMIN_PASSWORD}
+    Command(tmp_path / "elsewhere", **secret)("backup", "restore", created["file"], "--data-dir", node.data, "--yes")
+    admin = log_in(node.start())
     rules = admin.get("/v1/environments/prod", expect=200).json()
     assert rules.get("approvals", []) == 2 and rules["freezes"][0]["weekly"] == "Fri 16:00-Mon 08:00"
     admin.put(config_path(config_address), b"a: 2\n", expect=403)

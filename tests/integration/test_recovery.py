@@ -203,6 +203,7 @@ def test_restore_reads_a_state_that_was_set_aside(node, tmp_path):
     (node.data / "damaged-state").mkdir()
     for file in node.data.glob("state.db*"):
         file.rename(node.data / "damaged-state" / file.name)
+    shutil.rmtree(node.data / "raft")  # Otherwise the restore would rebuild the state from it.
 
     output = cli(*restore).stderr
     assert "read from damaged-state" in output and "warning" in output

@@ -173,3 +173,51 @@ def test_an_older_backup_gets_the_access_of_the_latest_once_the_data_is_lost(mak
     assert f"as of the later backup {latest}" in restore(cli, node, older).stderr
     assert read_status(node, old_key) == 401
     assert Client(node, new_key["key"]).read(ADDRESS).text == "pool: 4\n"
+
+
+def replace_key_and_encrypt(cli, node, tmp_path):
+    """Returns a backup from before that, and both keys. The node is stopped."""
+    admin = log_in(node)
+    admin.publish(ADDRESS, f"password: {PASSWORD}\n")
+    add_viewer(admin, "li")
+    old_key = make_key(admin, "shop", environment="dev")
+    backup = back_up(cli, node, tmp_path)
+    new_key = make_key(admin, "shop", environment="dev")
+    admin.delete(f"/v1/keys/{old_key['id']}", expect=200)
+    admin.publish(ADDRESS, f"password: {encrypt(admin, 'dev/shop', PASSWORD)}\n")
+    node.stop()
+    return backup, old_key, new_key
+
+
+def assert_present_is_kept(node, old_key, new_key):
+    assert (read_status(node, old_key), read_status(node, new_key)) == (401, 200)
+    assert PASSWORD in Client(node, new_key["key"]).read(ADDRESS).text
+    assert PASSWORD not in log_in(node, "li", WORDS).read(ADDRESS).text
+
+
+@pytest.mark.parametrize("state", ["restored, but not started", "missing", "damaged"])
+def test_the_present_is_read_from_the_log_if_the_state_is_unusable(cli, make_node, tmp_path, state):
+    node = make_node()
+    backup, old_key, new_key = replace_key_and_encrypt(cli, node, tmp_path)
+    if state == "missing":
+        (node.data / "state.db").unlink()
+    elif state == "damaged":
+        with open(node.data / "state.db", "r+b") as file:
+            file.write(bytes(3 * 4096))
+    else:
+        cli("backup", "restore", backup, "--data-dir", node.data, "--replace", "--yes")
+    assert "key.revoke" in cli("backup", "compare", backup, "--data-dir", node.data).stdout
+    assert "warning" not in restore(cli, node, backup).stderr
+    assert_present_is_kept(node, old_key, new_key)
+
+
+def test_a_password_stays_secret_if_a_backup_without_its_config_is_restored_first(cli, make_node, tmp_path):
+    node = make_node()
+    log_in(node)
+    cli("backup", "create", too_old := tmp_path / "too-old.ccbackup", "--data-dir", node.data)
+    backup, old_key, new_key = replace_key_and_encrypt(cli, node, tmp_path)
+    restore(cli, node, too_old)
+    log_in(node)
+    node.stop()
+    restore(cli, node, backup)
+    assert_present_is_kept(node, old_key, new_key)

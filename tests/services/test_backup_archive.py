@@ -3,9 +3,9 @@
 import gzip
 import hashlib
 import json
-import shutil
 import os
 import re
+import shutil
 import subprocess
 
 import pytest

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,10 +16,15 @@ struct StoredCommand {
   std::string bytes;
 };
 
-// Returns the commands after the index `after`, including those that may not be committed. It works on a copy in the
-// empty directory `scratch`, so it changes nothing in `log_directory`. Returns none if the log no longer reaches back
-// that far. Blocks.
-Result<std::vector<StoredCommand>> read_stored_commands(const Path& log_directory, std::uint64_t after,
-                                                        const Path& scratch);
+struct StoredCommands {
+  Path snapshot_file{};  // The state that they follow, if they start at the log's snapshot and that has a file.
+  std::vector<StoredCommand> commands{};
+};
+
+// Returns the commands after the index `after`, or else after the log's snapshot, including those that may not be
+// committed. Returns nothing if the log cannot continue from there. It works on a copy in the directory `scratch`,
+// which it creates, so it changes nothing in `log_directory`. Blocks.
+Result<StoredCommands> read_stored_commands(const Path& log_directory, std::optional<std::uint64_t> after,
+                                            const Path& scratch);
 
 }  // namespace cc::consensus

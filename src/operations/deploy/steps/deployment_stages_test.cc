@@ -250,8 +250,9 @@ TEST(Stages, RestoreDataBeforeTheNodesStartWithoutJoiningAGroup) {
                                                 .revision = 7}};
   const auto names = stage_names(desired);
   EXPECT_LT(stage_index(names, "stop"), stage_index(names, "find the changes that will be lost"));
-  EXPECT_LT(stage_index(names, "find the changes that will be lost"), stage_index(names, "configure"));
-  EXPECT_LT(stage_index(names, "configure"), stage_index(names, "restore the data"));
+  // The release that restores also compares, with its own settings.
+  EXPECT_LT(stage_index(names, "configure"), stage_index(names, "find the changes that will be lost"));
+  EXPECT_LT(stage_index(names, "find the changes that will be lost"), stage_index(names, "restore the data"));
   EXPECT_EQ(stage_index(names, "restore the data") + 1, stage_index(names, "restore the archive"));
   EXPECT_EQ(stage_index(names, "restore the archive") + 1, stage_index(names, "app"));
   EXPECT_THAT(names, Not(Contains("joining")));

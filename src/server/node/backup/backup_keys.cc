@@ -9,8 +9,9 @@
 namespace cc::node {
 
 Result<std::string> load_encryption_key(Settings settings) {
+  if (!settings.security.encryption_key.empty()) return settings.security.encryption_key;
   std::error_code error;
-  const bool is_generated = settings.security.encryption_key.empty() && settings.raft.secret.empty();
+  const bool is_generated = settings.raft.secret.empty();
   if (is_generated &&
       (settings.is_production() || !std::filesystem::exists(settings.data_dir / "secrets" / "encryption_key", error)))
     return std::string();

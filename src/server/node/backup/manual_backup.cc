@@ -1,5 +1,6 @@
 #include "server/node/backup/manual_backup.h"
 
+#include "server/node/backup/archive_backup.h"
 #include "server/node/backup/backup_keys.h"
 #include "server/node/backup/backup_scheduler.h"
 #include "server/node/backup/complete_state.h"
@@ -18,8 +19,7 @@ Result<Path> find_state_file(const Settings& settings) {
 Result<ManualBackup> create_backup(const Settings& settings, const Path& destination, bool encrypt, const Clock& clock,
                                    const backup::ProgressCallback& on_progress,
                                    const backup::ProgressCallback& on_upload_progress) {
-  TRY(const Path state, find_state_file(settings));
-  TRY(const CompleteState complete, complete_state(state, settings.temp_dir));
+  TRY(const CompleteState complete, find_complete_state(settings));
   TRY(const backup::CreateBackupOptions source, make_backup_options(settings, complete.file, clock));
   TRY(const std::string key, encrypt ? load_encryption_key(settings) : std::string());
   if (encrypt && key.empty()) return fail(errors::BackupEncryptionNeedsKey{});

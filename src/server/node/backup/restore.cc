@@ -100,30 +100,43 @@ state::RestoreOptions::Conceal learn_present_secrets(const encryption::Keyring& 
   };
 }
 
-// The latest state of a cluster in the data directory whose position can be read.
-struct ReplacedState {
-  Path file;
-  state::AppliedPosition position;
+// What the data directory knows about the time after the backup.
+struct ReplacedData {
+  std::optional<state::AppliedPosition> position{};
+  // Empty if the pages that are needed are corrupt, or if the data is older or of another cluster.
+  std::optional<state::ChangesSinceBackup> changes{};
   bool quarantined = false;  // as corrupt: the node may have had newer data afterwards
 };
-std::optional<ReplacedState> find_replaced_state(const Settings& settings) {
-  for (const bool quarantined : {false, true}) {
-    const Path file = (quarantined ? settings.data_dir / kQuarantineDirectory : settings.data_dir) / "state.db";
-    if (!path_exists(file)) continue;
-    const auto position = state::read_position_from_file(file);
-    if (position && !position->cluster_id.empty())
-      return ReplacedState{.file = file, .position = *position, .quarantined = quarantined};
-  }
-  return std::nullopt;
-}
 
-// Empty if there is no state, if the pages that are needed are corrupt, or if it is older or of another cluster.
-std::optional<state::ChangesSinceBackup> compare_replaced_data(const std::optional<ReplacedState>& replaced,
-                                                               const backup::Manifest& manifest, Timestamp now) {
-  if (!replaced) return std::nullopt;
-  auto changes = state::compute_changes_since_backup(replaced->file, manifest.state_summary.position, now);
-  if (!changes) return std::nullopt;
-  return *std::move(changes);
+// Reads the first that is intact: the state, the log, or the state that the node has set aside.
+Result<ReplacedData> read_replaced_data(const Settings& settings, const RestoreRequest& request,
+                                        const backup::Manifest& manifest, Timestamp now) {
+  using LaterChanges = state::RestoreOptions::PostBackupChanges;
+  ReplacedData data;
+  const auto is_intact = [&](const Path& file, bool quarantined) {
+    if (!path_exists(file)) return false;
+    const auto position = state::read_position_from_file(file);
+    if (!position || position->cluster_id.empty()) return false;
+    if (!data.position) data = {.position = *position, .quarantined = quarantined};
+    if (request.later_changes == LaterChanges::known) return true;
+    auto changes = state::compute_changes_since_backup(file, manifest.state_summary.position, now);
+    if (!changes) return changes.error().code == Code::conflict;
+    if (position->applied_index > data.position->applied_index) data.position = *position;
+    data.changes = *std::move(changes);
+    data.quarantined = quarantined;
+    return true;
+  };
+  if (path_exists(settings.state_file())) {
+    TRY(const CompleteState complete, complete_state(settings.state_file(), settings.temp_dir));
+    if (is_intact(complete.file, false)) return data;
+  }
+  // Repeating a restore with the same comparison must give the same result as on the nodes that do it once.
+  if (request.later_changes == LaterChanges::unknown) {
+    TRY(const std::optional<CompleteState> rebuilt, rebuild_state(settings.state_file(), settings.temp_dir));
+    if (rebuilt && is_intact(rebuilt->file, false)) return data;
+  }
+  is_intact(settings.data_dir / kQuarantineDirectory / "state.db", true);
+  return data;
 }
 
 // Empty if `later` is corrupt or was made by a newer version, which may be the very reason to restore an older backup.
@@ -183,25 +196,19 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
   TRY(const auto keys, current_and_previous_keys(settings));
   const Path state = directory / "state.db";
   RestoreResult out;
-  std::optional<ReplacedState> before = find_replaced_state(settings);
-  TRY(const CompleteState complete,
-      before && !before->quarantined ? complete_state(before->file, directory / "replaced") : CompleteState());
-  if (complete.scratch) {
-    before->file = complete.file;
-    TRY(before->position, state::read_position_from_file(complete.file));
-  }
   TRY(out.manifest, backup::extract_backup(request.backup, key, state, on_progress,
                                            request.restore_archive ? archive_dump_path(directory) : Path()));
   TRYV(check_present_not_ignored(settings, request, out.manifest));
+  TRY(ReplacedData replaced, read_replaced_data(settings, request, out.manifest, clock.wall_time()));
   state::RestoreOptions options{.post_backup_changes = request.later_changes,
                                 .known_changes = request.changes_since_backup,
                                 .backup_name = out.manifest.backup_name(),
                                 .backup_time = out.manifest.created_at,
-                                .pre_restore_position = before ? before->position : state::AppliedPosition(),
+                                .pre_restore_position = replaced.position.value_or(state::AppliedPosition()),
                                 .discards_new_access = request.discards_new_access};
   std::optional<state::ChangesSinceBackup> changes;
   if (request.later_changes == LaterChanges::unknown && is_restored_as_single_node(settings))
-    changes = compare_replaced_data(before, out.manifest, clock.wall_time());
+    changes = std::move(replaced.changes);
   if (!changes && uses_later_backup(settings, request)) {
     TRY(changes, compare_later_backup(settings, *request.later_backup, out.manifest, directory, clock.wall_time()));
   }
@@ -246,10 +253,9 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
 
 Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings,
                                                             const backup::StorageFileRef& backup, const Clock& clock) {
-  TRY(const Path state, find_state_file(settings));
+  TRY(const CompleteState complete, find_complete_state(settings));
   TRY(const std::string key, find_backup_encryption_key(settings, backup));
   TRY(const backup::Manifest manifest, backup::read_manifest(backup, key));
-  TRY(const CompleteState complete, complete_state(state, settings.temp_dir));
   TRY(state::ChangesSinceBackup changes,
       state::compute_changes_since_backup(complete.file, manifest.state_summary.position, clock.wall_time()));
   if (changes.wrapped_keyring.empty()) return changes;
@@ -264,8 +270,8 @@ Result<> check_present_not_ignored(const Settings& settings, const RestoreReques
   if (request.later_changes != state::RestoreOptions::PostBackupChanges::unknown ||
       is_restored_as_single_node(settings))
     return {};
-  const auto replaced = find_replaced_state(settings);
-  if (!replaced || replaced->quarantined || !compare_replaced_data(replaced, manifest, Timestamp{})) return {};
+  TRY(const ReplacedData replaced, read_replaced_data(settings, request, manifest, Timestamp{}));
+  if (replaced.quarantined || !replaced.changes) return {};
   return fail(errors::ClusterRestoreIgnoresPresent{});
 }
 
@@ -275,13 +281,13 @@ PostBackupChangeCoverage compute_post_backup_change_coverage(const Settings& set
   using Coverage = PostBackupChangeCoverage::Coverage;
   if (request.later_changes == LaterChanges::known)
     return {.revocation_coverage = Coverage::all, .knows_issued_revisions = true};
-  const auto replaced = find_replaced_state(settings);
+  // The restore itself reports a failure.
+  const ReplacedData replaced = read_replaced_data(settings, request, manifest, Timestamp{}).value_or(ReplacedData());
   PostBackupChangeCoverage carry_over{.revocation_coverage = Coverage::none,
-                                      .knows_issued_revisions = replaced && !replaced->quarantined};
+                                      .knows_issued_revisions = replaced.position && !replaced.quarantined};
   // With LaterChanges::none, data that is newer than the backup is rejected.
-  if ((request.later_changes == LaterChanges::none || is_restored_as_single_node(settings)) &&
-      compare_replaced_data(replaced, manifest, Timestamp{}))
-    carry_over.revocation_coverage = replaced->quarantined ? Coverage::until_corruption : Coverage::all;
+  if ((request.later_changes == LaterChanges::none || is_restored_as_single_node(settings)) && replaced.changes)
+    carry_over.revocation_coverage = replaced.quarantined ? Coverage::until_corruption : Coverage::all;
   else if (uses_later_backup(settings, request))
     carry_over.revocation_coverage = Coverage::until_later_backup;
   return carry_over;

@@ -161,7 +161,7 @@ std::optional<std::string> ConfigSecrets::encrypt_keeping_placeholders(const std
 // People keep the previous password as "#password=OLD".
 std::string ConfigSecrets::conceal_comments(std::string_view content) {
   std::string result;
-  const char* from = content.data();
+  const auto* from = content.begin();
   for (const std::string_view line : split(content, '\n')) {
     const std::string_view comment = trim(line);
     if (!comment.starts_with('#') || published_text_.contains(comment)) continue;
@@ -170,13 +170,13 @@ std::string ConfigSecrets::conceal_comments(std::string_view content) {
       // A value with a space, or without "=" or ":" before it, is more likely a sentence.
       if (!last_segments_.contains(last_key_segment(entry.name)) || !is_exposed(entry.value) ||
           entry.value.contains(' ') ||
-          std::string_view(text.data(), entry.value.data()).find_first_of("=:") == std::string_view::npos)
+          std::string_view(text.begin(), entry.value.begin()).find_first_of("=:") == std::string_view::npos)
         continue;
-      result.append(std::exchange(from, entry.value.data() + entry.value.size()), entry.value.data())
+      result.append(std::exchange(from, entry.value.end()), entry.value.begin())
           .append(encrypt(std::string(entry.value), Comparison::secret_keys));
     }
   }
-  return result.append(from, content.data() + content.size());
+  return result.append(from, content.end());
 }
 
 std::string ConfigSecrets::replace_secrets(std::string_view text) const {
@@ -205,7 +205,7 @@ std::optional<std::string> ConfigSecrets::conceal_keys(ConfigFormat format, std:
     if (!encrypted) break;
     auto edited = edit_key(
         format, content,
-        {.key = next->key, .value = *std::move(encrypted), .document_index = next->document, .is_string = true});
+        {.key = next->key, .value = std::move(encrypted), .document_index = next->document, .is_string = true});
     if (!edited) break;
     content = *std::move(edited);
   }

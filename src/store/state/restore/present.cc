@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstring>
 #include <memory>
 #include <new>
 
@@ -33,11 +32,15 @@ struct DerivedTable {
   std::string_view name, query;
 };
 constexpr auto kDerivedTables = std::to_array<DerivedTable>({
-    // A secret config that was deleted and purged is still in the audit log.
+    // The audit log also knows a secret config that was deleted and purged, and one whose encrypted values the restore
+    // of
+    // an older backup has taken back. Which keys those had is unknown, so the whole config counts as secret.
     {"secret_config",
      "SELECT c.key AS key FROM config c JOIN release r ON r.id = c.release WHERE r.secret AND r.revision > ?1 UNION "
      "SELECT target FROM audit WHERE revision > ?1 AND action = 'config.delete' AND "
-     R"(instr(before, '"secret":true') AND target NOT IN (SELECT key FROM config))"},
+     R"(instr(before, '"secret":true') AND target NOT IN (SELECT key FROM config) UNION )"
+     "SELECT target FROM restore r CROSS JOIN audit a ON a.revision > ?1 AND a.revision < r.revision "
+     R"(WHERE r.backup_revision < ?1 AND r.revision > ?1 AND action = 'config.publish' AND instr(after, '"encrypted_values":true'))"},
     {"secret_draft", "SELECT key FROM draft WHERE secret"},
     // The release of the backup has by now all later secrets encrypted, unless it was purged or the leader was late.
     {"secret_content",
@@ -61,6 +64,7 @@ constexpr std::size_t kMaxPresentBytes = std::size_t{2} << 30;
 
 std::vector<std::string> quoted_column_names(const SQLite::Statement& select) {
   std::vector<std::string> names;
+  names.reserve(static_cast<std::size_t>(select.getColumnCount()));
   for (int column = 0; column < select.getColumnCount(); ++column)
     names.push_back(fmt::format("\"{}\"", select.getColumnName(column)));
   return names;
@@ -181,7 +185,7 @@ Present::Present(std::string_view exported) : tables_(":memory:", SQLite::OPEN_R
   if (!bytes) throw InvariantViolation("the comparison with the backup is corrupt");
   auto* const copy = static_cast<unsigned char*>(sqlite3_malloc64(bytes->size()));
   if (copy == nullptr) throw std::bad_alloc();
-  std::memcpy(copy, bytes->data(), bytes->size());
+  std::ranges::copy(*bytes, reinterpret_cast<char*>(copy));
   const auto size = static_cast<sqlite3_int64>(bytes->size());
   tables_.check(sqlite3_deserialize(tables_.getHandle(), "main", copy, size, size,
                                     SQLITE_DESERIALIZE_FREEONCLOSE | SQLITE_DESERIALIZE_READONLY));
