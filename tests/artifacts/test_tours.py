@@ -43,7 +43,7 @@ def test_all_tours_work_in_one_shell(home):
         *((page, "".join(doc_examples.blocks(page, "tour"))) for page in STANDALONE_TOURS),
     ]
     script = "".join(f"echo '=== {name}'\n{commands}{AFTER_EACH}" for name, commands in tours)
-    status, _ = doc_examples.run(home, script, at=ROOT, before=BEFORE, own="$other")
+    status, _ = doc_examples.run(home, script, at=ROOT, before=BEFORE, own="$other", pages=len(tours))
     output = (home / "tours.log").read_text()
     assert status == 0, f"the tours end with status {status}:\n{output[-6000:]}"
 

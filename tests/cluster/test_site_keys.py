@@ -156,6 +156,9 @@ def test_what_is_not_served_is_never_shown_as_empty_or_masked(cluster):
 def test_an_observer_gets_no_reason_that_can_quote_a_secret_of_others(cluster):
     plain = "prod/shop/default/plain.properties"
     cluster.client(1).publish(plain, b"a=1\n")
+    cluster.client(1).publish(plain, b"a=2\n")
+    # The leader would undo a publish that its only instance refuses, but it leaves a rollback alone.
+    cluster.client(1).post("/v1/rollback", query={"scope": plain, "release": 1}, expect=200)
     for number, (address, scope, is_notified) in enumerate(
         (
             (SERVED, {"environment": "dev"}, True),

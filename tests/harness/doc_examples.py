@@ -17,10 +17,10 @@ def blocks(page, name):
     return [block for part in parts for block in re.findall(r"^```sh\n(.*?)^```$", part, re.S | re.M)]
 
 
-def run(directory, script, *, at, before="", own="", path=""):
+def run(directory, script, *, at, before="", own="", path="", pages=1):
     """(status, output) of a bash session in the directory `at`, which stops at the first error. Its home and temporary
     files are in `directory`, the binary is in PATH (with `path`), and its network is separate. `before` runs first. Its
-    jobs and the processes in `own` end with the session."""
+    jobs and the processes in `own` end with the session. It counts as hung after two minutes for each of its `pages`."""
     file = directory / "script"
     file.write_text(
         "set -eEuo pipefail\ntrap 'echo \"failed: $BASH_COMMAND\"' ERR\n"
@@ -41,7 +41,7 @@ def run(directory, script, *, at, before="", own="", path=""):
         start_new_session=True,
     )
     try:
-        output, _ = session.communicate(timeout=120 * TIMEOUT_FACTOR)
+        output, _ = session.communicate(timeout=120 * pages * TIMEOUT_FACTOR)
     except subprocess.TimeoutExpired as late:
         logs = "".join(
             f"\n--- {log}:\n{log.read_text(errors='replace')[-3000:]}" for log in sorted(directory.rglob("*.log"))
