@@ -278,9 +278,21 @@ def test_keeping_the_passwords_confirms_no_guess(admin, make_user, address, gues
     publisher = make_user("publisher")
     publisher.publish(address, f"password = other-one\npassword = {guess}\n")
     query = {"scope": address, "release": 1}
-    previewed = publisher.get("/v1/rollback", query=query, expect=200).json()
-    assert ("refusal" in previewed, previewed["config_count"], len(previewed["kept_passwords"])) == (False, 1, 1)
+    assert has_reason(publisher.get("/v1/rollback", query=query, expect=412), "rollback_cannot_keep_passwords")
     admin.get("/v1/rollback", query=query, expect=200 if guess == "the-real-one" else 412)
+
+
+@pytest.mark.parametrize("guess", ["the-real-one", "another-one"])
+def test_a_hidden_password_is_kept_or_the_rollback_is_refused(admin, make_user, address, guess):
+    admin.publish(address, b"pool: 1\nuser: shop\npassword: the-real-one\n", secret="true")
+    publisher = make_user("publisher")
+    publisher.publish(address, f"pool: 2\nuser: shop\npassword: {guess}\n")
+    query = {"scope": address, "release": 1}
+    publisher.post("/v1/rollback", query=query, expect=200)
+    assert admin.read(address).text == f"pool: 1\nuser: shop\npassword: {guess}\n"
+
+    publisher.publish(address, f"pool: 2\nuser: cart\npassword: {guess}\n")
+    assert has_reason(publisher.post("/v1/rollback", query=query, expect=412), "rollback_cannot_keep_passwords")
 
 
 def test_a_revision_that_has_started_a_gray_release_is_undone(admin, cli, address):

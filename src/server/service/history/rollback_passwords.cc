@@ -133,8 +133,11 @@ std::vector<LocatedValue> locate_values(PasswordSide side) {
 // Pairs the values of two contents, and finds those with another password. Takes near-linear time.
 class PasswordSearch {
  public:
+  // A blind search takes all passwords as different, so its result confirms no guess.
+  enum class Mode : unsigned char { comparing, blind };
   // `is_embedded`: both are values of other contents.
-  PasswordSearch(PasswordSide latest, PasswordSide target, bool is_embedded = false) : is_embedded_(is_embedded) {
+  PasswordSearch(PasswordSide latest, PasswordSide target, Mode mode = Mode::comparing, bool is_embedded = false)
+      : mode_(mode), is_embedded_(is_embedded) {
     if (can_flatten(latest.format) && can_flatten(target.format)) {
       pair_by_key(flatten_config(latest.format, latest.content).value_or(FlatDocuments()),
                   flatten_config(target.format, target.content).value_or(FlatDocuments()));
@@ -147,6 +150,8 @@ class PasswordSearch {
 
  private:
   using Kind = OldPassword::Kind;
+
+  bool is_same(std::string_view one, std::string_view other) const { return mode_ != Mode::blind && one == other; }
 
   void pair_by_key(const FlatDocuments& latest, const FlatDocuments& target) {
     const KeyMatching pairing(latest, target);
@@ -193,9 +198,12 @@ class PasswordSearch {
       std::set<std::string_view> known;
       for (const LocatedValue* const entry : earlier)
         known.insert(entry->value);
-      const auto is_new = [&](const LocatedValue* value) { return !known.contains(value->value); };
+      const auto is_new = [&](const LocatedValue* value) {
+        return mode_ == Mode::blind || !known.contains(value->value);
+      };
       // Values of one name are paired in their order, unless some were added, removed or moved.
       const bool is_in_order =
+          (mode_ != Mode::blind || current.size() == 1) &&
           std::ranges::equal(current, earlier, [&](const LocatedValue* value, const LocatedValue* old) {
             return value->value == old->value || is_new(value);
           });
@@ -207,20 +215,21 @@ class PasswordSearch {
   }
 
   void add_single(Kind kind, const LocatedValue& old) {
-    if (!current_.contains(old.value) && has_password(old.name, old.value)) found.push_back({.kind = kind, .old = old});
+    if ((mode_ == Mode::blind || !current_.contains(old.value)) && has_password(old.name, old.value))
+      found.push_back({.kind = kind, .old = old});
   }
 
   void add_pair(std::string_view current, const LocatedValue& old, const std::optional<TextAssignment>& text = {}) {
-    if (current == old.value) return;
+    if (is_same(current, old.value)) return;
     std::string replacement(current);
     const bool is_file =
         trim(current).contains('\n') && trim(old.value).contains('\n') && !current.contains("-----BEGIN ");
     if (is_file && !is_embedded_) {
       const OldPasswords inside =
-          PasswordSearch({ConfigFormat::text, current}, {ConfigFormat::text, old.value}, true).found;
+          PasswordSearch({ConfigFormat::text, current}, {ConfigFormat::text, old.value}, mode_, true).found;
       if (has_kind(inside, Kind::ambiguous)) return add_single(Kind::ambiguous, old);
       if (!inside.empty()) replacement = substitute_passwords(old.value, inside);
-      if (!inside.empty() && replacement == old.value) return add_single(Kind::added, old);
+      if (!inside.empty() && is_same(replacement, old.value)) return add_single(Kind::added, old);
       if (inside.empty() && !should_report_as_secret(old.name, "secret")) return;
     } else if (!has_password(old.name, current) && !has_password(old.name, old.value)) {
       return;
@@ -233,7 +242,7 @@ class PasswordSearch {
         parts.emplace_back(old_passwords[i], current_passwords[i]);
       if (!parts.empty()) replacement = replace_parts(old.value, std::move(parts));
     }
-    if (replacement == old.value) return;
+    if (is_same(replacement, old.value)) return;
     // A whole value keeps its quotes.
     if (old.text)
       replacement = text && replacement == current
@@ -246,6 +255,7 @@ class PasswordSearch {
                      .replacement = std::move(replacement)});
   }
 
+  const Mode mode_;
   const bool is_embedded_;
   std::set<std::string> current_;  // all values of the current content
 };
@@ -289,7 +299,7 @@ bool is_out_of_place(const OldPassword& entry, const std::map<std::string, std::
 }
 
 // Such passwords can only go back together with the rest.
-void mark_out_of_place(PasswordSide latest, PasswordSide target, OldPasswords& passwords) {
+bool has_password_out_of_place(PasswordSide latest, PasswordSide target, const OldPasswords& passwords) {
   const auto index = [](PasswordSide side) {
     std::map<std::string, std::string> values;
     for (LocatedValue& entry : locate_values(side))
@@ -297,9 +307,8 @@ void mark_out_of_place(PasswordSide latest, PasswordSide target, OldPasswords& p
     return values;
   };
   const auto current = index(latest), earlier = index(target);
-  for (OldPassword& entry : passwords) {
-    if (is_out_of_place(entry, current, earlier)) entry.kind = OldPassword::Kind::ambiguous;
-  }
+  return std::ranges::any_of(passwords,
+                             [&](const OldPassword& entry) { return is_out_of_place(entry, current, earlier); });
 }
 
 // A secret text of one word is a password, whatever its name. Two values of one setting, such as "mode=a", are not.
@@ -383,20 +392,25 @@ Result<KeptPasswords> keep_current_passwords(const RequestContext& ctx, const Hi
     return kept;
   };
   if (is_changed_credential_file(*latest, *target, current, earlier)) return keep(current, {latest->address.name});
-  const auto find_replaced = [&](std::string_view content) {
-    OldPasswords found = PasswordSearch({latest->format, current}, {target->format, content}).found;
+  const auto find_replaced = [&](std::string_view content, PasswordSearch::Mode mode) {
+    OldPasswords found = PasswordSearch({latest->format, current}, {target->format, content}, mode).found;
     std::erase_if(found, [](const OldPassword& entry) { return entry.kind == OldPassword::Kind::added; });
     return found;
   };
-  OldPasswords passwords = find_replaced(earlier);
+  const auto can_keep = [&](const OldPasswords& found) {
+    return found.size() <= kMaxKeptPasswords && !has_kind(found, OldPassword::Kind::ambiguous) &&
+           !has_password_out_of_place({latest->format, current}, {target->format, earlier}, found);
+  };
+  const errors::RollbackCannotKeepPasswords refusal{.key = latest->address_text, .version = target->number};
+  // For a hidden content, the refusal must not depend on whether the passwords differ.
+  if (policy.redact_errors && !can_keep(find_replaced(earlier, PasswordSearch::Mode::blind))) return fail(refusal);
+  const OldPasswords passwords = find_replaced(earlier, PasswordSearch::Mode::comparing);
   if (passwords.empty()) return KeptPasswords{.release = target};
-  mark_out_of_place({latest->format, current}, {target->format, earlier}, passwords);
-  bool is_complete = passwords.size() <= kMaxKeptPasswords && !has_kind(passwords, OldPassword::Kind::ambiguous);
-  std::erase_if(passwords, [](const OldPassword& entry) { return entry.kind == OldPassword::Kind::ambiguous; });
+  if (!can_keep(passwords)) return fail(refusal);
   std::string content = earlier;
   if (can_flatten(target->format)) {
     const AliasTargetMap repeated = find_aliased_keys(target->format, content);
-    for (const OldPassword& entry : passwords | std::views::take(kMaxKeptPasswords)) {
+    for (const OldPassword& entry : passwords) {
       if (deadline.is_expired()) return fail(errors::CompareTimeout{});
       if (repeated.contains({entry.old.document, entry.old.key})) continue;  // it follows its anchor
       content = set_document_value(target->format, content, entry.old.document, entry.old.key, entry.replacement)
@@ -405,11 +419,8 @@ Result<KeptPasswords> keep_current_passwords(const RequestContext& ctx, const Hi
   } else {
     content = substitute_passwords(earlier, passwords);
   }
-  if (!validate_syntax(target->format, content)) content = earlier;
-  is_complete = is_complete && find_replaced(content).empty();
-  // For a hidden content, a refusal would tell that the passwords differ, and so confirm a guess.
-  if (!is_complete && !policy.redact_errors)
-    return fail(errors::RollbackCannotKeepPasswords{.key = latest->address_text, .version = target->number});
+  if (!validate_syntax(target->format, content) || !find_replaced(content, PasswordSearch::Mode::comparing).empty())
+    return fail(refusal);
   std::vector<std::string> names;
   for (const OldPassword& entry : passwords | std::views::take(kMaxListedPasswords))
     names.push_back(password_label(entry.old, earlier));

@@ -25,7 +25,7 @@ struct KeptPasswords {
 };
 // Returns `target` with its passwords replaced by those of `latest`. Passwords without a counterpart are left as they
 // are. Fails with conflict if the pairing is ambiguous, a value cannot be rewritten, or it belongs to another user. If
-// the releases are hidden from the caller, it leaves those passwords as they are instead. If `latest` is a tombstone,
+// the releases are hidden from the caller, it fails even if those passwords are equal. If `latest` is a tombstone,
 // the passwords are those of the release that it has ended.
 Result<KeptPasswords> keep_current_passwords(const RequestContext& ctx, const HistorySource& history, ReleasePtr latest,
                                              const ReleasePtr& target);
