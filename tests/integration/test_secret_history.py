@@ -157,6 +157,39 @@ def test_a_draft_and_a_change_from_before_neither_show_the_secret_nor_bring_it_b
     assert other.read(address).text == f"login: {encrypted}\na: 2\nb: 2\n"
 
 
+@pytest.mark.parametrize("is_removed_first", [False, True])
+@pytest.mark.parametrize("protection", ["secret config", "encrypted value"])
+def test_a_password_that_moves_to_another_config_is_hidden_where_it_was(
+    node, admin, make_user, app, address, protection, is_removed_first
+):
+    password, viewer = f"Moved5{app}", make_user("viewer")
+    admin.publish(address, f"db:\n  password: Earlier6{app}\npool: 1\n")
+    admin.publish(address, f"db:\n  password: {password}\npool: 2\n")
+    make_user("developer").put(draft_path(address), f"db:\n  password: {password}\npool: 7\n", expect=(200, 201))
+    admin.publish(url := f"dev/{app}/default/url.yaml", f"url: postgres://shop:{password}@db/shop\n")
+    admin.publish(url, "url: postgres://shop:${db.password}@db/shop\n")
+    admin.publish(passwords := f"dev/{app}/default/passwords.yaml", "other: 1\n", secret=str(protection == "secret config").lower())
+    value = password if protection == "secret config" else encrypt(admin, f"dev/{app}", password)
+    steps = [(passwords, f"db:\n  password: {value}\n"), (address, "pool: 3\n")]
+    for config, content in reversed(steps) if is_removed_first else steps:
+        admin.publish(config, content)
+
+    wait_until_files_lack(node, password, f"Earlier6{app}")
+    shown = everything_shown(viewer, address, app) + everything_shown(viewer, url, app)
+    assert password not in shown and all(plain in shown for plain in ("pool: 2", "pool: 7", "@db/shop"))
+    assert password in admin.get(config_path(address), query={"release": 2}, expect=200).text
+
+
+def test_a_word_that_only_equals_a_password_of_another_config_stays_readable(node, admin, make_user, app, address):
+    admin.publish(address, "driver: postgres\n")
+    admin.publish(address, "driver: mysql\n")
+    admin.publish(old := f"dev/{app}/default/old.yaml", f"token: Last3{app}\n")
+    admin.publish(old, "a: 1\n")
+    admin.publish(f"dev/{app}/default/passwords.yaml", f"password: postgres\ntoken: Last3{app}\n", secret="true")
+    wait_until_files_lack(node, f"Last3{app}")
+    assert make_user("viewer").get(config_path(address), query={"release": 1}).text == "driver: postgres\n"
+
+
 def test_the_history_of_a_secret_config_is_encrypted_and_stays_so(node, admin, make_user, address):
     mark = "Whole9Marker"
     for pool in (1, 2):

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <limits>
+#include <map>
 #include <string>
 #include <utility>
 
@@ -23,10 +24,15 @@ constexpr std::uint64_t kMaxUnsavedConfigs = 100;
 // secret in one content is secret in all that it visits later.
 class HistoryWalk {
  public:
-  HistoryWalk(const encryption::Keyring& keyring, service::ConfigSecrets secrets)
-      : keyring_(keyring),
-        secrets_(std::move(secrets)),
-        last_secret_number_(secrets_.is_secret() ? std::numeric_limits<ReleaseNumber>::max() : 0) {}
+  static Result<HistoryWalk> start(const state::Queries& queries, const encryption::Keyring& keyring,
+                                   const ConfigAddress& address) {
+    TRY(service::ConfigSecrets secrets, service::ConfigSecrets::load(queries, &keyring, address));
+    TRY(service::ApplicationSecrets application, service::ApplicationSecrets::load(queries, keyring, address));
+    TRY(const ReleasePtr published, queries.find_published_release(address));
+    if (published && !published->is_secret)
+      secrets.keep_in_clear_text(published->format, published->content.unchecked_bytes());
+    return HistoryWalk(keyring, std::move(secrets), std::move(application));
+  }
 
   // Returns the bytes to store instead, if any.
   std::optional<std::string> visit(const Release& stored) {
@@ -37,6 +43,7 @@ class HistoryWalk {
     }
     std::optional<std::string> concealed;
     if (stored.number >= last_secret_number_) {
+      secrets_.learn_moved(application_, stored.format, content);
       concealed = secrets_.conceal(stored.format, content, service::ConfigSecrets::Comparison::everywhere);
       secrets_.learn(stored.format, concealed.value_or(content));
     }
@@ -45,8 +52,16 @@ class HistoryWalk {
   }
 
  private:
+  HistoryWalk(const encryption::Keyring& keyring, service::ConfigSecrets secrets,
+              service::ApplicationSecrets application)
+      : keyring_(keyring),
+        secrets_(std::move(secrets)),
+        application_(std::move(application)),
+        last_secret_number_(secrets_.is_secret() ? std::numeric_limits<ReleaseNumber>::max() : 0) {}
+
   const encryption::Keyring& keyring_;
   service::ConfigSecrets secrets_;
+  service::ApplicationSecrets application_;
   ReleaseNumber last_secret_number_;
 };
 
@@ -64,6 +79,7 @@ Result<> HistoryConcealment::step(const encryption::Keyring& keyring) {
   TRY(const state::NewSecrets found,
       context_.queries.find_new_secrets(*last_release_id_,
                                         std::bind_front(service::needs_concealment, std::cref(keyring))));
+  TRYV(find_moved_secrets(keyring, found.examined));
   left_in_state_.insert(found.configs.begin(), found.configs.end());
   last_release_id_ = found.last_release_id;
   // A failure, such as an outage of the archive, only keeps the progress from being stored.
@@ -96,10 +112,48 @@ Result<> HistoryConcealment::step(const encryption::Keyring& keyring) {
   return {};
 }
 
+// A password can be protected in its new config before or after it leaves the old one.
+Result<> HistoryConcealment::find_moved_secrets(const encryption::Keyring& keyring,
+                                                std::span<const state::NewRelease> releases) {
+  std::map<std::string, std::vector<const state::NewRelease*>> by_application;
+  for (const state::NewRelease& release : releases) {
+    const std::string name = release.address.environment + '/' + release.address.application;
+    if (release.has_secrets) applications_without_secrets_.erase(name);
+    if (!applications_without_secrets_.contains(name)) by_application[name].push_back(&release);
+  }
+  const state::Queries queries = context_.queries.with_deadline(stop_deadline());
+  for (const auto& [name, published] : by_application) {
+    const ConfigAddress& any = published.front()->address;
+    TRY(const auto secrets, service::ApplicationSecrets::load(queries, keyring, any));
+    if (secrets.empty()) {
+      applications_without_secrets_.insert(name);
+      continue;
+    }
+    const auto examine = [&](const Release& past) {
+      if (!past.is_secret && !left_in_state_.contains(past.address) &&
+          !secrets.find_in(past.format, past.content.unchecked_bytes()).empty())
+        left_in_state_.insert(past.address);
+    };
+    if (std::ranges::none_of(published, &state::NewRelease::has_secrets)) {
+      for (const state::NewRelease* const release : published) {
+        if (const auto previous = queries.get_release(release->address, release->previous_number)) examine(**previous);
+      }
+      continue;
+    }
+    TRY(const auto configs, queries.list_configs_with_history(any.environment, any.application));
+    for (const ConfigAddress& address : configs) {
+      TRYV(queries.for_each_past_content(address, [&](const state::PastContent& past) {
+        examine(*past.release);
+        return Result<>();
+      }));
+    }
+  }
+  return {};
+}
+
 Result<> HistoryConcealment::conceal_in_state(const encryption::Keyring& keyring, const ConfigAddress& address) {
   const state::Queries queries = context_.queries.with_deadline(stop_deadline());
-  TRY(service::ConfigSecrets secrets, service::ConfigSecrets::load(queries, &keyring, address));
-  HistoryWalk walk(keyring, std::move(secrets));
+  TRY(HistoryWalk walk, HistoryWalk::start(queries, keyring, address));
   log::Command batch;
   std::size_t bytes = 0;
   const auto send = [&] {
@@ -125,8 +179,7 @@ Result<> HistoryConcealment::conceal_in_state(const encryption::Keyring& keyring
 
 Result<> HistoryConcealment::conceal_in_archive(const encryption::Keyring& keyring,
                                                 const ConfigAddress& address) const {
-  TRY(service::ConfigSecrets secrets, service::ConfigSecrets::load(context_.queries, &keyring, address));
-  HistoryWalk walk(keyring, std::move(secrets));
+  TRY(HistoryWalk walk, HistoryWalk::start(context_.queries, keyring, address));
   const auto replace = [&](const Release& archived) -> std::optional<std::string> {
     // A release that the nodes still have must be the same in both places.
     const auto local = context_.queries.get_release(address, archived.number);

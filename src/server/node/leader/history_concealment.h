@@ -6,13 +6,16 @@
 #include <functional>
 #include <optional>
 #include <set>
+#include <span>
 #include <stop_token>
+#include <string>
 
 #include "base/result.h"
 #include "model/types.h"
 #include "server/node/leader/job_list.h"
 #include "store/encryption/keyring.h"
 #include "store/proto/command.pb.h"
+#include "store/state/tables/concealment_rows.h"
 
 namespace cc::node {
 
@@ -28,6 +31,7 @@ class HistoryConcealment {
   Result<> step(const encryption::Keyring& keyring);
 
  private:
+  Result<> find_moved_secrets(const encryption::Keyring& keyring, std::span<const state::NewRelease> releases);
   Result<> conceal_in_state(const encryption::Keyring& keyring, const ConfigAddress& address);
   Result<> conceal_in_archive(const encryption::Keyring& keyring, const ConfigAddress& address) const;
   Deadline stop_deadline() const { return {context_.clock, SteadyTime::max(), stop_}; }
@@ -37,7 +41,8 @@ class HistoryConcealment {
   const Propose propose_;
   std::optional<std::uint64_t> last_release_id_;  // The releases up to it have been examined.
   std::set<ConfigAddress> left_in_state_, left_in_archive_;
-  std::uint64_t unsaved_config_count_ = 0;  // Those that a new leader would look at again.
+  std::set<std::string> applications_without_secrets_;  // As "prod/shop". Their publishes need no further query.
+  std::uint64_t unsaved_config_count_ = 0;              // Those that a new leader would look at again.
   bool has_unsaved_replacements_ = false;
 };
 

@@ -13,6 +13,7 @@
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/text_values.h"
 #include "documents/keys/value_kind.h"
+#include "documents/search/plaintext_secrets.h"
 #include "model/encrypted_content.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "server/service/writes/errors.h"
@@ -91,6 +92,49 @@ ReleasePtr with_concealed_content(const encryption::Keyring* keyring, const Rele
 
 }  // namespace
 
+Result<ApplicationSecrets> ApplicationSecrets::load(const state::Queries& queries, const encryption::Keyring& keyring,
+                                                    const ConfigAddress& address) {
+  TRY(const auto configs, queries.list_configs_with_secrets(address.environment, address.application));
+  ApplicationSecrets secrets;
+  for (const state::ConfigWithSecrets& config : configs) {
+    const ReleasePtr release = encryption::decrypt_release_or_mark(&keyring, config.release);
+    if (release->load_error || release->deleted) continue;
+    const std::string& content = release->content.unchecked_bytes();
+    for (KeyedValue& entry : list_keyed_values(release->format, content)) {
+      for (const auto& [token, value] : encryption::collect_decrypted_values(keyring, address, entry.value))
+        secrets.keys_by_value_.emplace(value, entry.key);
+      if (release->is_secret && should_report_as_secret(entry.key, entry.value))
+        secrets.keys_by_value_.emplace(std::move(entry.value), std::move(entry.key));
+    }
+    // A file can be nothing but the password.
+    if (release->is_secret && !trim(content).contains('\n')) secrets.keys_by_value_.emplace(trim(content), "");
+  }
+  secrets.keys_by_value_.erase("");
+  return secrets;
+}
+
+std::vector<ApplicationSecrets::Occurrence> ApplicationSecrets::find_in(ConfigFormat format,
+                                                                        std::string_view content) const {
+  std::vector<Occurrence> found;
+  if (empty()) return found;
+  for (const KeyedValue& entry : list_keyed_values(format, content)) {
+    if (!should_report_as_secret(entry.key, entry.value)) {
+      const auto [first, last] = keys_by_value_.equal_range(entry.value);
+      if (std::any_of(first, last, [&](const auto& known) { return known.second == entry.key; }))
+        found.push_back({.key = entry.key, .password = entry.value});
+    } else if (keys_by_value_.contains(entry.value)) {
+      found.push_back({.key = entry.key, .password = entry.value});
+    } else {
+      for (const auto& [password, key] : keys_by_value_) {
+        if (password.size() >= kMinSearchedSecretBytes &&
+            (entry.value.contains(':' + password) || entry.value.contains('=' + password)))
+          found.push_back({.key = "", .password = password});
+      }
+    }
+  }
+  return found;
+}
+
 Result<ConfigSecrets> ConfigSecrets::load(const state::Queries& queries, const encryption::Keyring* keyring,
                                           const ConfigAddress& address) {
   ConfigSecrets secrets(keyring, address);
@@ -128,6 +172,16 @@ void ConfigSecrets::learn(ConfigFormat format, std::string_view content) {
   }
   for (const auto& [token, value] : encryption::collect_decrypted_values(*keyring_, address_, content))
     tokens_.try_emplace(value, token);
+}
+
+void ConfigSecrets::learn_moved(const ApplicationSecrets& application, ConfigFormat format, std::string_view content) {
+  for (const auto& [key, password] : application.find_in(format, content)) {
+    if (key.empty() ? published_text_.contains(password) : !is_exposed(password)) continue;
+    encrypt(password, Comparison::everywhere);
+    if (key.empty()) continue;
+    keys_.insert(key);
+    last_segments_.emplace(last_key_segment(key));
+  }
 }
 
 bool ConfigSecrets::is_exposed(std::string_view value) const {
@@ -292,16 +346,31 @@ std::optional<std::string> Concealer::conceal_from_base(ReleaseNumber base_relea
   return secrets_->conceal(format, std::move(content), ConfigSecrets::Comparison::secret_keys);
 }
 
+// A key that has moved to another config is encrypted only in the history, where the edit has its base.
+std::optional<std::string> Concealer::conceal_moved_keys(ReleaseNumber base_release, ConfigFormat format,
+                                                         std::string content) {
+  CHECK(secrets_.has_value());
+  const auto base = queries_.get_release(secrets_->address(), base_release);
+  if (!base || (*base)->is_secret) return content;
+  ConfigSecrets moved = *secrets_;
+  moved.learn((*base)->format, (*base)->content.unchecked_bytes());
+  return moved.conceal(format, std::move(content), ConfigSecrets::Comparison::none);
+}
+
 Result<ReleasePtr> Concealer::conceal(ReleasePtr release) {
   if (!release || release->is_secret || release->deleted || release->load_error) return release;
   TRY(ConfigSecrets* const secrets, load(release->address));
   if (secrets->is_secret()) return with_concealed_content(keyring_, *release, std::nullopt);
-  // This is the published release, or an edit of it whose author has forced any clear text. Reviewers must see that.
-  if (!secrets->has_secret_keys() || !secrets->has_changed_since(release->number)) return release;
   const std::string& stored = release->content.unchecked_bytes();
-  std::optional<std::string> content =
-      release->is_candidate ? conceal_from_base(release->number, release->format, stored)
-                            : secrets->conceal(release->format, stored, ConfigSecrets::Comparison::everywhere);
+  std::optional<std::string> content = stored;
+  if (!secrets->has_secret_keys()) {
+    if (release->is_candidate) content = conceal_moved_keys(release->number, release->format, stored);
+  } else if (secrets->has_changed_since(release->number)) {
+    // Otherwise it is the published release, or an edit of it whose author has forced any clear text. Reviewers must
+    // see that.
+    content = release->is_candidate ? conceal_from_base(release->number, release->format, stored)
+                                    : secrets->conceal(release->format, stored, ConfigSecrets::Comparison::everywhere);
+  }
   return content == stored ? release : with_concealed_content(keyring_, *release, std::move(content));
 }
 
@@ -309,7 +378,8 @@ Result<Draft> Concealer::conceal(Draft draft, bool is_read_by_author) {
   if (is_read_by_author || draft.secret) return draft;
   TRY(ConfigSecrets* const secrets, load(ConfigAddress::from_parts(split_config_address(draft.address))));
   std::optional<std::string> content =
-      draft.revision < secrets->latest_revision()
+      !secrets->has_secret_keys() ? conceal_moved_keys(draft.base_release, draft.format, draft.content)
+      : draft.revision < secrets->latest_revision()
           ? conceal_from_base(draft.base_release, draft.format, draft.content)
           : secrets->conceal(draft.format, draft.content, ConfigSecrets::Comparison::none);
   if (!content) {

@@ -21,6 +21,26 @@
 
 namespace cc::service {
 
+// The passwords that the configs of an application protect in one environment. People often move a password to such a
+// config, and it must not stay readable where it was.
+class ApplicationSecrets {
+ public:
+  static Result<ApplicationSecrets> load(const state::Queries& queries, const encryption::Keyring& keyring,
+                                         const ConfigAddress& address);
+  bool empty() const { return keys_by_value_.empty(); }
+
+  struct Occurrence {
+    std::string key;  // It is empty if the password is only a part of the value, as in an address.
+    std::string password;
+  };
+  // Finds them under their own key, or under one that looks like that of a password. Other texts, such as the name of
+  // a database, can equal a weak password by chance.
+  std::vector<Occurrence> find_in(ConfigFormat format, std::string_view content) const;
+
+ private:
+  std::multimap<std::string, std::string, std::less<>> keys_by_value_;
+};
+
 // What is secret about one config: all of it, or some keys and their values.
 class ConfigSecrets {
  public:
@@ -41,6 +61,8 @@ class ConfigSecrets {
 
   // Adds the encrypted values of a content, and their keys.
   void learn(ConfigFormat format, std::string_view content);
+  // Adds the keys of a past content whose values another config protects now.
+  void learn_moved(const ApplicationSecrets& application, ConfigFormat format, std::string_view content);
   // Sets the published content. What it has in clear text is no secret.
   void keep_in_clear_text(ConfigFormat format, std::string_view content);
 
@@ -98,6 +120,7 @@ class Concealer {
  private:
   Result<ConfigSecrets*> load(const ConfigAddress& address);
   std::optional<std::string> conceal_from_base(ReleaseNumber base_release, ConfigFormat format, std::string content);
+  std::optional<std::string> conceal_moved_keys(ReleaseNumber base_release, ConfigFormat format, std::string content);
 
   const state::Queries& queries_;
   const encryption::Keyring* keyring_;

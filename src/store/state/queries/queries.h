@@ -178,6 +178,8 @@ class Queries {
                                           std::uint64_t after_release_id = 0) const;
   // Fails with not_found if this node does not have the release.
   Result<ReleasePtr> get_release(const ConfigAddress& address, ReleaseNumber release_number) const;
+  // Returns null if the config is not published.
+  Result<ReleasePtr> find_published_release(const ConfigAddress& address) const;
   // Returns the revision recorded by record_ci_sync(), or 0.
   Result<Revision> get_last_ci_sync_revision(const std::string& address) const;
   // Returns the pipeline that last published the config or found it equal to its file, since it was created, or "".
@@ -221,6 +223,8 @@ class Queries {
   Result<std::vector<ReleasePtr>> list_variants_with_secrets(const ConfigAddress& address) const;
   Result<std::vector<ConfigWithSecrets>> list_configs_with_secrets(std::string_view environment,
                                                                    std::string_view application) const;
+  Result<std::vector<ConfigAddress>> list_configs_with_history(std::string_view environment,
+                                                               std::string_view application) const;
   Result<> for_each_past_content(const ConfigAddress& address, const PastContentVisitor& visitor) const;
   // Fails with not_found if the config has no draft.
   Result<Draft> get_draft(const ConfigAddress& address) const;

@@ -97,6 +97,15 @@ Result<ReleasePtr> Queries::get_release(const ConfigAddress& address, ReleaseNum
   });
 }
 
+Result<ReleasePtr> Queries::find_published_release(const ConfigAddress& address) const {
+  return query([&](Database& db) -> Result<ReleasePtr> {
+    const std::string key = address.to_string();
+    RowCursor rows = select_releases<
+        " FROM config c CROSS JOIN release ON release.id = c.release WHERE c.key = ? AND NOT c.deleted">(db, key);
+    return rows.next() ? read_release_or_mark(db, rows, key) : nullptr;
+  });
+}
+
 Result<std::vector<ConfigChange>> Queries::list_changes_in_revision(Revision revision) const {
   return query([&](Database& db) -> Result<std::vector<ConfigChange>> {
     std::vector<ConfigChange> found;
@@ -152,6 +161,13 @@ Result<std::vector<ConfigWithSecrets>> Queries::list_configs_with_secrets(std::s
                                                                           std::string_view application) const {
   return query([&](Database& db) -> Result<std::vector<ConfigWithSecrets>> {
     return load_configs_with_secrets(db, environment, application);
+  });
+}
+
+Result<std::vector<ConfigAddress>> Queries::list_configs_with_history(std::string_view environment,
+                                                                      std::string_view application) const {
+  return query([&](Database& db) -> Result<std::vector<ConfigAddress>> {
+    return load_configs_with_history(db, environment, application);
   });
 }
 

@@ -50,6 +50,15 @@ NewSecrets find_new_secrets(Database& db, std::uint64_t after_release_id, const 
          rows.next();)
       configs.insert(ConfigAddress::from_parts(split_config_address(rows.get_string_view(0))));
   }
+  for (RowCursor rows = db.query(
+           "SELECT c.key, r.version - (NOT r.deleted), r.secret OR instr(r.content, CAST('SEALED(' AS BLOB)) > 0 FROM "
+           "release r CROSS JOIN config c ON c.number = r.config WHERE r.id > ? AND r.id <= ?",
+           after_release_id, found.last_release_id);
+       rows.next();) {
+    found.examined.push_back({.address = ConfigAddress::from_parts(split_config_address(rows.get_string_view(0))),
+                              .previous_number = rows.get_uint(1),
+                              .has_secrets = rows.get_bool(2)});
+  }
   found.configs.assign(configs.begin(), configs.end());
   return found;
 }
@@ -80,6 +89,17 @@ std::vector<ConfigWithSecrets> load_configs_with_secrets(Database& db, std::stri
        rows.next();)
     configs.push_back({.release = read_release_or_mark(db, rows, rows.get_string_view(kReleaseColumnCount)),
                        .first_revision = rows.get_uint(kReleaseColumnCount + 1)});
+  return configs;
+}
+
+std::vector<ConfigAddress> load_configs_with_history(Database& db, std::string_view environment,
+                                                     std::string_view application) {
+  std::vector<ConfigAddress> configs;
+  for (RowCursor rows = db.query("SELECT key FROM config WHERE key > ?1 || '/' || ?2 || '/' AND key < ?1 || '/' || ?2 "
+                                 "|| '0' AND (version > 1 OR deleted)",
+                                 std::string(environment), std::string(application));
+       rows.next();)
+    configs.push_back(ConfigAddress::from_parts(split_config_address(rows.get_string_view(0))));
   return configs;
 }
 

@@ -20,10 +20,17 @@ struct ConcealmentProgress {
 };
 ConcealmentProgress read_concealment_progress(Database& db);
 
+// A release or tombstone that has been published.
+struct NewRelease {
+  ConfigAddress address;
+  ReleaseNumber previous_number = 0;  // It is 0 for the first one.
+  bool has_secrets = false;
+};
 struct NewSecrets {
   // The configs that have become secret or got a new encrypted value, each with its variants in other clusters.
   std::vector<ConfigAddress> configs{};
-  std::uint64_t last_release_id = 0;  // Of the releases that were examined.
+  std::vector<NewRelease> examined{};
+  std::uint64_t last_release_id = 0;  // Of those.
 };
 // Decides that for a content with encrypted values. `previous` is empty unless that release has some too, or is short.
 using NewSecretTest =
@@ -42,6 +49,10 @@ struct ConfigWithSecrets {
 };
 std::vector<ConfigWithSecrets> load_configs_with_secrets(Database& db, std::string_view environment,
                                                          std::string_view application);
+
+// Returns the configs that have a release which is no longer published.
+std::vector<ConfigAddress> load_configs_with_history(Database& db, std::string_view environment,
+                                                     std::string_view application);
 
 // A release, or the edit of a change that has ended, in its stored form.
 struct PastContent {
