@@ -19,8 +19,8 @@ import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Installs {@link PasswordInjection} in a child context of Spring Cloud, such as that of a Feign
- * client. It is a registry's processor, because those run before all placeholder configurers.
+ * Installs {@link PasswordInjection} in a child context, such as that of a Feign client. It is a
+ * registry's processor, because those run before all placeholder configurers.
  */
 final class ChildPasswords implements BeanDefinitionRegistryPostProcessor, ApplicationContextAware {
   /**
@@ -61,7 +61,8 @@ final class ChildPasswords implements BeanDefinitionRegistryPostProcessor, Appli
 
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
-    if (context.getParent() != null) {
+    if (context.getParent() != null
+        && context.getParent().containsBean(PasswordInjection.class.getName())) {
       new PasswordInjection(environmentOf(context), this::current).beforeConfigurers(factory);
     }
   }

@@ -27,6 +27,7 @@ import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.named.NamedContextFactory;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Scope;
 import org.springframework.core.SpringVersion;
@@ -306,6 +307,23 @@ class PasswordsTest {
       assertThat(publish(sealed(password), URL)).doesNotContain("refusal");
       assertThat(clients.getInstance("billing", Injected.class).values())
           .containsExactly(password, "db://u:" + password + "@h", password, "H");
+    }
+  }
+
+  @Test
+  void aPasswordArrivesUnchangedInTheContextOfTheManagementPort() throws Exception {
+    serve(sealed(PASSWORD), URL);
+    run(WithConfigurer.class);
+    try (AnnotationConfigApplicationContext child = new AnnotationConfigApplicationContext()) {
+      child.setParent(context);
+      child.register(
+          Class.forName("org.springframework.boot.actuate.autoconfigure.web.server"
+              + ".EnableChildManagementContextConfiguration"),
+          PropertyPlaceholderAutoConfiguration.class,
+          OfClient.class);
+      child.refresh();
+      assertThat(child.getBean("ofClient", Injected.class).values())
+          .containsExactly(PASSWORD, "db://u:" + PASSWORD + "@h", PASSWORD, "H");
     }
   }
 
