@@ -2,6 +2,7 @@
 
 import base64
 import json
+import shutil
 import signal
 
 import pytest
@@ -88,6 +89,35 @@ def test_all_nodes_keep_the_same_present_and_refuse_to_ignore_it(make_cluster, t
     assert all("Former7Marker" in Client(node, key).read(address).text for node in cluster)
     stored = {log_in(node).get(config_path(address), headers={"X-Config-Values": "encrypted"}).text for node in cluster}
     assert len(stored) == 1 and "SEALED(" in stored.pop()
+
+
+def test_empty_nodes_keep_the_access_of_a_later_backup(make_cluster, tmp_path):
+    cluster = make_cluster()
+    command, file = restore_command(cluster, tmp_path), tmp_path / "one.ccbackup"
+    admin, address = log_in(cluster[1]), "dev/shop/default/db.yaml"
+    admin.publish(address, "pool: 4\n")
+    old_key = make_key(admin, "shop", environment="dev")
+    command("backup", "create", file, "--data-dir", cluster[1].data)
+    admin.delete(f"/v1/keys/{old_key['id']}", expect=200)
+    new_key = make_key(admin, "shop", environment="dev")
+    storage = tmp_path / "stored"
+    storage.mkdir()
+    command("backup", "create", storage, "--data-dir", cluster[1].data)
+    seen = admin.publish(address, "pool: 0\n")["revision"]
+    for node in cluster:
+        node.stop()
+        shutil.rmtree(node.data)
+
+    with_storage = restore_command(cluster, tmp_path, CONFIG_CENTER_BACKUP_STORAGE_PATH=str(storage))
+    refusal = with_storage("backup", "restore", file, "--data-dir", cluster[1].data, "--yes", "--node-id", 1, expect=1)
+    assert has_reason(refusal.stderr, "cluster_restore_ignores_later_backup")
+    comparison = with_storage.json("backup", "compare", file, "--data-dir", cluster[1].data)
+    restore_stopped_nodes(command, cluster, file, cluster.nodes, comparison, tmp_path)
+    start(cluster)
+    for node in cluster:
+        restored = Client(node, new_key["key"]).read(address)
+        assert restored.text == "pool: 4\n" and restored.revision > seen
+        assert Client(node, old_key["key"]).get("/v1/whoami").status == 401
 
 
 def test_node_that_was_not_restored_follows_the_others(make_cluster, tmp_path):

@@ -45,3 +45,7 @@ def test_restore_in_place_and_after_destroy(testbed, packages, tmp_path):
         drill.check_nothing_is_missing()
         assert ONLY_IN_ARCHIVE in archived_comments()
         assert shop.pending_steps() == []
+
+    shop("deploy", "destroy", "--name", "shop")
+    shop("deploy", "restore", first, "--yes")
+    drill.check_present_is_kept()

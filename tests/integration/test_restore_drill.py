@@ -175,6 +175,35 @@ def test_an_older_backup_gets_the_access_of_the_latest_once_the_data_is_lost(mak
     assert Client(node, new_key["key"]).read(ADDRESS).text == "pool: 4\n"
 
 
+@pytest.mark.parametrize("present", ["running node", "later backup"])
+def test_an_export_from_a_backup_hides_what_has_become_secret_since(make_node, tmp_path, present):
+    storage, tokens = tmp_path / "backups", "dev/shop/default/tokens.yaml"
+    node = make_node(backup_storage_path=storage)
+    cli = Command(
+        tmp_path / "home", CONFIG_CENTER_BACKUP_STORAGE_PATH=str(storage), CONFIG_CENTER_ADMIN_PASSWORD=ADMIN_PASSWORD
+    )
+    admin = log_in(node)
+    admin.publish(ADDRESS, f"password: {PASSWORD}\npool: 4\n")
+    admin.publish(tokens, "first: Token9Marker\n")
+    older = back_up(cli, node, tmp_path)
+    encrypted = encrypt(admin, "dev/shop", PASSWORD)
+    admin.publish(ADDRESS, f"password: {encrypted}\npool: 5\n")
+    admin.publish(tokens, "first: another\n", secret="true")
+    admin.publish("dev/shop/default/later.yaml", "a: 1\n")
+    if present == "later backup":
+        cli("backup", "create", "--data-dir", node.data)
+        node.stop()
+        shutil.rmtree(node.data)
+
+    def export(name, *options):
+        cli("backup", "export", older, "dev/shop/default", tmp_path / name, "--data-dir", node.data, *options)
+        return {file.name: file.read_text() for file in (tmp_path / name).glob("*.yaml")}
+
+    assert export("masked") == {"db.yaml": f"password: {encrypted}\npool: 4\n", "tokens.yaml": "***"}
+    assert export("revealed", "--reveal")["tokens.yaml"] == "first: Token9Marker\n"
+    assert (tmp_path / "revealed/tokens.yaml").stat().st_mode & 0o077 == 0
+
+
 def replace_key_and_encrypt(cli, node, tmp_path):
     """Returns a backup from before that, and both keys. The node is stopped."""
     admin = log_in(node)

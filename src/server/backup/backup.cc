@@ -378,24 +378,6 @@ Result<Manifest> extract_archive_dump(const StorageFileRef& file, std::string_vi
   return manifest;
 }
 
-Result<std::vector<ReleasePtr>> read_configs(const StorageFileRef& file, std::string_view encryption_key,
-                                             const std::string& address_prefix, const Path& scratch_dir,
-                                             const ProgressCallback& on_progress) {
-  TRY(const ScratchDirectory temp, ScratchDirectory::create(scratch_dir));
-  TRY(const Manifest manifest, extract_backup(file, encryption_key, temp.state_file(), on_progress));
-  TRY(auto found, state::read_configs_from_file(temp.state_file(), address_prefix));
-  if (found.empty())
-    return fail(
-        errors::BackupHasNoConfig{.prefix = address_prefix, .revision = manifest.state_summary.position.revision});
-  TRY(const std::string wrapped, state::read_wrapped_keyring_from_file(temp.state_file()));
-  if (wrapped.empty()) return found;
-  TRY(const auto keyring, encryption::Keyring::unwrap(wrapped, std::vector{std::string(encryption_key)}));
-  for (ReleasePtr& release : found) {
-    TRY(release, encryption::decrypt_release(&keyring, std::move(release)));
-  }
-  return found;
-}
-
 Result<AllConfigs> read_all_configs(const StorageFileRef& file, std::string_view encryption_key,
                                     const Path& scratch_dir, const ProgressCallback& on_progress) {
   TRY(const ScratchDirectory temp, ScratchDirectory::create(scratch_dir));

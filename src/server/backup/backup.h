@@ -69,12 +69,6 @@ Result<> require_archive_dump(const Manifest& manifest, const std::string& backu
 Result<Manifest> extract_archive_dump(const StorageFileRef& file, std::string_view encryption_key,
                                       const Path& dump_file, const ProgressCallback& on_progress = {});
 
-// Returns the decrypted configs under a prefix such as "dev/shop/", or with exactly that address, ordered by address.
-// Fails with not_found if there are none.
-Result<std::vector<ReleasePtr>> read_configs(const StorageFileRef& file, std::string_view encryption_key,
-                                             const std::string& address_prefix, const Path& scratch_dir,
-                                             const ProgressCallback& on_progress = {});
-
 struct AllConfigs {
   std::vector<ReleasePtr> releases;   // ordered by address
   bool are_secrets_decrypted = true;  // false if the key is not that of the backup's keyring

@@ -43,6 +43,7 @@ state::ChangesSinceBackup read_changes(const json::object& object) {
     changes.purge_watermark = {uint_member(purged, "release"), uint_member(purged, "revision"),
                                time_member(purged, "time")};
   }
+  if (object.contains("later_backup")) changes.later_backup = string_member(object, "later_backup");
   for (const json::value& item : object.at("configs").as_array()) {
     const json::object& config = item.as_object();
     changes.config_changes.push_back({.address = string_member(config, "key"),
@@ -101,6 +102,7 @@ json::object to_json(const state::ChangesSinceBackup& changes) {
           {"others", std::move(others)},
           {"present", to_base64(changes.present)},
           {"keyring", to_base64(changes.wrapped_keyring)},
+          {"later_backup", changes.later_backup},
           {"forgotten", purge_watermark_to_json(changes.purge_watermark)}};
 }
 

@@ -6,12 +6,13 @@ from harness.cluster.cluster import SECRETS
 from harness.command import Command
 
 
-def restore_command(cluster, tmp_path):
+def restore_command(cluster, tmp_path, **variables):
     return Command(
         tmp_path / "home",
         CONFIG_CENTER_RAFT_SECRET=SECRETS["raft_secret"],
         CONFIG_CENTER_RAFT_PEERS=cluster.peers(),
         CONFIG_CENTER_SECURITY_ENCRYPTION_KEY=SECRETS["security_encryption_key"],
+        **variables,
     )
 
 

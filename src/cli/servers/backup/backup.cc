@@ -210,11 +210,23 @@ Result<> write_backup_key(Session& session, const BackupOptions& options) {
       tr("wrote the encryption key to {}; use it as security.encryption_key_file\n", options.destination));
 }
 
+// Finds the backup, and a later one if this machine has no state to compare it with.
+Result<node::RestoreRequest> prepare_comparison(const node::Settings& settings, const BackupOptions& options) {
+  TRY(const BackupRef ref, resolve_backup(settings, options));
+  TRYV(node::flush_state_file_if_running(settings.data_dir));
+  node::RestoreRequest request{.backup = ref.file};
+  if (node::find_state_file(settings)) return request;
+  TRY(const backup::Manifest manifest, backup::read_manifest(ref.file, ref.key));
+  TRY(request.later_backup, node::find_later_stored_backup(settings, options.file, manifest, SystemClock()));
+  return request;
+}
+
 Result<> run_backup_compare(Session& session, const BackupOptions& options) {
   TRY(const node::Settings settings, load_settings_to_read(*options.node, options.file));
-  TRY(const backup::StorageFileRef file, find_named_backup(settings, options.file));
-  TRYV(node::flush_state_file_if_running(settings.data_dir));
-  TRY(const auto since, node::read_changes_since_backup(settings, file, SystemClock()));
+  TRY(const node::RestoreRequest request, prepare_comparison(settings, options));
+  TRY(const auto since, node::read_changes_since_backup(settings, request.backup, request.later_backup, SystemClock()));
+  if (!since.later_backup.empty())
+    session.add_notice(tr("this node has no data, so the later backup {} was compared", since.later_backup));
   return session.print(backup::to_json(since), [&] { return format_changes_since_backup(since); });
 }
 
@@ -356,18 +368,16 @@ ConfigTree build_config_tree(const std::vector<ReleasePtr>& configs, std::size_t
 
 Result<> export_from_backup(Session& session, const BackupOptions& options) {
   TRY(const node::Settings settings, load_settings_to_read(*options.node, options.file));
-  TRY(const BackupRef backup, resolve_backup(settings, options));
+  TRY(const node::RestoreRequest request, prepare_comparison(settings, options));
   TRY(const AddressFilter filter, parse_address_filter(options.scope));
   if (filter.environment.empty()) {
     return usage_error(
         tr("specify what to export: ENVIRONMENT, optionally followed by /APPLICATION, /CLUSTER and /NAME"));
   }
-  TRY(const TempDirectory scratch, TempDirectory::create());
   BackupProgressBar progress(tr("reading"));
   const bool single_config = !filter.name_prefix.empty();
   const std::string prefix = single_config || options.scope.ends_with('/') ? options.scope : options.scope + "/";
-  TRY(auto configs,
-      backup::read_configs(backup.file, backup.key, prefix, scratch.path() / "tmp", progress.make_callback()));
+  TRY(auto configs, node::read_restored_configs(settings, request, prefix, SystemClock(), progress.make_callback()));
   std::vector<std::string> masked;
   if (single_config) {
     std::erase_if(configs, [&](const ReleasePtr& config) { return config->address_text != options.scope; });

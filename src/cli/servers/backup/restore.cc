@@ -99,6 +99,7 @@ Result<node::RestoreRequest> build_restore_request(const RestoreOptions& options
   if (request.later_changes == ClientState::known) {
     TRY(const std::string text, read_file_or_stdin(options.since));
     TRY(request.changes_since_backup, or_usage_error(backup::parse_changes_since_backup(text)));
+    if (!request.changes_since_backup.later_backup.empty()) request.later_changes = ClientState::partially_known;
   }
   return request;
 }
@@ -154,7 +155,7 @@ std::string describe_access_impact(const node::Settings& settings, const node::R
       text =
           tr("Access, rules, secrecy and the audit log are kept as of the later backup {}. The following applies to "
              "changes after that.\n",
-             request.later_backup->name);
+             request.later_backup ? request.later_backup->name : request.changes_since_backup.later_backup);
     }
     text += format_unknown_changes_warning();
     if (!known.knows_issued_revisions)
@@ -201,11 +202,8 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   TRY(node::RestoreRequest request, build_restore_request(options, settings));
   TRY(const std::string key, node::find_backup_encryption_key(settings, request.backup));
   TRY(const backup::Manifest manifest, backup::read_manifest(request.backup, key));
-  // A file is restored without the storage, which may be lost.
-  if (std::error_code error;
-      request.later_changes == ClientState::unknown && !std::filesystem::exists(options.file, error)) {
-    TRY(const auto backups, node::list_backups_with_any_key(settings, SystemClock(), {}));
-    request.later_backup = node::find_later_backup(manifest, backups);
+  if (request.later_changes == ClientState::unknown) {
+    TRY(request.later_backup, node::find_later_stored_backup(settings, options.file, manifest, SystemClock()));
   }
   if (request.restore_archive)
     TRYV(node::check_can_restore_history(settings, manifest, request.replace_existing, SystemClock()));

@@ -167,13 +167,14 @@ Result<Path> fetch_named_backup(const deploy::HostContext& hosts, const deploy::
 // Prepares the restore for nodes that have data, and prints what it would lose.
 Result<deploy::DataRestore> prepare_replacing_restore(const Installation& installation,
                                                       const DeploymentOptions& options, const Path& file) {
-  deploy::DataRestore restore{.backup = {}, .has_later_state = !options.from_other_installation};
+  deploy::DataRestore restore{.backup = {}};
+  if (options.from_other_installation) restore.present = deploy::DataRestore::Present::of_another_installation;
   {
     const WaitIndicator waiting(tr("uploading and verifying the backup"));
     TRY(restore.backup,
         deploy::upload_backup(installation.make_host_context(), file, installation.history.next_run_number()));
   }
-  if (restore.has_later_state) {
+  if (!options.from_other_installation) {
     const auto changes = describe_lost_changes(installation, restore.backup);
     if (!changes) {
       return fail(Error(changes.error())
@@ -198,7 +199,7 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
   TRY(const Path file, fetch_named_backup(hosts, stored, options.backup, download_dir.path()));
   deploy::DataRestore restore{.backup = {.host = "", .remote_path = "", .name = file.stem().string()},
                               .local_file = file,
-                              .has_later_state = false};
+                              .present = deploy::DataRestore::Present::in_any_later_backup};
   if (stored.has_cluster) {
     TRY(restore, prepare_replacing_restore(installation, options, file));
     TRYV(
@@ -206,7 +207,10 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
                            "nodes unavailable meanwhile?",
                            restore.backup.name, installation.topology.name)));
   } else {
-    fmt::print(stderr, "{}", format_unknown_changes_warning());
+    fmt::print(stderr, "{}{}",
+               tr("Access, rules, secrecy and the audit log are kept as of the latest backup that the nodes find. The "
+                  "following applies to changes after that.\n"),
+               format_unknown_changes_warning());
     TRYV(session.confirm(tr("No node has data. Really install {} with the data of backup {}?",
                             installation.topology.name, restore.backup.name)));
   }

@@ -124,6 +124,15 @@ record_changes() {
   mv "$changes.new" "$changes"
 }
 
+# A node without data compares with a later backup. If it has none, the record is empty. Should the comparison fail for
+# another reason, the restore of a cluster refuses to ignore that backup.
+record_any_changes() {
+  : "${target_binary?}" "${file?}" "${changes?}" "${run_dir?}"
+  install -d -m 0700 "$run_dir"
+  as_node "$target_binary" backup compare "$file" -o json >"$changes.new" 2>/dev/null || : >"$changes.new"
+  mv "$changes.new" "$changes"
+}
+
 delete_recorded_changes() {
   : "${changes?}"
   rm -f "$changes"
@@ -143,10 +152,11 @@ json_text() {
 # $since_file: the place for the uploaded changes since the backup; empty if they are unknown.
 restore_data() {
   : "${target_binary?}" "${file?}" "${since_file?}" "${access_option?}" "${members?}" "${run_dir?}"
-  local output
+  local output since=()
   install -d -m 0700 "$run_dir"
   [[ -z "$since_file" ]] || install_upload "$since_file"
-  output=$(as_node "$target_binary" backup restore "$file" ${since_file:+--since "$since_file"} \
+  [[ ! -s "$since_file" ]] || since=(--since "$since_file")
+  output=$(as_node "$target_binary" backup restore "$file" "${since[@]}" \
     ${access_option:+"$access_option"} --peers "$members" --replace --yes -o json)
   [[ "$output" == *'"aside":'* ]] || die previous_data_not_named output="$output"
   echo "$output" >"$run_dir/restored.json"

@@ -211,12 +211,14 @@ RestoreStages make_restore_stages(const Topology& topology, const DataRestore& r
   const std::string remote_path = fmt::format("{}/restore-{}.ccbackup", backups_directory(topology), run.number);
   const std::string remote_changes_path = fmt::format("{}/restore-{}.json", backups_directory(topology), run.number);
   const std::string changes = run.state_dir() + "/since.json";
+  const bool compares = request.present != DataRestore::Present::of_another_installation;
+  const bool has_data = request.present == DataRestore::Present::on_nodes;
   const ShellVariables variables =
       backup_variables(topology, remote_path) +
       ShellVariables{{"run_dir", run.state_dir()},
                      {"upload_file", uploaded},
                      {"changes", changes},
-                     {"since_file", request.has_later_state ? remote_changes_path : ""},
+                     {"since_file", compares ? remote_changes_path : ""},
                      {"access_option", request.discard_new_access ? "--discard-new-access" : ""},
                      {"target_binary", target_release.install_dir() + "/bin/config-center"},
                      {"members", format_voters(topology)},
@@ -251,7 +253,7 @@ RestoreStages make_restore_stages(const Topology& topology, const DataRestore& r
         {.host = host,
          .name = errors::StepChangesSinceBackup{},
          .check_script = make_host_script("backups", "check_changes_recorded", variables),
-         .apply_script = make_host_script("backups", "record_changes", variables),
+         .apply_script = make_host_script("backups", has_data ? "record_changes" : "record_any_changes", variables),
          .undo_script = make_host_script("backups", "delete_recorded_changes", variables),
          .download = FileDownload{.remote_path = changes, .local_path = work_dir / ("since-" + host + ".json")},
          .timeout = kBackupTimeout});
@@ -263,13 +265,12 @@ RestoreStages make_restore_stages(const Topology& topology, const DataRestore& r
          .apply_script = make_host_script("backups", "restore_data", variables) +
                          (restores_archive ? "" : make_host_script("backups", "delete_backup", variables)),
          .undo_script = make_host_script("backups", "undo_restore", variables),
-         .upload = request.has_later_state ? std::optional(FileUpload{.local_path = since, .remote_path = uploaded})
-                                           : std::nullopt,
+         .upload = compares ? std::optional(FileUpload{.local_path = since, .remote_path = uploaded}) : std::nullopt,
          .timeout = kBackupTimeout});
   }
   // All nodes restore the same backup. The report of the node with the highest revision is used, because that node has
   // all acknowledged changes.
-  compare.on_complete = [work_dir, since, hosts = topology.app.hosts]() -> Result<> {
+  compare.on_complete = [work_dir, since, has_data, hosts = topology.app.hosts]() -> Result<> {
     std::optional<std::string> best;
     std::uint64_t highest = 0;
     for (const std::string& host : hosts) {
@@ -279,13 +280,13 @@ RestoreStages make_restore_stages(const Topology& topology, const DataRestore& r
       best = std::move(output);
       highest = *revision;
     }
-    if (!best) return fail(errors::ChangesSinceBackupUnknown{});
-    return write_file(since, *best, 0600);
+    if (!best && has_data) return fail(errors::ChangesSinceBackupUnknown{});
+    return write_file(since, best.value_or(""), 0600);
   };
   // A host without data may not have the node's user before it is installed.
   (request.local_file.empty() ? out.before_configure : out.after_configure).push_back(std::move(upload));
   out.before_configure.push_back(std::move(stop));
-  if (request.has_later_state) out.after_configure.push_back(std::move(compare));
+  if (compares) out.after_configure.push_back(std::move(compare));
   out.after_configure.push_back(std::move(restore));
   // It has no undo, so it comes after all nodes have their data.
   if (has_archive) {

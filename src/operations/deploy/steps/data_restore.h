@@ -55,9 +55,9 @@ Result<std::string> describe_changes_since(const HostContext& hosts, const Remot
 struct DataRestore {
   RemoteBackup backup;
   Path local_file = {};  // If set, the backup is this file on the operator's machine, and only its name is known.
-  // False if the nodes have no data, or if the backup is from another installation. Clients then receive all configs
-  // again, and access is that of the backup.
-  bool has_later_state = true;
+  // Where the current access is. Without the nodes' data, clients receive all configs again.
+  enum class Present { on_nodes, in_any_later_backup, of_another_installation };
+  Present present = Present::on_nodes;
   bool discard_new_access = false;  // as the option of `backup restore`
 };
 

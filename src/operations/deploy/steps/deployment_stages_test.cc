@@ -263,12 +263,14 @@ TEST(Stages, RestoreOnEmptyHostsOnlyAfterTheInstallation) {
   const Secrets secrets = make_test_secrets();
   DesiredState desired{
       .topology = topology, .secrets = secrets, .release = make_installed_release("0.1.0-1"), .run = {}};
-  desired.restore_from = DataRestore{.backup = {}, .local_file = "x.ccbackup", .has_later_state = false};
+  desired.restore_from =
+      DataRestore{.backup = {}, .local_file = "x.ccbackup", .present = DataRestore::Present::in_any_later_backup};
   const auto names = stage_names(desired);
   EXPECT_LT(stage_index(names, "install"), stage_index(names, "upload the backup to all nodes"));
   EXPECT_LT(stage_index(names, "database"), stage_index(names, "restore the archive"));
   EXPECT_THAT(names, Not(Contains("download the backup")));
-  EXPECT_THAT(names, Not(Contains("find the changes that will be lost")));
+  EXPECT_LT(stage_index(names, "upload the backup to all nodes"),
+            stage_index(names, "find the changes that will be lost"));
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "server/node/backup/backup_scheduler.h"
 #include "server/node/backup/errors.h"
 #include "server/node/backup/restore.h"
+#include "server/node/logger.h"
 
 namespace cc::node {
 
@@ -61,6 +62,17 @@ std::optional<backup::StorageFileRef> find_later_backup(const backup::Manifest& 
            stored.manifest->state_summary.position.revision > restored.state_summary.position.revision;
   });
   return later == backups.end() ? std::nullopt : std::optional(later->file);
+}
+
+Result<std::optional<backup::StorageFileRef>> find_later_stored_backup(const Settings& settings,
+                                                                       const std::string& named,
+                                                                       const backup::Manifest& restored,
+                                                                       const Clock& clock) {
+  const auto backups = list_backups_with_any_key(settings, clock, {});
+  if (backups) return find_later_backup(restored, *backups);
+  if (std::error_code error; !std::filesystem::exists(named, error)) return fail(backups.error());
+  kBackupLog.warn("cannot look for a later backup in the storage", {{"error", backups.error().message}});
+  return std::nullopt;
 }
 
 }  // namespace cc::node

@@ -32,5 +32,10 @@ Result<backup::StorageFileRef> select_latest_backup(const std::vector<backup::St
 // Returns the backup with the highest revision in the timeline of `restored`, if that is another one.
 std::optional<backup::StorageFileRef> find_later_backup(const backup::Manifest& restored,
                                                         const std::vector<backup::StoredBackup>& backups);
+// Looks for one in the storage. If `named` is a file, the storage may be lost, so a failure is only logged.
+Result<std::optional<backup::StorageFileRef>> find_later_stored_backup(const Settings& settings,
+                                                                       const std::string& named,
+                                                                       const backup::Manifest& restored,
+                                                                       const Clock& clock);
 
 }  // namespace cc::node

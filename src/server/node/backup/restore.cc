@@ -21,7 +21,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "model/encrypted_content.h"
-#include "server/backup/scratch_directory.h"
+#include "server/backup/errors.h"
 #include "server/node/backup/backup_scheduler.h"
 #include "server/node/backup/complete_state.h"
 #include "server/node/backup/errors.h"
@@ -142,14 +142,16 @@ Result<ReplacedData> read_replaced_data(const Settings& settings, const RestoreR
 // Empty if `later` is corrupt or was made by a newer version, which may be the very reason to restore an older backup.
 Result<std::optional<state::ChangesSinceBackup>> compare_later_backup(const Settings& settings,
                                                                       const backup::StorageFileRef& later,
-                                                                      const backup::Manifest& manifest,
-                                                                      const Path& scratch_parent, Timestamp now) {
+                                                                      const backup::Manifest& manifest, Timestamp now) {
   auto changes = [&]() -> Result<state::ChangesSinceBackup> {
     TRY(const std::string key, find_backup_encryption_key(settings, later));
-    TRY(const auto scratch, backup::ScratchDirectory::create(scratch_parent));
-    TRYV(backup::extract_backup(later, key, scratch.state_file()));
-    TRYV(state::verify_state(scratch.state_file()));  // also migrates it
-    return state::compute_changes_since_backup(scratch.state_file(), manifest.state_summary.position, now);
+    TRY(const TempDirectory scratch, TempDirectory::create());  // The node may have no directory yet.
+    const Path state = scratch.path() / "state.db";
+    TRYV(backup::extract_backup(later, key, state));
+    TRYV(state::verify_state(state));  // also migrates it
+    TRY(auto found, state::compute_changes_since_backup(state, manifest.state_summary.position, now));
+    found.later_backup = later.name;
+    return found;
   }();
   if (changes) return *std::move(changes);
   if (changes.error().code == Code::unavailable || changes.error().code == Code::timeout) return fail(changes.error());
@@ -172,6 +174,12 @@ bool uses_later_backup(const Settings& settings, const RestoreRequest& request) 
          is_only_restoring_node(settings, request);
 }
 
+// Returns true if the data of a node would know more than the request.
+bool lacks_present(const RestoreRequest& request) {
+  using LaterChanges = state::RestoreOptions::PostBackupChanges;
+  return request.later_changes == LaterChanges::unknown || request.later_changes == LaterChanges::partially_known;
+}
+
 // Without a matching key the node could not start. `keys`: those of the node; the first is empty if the node will
 // generate it. Returns whether the keyring was dropped, and the passwords with it.
 Result<bool> check_keyring(const std::vector<std::string>& keys, const Path& state) {
@@ -185,6 +193,21 @@ Result<bool> check_keyring(const std::vector<std::string>& keys, const Path& sta
 // The dump is in the same directory as the state and the log that are created from the backup.
 Path archive_dump_path(const Path& directory) {
   return directory / "archive.dump";
+}
+
+// Turns the backup in `state` into the state after the restore. `keys` are those of the node.
+Result<state::RestoreOutcome> restore_state_file(const std::vector<std::string>& keys, const Path& state,
+                                                 state::RestoreOptions options) {
+  TRY(const encryption::Keyring keyring, merge_keyrings(keys, state, options.known_changes));
+  if (std::string& present = options.known_changes.present; is_encrypted(present)) {
+    TRY(encryption::DecryptedContent decrypted, keyring.decrypt(present_encryption_context(), present));
+    present = std::move(decrypted.content);
+  }
+  if (keyring.has_root_keys()) {
+    options.encrypt = std::bind_front(&encryption::Keyring::encrypt, &keyring);
+    options.learn_secrets = std::bind_front(learn_present_secrets, std::cref(keyring));
+  }
+  return state::restore_state(state, options);
 }
 
 // Creates a log and a state in a separate directory.
@@ -207,25 +230,15 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
                                 .pre_restore_position = replaced.position.value_or(state::AppliedPosition()),
                                 .discards_new_access = request.discards_new_access};
   std::optional<state::ChangesSinceBackup> changes;
-  if (request.later_changes == LaterChanges::unknown && is_restored_as_single_node(settings))
-    changes = std::move(replaced.changes);
+  if (lacks_present(request) && is_restored_as_single_node(settings)) changes = std::move(replaced.changes);
   if (!changes && uses_later_backup(settings, request)) {
-    TRY(changes, compare_later_backup(settings, *request.later_backup, out.manifest, directory, clock.wall_time()));
+    TRY(changes, compare_later_backup(settings, *request.later_backup, out.manifest, clock.wall_time()));
   }
   if (changes) {  // Both sources can lack the last changes, as when the log is corrupt.
     options.post_backup_changes = LaterChanges::partially_known;
     options.known_changes = *std::move(changes);
   }
-  TRY(const encryption::Keyring keyring, merge_keyrings(keys, state, options.known_changes));
-  if (std::string& present = options.known_changes.present; is_encrypted(present)) {
-    TRY(encryption::DecryptedContent decrypted, keyring.decrypt(present_encryption_context(), present));
-    present = std::move(decrypted.content);
-  }
-  if (keyring.has_root_keys()) {
-    options.encrypt = std::bind_front(&encryption::Keyring::encrypt, &keyring);
-    options.learn_secrets = std::bind_front(learn_present_secrets, std::cref(keyring));
-  }
-  TRY(state::RestoreOutcome outcome, state::restore_state(state, options));
+  TRY(state::RestoreOutcome outcome, restore_state_file(keys, state, std::move(options)));
   out.applied_position = outcome.position;
   out.adjustments = std::move(outcome.adjustments);
   out.has_new_administrator = outcome.has_new_administrator;
@@ -233,9 +246,10 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
   const consensus::Index index = out.applied_position.applied_index;
   // Everything that decides the restored state. Nodes with different states must not form a cluster.
-  const std::string restore_id = fmt::format(
-      "{} {} {} {} {}", options.backup_name, std::to_underlying(request.later_changes), request.discards_new_access,
-      request.changes_since_backup.compared_at.time_since_epoch().count(), out.applied_position.revision);
+  const std::string restore_id =
+      fmt::format("{} {} {} {} {}", out.manifest.backup_name(), std::to_underlying(request.later_changes),
+                  request.discards_new_access, request.changes_since_backup.compared_at.time_since_epoch().count(),
+                  out.applied_position.revision);
   // The index doubles as the term. It exceeds every term of the old log, which had fewer terms than entries, and fewer
   // entries than this.
   TRYV(consensus::Log::create_from_snapshot({.directory = directory / "raft",
@@ -252,12 +266,21 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
 }  // namespace
 
 Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings,
-                                                            const backup::StorageFileRef& backup, const Clock& clock) {
-  TRY(const CompleteState complete, find_complete_state(settings));
+                                                            const backup::StorageFileRef& backup,
+                                                            const std::optional<backup::StorageFileRef>& later_backup,
+                                                            const Clock& clock) {
   TRY(const std::string key, find_backup_encryption_key(settings, backup));
   TRY(const backup::Manifest manifest, backup::read_manifest(backup, key));
-  TRY(state::ChangesSinceBackup changes,
-      state::compute_changes_since_backup(complete.file, manifest.state_summary.position, clock.wall_time()));
+  const auto compare = [&]() -> Result<state::ChangesSinceBackup> {
+    const Result<CompleteState> complete = find_complete_state(settings);
+    if (complete)
+      return state::compute_changes_since_backup(complete->file, manifest.state_summary.position, clock.wall_time());
+    if (complete.error().code != Code::not_found || !later_backup) return fail(complete.error());
+    TRY(auto found, compare_later_backup(settings, *later_backup, manifest, clock.wall_time()));
+    if (!found) return fail(complete.error());
+    return *std::move(found);
+  };
+  TRY(state::ChangesSinceBackup changes, compare());
   if (changes.wrapped_keyring.empty()) return changes;
   TRY(const auto keys, current_and_previous_keys(settings));
   TRY(const encryption::Keyring keyring, encryption::Keyring::unwrap(changes.wrapped_keyring, keys));
@@ -267,12 +290,13 @@ Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& sett
 
 Result<> check_present_not_ignored(const Settings& settings, const RestoreRequest& request,
                                    const backup::Manifest& manifest) {
-  if (request.later_changes != state::RestoreOptions::PostBackupChanges::unknown ||
-      is_restored_as_single_node(settings))
-    return {};
+  if (!lacks_present(request) || is_restored_as_single_node(settings)) return {};
   TRY(const ReplacedData replaced, read_replaced_data(settings, request, manifest, Timestamp{}));
-  if (replaced.quarantined || !replaced.changes) return {};
-  return fail(errors::ClusterRestoreIgnoresPresent{});
+  if (replaced.changes && !replaced.quarantined) return fail(errors::ClusterRestoreIgnoresPresent{});
+  if (!request.later_backup || request.peers_will_join) return {};
+  TRY(const auto later, compare_later_backup(settings, *request.later_backup, manifest, Timestamp{}));
+  if (later) return fail(errors::ClusterRestoreIgnoresLaterBackup{.backup = later->later_backup});
+  return {};
 }
 
 PostBackupChangeCoverage compute_post_backup_change_coverage(const Settings& settings, const RestoreRequest& request,
@@ -288,7 +312,7 @@ PostBackupChangeCoverage compute_post_backup_change_coverage(const Settings& set
   // With LaterChanges::none, data that is newer than the backup is rejected.
   if ((request.later_changes == LaterChanges::none || is_restored_as_single_node(settings)) && replaced.changes)
     carry_over.revocation_coverage = replaced.quarantined ? Coverage::until_corruption : Coverage::all;
-  else if (uses_later_backup(settings, request))
+  else if (request.later_changes == LaterChanges::partially_known || uses_later_backup(settings, request))
     carry_over.revocation_coverage = Coverage::until_later_backup;
   return carry_over;
 }
@@ -344,6 +368,41 @@ Result<Path> commit_restore(const Settings& settings, const DataDirectory& direc
   TRYV(write_file(directory.path() / "restoring" / "ready", old_data_dir + "\n"));
   TRYV(recover_interrupted_restore(directory));
   return replaces ? directory.path() / old_data_dir : Path();
+}
+
+Result<std::vector<ReleasePtr>> read_restored_configs(const Settings& settings, const RestoreRequest& request,
+                                                      const std::string& address_prefix, const Clock& clock,
+                                                      const backup::ProgressCallback& on_progress) {
+  TRY(const std::string key, find_backup_encryption_key(settings, request.backup));
+  TRY(const auto keys, current_and_previous_keys(settings));
+  TRY(const TempDirectory scratch, TempDirectory::create());
+  const Path state = scratch.path() / "state.db";
+  TRY(const backup::Manifest manifest, backup::extract_backup(request.backup, key, state, on_progress));
+  TRY(ReplacedData present, read_replaced_data(settings, request, manifest, clock.wall_time()));
+  if (!present.changes && request.later_backup) {
+    TRY(present.changes, compare_later_backup(settings, *request.later_backup, manifest, clock.wall_time()));
+  }
+  if (present.changes) {
+    const auto restored = restore_state_file(keys, state,
+                                             {.post_backup_changes = state::RestoreOptions::PostBackupChanges::known,
+                                              .known_changes = *std::move(present.changes),
+                                              .backup_name = manifest.backup_name(),
+                                              .backup_time = manifest.created_at});
+    // The backup is newer than the one that the present was restored from.
+    if (!restored && !restored.error().is<errors::PresentLacksBackup>()) return fail(restored.error());
+  }
+  TRY(auto configs, state::read_configs_from_file(state, address_prefix));
+  if (configs.empty()) {
+    return fail(
+        errors::BackupHasNoConfig{.prefix = address_prefix, .revision = manifest.state_summary.position.revision});
+  }
+  TRY(const std::string wrapped, state::read_wrapped_keyring_from_file(state));
+  if (wrapped.empty()) return configs;
+  TRY(const auto keyring, encryption::Keyring::unwrap(wrapped, keys));
+  for (ReleasePtr& release : configs) {
+    TRY(release, encryption::decrypt_release(&keyring, std::move(release)));
+  }
+  return configs;
 }
 
 Result<> recover_interrupted_restore(const DataDirectory& directory) {

@@ -21,17 +21,19 @@ namespace cc::node {
 // Prefix of the directories in the data directory to which a restore has moved the previous data.
 inline constexpr std::string_view kPreRestoreDirPrefix = "before-restore-";
 
-// The changes in the node's state that the backup lacks. This includes those that are only in
-// its log. The present in the result is encrypted, because it is written to a file.
+// The changes in the node's state that the backup lacks. This includes those that are only in its log. If the node has
+// no state, they are those in `later_backup`. The present in the result is encrypted, because it is written to a file.
 Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings,
-                                                            const backup::StorageFileRef& backup, const Clock& clock);
+                                                            const backup::StorageFileRef& backup,
+                                                            const std::optional<backup::StorageFileRef>& later_backup,
+                                                            const Clock& clock);
 
 struct RestoreRequest {
   backup::StorageFileRef backup;
   state::RestoreOptions::PostBackupChanges later_changes = state::RestoreOptions::PostBackupChanges::unknown;
   state::ChangesSinceBackup changes_since_backup = {};  // from read_changes_since_backup()
   // A newer backup of the same timeline, which stands in for the later state if nothing else is known about that.
-  // The members of a cluster could find different ones, so it is used only if no other node restores.
+  // The members of a cluster could find different ones, so they need one comparison with it instead.
   std::optional<backup::StorageFileRef> later_backup = {};
   // Moves existing data in the data directory and in the archive aside instead of failing.
   bool replace_existing = false;
@@ -64,7 +66,7 @@ struct PostBackupChangeCoverage {
 PostBackupChangeCoverage compute_post_backup_change_coverage(const Settings& settings, const RestoreRequest& request,
                                                              const backup::Manifest& manifest);
 
-// Fails with conflict if this member of a cluster has the present, and the request would ignore it.
+// Fails with conflict if this member of a cluster has the present or a later backup, and the request would ignore it.
 Result<> check_present_not_ignored(const Settings& settings, const RestoreRequest& request,
                                    const backup::Manifest& manifest);
 
@@ -82,6 +84,13 @@ Result<RestoreResult> restore_data_directory(const Settings& settings, const Res
 Result<RestoreResult> prepare_restore(const Settings& settings, const RestoreRequest& request, const Clock& clock,
                                       const backup::ProgressCallback& on_progress = {});
 Result<Path> commit_restore(const Settings& settings, const DataDirectory& directory);
+
+// Returns the decrypted configs that a restore would publish under a prefix such as "dev/shop/", or with exactly that
+// address, ordered by address. So what has become secret since the backup is secret in them, if this machine knows
+// that. Fails with not_found if there are none. Changes no file of the node, which may be running.
+Result<std::vector<ReleasePtr>> read_restored_configs(const Settings& settings, const RestoreRequest& request,
+                                                      const std::string& address_prefix, const Clock& clock,
+                                                      const backup::ProgressCallback& on_progress = {});
 
 // Completes a restore that had reached its last step, and discards any other. Call it before anything in the directory
 // is read.

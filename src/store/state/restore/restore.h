@@ -55,6 +55,8 @@ struct ChangesSinceBackup {
   // Set if the later state has purged deletions made after the backup. They are missing from `config_changes`, so the
   // restore republishes every config.
   PurgeWatermark purge_watermark{};
+  // The name of the backup that was compared in place of a node's state, if any. Clients may have seen more than that.
+  std::string later_backup{};
 };
 
 // Compares the later state in `state_file`, whose node may be running, with a backup. Fails with conflict if they
