@@ -162,13 +162,17 @@ def test_a_draft_and_a_change_from_before_neither_show_the_secret_nor_bring_it_b
 def test_a_password_that_moves_to_another_config_is_hidden_where_it_was(
     node, admin, make_user, app, address, protection, is_removed_first
 ):
-    password, viewer = f"Moved5{app}", make_user("viewer")
+    password, viewer = f"Moved5{app}", make_user("developer")
     admin.publish(address, f"db:\n  password: Earlier6{app}\npool: 1\n")
     admin.publish(address, f"db:\n  password: {password}\npool: 2\n")
     make_user("developer").put(draft_path(address), f"db:\n  password: {password}\npool: 7\n", expect=(200, 201))
     admin.publish(url := f"dev/{app}/default/url.yaml", f"url: postgres://shop:{password}@db/shop\n")
     admin.publish(url, "url: postgres://shop:${db.password}@db/shop\n")
-    admin.publish(passwords := f"dev/{app}/default/passwords.yaml", "other: 1\n", secret=str(protection == "secret config").lower())
+    admin.publish(
+        passwords := f"dev/{app}/default/passwords.yaml",
+        "other: 1\n",
+        secret=str(protection == "secret config").lower(),
+    )
     value = password if protection == "secret config" else encrypt(admin, f"dev/{app}", password)
     steps = [(passwords, f"db:\n  password: {value}\n"), (address, "pool: 3\n")]
     for config, content in reversed(steps) if is_removed_first else steps:
