@@ -181,7 +181,8 @@ def test_a_password_that_moves_to_another_config_is_hidden_where_it_was(
     wait_until_files_lack(node, password, f"Earlier6{app}")
     shown = everything_shown(viewer, address, app) + everything_shown(viewer, url, app)
     assert password not in shown and all(plain in shown for plain in ("pool: 2", "pool: 7", "@db/shop"))
-    assert password in admin.get(config_path(address), query={"release": 2}, expect=200).text
+    admin.post("/v1/rollback", query={"scope": address, "release": 2, "keep_passwords": "false"}, expect=200)
+    assert password in admin.read(address).text and password not in viewer.read(address).text
 
 
 def test_a_word_that_only_equals_a_password_of_another_config_stays_readable(node, admin, make_user, app, address):
