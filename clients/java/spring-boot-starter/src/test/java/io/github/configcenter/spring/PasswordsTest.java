@@ -317,8 +317,9 @@ class PasswordsTest {
     try (AnnotationConfigApplicationContext child = new AnnotationConfigApplicationContext()) {
       child.setParent(context);
       child.register(
-          Class.forName("org.springframework.boot.actuate.autoconfigure.web.server"
-              + ".EnableChildManagementContextConfiguration"),
+          Class.forName(
+              "org.springframework.boot.actuate.autoconfigure.web.server"
+                  + ".EnableChildManagementContextConfiguration"),
           PropertyPlaceholderAutoConfiguration.class,
           OfClient.class);
       child.refresh();
